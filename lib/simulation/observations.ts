@@ -4,7 +4,7 @@
  * Marks are set at any nodes and by the true clock, which no handler can read. What began before measuring did is left out, and so is what
  * has not ended when the run does: the study says how much that was.
  */
-import { unknownName } from "../core/errors.ts";
+import { UsageError, unknownName } from "../core/errors.ts";
 import type { RoleSpec } from "../core/system.ts";
 import type { OwnMeasure } from "./own-measures.ts";
 import { roleLatencies, roleLatency } from "./role-names.ts";
@@ -67,7 +67,7 @@ export class Observations {
   private readonly seen = new Map<string, Seen>();
   /** The measure asked for last, which mostly is the next one, too. */
   private lastName: string | null = null;
-  private last: Seen = { count: 0, sum: 0, open: new OpenTimes() };
+  private last: Seen | null = null;
   private isMeasuring: boolean;
 
   constructor(protocol: string, names: readonly string[], isMeasuring: boolean, take: Observation | null) {
@@ -113,27 +113,34 @@ export class Observations {
   }
 
   private of(name: string): Seen {
-    if (name === this.lastName) return this.last;
+    if (name === this.lastName) return this.last as Seen;
     const seen = this.seen.get(name);
-    if (seen === undefined) throw unknownName(this.protocol, "observed measure", name, [...this.seen.keys()]);
+    if (seen === undefined) throw this.undeclared(name);
     this.lastName = name;
     this.last = seen;
     return seen;
   }
+
+  private undeclared(name: string): UsageError {
+    if (this.seen.size > 0)
+      return unknownName(this.protocol, "observed measure", name, [...this.seen.keys()]);
+    return new UsageError(
+      `${this.protocol}: unknown observed measure "${name}" (declare it under measures, with observed())`,
+    );
+  }
 }
 
 /**
- * What is observed in a run: measures of the protocol, and the latencies of roles of clients; null where there is neither.
- * Without clients measuring begins at once.
+ * Creates the recorder for a run's observed metrics and the latencies of client roles. It exists even if there
+ * are none, so that marking an undeclared metric is an error. Without clients, measuring begins at once.
  */
 export function observationsOf(
   { name, measures }: { readonly name: string; readonly measures?: Readonly<Record<string, OwnMeasure>> },
   clients: { readonly roles: readonly RoleSpec[]; ofRole: RoleObserver | null } | null,
   take: Observation | null,
-): Observations | null {
+): Observations {
   const roles = clients?.roles ?? [];
   const names = [...observedNames(measures), ...roleLatencies(roles)];
-  if (names.length === 0) return null;
   const observations = new Observations(name, names, clients === null, take);
   if (clients !== null && roles.length > 0)
     clients.ofRole = (role, latency) => observations.observed(roleLatency(role), latency);

@@ -91,3 +91,22 @@ test("a measure that the protocol does not have is refused by name, and one with
     /unknown observed measure "untilCopid" \(known: untilCopied; did you mean untilCopied\?\)/,
   );
 });
+
+test("marking an undeclared metric is an error even if the protocol declares no metrics", async () => {
+  for (const mark of ["began", "ended", "observed"] as const) {
+    const undeclared = defineProtocol({
+      name: "undeclared",
+      boot: () => ({}),
+      request(_node, operation, context) {
+        context[mark]("handOver", operation.id);
+        context.reply(operation, operation.id);
+      },
+      messages: {},
+    });
+    const system = undeclared({ network: networks.lan({ nodes: 1, rtt: 0 }) });
+    await assert.rejects(
+      () => study({ system, workload: workload.poisson(10) }).run({ seed: 1, progress: false, workers: 1 }),
+      /undeclared: unknown observed measure "handOver" \(declare it under measures, with observed\(\)\)/,
+    );
+  }
+});
