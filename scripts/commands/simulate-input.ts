@@ -3,6 +3,7 @@ import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { isData } from "../../lib/core/data-settings.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../../lib/core/errors.ts";
+import { hasClients } from "../../lib/core/no-clients.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../../lib/core/system.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
@@ -18,7 +19,7 @@ import { readLoad } from "./simulate-load.ts";
 import { readCpu, readDisk, readNetwork, readOwnMachines } from "./simulate-machines.ts";
 import { nodesFor } from "./simulate-nodes.ts";
 import { readPrices } from "./simulate-prices.ts";
-import { SHARED_KEYS } from "./simulate-settings.ts";
+import { SHARED_KEYS, type SharedKey } from "./simulate-settings.ts";
 import { settingText } from "./text-table.ts";
 
 /** How long and how often. */
@@ -92,7 +93,7 @@ export function readSimulateInput(
   const system = readPrices(reader, built);
   const workload = readLoad(reader, system);
   const decidesOnce = protocol.answers === "decision";
-  const run = readRun(reader, decidesOnce ? network.placement.length : null);
+  const run = readRun(reader, decidesOnce ? network.placement.length : null, hasClients(workload));
   const place = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);
   const used = [...ownSettings(protocol, system, own), ...reader.used].sort((a, b) => place(a) - place(b));
   const notes = [...(network.notes ?? []).map((note) => `rttMatrix: ${note}`), ...reader.notes];
@@ -121,7 +122,7 @@ function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings)
 }
 
 /** @param decision operations of one decision; null where there is a steady state */
-function readRun(reader: SettingReader, decision: number | null): Run {
+function readRun(reader: SettingReader, decision: number | null, withClients: boolean): Run {
   const { where } = reader;
   const seed = readSeed(where, reader.text("seed"));
   const count = { dimension: "one", integer: true, min: LEAST_REPLICATIONS } as const;
@@ -134,15 +135,19 @@ function readRun(reader: SettingReader, decision: number | null): Run {
   const precision = replications === null ? (reader.number("precision", share) ?? null) : null;
   if (decision !== null) reader.refuse(["measure", "horizon"], "where a run ends with a decision");
   const length = { dimension: "one", integer: true, min: 1, max: MOST_OPERATIONS } as const;
+  // A run with clients ends after its operations, and one without at its horizon. A protocol's default for the
+  // other kind of run is dropped. An explicit value is passed on, and the study rejects it.
+  const applies = (key: SharedKey): boolean => reader.has(key) || withClients === (key !== "horizon");
+  const usualOperations = decision === null ? undefined : String(decision);
   return {
     seed: seed ?? randomInt(2 ** 47),
     seedChosen: seed === null,
     replications,
     precision,
-    operations: reader.number("operations", length, decision === null ? undefined : String(decision)) ?? null,
-    warmUp: readWarmUp(where, reader.text("warmUp")),
+    operations: applies("operations") ? (reader.number("operations", length, usualOperations) ?? null) : null,
+    warmUp: applies("warmUp") ? readWarmUp(where, reader.text("warmUp")) : null,
     measure: reader.text("measure")?.split(",") ?? null,
-    horizon: reader.number("horizon", { dimension: "time", above: 0 }) ?? null,
+    horizon: applies("horizon") ? (reader.number("horizon", { dimension: "time", above: 0 }) ?? null) : null,
   };
 }
 
