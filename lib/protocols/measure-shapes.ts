@@ -61,11 +61,11 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
     },
   };
 
-/** The share of the requests `asked` that were `refused`. */
+/** The fraction of client requests that were rejected, from the names of the two counters. */
 export const refusedShare = (refused: string, asked: string): OwnMeasure => ({
   dimension: "one",
   title: "requests refused",
-  meaning: "share of the requests that were refused",
+  meaning: "fraction of client requests that were rejected, on arrival or because their last attempt failed",
   of: partOf(refused, asked),
 });
 

@@ -163,9 +163,11 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
       : `server, ${node.length} here, ${node.served} served`,
   counts(node, at) {
     if (node.role === "server") return { served: node.served };
-    if (node.scaler === null) return node.counts;
+    // Clients see a rejection both when a request is not admitted and when its last attempt fails.
+    const counts = { rejectedRequests: node.counts.refused + node.counts.failed, ...node.counts };
+    if (node.scaler === null) return counts;
     // When measuring begins, the last request tells the time: machines have been paid for since the last decision.
-    return { ...node.counts, ...node.scaler.counts.all(at?.now ?? node.know.time) };
+    return { ...counts, ...node.scaler.counts.all(at?.now ?? node.know.time) };
   },
   measures: {
     attemptsPerRequest: {
@@ -174,7 +176,7 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
       meaning: "attempts sent to servers per request: parts of a fan-out, retries and copies",
       of: atLeastOnePer("attempts", "requests"),
     },
-    refusedShare: refusedShare("refused", "requests"),
+    refusedShare: refusedShare("rejectedRequests", "requests"),
     rejectedShare: {
       dimension: "one",
       title: "attempts rejected",

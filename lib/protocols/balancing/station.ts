@@ -87,7 +87,6 @@ function come(
   ctx: Ctx,
 ): void {
   const { serviceTime, places } = ctx.settings;
-  counts.asked++;
   if (serviceTime === 0) {
     counts.served++;
     ctx.reply(operation, operation.id);
@@ -175,7 +174,10 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     counts: { asked: 0, refused: 0, served: 0, reads: 0, readSeconds: 0, writes: 0, writeSeconds: 0 },
   }),
   ready: () => true,
-  request: (node, operation, ctx) => come(node, operation, ctx.self, ctx),
+  request(node, operation, ctx) {
+    node.counts.asked++;
+    come(node, operation, ctx.self, ctx);
+  },
   timers: {
     served({ station: here, counts }, ctx) {
       const { operation, home, came } = here.leave(ctx);
