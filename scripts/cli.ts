@@ -15,6 +15,7 @@ import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { jsonHelp } from "./commands/json-shapes.ts";
 import type { LabFlags } from "./commands/lab.ts";
+import type { McpFlags } from "./commands/mcp.ts";
 import type { PolicyFlags } from "./commands/policies.ts";
 import {
   type Action,
@@ -203,11 +204,15 @@ function addLab(add: Add, choose: Choose): void {
 }
 
 function addAssistants(add: Add, choose: Choose): void {
-  add("mcp", "tools for AI assistants (Model Context Protocol): simulate, size, compare, check", "mcp")
+  add(
+    "mcp",
+    "tools for AI assistants (Model Context Protocol): simulate, size, compare, check",
+    "mcp --print-config",
+  )
     .option("--folder <folder>", "let the assistant save answers in this folder (default: it writes nothing)")
-    .action((options: { readonly folder?: string }) =>
-      choose(async (t) => (await import("./commands/mcp.ts")).mcp(t, options)),
-    );
+    .option("--allow <file>", "let the assistant run the protocol in this file; may be repeated", collect, [])
+    .option("--print-config", "print the assistant's configuration, with absolute paths, and exit")
+    .action((options: McpFlags) => choose(async (t) => (await import("./commands/mcp.ts")).mcp(t, options)));
 }
 
 function addNotebooks(add: Add, choose: Choose): void {

@@ -1,142 +1,45 @@
 /**
- * `protolab mcp`: the commands as tools of AI assistants, by the Model Context Protocol over standard input and output.
+ * `protolab mcp`: serves commands as Model Context Protocol tools over standard input and output.
  *
- * Each tool runs one command line and returns what it prints, with the line that repeats it. Only shipped systems are run: a file would
- * be a program. Nothing is written to the disk, except answers in the folder that the user names.
+ * Each tool runs one command line and returns its output, followed by the command that repeats it. Every
+ * argument passes through `mcp-gate.ts` first. The server saves results only in the folder that the user names.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import type { Server } from "@modelcontextprotocol/sdk/server/index.js";
 import type { Transport } from "@modelcontextprotocol/sdk/shared/transport.js";
+import type { CallToolResult } from "@modelcontextprotocol/sdk/types.js";
 import { DataError, show, unknownName } from "../../lib/core/errors.ts";
-import { protocolIndex } from "../../lib/protocols/index.ts";
+import { lastingPath } from "../../lib/notebook/kernel-spec.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
 import { runCli } from "../cli.ts";
+import {
+  type AllowedFiles,
+  type Argument,
+  type Arguments,
+  admit,
+  loadAllowed,
+  schemaOf,
+} from "./mcp-gate.ts";
+import { TOOLS, type Tool } from "./mcp-tools.ts";
+import { PROGRAM } from "./program-path.ts";
+import { withOnlyFiles } from "./protocol-argument.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 import type { Terminal } from "./terminal.ts";
 
-type Arguments = Readonly<Record<string, unknown>>;
-
-interface Tool {
-  readonly description: string;
-  readonly properties: Readonly<Record<string, object>>;
-  readonly required?: readonly string[];
-  /** The words after `npx protolab`. */
-  words(given: Arguments): readonly string[];
+export interface McpFlags {
+  readonly folder?: string;
+  readonly allow: readonly string[];
+  readonly printConfig?: boolean;
 }
 
-const text = (description: string): object => ({ type: "string", description });
-const texts = (description: string): object => ({ type: "array", items: { type: "string" }, description });
-const values = (description: string): object => ({
-  ...{ type: "object", description },
-  additionalProperties: { type: ["string", "number", "boolean"] },
-});
-
-const SYSTEM = text("a system's name, as list_systems gives it: raft");
-const SETTINGS = values('settings by name, with units: {"nodes": 5, "rtt": "10 ms", "rate": "2000 1/s"}');
-
-/** @throws UsageError for what is not shipped */
-function systemOf({ system }: Arguments): string {
-  const names = [...protocolIndex.keys()];
-  if (typeof system !== "string" || !names.includes(system))
-    throw unknownName("mcp", "system", typeof system === "string" ? system : show(system), names);
-  return system;
+/** The permissions that the user granted at startup. */
+interface Permissions {
+  /** Folder in which results may be saved. */
+  readonly folder?: string | undefined;
+  readonly files?: AllowedFiles;
 }
-
-const pairs = (given: unknown, flag: string): string[] =>
-  Object.entries((given ?? {}) as Arguments).flatMap(([name, value]) => [flag, `${name}=${value}`]);
-const listed = (given: unknown, flag: string): string[] =>
-  ((given ?? []) as readonly string[]).flatMap((value) => [flag, value]);
-/** With a seed, so that the line that is returned repeats the numbers. */
-const set = ({ settings }: Arguments): string[] => pairs({ seed: 1, ...(settings as Arguments) }, "--set");
-
-const TOOLS: Readonly<Record<string, Tool>> = {
-  list_systems: {
-    description: "Lists the distributed systems that can be simulated, all or those about a topic.",
-    properties: { about: text("a topic: consensus, lock, load balancer") },
-    words: ({ about }) => ["protocols", ...(about === undefined ? [] : [String(about)])],
-  },
-  describe_system: {
-    description:
-      "Describes a system: source, guarantees, assumptions, what it leaves out, and all settings with defaults.",
-    properties: { system: SYSTEM },
-    required: ["system"],
-    words: (given) => ["protocols", systemOf(given)],
-  },
-  list_formulas: {
-    description:
-      "Lists closed-form performance models, all or those about a question, or describes one by its name.",
-    properties: { about: text("a question or a name: how many servers, mm1") },
-    words: ({ about }) => ["models", ...(about === undefined ? [] : [String(about)])],
-  },
-  evaluate_formula: {
-    description: "Evaluates a closed-form model.",
-    properties: {
-      formula: text("a model's name, as list_formulas gives it: mm1"),
-      inputs: values('inputs by name, with units: {"arrivalRate": "800 1/s", "serviceTime": "1 ms"}'),
-    },
-    required: ["formula", "inputs"],
-    words: ({ formula, inputs }) => ["model", String(formula), ...pairs(inputs, "--set")],
-  },
-  simulate: {
-    description:
-      "Simulates a system message by message: latencies and throughput with 95 % intervals, and the formula next to them.",
-    properties: { system: SYSTEM, settings: SETTINGS },
-    required: ["system"],
-    words: (given) => ["simulate", systemOf(given), ...set(given)],
-  },
-  size: {
-    description:
-      "Finds how many machines a target needs, also while some are down, and what they cost a month.",
-    properties: {
-      system: SYSTEM,
-      find: texts('what to find, with its range: ["servers=1:200"]'),
-      meet: texts('targets: ["clientLatency.p99 <= 100 ms"]'),
-      survive: texts('failures to survive: ["1 server"]'),
-      machine: text("a rented machine, for the cost: aws/c7g.large@eu-central-1"),
-      settings: SETTINGS,
-    },
-    required: ["system", "find", "meet"],
-    words: (given) => [
-      ...["size", systemOf(given), ...listed(given["find"], "--find"), ...listed(given["meet"], "--meet")],
-      ...listed(given["survive"], "--survive"),
-      ...(given["machine"] === undefined ? [] : ["--machine", String(given["machine"])]),
-      ...set(given),
-    ],
-  },
-  compare: {
-    description:
-      "Says by how much two or more designs of a system differ, with an interval, on the same random numbers.",
-    properties: {
-      system: SYSTEM,
-      designs: texts('["policy=random", "policy=d-choices"]'),
-      settings: SETTINGS,
-    },
-    required: ["system", "designs"],
-    words: (given) => ["difference", systemOf(given), ...listed(given["designs"], "--design"), ...set(given)],
-  },
-  what_matters_most: {
-    description: "Ranks uncertain parameters of a system by how much each moves a measure.",
-    properties: {
-      system: SYSTEM,
-      vary: values('ranges: {"rate": "±20 %", "rtt": "±20 %"}'),
-      settings: SETTINGS,
-    },
-    required: ["system", "vary"],
-    words: (given) => ["sensitivity", systemOf(given), ...pairs(given["vary"], "--vary"), ...set(given)],
-  },
-  check: {
-    description:
-      "Searches random orders of messages, losses and crashes for violations of a protocol's guarantees.",
-    properties: { system: SYSTEM, settings: values("settings by name") },
-    required: ["system"],
-    words: (given) => [
-      ...["check", systemOf(given), "--walks", "20000", "--schedules", "100"],
-      ...pairs(given["settings"], "--set"),
-    ],
-  },
-};
 
 interface Sdk {
   readonly Server: typeof Server;
@@ -158,34 +61,34 @@ function loadSdk(): Sdk {
   }
 }
 
-/** A word as a shell takes it. */
+/** Quotes a word for a POSIX shell. */
 const quoted = (word: string): string =>
   /^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
-interface Said {
-  readonly [key: string]: unknown;
-  readonly content: { readonly type: "text"; readonly text: string }[];
-  readonly isError?: boolean;
-}
+/** An assistant may run a suggested command in any folder, where npx would install an unrelated package. */
+const LAUNCHER = `node ${quoted(PROGRAM)}`;
 
-const SAVE_AS = text("also save the answer under this name in the user's folder: servers-for-black-friday");
+const SAVE_AS: Argument = {
+  kind: "text",
+  description: "also save the answer under this name in the user's folder: servers-for-black-friday",
+};
 
-/** The arguments of a tool: with a folder, its answer can be saved. */
-const argumentsOf = ({ properties }: Tool, folder: string | undefined): Tool["properties"] =>
-  folder === undefined ? properties : { ...properties, save_as: SAVE_AS };
+/** Adds the `save_as` argument to a tool if the user named a folder. */
+const withSaving = (tool: Tool, folder: string | undefined): Tool =>
+  folder === undefined ? tool : { ...tool, properties: { ...tool.properties, save_as: SAVE_AS } };
 
-/** @throws DataError for anything but a plain name */
+/** Validates the name of a saved result. It must not contain a path. */
 function fileName(tool: string, name: unknown): string {
   if (typeof name === "string" && /^\w[\w-]{0,99}$/.test(name)) return name;
   throw new DataError(`${tool}: save_as must be a name of letters, digits, - and _, got ${show(name)}`);
 }
 
-/** Writes a new file, with a number after its name if that is taken. @returns its path */
-function save(folder: string, name: string, said: string): string {
+/** Writes a new file and returns its path. Appends a number to the name if the name is taken. */
+function save(folder: string, name: string, text: string): string {
   for (let number = 1; ; number++) {
     const path = join(folder, `${name}${number === 1 ? "" : `-${number}`}.txt`);
     try {
-      writeFileSync(path, `${said}\n`, { flag: "wx" });
+      writeFileSync(path, `${text}\n`, { flag: "wx" });
       return path;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
@@ -193,35 +96,38 @@ function save(folder: string, name: string, said: string): string {
   }
 }
 
-async function answer(name: string, given: Arguments, signal: AbortSignal, folder?: string): Promise<Said> {
-  const say = (said: string, isError: boolean): Said => ({
-    content: [{ type: "text", text: said }],
+async function callTool(
+  name: string,
+  untrusted: Arguments,
+  signal: AbortSignal,
+  { folder, files = new Map() }: Permissions,
+): Promise<CallToolResult> {
+  const result = (text: string, isError: boolean): CallToolResult => ({
+    content: [{ type: "text", text }],
     isError,
   });
   try {
     if (!Object.hasOwn(TOOLS, name)) throw unknownName("mcp", "tool", name, Object.keys(TOOLS));
-    const { required = [] } = TOOLS[name];
-    const properties = argumentsOf(TOOLS[name], folder);
-    for (const one of Object.keys(given))
-      if (!Object.hasOwn(properties, one)) throw unknownName(name, "argument", one, Object.keys(properties));
-    const missing = required.find((one) => given[one] === undefined);
-    if (missing !== undefined) throw new DataError(`${name}: ${missing} must be given`);
+    const given = admit(name, withSaving(TOOLS[name], folder), untrusted, files);
     const file = given["save_as"] === undefined ? undefined : fileName(name, given["save_as"]);
     const words = TOOLS[name].words(given);
     const terminal = { ...recordingTerminal(), signal };
-    const code = await runCli(words, terminal);
-    const { out, err } = terminal.written;
-    if (code !== 0 && out === "") return say(err.trim(), true);
-    const said = `${out.trim()}\n\nRepeat: npx protolab ${words.map(quoted).join(" ")}`;
-    if (folder === undefined || file === undefined) return say(said, false);
-    return say(`${said}\nSaved: ${save(folder, file, said)}`, false);
+    const code = await withOnlyFiles([...files.values()], () => runCli(words, terminal));
+    const [out, err] = [terminal.written.out, terminal.written.err].map((text) =>
+      text.trim().replaceAll("npx protolab", () => LAUNCHER),
+    );
+    if (code !== 0 && out === "") return result(err, true);
+    const text = `${out}\n\nRepeat: ${LAUNCHER} ${words.map(quoted).join(" ")}`;
+    if (folder === undefined || file === undefined) return result(text, false);
+    return result(`${text}\nSaved: ${save(folder, file, text)}`, false);
   } catch (error) {
-    return say((error as Error).message, true);
+    return result((error as Error).message, true);
   }
 }
 
-/** A server with all tools, to be connected; `folder` is where answers may be saved. */
-export function mcpServer(signal: AbortSignal, folder?: string, sdk: Sdk = loadSdk()): Server {
+/** Creates a server with all tools. The caller connects it to a transport. */
+export function mcpServer(signal: AbortSignal, permissions: Permissions = {}, sdk: Sdk = loadSdk()): Server {
+  const { folder, files = new Map() } = permissions;
   const { CallToolRequestSchema, ListToolsRequestSchema } = sdk.types;
   const about = { name: "protolab", version: protolabVersion() };
   const server = new sdk.Server(about, { capabilities: { tools: {} } });
@@ -230,25 +136,36 @@ export function mcpServer(signal: AbortSignal, folder?: string, sdk: Sdk = loadS
       name,
       description: tool.description,
       annotations: { readOnlyHint: folder === undefined, destructiveHint: false },
-      inputSchema: {
-        type: "object" as const,
-        properties: { ...argumentsOf(tool, folder) },
-        required: [...(tool.required ?? [])],
-      },
+      inputSchema: schemaOf(withSaving(tool, folder), files),
     })),
   }));
   server.setRequestHandler(CallToolRequestSchema, ({ params }) =>
-    answer(params.name, params.arguments ?? {}, signal, folder),
+    callTool(params.name, params.arguments ?? {}, signal, permissions),
   );
   return server;
 }
 
-/** Serves until the assistant closes the connection. */
-export async function mcp(terminal: Terminal, flags: { readonly folder?: string }): Promise<number> {
+/** Builds a client configuration. Paths are absolute because clients start servers in any folder. */
+function clientConfig(folder: string | undefined, files: AllowedFiles): object {
+  const args = [
+    ...[PROGRAM, "mcp"],
+    ...(folder === undefined ? [] : ["--folder", folder]),
+    ...[...files.values()].flatMap((path) => ["--allow", path]),
+  ];
+  return { mcpServers: { protolab: { command: lastingPath(process.execPath), args } } };
+}
+
+/** Serves until the assistant closes the connection, or prints the client configuration. */
+export async function mcp(terminal: Terminal, flags: McpFlags): Promise<number> {
   const sdk = loadSdk();
   const folder = flags.folder === undefined ? undefined : resolve(flags.folder);
+  const files = await loadAllowed(flags.allow);
+  if (flags.printConfig) {
+    terminal.out(`${JSON.stringify(clientConfig(folder, files), null, 2)}\n`);
+    return 0;
+  }
   if (folder !== undefined) mkdirSync(folder, { recursive: true });
-  const server = mcpServer(terminal.signal, folder, sdk);
+  const server = mcpServer(terminal.signal, { folder, files }, sdk);
   const ended = new Promise<void>((end) => {
     server.onclose = end;
     process.stdin.once("end", end);

@@ -1,4 +1,5 @@
 /** A protocol on a command line: the name of one that is shipped, or a file that exports one of the user's own. */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/core/errors.ts";
 import type { OwnSystemBuilder } from "../../lib/protocols/define-protocol.ts";
@@ -7,6 +8,11 @@ import { registerProtocol } from "../../lib/protocols/registry.ts";
 import { loadUserModule } from "../../lib/study/study-file.ts";
 
 const files = new Map<string, string>();
+const allowedFiles = new AsyncLocalStorage<readonly string[]>();
+
+/** Runs `action` so that it can import only the protocol files in `paths`. */
+export const withOnlyFiles = <T>(paths: readonly string[], action: () => T): T =>
+  allowedFiles.run(paths, action);
 
 /** Any slash makes a path, and so does the ending of a module. */
 const isPath = (text: string): boolean => /[\\/]|\.[cm]?[jt]s$/.test(text);
@@ -28,6 +34,8 @@ export async function protocolArgument(text: string): Promise<string> {
       throw new UsageError(`protocols: unknown protocol "${text}"; the file of that name is ${file}`);
     return text;
   }
+  if (allowedFiles.getStore()?.includes(text) === false)
+    throw new UsageError(`${text}: this file was not listed with --allow when the server started`);
   const module = await loadUserModule(text);
   const builders = [...new Set(Object.values(module).filter(isBuilder))];
   const chosen = isBuilder(module["default"])

@@ -1,7 +1,7 @@
 /** The job arrays that simulate the parts of a study: their scripts, their submission, and the note of them in the folder. */
+
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import {
   type ArrayJob,
@@ -13,6 +13,7 @@ import {
   submitArray,
 } from "../../lib/runs/slurm.ts";
 import { inParts, journalOf } from "../../lib/study/results/parts-folder.ts";
+import { PROGRAM } from "./program-path.ts";
 
 /** A job array whose task `i` simulates part `offset + i`. */
 export interface PartsJob extends ArrayJob {
@@ -35,11 +36,6 @@ export interface Submission {
   /** Receives a line for parts that Slurm refused after it had accepted others. */
   readonly warn: (line: string) => void;
 }
-
-/** This command as nodes call it: of a checkout, or of the built package. */
-const PROGRAM = ["../protolab.mjs", "../../../scripts/protolab.mjs"]
-  .map((path) => fileURLToPath(new URL(path, import.meta.url)))
-  .find(existsSync) as string;
 
 /** Failures after which a part is requeued. Preempted parts and those of a lost node are requeued by Slurm, and not counted. */
 const RETRIES = 2;
