@@ -98,7 +98,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
     return { ...about, page };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    const note = `<p class="old-note">The results on this page are fixed. To change the values: <code>${command}</code></p>`;
+    const note = `<p class="old-note">The results on this page are fixed. To change the values, run this in a project that has Protolab installed: <code>${command}</code></p>`;
     const report = notebookReport(notebook, { folder: dirname(file), provenance: from });
     return { ...about, page: report.replace("<main>", `<main>\n${note}`), fixed: { notebook: file, why } };
   }

@@ -233,7 +233,9 @@ class RedisPlace implements RemoteExecutor {
     if (this.looks > 0) return;
     const { at } = this.words;
     if (all.length === 0)
-      this.say(`no worker is at ${at}; start some, here or elsewhere: npx protolab worker --redis ${at}`);
+      this.say(
+        `no worker is at ${at}; start some, in a project that has Protolab installed: npx protolab worker --redis ${at}`,
+      );
     else this.say(`all workers at ${at} are of another version; waiting for one of this version`);
   }
 

@@ -66,7 +66,7 @@ describe("a study by a queue in Redis", { skip: NO_REDIS }, () => {
     assert.equal(remote, rows);
     const at = redis.url.replace(":sesame@", "");
     assert.deepEqual(lines, [
-      `study: no worker is at ${at}; start some, here or elsewhere: npx protolab worker --redis ${at}`,
+      `study: no worker is at ${at}; start some, in a project that has Protolab installed: npx protolab worker --redis ${at}`,
     ]);
     assert.equal((await run(redis.url)).rows, rows); // nobody is there to work
   });

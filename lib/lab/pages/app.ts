@@ -86,7 +86,9 @@ async function run(cell: AppCell): Promise<boolean> {
   if (ran.ok !== false) return true;
   status.textContent = "Stopped at a part that failed.";
   if (isPublished)
-    complain(`A part of this notebook may need more than a browser. Run it live: ${data.command}`);
+    complain(
+      `A part of this notebook may need more than a browser. Run it in a project that has Protolab installed: ${data.command}`,
+    );
   section?.scrollIntoView({ block: "nearest" });
   return false;
 }
