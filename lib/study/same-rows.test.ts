@@ -40,7 +40,7 @@ const ROWS: Readonly<Record<string, readonly [string, string]>> = {
 const NEWER = [
   ...["requests", "answers", "refused", "unanswered", "unansweredShare", "failedShare"],
   // The balancer's autoscaler.
-  ...["machineTime", "timeAboveTarget", "scalingReversals"],
+  ...["machineTime", "serversInUse", "timeAboveTarget", "scalingReversals"],
   ...["autoscaler", "scaleTolerance", "scaleWindow", "metricAge"],
   // Killed servers, and Zab's wait before an election ends.
   ...["abort", "reconnects", "redispatch", "electionWait"],

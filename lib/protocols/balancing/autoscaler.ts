@@ -43,7 +43,6 @@ export class Autoscaler implements Scaler {
   /** An interval has ended: asks the servers how busy they were, and decides once all have answered or the next one ends. */
   look(know: Knowledge, context: BalancerContext): void {
     this.decide(know, context);
-    this.counts.pay(this.target, know.time);
     this.measured.clear();
     this.isLooking = true;
     for (const server of this.inUse) this.ask(server, context);
@@ -87,6 +86,7 @@ export class Autoscaler implements Scaler {
     if (Math.abs(seen / scaleTarget - 1) <= scaleTolerance || seen > scaleTarget !== isHigh) return;
     this.target = Math.min(servers, Math.max(1, Math.ceil((size * seen) / scaleTarget)));
     this.counts.step(this.target - size);
+    this.counts.pay(this.target, know.time);
     if (this.target > size) context.setTimer("scaled", scaleDelay);
     else this.remove(know);
   }

@@ -62,7 +62,8 @@ export class ScalingCounts {
   /** For `counts`. */
   all(now: number): Readonly<Record<string, number>> {
     const { serverSeconds, secondsAbove, reversals, servers, since } = this;
-    return { scaledSeconds: serverSeconds + servers * (now - since), secondsAbove, reversals };
+    const scaledSeconds = serverSeconds + servers * (now - since);
+    return { scaledSeconds, scalerClock: now, secondsAbove, reversals };
   }
 }
 
@@ -94,6 +95,14 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
     meaning: "servers in use or starting, times the time: machine hours; only with an autoscaler",
     addsUp: true,
     of: whenScaled("scaledSeconds"),
+  },
+  serversInUse: {
+    dimension: "one",
+    title: "servers in use",
+    meaning:
+      "mean number of servers that are in use or starting, which is the number billed; only with an autoscaler",
+    of: (nodes, seconds) =>
+      whenScaled("scaledSeconds")(nodes, seconds) / whenScaled("scalerClock")(nodes, seconds),
   },
   timeAboveTarget: {
     dimension: "time",
