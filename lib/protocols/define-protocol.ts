@@ -131,7 +131,7 @@ const CALLED = [
     "describe",
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
-  ...(["leastUtilisation", "liars", "nagle"] as const),
+  ...(["leastUtilisation", "liars", "nagle", "isBilled"] as const),
 ] as const;
 const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
 const KEYS = [

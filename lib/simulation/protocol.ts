@@ -296,6 +296,8 @@ export interface Protocol<
   recordBytes?(record: object, settings: ValuesOf<Table>): number;
   /** What a node is by its number, where they are not all alike: `router`, `server`. Machines may be stated by it. */
   role?(node: NodeId, settings: ValuesOf<Table>): string;
+  /** Whether a node is billed as a machine. By default, all are, except the roles `client`, `dispatcher`, and `router`. */
+  isBilled?(node: NodeId, settings: ValuesOf<Table>): boolean;
   /** True for a node that leads: whom faults and diagrams mean by "the leader". */
   leads?(node: Node): boolean;
   /** `changed`, where given, is the only node whose state may be another than when all of them last held. */

@@ -22,8 +22,8 @@ export interface PriceOptions {
   /** A machine of the table (`aws/c7g.large@eu-central-1`), one of your own (`prices.csv#ours`), or US dollars an hour. */
   readonly machine: string | number;
   /**
-   * Traffic between places: US dollars a GB between any two, or the region of each place (`{ Frankfurt: "aws/eu-central-1" }`).
-   * Default: free.
+   * Traffic between sites: US dollars per 10^9 bytes, or the region of each site (`{ Frankfurt: "aws/eu-central-1" }`).
+   * Sites in the same region are billed as availability zones. Default: free.
    */
   readonly traffic?: number | Readonly<Record<string, string>>;
   /** US dollars a million requests; default 0. */
@@ -32,7 +32,9 @@ export interface PriceOptions {
 
 const MACHINES = "data/prices/machines.csv";
 const TRAFFIC = "data/prices/traffic.csv";
-const GB = 1e9;
+const UNIT_BYTES = { GB: 1e9, GiB: 2 ** 30 } as const;
+/** Providers whose "GB" is 2^30 bytes. The header of the traffic table gives the sources. */
+const BILLS_PER_GIB: ReadonlySet<string> = new Set(["gcp", "azure"]);
 const WHERE = "prices";
 
 type Row = Readonly<Record<string, string>>;
@@ -93,34 +95,64 @@ export function rentedMachine(name: string): RentedMachine {
   );
 }
 
-function perByte(traffic: number | Readonly<Record<string, string>>, sites: readonly string[]): number[][] {
-  if (typeof traffic === "number")
-    return sites.map((_, from) => sites.map((_site, to) => (from === to ? 0 : traffic / GB)));
+/** A traffic price as its provider quotes it. */
+interface TrafficRate {
+  readonly dollars: number;
+  readonly unit: keyof typeof UNIT_BYTES;
+}
+
+/** Returns a function that gives the rate from one site to another. Two sites in one region are two zones. */
+function regionRates(
+  regionOf: Readonly<Record<string, string>>,
+  sites: readonly string[],
+): (from: string, to: string) => TrafficRate {
   const table = rowsOf(TRAFFIC);
-  const regions = sites.map((site) => {
-    const region = traffic[site];
-    if (region === undefined)
-      throw new UsageError(`${WHERE}: traffic must name the region of every place; ${show(site)} is missing`);
-    return region;
-  });
   const known = [...new Set(table.map((row) => `${row.cloud}/${row.from}`))];
-  for (const region of regions)
-    if (!known.includes(region)) throw unknownName(WHERE, "region", region, known);
-  return regions.map((from) =>
-    regions.map((to) => {
-      if (from === to) return 0;
-      const row = table.find(
-        (one) => `${one.cloud}/${one.from}` === from && `${one.to_cloud}/${one.to}` === to,
-      );
-      return row === undefined ? 0 : numberIn(TRAFFIC, row, "usd_per_GB") / GB;
-    }),
-  );
+  for (const site of sites) {
+    if (regionOf[site] === undefined)
+      throw new UsageError(`${WHERE}: traffic must name the region of every place; ${show(site)} is missing`);
+    if (!known.includes(regionOf[site])) throw unknownName(WHERE, "region", regionOf[site], known);
+  }
+  return (fromSite, toSite) => {
+    const [from, to] = [regionOf[fromSite], regionOf[toSite]];
+    const row = table.find(
+      (one) =>
+        `${one.cloud}/${one.from}` === from &&
+        (from === to ? one.to === "other zone" : `${one.to_cloud}/${one.to}` === to),
+    );
+    if (row === undefined) throw new DomainError(`${WHERE}: ${TRAFFIC} has no price from ${from} to ${to}`);
+    return {
+      dollars: numberIn(TRAFFIC, row, "usd_per_GB"),
+      unit: BILLS_PER_GIB.has(row.cloud) ? "GiB" : "GB",
+    };
+  };
+}
+
+function trafficPrices(
+  traffic: NonNullable<PriceOptions["traffic"]>,
+  sites: readonly string[],
+): Pick<PriceSpec, "perByte" | "trafficRates"> {
+  const rateOf =
+    typeof traffic === "number"
+      ? (): TrafficRate => ({ dollars: traffic, unit: "GB" })
+      : regionRates(traffic, sites);
+  const rates = sites.map((from) => sites.map((to) => (from === to ? null : rateOf(from, to))));
+  const quoted = rates
+    .flat()
+    .filter((rate) => rate !== null)
+    .sort((a, b) => a.dollars - b.dollars);
+  return {
+    perByte: rates.map((row) =>
+      row.map((rate) => (rate === null ? 0 : rate.dollars / UNIT_BYTES[rate.unit])),
+    ),
+    trafficRates: [...new Set(quoted.map(({ dollars, unit }) => `$${dollars} per ${unit}`))],
+  };
 }
 
 /**
  * The same system with prices: studies then measure `monthlyCost` and `costPerMillion` like any other measure.
  *
- * Machines that only pass requests on (dispatchers, routers) are not counted.
+ * Clients, load balancers, and routers are not billed. An autoscaled fleet is billed by its machine time.
  *
  * @throws UsageError for unknown machines and regions, DomainError for prices below 0
  * @example
@@ -133,7 +165,7 @@ export function withPrices(system: SystemSpec, { machine, traffic, requests = 0 
       throw new DomainError(`${WHERE}: ${name} must be >= 0 US dollars, got ${show(price)}`);
   const prices: PriceSpec = {
     machineHour,
-    ...(traffic === undefined ? {} : { perByte: perByte(traffic, system.network.sites) }),
+    ...(traffic === undefined ? {} : trafficPrices(traffic, system.network.sites)),
     ...(requests === 0 ? {} : { request: requests / 1e6 }),
   };
   return { ...system, prices };

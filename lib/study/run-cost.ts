@@ -1,36 +1,105 @@
-/** What a run costs: measures of every system that has prices. */
-import { HOURS_A_MONTH, isPriced } from "../core/prices.ts";
-import type { SystemSpec } from "../core/system.ts";
+/** Turns measured usage into a bill. Studies, sizing, and days all bill through `billOf`. */
+import { HOURS_A_MONTH, type PriceSpec } from "../core/prices.ts";
+import type { NodeId, SystemSpec } from "../core/system.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { RunResult } from "../simulation/timed/run.ts";
 import type { COSTS } from "./estimation/measures.ts";
 
-/** Machines that are paid for. */
-export function pricedMachines({ protocol, settings, network }: SystemSpec): number {
-  const { role } = protocolNamed(protocol);
-  return network.placement.filter((_, node) => isPriced(role?.(node, settings))).length;
+const SECONDS_PER_MONTH = HOURS_A_MONTH * 3600;
+const UNBILLED_ROLES: readonly (string | undefined)[] = ["client", "dispatcher", "router"];
+
+/** What a system used during some period. */
+export interface Usage {
+  readonly seconds: number;
+  /** Mean size of an autoscaled fleet. If it is undefined or NaN, every billable machine is billed. */
+  readonly serversInUse: number | undefined;
+  /** Bytes from site to site, row by row. */
+  readonly carried: ArrayLike<number>;
+  readonly requests: number;
 }
 
-/** US dollars a month for a system's machines alone; null where it has no prices. */
+/** US dollars for the period of a `Usage`. */
+export interface Bill {
+  readonly machines: number;
+  readonly total: number;
+}
+
+function unbilledNodes({ protocol, settings, network }: SystemSpec): NodeId[] {
+  const { role, isBilled } = protocolNamed(protocol);
+  return [...network.placement.keys()].filter((node) =>
+    isBilled === undefined ? UNBILLED_ROLES.includes(role?.(node, settings)) : !isBilled(node, settings),
+  );
+}
+
+/** Number of billable machines. With an autoscaler, this is the largest possible fleet. */
+export const pricedMachines = (system: SystemSpec): number =>
+  system.network.placement.length - unbilledNodes(system).length;
+
+export const isAutoscaled = ({ protocol, settings }: SystemSpec): boolean =>
+  (protocolNamed(protocol).adapts?.seconds(settings) ?? 0) > 0;
+
+/** US dollars per month for all billable machines, or null for a system without prices. */
 export const machineCost = (system: SystemSpec): number | null =>
   system.prices === undefined ? null : pricedMachines(system) * system.prices.machineHour * HOURS_A_MONTH;
 
-/** What a run of a system with prices costs; empty for others. */
+/** Bills the usage of a system. A system without prices costs nothing. */
+export function billOf(system: SystemSpec, { seconds, serversInUse, carried, requests }: Usage): Bill {
+  const { machineHour = 0, perByte = [], request = 0 } = system.prices ?? {};
+  const fleet =
+    serversInUse === undefined || Number.isNaN(serversInUse) ? pricedMachines(system) : serversInUse;
+  const machines = fleet * machineHour * (seconds / 3600);
+  const traffic = perByte.flat().reduce((sum, price, pair) => sum + price * (carried[pair] ?? 0), 0);
+  return { machines, total: machines + traffic + request * requests };
+}
+
+/** Extrapolates a run to a month. Returns no metrics for a system without prices. */
 export function costsOf(
   system: SystemSpec,
-  {
-    seconds,
-    throughput,
-    carried,
-    operations,
-  }: Pick<RunResult, "seconds" | "throughput" | "carried" | "operations">,
+  run: Pick<RunResult, "seconds" | "throughput" | "carried" | "operations" | "own">,
 ): Readonly<Partial<Record<keyof typeof COSTS, number>>> {
-  const { prices } = system;
-  if (prices === undefined || !(seconds > 0)) return {};
-  const traffic = (prices.perByte ?? [])
-    .flat()
-    .reduce((sum, price, pair) => sum + (price === 0 ? 0 : price * (carried[pair] ?? 0)), 0);
-  const requests = (prices.request ?? 0) * operations.issued;
-  const monthlyCost = (machineCost(system) ?? 0) + ((traffic + requests) / seconds) * HOURS_A_MONTH * 3600;
-  return { monthlyCost, costPerMillion: (monthlyCost / (throughput * HOURS_A_MONTH * 3600)) * 1e6 };
+  if (system.prices === undefined || !(run.seconds > 0)) return {};
+  const runsPerMonth = SECONDS_PER_MONTH / run.seconds;
+  const { total } = billOf(system, {
+    seconds: SECONDS_PER_MONTH,
+    serversInUse: run.own["serversInUse"],
+    carried: run.carried.map((bytes) => bytes * runsPerMonth),
+    requests: run.operations.issued * runsPerMonth,
+  });
+  return { monthlyCost: total, costPerMillion: (total / (run.throughput * SECONDS_PER_MONTH)) * 1e6 };
+}
+
+const rounded = (value: number, digits: number): number => Number(value.toPrecision(digits));
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+const listed = (items: readonly string[]): string => new Intl.ListFormat("en-US").format(items);
+
+function trafficText({ trafficRates: rates = [] }: PriceSpec): string {
+  if (rates.length === 0) return "traffic between sites";
+  return `traffic between sites at ${rates.length === 1 ? rates[0] : `${rates[0]} to ${rates.at(-1)}`}`;
+}
+
+/**
+ * Says in one sentence what was billed and what was not. Returns null for a system without prices.
+ *
+ * @param serversInUse the measured mean size of an autoscaled fleet
+ */
+export function billingSentence(system: SystemSpec, serversInUse = Number.NaN): string | null {
+  const { prices, protocol, settings, network } = system;
+  if (prices === undefined) return null;
+  const fleet = Number.isNaN(serversInUse)
+    ? counted(pricedMachines(system), "machine")
+    : `the machine time of ${rounded(serversInUse, 3)} of ${counted(pricedMachines(system), "autoscaled machine")} on average`;
+  const billed = [`${fleet} at $${rounded(prices.machineHour, 6)} per hour`];
+  const free: string[] = [];
+  const others = unbilledNodes(system);
+  if (others.length > 0) {
+    const roles = new Set(others.flatMap((node) => protocolNamed(protocol).role?.(node, settings) ?? []));
+    free.push(counted(others.length, "other node") + (roles.size === 0 ? "" : ` (${[...roles].join(", ")})`));
+  }
+  if (network.sites.length === 1) {
+    if (prices.perByte !== undefined) free.push("traffic, which stays within one site");
+  } else if (prices.perByte === undefined) free.push("traffic between sites");
+  else billed.push(trafficText(prices));
+  if (prices.request !== undefined)
+    billed.push(`requests at $${rounded(prices.request * 1e6, 6)} per million`);
+  return `Billed: ${listed(billed)}${free.length === 0 ? "" : `, but not ${free.join(" or ")}`}.`;
 }

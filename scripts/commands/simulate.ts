@@ -13,6 +13,7 @@ import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { readSimulateInput, type SimulateInput } from "./simulate-input.ts";
+import { billingOf } from "./simulate-prices.ts";
 import { runDecisions, runSteady, type ShownMeasure, type SimulateOutcome } from "./simulate-run.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, significant } from "./text-table.ts";
@@ -69,6 +70,7 @@ export function readWorkers(where: string, text: string | undefined): number | u
 
 function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
   const { state, reason, replications, operations, warmUp, measures, unadjusted, first } = outcome;
+  const billed = billingOf(input.system, measures);
   return {
     protocol: input.protocol.name,
     seed: input.seed,
@@ -86,6 +88,7 @@ function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
     ...outcome.requests,
     measures: Object.fromEntries(measures.map((measure) => [measure.name, measureJson(measure)])),
     ...(unadjusted === undefined ? {} : { unadjusted }),
+    ...(billed === null ? {} : { billed }),
     utilisation: { unit: "1", ...first.utilisation },
     messages: {
       unit: "1 per operation",
@@ -115,6 +118,7 @@ function perOperation({ messages, operations }: SimulateOutcome["first"]): Recor
 function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] {
   const { protocol, seed, seedChosen, used } = input;
   const { replications, operations, warmUp, state, reason, first, audits } = outcome;
+  const billed = billingOf(input.system, outcome.measures);
   const what = input.decidesOnce ? "independent decisions" : "runs";
   const dropped = warmUp === 0 ? "" : `, after ${warmUp} to warm up`;
   const length =
@@ -140,6 +144,7 @@ function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] 
     "",
     ...measureLines(outcome.measures, protocol.name, isUnstable),
     ...unadjustedLines(outcome),
+    ...(billed === null ? [] : [billed]),
     "",
     ...(input.decidesOnce ? [] : utilisationLines(first)),
     `messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`,

@@ -133,6 +133,7 @@ export const proofOfWork: Protocol<
       : node < minersOf(settings, Number.POSITIVE_INFINITY)
         ? "miner"
         : "node",
+  isBilled: (node, settings) => node >= firstMiner(settings),
   always: {
     mostWorkIsFollowed: (nodes, changed) =>
       (changed === undefined ? nodes : [changed]).every((node) =>

@@ -267,6 +267,7 @@ export const monitoring: Protocol<
   bytes: (_message, { headerBytes }) => headerBytes,
   role: (node, { managers }) =>
     ["monitor", "receiver"][node] ?? (node < FIRST_MANAGER + managers ? "manager" : "target"),
+  isBilled: (node, { managers }) => node === 0 || (node >= FIRST_MANAGER && node < FIRST_MANAGER + managers),
   always: {},
   sometimes: {
     somebodyNotified: (nodes) => nodes.some((node) => node.role === "receiver" && node.alerts > 0),

@@ -216,6 +216,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     const stated = servicesOf(settings);
     return stated[indexOf(node, firstNodes(stated))]?.name ?? "clients";
   },
+  isBilled: (node) => node > 0,
   sometimes: { somethingAnswered: (nodes) => nodes.some(({ counts }) => counts.answered > 0) },
   describe: ({ service, taken, queue, calls }) =>
     `${service.name}, ${taken} in hand, ${queue.length} waiting, ${calls.length} calls under way`,
