@@ -78,6 +78,23 @@ test("traffic between regions costs what was sent: two copies of each write by t
   assert.ok(mean > expected && mean < 1.05 * expected, `${mean}, not ${expected} and some headers`);
 });
 
+test("an autoscaled fleet competes by its machine time, not by its largest size", async () => {
+  const fleets = study<{ servers: number; fleet: string }>({
+    system: ({ servers, fleet }) =>
+      balancer({
+        ...{ network: networks.lan({ nodes: servers + 1, rtt: 0 }), serviceTime: 0.05 },
+        ...(fleet === "autoscaled" ? { autoscaler: "kubernetes", scaleFrom: 2 } : {}),
+      }),
+    workload: workload.poisson(20),
+  });
+  // Ten fixed servers cost $365. The autoscaler keeps two servers at twice the price, which cost $146.
+  const { answer, cost } = await fleets.smallest(
+    { servers: [10, 11], fleet: { values: ["fixed", "autoscaled"] } },
+    { ...quiet, meet: "clientLatency <= 1 s", price: ({ fleet }) => (fleet === "fixed" ? 0.05 : 0.1) },
+  );
+  assert.deepEqual([answer?.fleet, cost?.perMonth.toFixed(0)], ["autoscaled", "146"]);
+});
+
 thorough(
   "a dead server is taken out by health checks: within ten seconds the target holds again",
   async () => {

@@ -4,13 +4,15 @@
  * Machines have a price before anything is simulated. So a combination is asked first whether it meets the targets for less than the best
  * so far, at the highest number that would still be cheaper; most end with that one simulation.
  */
-import { machineCost } from "../run-cost.ts";
+import { isAutoscaled, machineCost } from "../run-cost.ts";
 import type { SizingAnswer } from "./answer.ts";
 import { decide, type Question, type Run } from "./decide.ts";
 
-/** US dollars a month for the machines of a candidate. */
-const costOf = ({ from, points }: Question, index: number): number =>
-  machineCost(from.systemAt(points[index])) ?? 0;
+/** Lower bound on a candidate's cost in US dollars per month. An autoscaled fleet has none until it is simulated. */
+function costOf({ from, points }: Question, index: number): number {
+  const system = from.systemAt(points[index]);
+  return isAutoscaled(system) ? 0 : (machineCost(system) ?? 0);
+}
 
 /** A question about the candidates that cost less than a sum: the first ones, as more machines cost more. */
 function below(question: Question, most: number): Question | null {
