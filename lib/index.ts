@@ -122,6 +122,7 @@ export * from "./core/special.ts";
 export * from "./core/system.ts";
 export type * from "./core/trace.ts";
 export * from "./core/units.ts";
+export type { Warning, WarningKind } from "./core/warning.ts";
 export * from "./core/workloads.ts";
 // Evidence: published tables and the grid of policies
 export { type PolicyGridOptions, policyGrid } from "./evidence/policies/policy-grid.ts";
@@ -309,6 +310,8 @@ export * from "./statistics/verdict.ts";
 export * from "./statistics/warm-up.ts";
 export { claim } from "./study/claim.ts";
 export * from "./study/day/simulate-day.ts";
+export type { Bottleneck } from "./study/diagnosis/diagnose.ts";
+export type { LoadState } from "./study/diagnosis/state.ts";
 export { balancerTheory } from "./study/estimation/balancer-theory.ts";
 export type {
   ComparableModel,
@@ -324,7 +327,6 @@ export {
   quantileLabel,
   quantileOfLabel,
 } from "./study/estimation/measures.ts";
-export type { LoadState } from "./study/estimation/steadiness.ts";
 export type { JobOptions, JobProgress } from "./study/job-options.ts";
 export type { RunOptions, RunSettings, WarmUp } from "./study/options.ts";
 export type { DesignComparison } from "./study/paired/design-answer.ts";

@@ -15,3 +15,9 @@ export const serviceOf = (settings: object): Distribution => {
     lawOfSetting(settings as never, "serviceTime") ?? serviceLaw(Number(serviceTime), Number(serviceScv))
   );
 };
+
+/**
+ * Seconds that stand for a service time when choosing the length of a run. A warm-up of three such times outlasts
+ * nearly all of the first requests, also if the distribution has a long tail.
+ */
+export const stayOf = (service: Distribution): number => Math.max(service.mean, service.quantile(0.99) / 2);

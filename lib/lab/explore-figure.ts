@@ -1,6 +1,7 @@
 /** The chart of Explore: what the formula says at each rate, and what was simulated. */
 import { seriesFigure } from "../charts/series-figure.ts";
 import { svgWithTips } from "../charts/static-svg.ts";
+import { mergeWarnings, warningMessages } from "../study/diagnosis/warning-text.ts";
 import type { Curve } from "./explore-study.ts";
 import { type ExploreState, measureOf } from "./explore-table.ts";
 import type { ExploredPoint } from "./messages.ts";
@@ -32,12 +33,14 @@ export function exploreFigure(
   const told = system.knobs.map(
     ({ name, label, choices }) => choices?.[values[name]] ?? `${label.toLowerCase()} ${values[name]}`,
   );
+  const labeled = points.map(({ rate, warnings = [] }) => ({ label: `${rate}/s`, warnings }));
   const words = titled
     ? { title: system.question, subtitle: told.join(", "), note: `seed ${seed}; drawn by Protolab` }
     : { title: false as const };
   return svgWithTips(
     seriesFigure({
       ...words,
+      ...(titled ? { warning: warningMessages(mergeWarnings(labeled), 1) } : {}),
       x: { name: "rate", dimension: "rate" },
       y: { name: measureOf(state), dimension: "time" },
       series: [{ ...(steady.length > 0 ? { simulated: steady } : {}), model }],

@@ -52,7 +52,12 @@ async function simulate(id: number, state: ExploreState): Promise<void> {
     const simulated = value == null ? null : { mean: value.mean, low: value.low, high: value.high };
     // Short runs may not outlast a slow disk's first writes: that says nothing about the system.
     if (i === 0 && simulated === null) continue;
-    self.postMessage({ is: "point", id, point: { rate, simulated, model: prediction, error, verdict } });
+    const warnings = i === 0 ? [] : row.warnings;
+    self.postMessage({
+      is: "point",
+      id,
+      point: { rate, simulated, model: prediction, error, verdict, warnings },
+    });
   }
   self.postMessage({ is: "done", id });
 }

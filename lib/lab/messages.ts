@@ -1,5 +1,7 @@
 /** What pages, their workers and the server say to one another. */
+
 import type { SpaceTime } from "../core/trace.ts";
+import type { Warning } from "../core/warning.ts";
 import type { Verdict } from "../statistics/verdict.ts";
 
 /** What is broken in a run that is watched. Seconds from the start of the run. */
@@ -13,6 +15,7 @@ export interface WatchedFault {
 
 /** A simulated point. Seconds and operations a second. */
 export interface ExploredPoint {
+  readonly warnings?: readonly Warning[];
   readonly rate: number;
   /** null where the system does not keep up. */
   readonly simulated: { readonly mean: number; readonly low: number; readonly high: number } | null;

@@ -132,6 +132,7 @@ const CALLED = [
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
   ...(["leastUtilisation", "liars", "nagle", "isBilled"] as const),
+  ...(["demands", "callsPerRequest", "resources", "nodeClass"] as const),
 ] as const;
 const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
 const KEYS = [

@@ -51,6 +51,8 @@ export interface OwnMeasure {
   readonly moment?: Moment;
   /** Instead of counts: values one by one, by `context.began`, `ended` and `observed`. They have percentiles, as latencies do. */
   readonly isObserved?: boolean;
+  /** True if it counts work that was lost after clients saw it succeed. A result warns if it is above 0. */
+  readonly isLoss?: boolean;
 }
 
 /**

@@ -11,6 +11,7 @@ import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { RandomStream, RandomStreams } from "../core/random.ts";
 import type { NodeId } from "../core/system.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
+import type { Capacity } from "./capacity.ts";
 import type { KeptClocks } from "./kept-clocks.ts";
 import type { CountedAt, Counts, OwnMeasure } from "./own-measures.ts";
 import type { Settling } from "./settling.ts";
@@ -202,7 +203,8 @@ export interface Protocol<
   Message extends MessageShape,
   Durable = object,
   Rules = unknown,
-> extends Settling<ValuesOf<Table>> {
+> extends Settling<ValuesOf<Table>>,
+    Capacity<ValuesOf<Table>, Node> {
   readonly name: string;
   readonly title: string;
   readonly source: string;

@@ -8,7 +8,7 @@ import { cpu } from "../core/machines.ts";
 import { networks } from "../core/networks.ts";
 import { type WorkloadOptions, workload } from "../core/workloads.ts";
 import { raft } from "../protocols/builders.ts";
-import type { LoadState } from "./estimation/steadiness.ts";
+import type { LoadState } from "./diagnosis/state.ts";
 import { study } from "./study.ts";
 
 /** The leader takes in a request and an answer of each follower but the one it need not wait for: some 319 a second. */

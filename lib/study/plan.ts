@@ -36,6 +36,8 @@ export interface PointPlan {
   readonly operations: number;
   /** Operations issued before; null until pilots have told. */
   readonly warmUp: number | null;
+  /** Virtual seconds before which nothing is measured, however many operations were issued. */
+  readonly warmUpUntil?: number;
 }
 
 /** How a study makes a system and a load from a point. */

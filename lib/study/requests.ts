@@ -40,6 +40,10 @@ export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
   };
 }
 
+/** Fraction of the requests that were rejected or got no reply. */
+export const lostShare = ({ requests, answers }: RequestCounts): number =>
+  requests === 0 ? 0 : (requests - answers) / requests;
+
 /** Whether a fault is in force from some time on until the end of the run. */
 export const neverEnds = ({ when }: FaultSpec): boolean =>
   when.times === "scheduled" && when.lasts === null && when.until === null;
@@ -75,6 +79,15 @@ export function sharesText({ requests, refused, unanswered }: RequestCounts): st
     ...(refused > 0 ? [`${percent(refused / requests)} were refused`] : []),
   ].join(", ");
 }
+
+/** Describes lost requests. */
+export const lossMessage = (counts: RequestCounts): string =>
+  `of the requests ${sharesText(counts)}${LOSS_ENDING}`;
+
+const LOSS_ENDING = "; latencies are those of the others";
+
+/** Whether a message comes from `lossMessage`. A text that states the lost fraction itself can skip it. */
+export const isRequestLoss = (message: string): boolean => message.endsWith(LOSS_ENDING);
 
 /** Whether too many requests were not served for a mean, or for a quantile: the slowest 1 % are not known if 1 % never ended. */
 export function isIncomplete(unserved: number, { statistic }: Pick<MeasureReference, "statistic">): boolean {

@@ -20,3 +20,7 @@ export function spanText(low: number, high: number, dimension: Dimension): strin
   const [number, unit] = from.split(" ");
   return unit !== undefined && to.endsWith(` ${unit}`) ? `${number} to ${to}` : `${from} to ${to}`;
 }
+
+/** Formats an interval of a fraction: "12% to 15%". */
+export const percentSpan = (low: number, high: number): string =>
+  `${spanText(100 * low, 100 * high, "one").replace(" to ", "% to ")}%`;

@@ -53,7 +53,7 @@ export async function difference(terminal: Terminal, name: string, flags: Differ
   );
   progress.end();
   if (flags.json) terminal.out(`${JSON.stringify(found, null, 2)}\n`);
-  else terminal.out(`${found}\n\n${found.table()}\n`);
+  else terminal.out(`${found.sentences().join("\n")}\n\n${found.table()}\n`);
   return 0;
 }
 

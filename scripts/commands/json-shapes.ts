@@ -12,6 +12,10 @@ export type JsonShape = readonly [when: string, shape: string];
 const INTERVAL = "mean, low, high, halfWidth, level, n";
 const QUANTILES = `quantiles: { LABEL: { ${INTERVAL} } }`;
 
+const WARNINGS = "warnings: [{ kind, message }]";
+const BOTTLENECK = `bottleneck: { resource, utilization: { ${INTERVAL} }, demand }`;
+const DIAGNOSIS = `${WARNINGS}, ${BOTTLENECK}, unfinished: { MEASURE }`;
+
 const MODEL =
   "{ name, title, cites: [], assumes: [], ignores: [], readsSystem, protocols: [], inputs: [{ name, symbol, unit, meaning, domain, default }], " +
   "between: [{ name, symbol, unit, meaning }], outputs: [{ name, symbol, unit, meaning }], requires: [], stable: [], " +
@@ -23,14 +27,14 @@ const PROTOCOL =
   "measures: [{ name, unit, title, meaning }] }";
 
 const SIMULATED =
-  "{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, replications, " +
+  `{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, ${DIAGNOSIS}, replications, ` +
   `operations, warmUp, precisionReached, requests, answers, refused, unanswered, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
   "utilisation: { unit, cpu: [], egress: [], ingress: [], disk: [] }, messages: { unit, perOperation, byKind: { KIND } }, " +
   "audits: { checked, hold, laws: [] }, seen: [], outcome: { NAME } }";
 
 const MEASURES = `{ MEASURE: { ${INTERVAL}, ${QUANTILES} } }`;
 const ROW =
-  `{ point: { PARAMETER }, key, state, reason, measures: ${MEASURES}, transient: ${MEASURES}, replications, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, ` +
+  `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, ` +
   "warmUp, precisionReached, ended: { ok, failed, unknown }, requests, answers, refused, unanswered, " +
   "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, notRepresented: [] }], " +
   "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], " +
@@ -92,14 +96,14 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       `{ text, effects: [{ parameter, measure, from: ${RANGE_END}, to: ${RANGE_END}, swing: { ${INTERVAL} } }], ` +
         `together: { lowest: ${CORNER}, highest: ${CORNER} }, ` +
         `shares: [{ parameter, firstOrder: { ${INTERVAL} }, total: { ${INTERVAL} } }], ` +
-        "at: { PARAMETER }, models: [], level, seed }",
+        `at: { PARAMETER }, models: [], ${WARNINGS}, level, seed }`,
     ],
   ],
   difference: [
     [
       "",
-      `{ text, designs: [{ design, state, reason, replications, measures: { MEASURE: { ${INTERVAL} } } }], ` +
-        `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], level, seed }`,
+      `{ text, designs: [{ design, state, reason, replications, goodput: { ${INTERVAL} }, lost, ${BOTTLENECK}, ${WARNINGS}, measures: { MEASURE: { ${INTERVAL} } } }], ` +
+        `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], ${WARNINGS}, level, seed }`,
     ],
   ],
   day: [

@@ -85,7 +85,9 @@ export async function sensitivity(
   const file = flags.out === undefined ? undefined : await answer.plot().save(flags.out);
   if (flags.json) terminal.out(`${JSON.stringify(answer, null, 2)}\n`);
   else
-    terminal.out(`${[answer, "", answer.table(), ...(file === undefined ? [] : ["", file])].join("\n")}\n`);
+    terminal.out(
+      `${[answer.headline, "", answer.table(), ...(file === undefined ? [] : ["", file])].join("\n")}\n`,
+    );
   return 0;
 }
 

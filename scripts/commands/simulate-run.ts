@@ -9,6 +9,9 @@ import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
 import { LatencyHistogram } from "../../lib/statistics/histogram.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "../../lib/statistics/interval.ts";
 import { sectionedQuantile } from "../../lib/statistics/quantiles.ts";
+import { floodOf, overloadText } from "../../lib/study/diagnosis/demand.ts";
+import { causes } from "../../lib/study/diagnosis/silence.ts";
+import { hasMeans } from "../../lib/study/diagnosis/state.ts";
 import { meanInterval } from "../../lib/study/estimation/estimates.ts";
 import {
   LATENCIES,
@@ -18,17 +21,14 @@ import {
   momentsAmong,
   quantileLabel,
 } from "../../lib/study/estimation/measures.ts";
-import { causes } from "../../lib/study/estimation/silence.ts";
-import { hasMeans, knownOverload } from "../../lib/study/estimation/steadiness.ts";
-import { isFlooded } from "../../lib/study/full-load.ts";
 import { type RunOptions, readRunOptions } from "../../lib/study/options.ts";
 import { horizonOf, longestRun } from "../../lib/study/plan.ts";
 import { pointKey } from "../../lib/study/points.ts";
 import {
   countRequests,
   type EndedRequests,
+  lossMessage,
   type RequestCounts,
-  sharesText,
 } from "../../lib/study/requests.ts";
 import type { StudyRow } from "../../lib/study/results/row.ts";
 import { study } from "../../lib/study/study.ts";
@@ -46,7 +46,7 @@ export interface ShownMeasure {
 }
 
 /** What a simulation came to. */
-export interface SimulateOutcome {
+export interface SimulateOutcome extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished"> {
   /** `steady`, or why there is no mean to claim; `decided` for runs that end. */
   readonly state: string;
   readonly reason: string | null;
@@ -104,9 +104,11 @@ export async function runSteady(
   };
   const { progress: _, ...stated } = options;
   const asked = hasClients(workload);
-  const flood = asked && isFlooded(system, workload) ? knownOverload({ system, workload }) : null;
+  const flood = floodOf(system, workload);
   if (flood !== null)
-    throw new UsageError(`simulate ${protocol.name}: rate must be one that can be served: ${flood.reason}`);
+    throw new UsageError(
+      `simulate ${protocol.name}: rate must be one that can be served: ${overloadText(flood)}`,
+    );
   const result = await study({ system, ...(asked ? { workload } : {}), name: protocol.name }).run(stated);
   progress.end();
   const [row] = result.rows;
@@ -125,6 +127,9 @@ export async function runSteady(
   return {
     state: row.state,
     reason: row.reason,
+    warnings: row.warnings,
+    bottleneck: row.bottleneck,
+    unfinished: row.unfinished,
     replications: row.replications,
     operations: row.operations,
     warmUp: row.warmUp,
@@ -221,8 +226,13 @@ export async function runDecisions(
     latency("clientLatency", samples.clientLatency),
   ].filter((measure): measure is ShownMeasure => measure !== null);
   const requests = countRequests(ended);
+  const { state, reason } = stateOf(requests, latencies.length > 0, system);
   return {
-    ...stateOf(requests, latencies.length > 0, system),
+    state,
+    reason,
+    warnings: reason === null ? [] : [{ kind: "losses", message: reason }],
+    bottleneck: null,
+    unfinished: {},
     replications: done,
     operations,
     warmUp,
@@ -262,8 +272,7 @@ function stateOf(
   if (!isDecided)
     return { state: "no answers", reason: ["no operation ended ok", ...causes(system)].join("; ") };
   if (requests.answers === requests.requests) return { state: "decided", reason: null };
-  const reason = `of the requests ${sharesText(requests)}; latencies are those of the others`;
-  return { state: "partly answered", reason };
+  return { state: "partly answered", reason: lossMessage(requests) };
 }
 
 /** Sections of replications, each long enough for a quantile: see `sectionedQuantile`. */

@@ -5,8 +5,11 @@ import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
 import { readPlace } from "../../lib/runs/place-name.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
+import { warningSentences } from "../../lib/study/diagnosis/warning-text.ts";
 import { GENERAL_NAMES, isCountedShare } from "../../lib/study/estimation/measures.ts";
+import { isRequestLoss } from "../../lib/study/requests.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../lib/study/results/result-table.ts";
+import { percentSpan } from "../../lib/study/span-text.ts";
 import { withoutIdleDefaults } from "./idle-defaults.ts";
 import { inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
@@ -81,6 +84,9 @@ function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
     workload: input.workload,
     state,
     reason,
+    warnings: outcome.warnings,
+    bottleneck: outcome.bottleneck,
+    unfinished: outcome.unfinished,
     replications,
     operations,
     warmUp,
@@ -141,11 +147,16 @@ function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] 
     ...(steady ? [] : [`${state}: ${reason ?? ""}`, ...depends]),
     ...requestLines(outcome.requests),
     ...missedLines(outcome),
+    ...warningSentences(
+      outcome.warnings.filter(({ message }) => message !== reason && !isRequestLoss(message)),
+      Number.POSITIVE_INFINITY,
+    ),
     "",
     ...measureLines(outcome.measures, protocol.name, isUnstable),
     ...unadjustedLines(outcome),
     ...(billed === null ? [] : [billed]),
     "",
+    ...bottleneckLines(outcome),
     ...(input.decidesOnce ? [] : utilisationLines(first)),
     `messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`,
     `all ${audits} self-checks passed`,
@@ -234,6 +245,12 @@ function spanText(interval: Interval, dimension: Dimension): string {
   const number = (value: number): string => significant(value / unit.factor, 4);
   const suffix = unit.unit === "" || unit.unit === SI_UNIT.one ? "" : ` ${unit.unit}`;
   return `${number(interval.mean)}${suffix} (${number(interval.low)} to ${number(interval.high)})`;
+}
+
+function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
+  if (!bottleneck?.utilization) return [];
+  const { low, high } = bottleneck.utilization;
+  return [`bottleneck: ${bottleneck.resource}, ${percentSpan(low, high)} busy`];
 }
 
 /** More nodes than this are told together. */

@@ -87,7 +87,14 @@ export function readStoredResult(path: string): StudyResult {
   checkColumns(join(folder, "columns.json"));
   const { workers, started, ended } = provenanceOf(folder);
   const measures = stored.settings.measures.map((text) => readMeasure(path, text));
-  return new StudyResult(studyOf(stored), stored.rows, {
+  // Earlier versions stored no diagnosis.
+  const rows = stored.rows.map((row) => ({
+    ...row,
+    warnings: row.warnings ?? [],
+    bottleneck: row.bottleneck ?? null,
+    unfinished: row.unfinished ?? {},
+  }));
+  return new StudyResult(studyOf(stored), rows, {
     complete: stored.complete,
     points: stored.points,
     settings: { ...stored.settings, measures, warmUp: readWarmUpText(stored.settings.warmUp), workers },

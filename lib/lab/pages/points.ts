@@ -1,5 +1,6 @@
 /** The simulated points in words: one line for all, and a table for those who do not see the chart or want its numbers. */
 import { formatQuantity } from "../../core/units.ts";
+import { mergeWarnings, warningSentences } from "../../study/diagnosis/warning-text.ts";
 import { type ExploreState, measureOf, TOLERANCE } from "../explore-table.ts";
 import type { ExploredPoint } from "../messages.ts";
 import { element } from "./dom.ts";
@@ -15,7 +16,9 @@ export function verdictLine(points: readonly ExploredPoint[], count: number): st
   });
   const rest = others.length === 0 ? "" : `; ${others.join(", ")}`;
   const under = points.length < count ? `, ${count - points.length} still running` : "";
-  return `Formula and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${under}.`;
+  const labeled = points.map(({ rate, warnings = [] }) => ({ label: rateText(rate), warnings }));
+  const warnings = ["", ...warningSentences(mergeWarnings(labeled), 1)].join(" ");
+  return `Formula and simulation agree at ${agreeing} of ${points.length} rates, ${within}${rest}${under}.${warnings}`;
 }
 
 export const rateText = (rate: number): string => `${rate.toLocaleString("en")} 1/s`;

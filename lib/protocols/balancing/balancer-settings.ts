@@ -1,7 +1,7 @@
 /** Settings of a balancer, and which of them have an effect only together with others. */
 import { DomainError } from "../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../core/parameters.ts";
-import type { ServedLoad, SystemFacts } from "../../simulation/protocol.ts";
+import type { SystemFacts } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { refuseOtherNodes } from "../parts/role-counts.ts";
 import { countSetting, serviceScvSetting, timeSetting } from "../setting-shapes.ts";
@@ -176,22 +176,6 @@ export function deriveBalancer(given: BalancerSettings, { nodes }: SystemFacts):
     choices: isOnly && given.choices === balancerParameters.choices.default ? 1 : given.choices,
     information: given.information === "default" ? usual : given.information,
   };
-}
-
-/** Policies that give every server as many requests, however fast it is. */
-const EVEN = ["random", "round-robin"];
-
-/**
- * Utilisation of the busiest server at least: every request is served once at each of `fanOut` servers, whatever copies and retries add.
- */
-export function busiestServer(s: BalancerSettings, { rates, keys }: ServedLoad): number | null {
-  if (s.queueLimit > 0 || s.inFlightLimit > 0) return null;
-  const work = (rates.reduce((sum, rate) => sum + rate, 0) * s.fanOut * s.serviceTime) / s.workers;
-  const speeds = Array.from({ length: s.servers }, (_, server) => (server < s.fastServers ? s.fastSpeed : 1));
-  if (EVEN.includes(s.policy)) return work / s.servers / Math.min(...speeds);
-  // The fastest are all that is used where there are fewer keys than servers.
-  const used = s.policy === "hash-affinity" ? speeds.sort((a, b) => b - a).slice(0, keys) : speeds;
-  return work / used.reduce((sum, speed) => sum + speed, 0);
 }
 
 function demand(holds: boolean, rule: string, got: unknown): void {

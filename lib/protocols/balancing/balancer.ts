@@ -14,11 +14,11 @@ import { serviceOf } from "../../core/service-law.ts";
 import { atLeastOnePer, partOf } from "../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { busiestShare, refusedShare } from "../measure-shapes.ts";
+import { balancerCapacity } from "./balancer-capacity.ts";
 import type { BalancerMessage } from "./balancer-messages.ts";
 import {
   type BalancerTable,
   balancerParameters,
-  busiestServer,
   checkBalancer,
   deriveBalancer,
 } from "./balancer-settings.ts";
@@ -76,7 +76,7 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
       ...(policy === "random" && dispatchers === 1 && workers === 1 ? { choice: own.stream("policy") } : {}),
     };
   },
-  leastUtilisation: busiestServer,
+  ...balancerCapacity,
   adapts: scalingTime,
   entry: "any",
   refuses: true,

@@ -74,6 +74,11 @@ export class ServiceStation<Job extends object> {
     return this.busy;
   }
 
+  /** Jobs beyond the number of servers, and the busy seconds of an average server: what `resources` reports. */
+  get load(): { readonly waiting: number; readonly busy: number } {
+    return { waiting: Math.max(0, this.length - this.servers), busy: this.busy / this.servers };
+  }
+
   /** A job that needs `work` seconds of a server comes in. Ranks count only with priorities; the lowest is served first. */
   arrive(job: Job, work: number, rank: number, node: StationHost): void {
     const now = this.reckon(node);

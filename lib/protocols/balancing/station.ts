@@ -13,7 +13,8 @@
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../core/parameters.ts";
-import { serviceLaw, serviceOf } from "../../core/service-law.ts";
+import { serviceLaw, serviceOf, stayOf } from "../../core/service-law.ts";
+import type { Demand } from "../../simulation/capacity.ts";
 import { perOther } from "../../simulation/own-measures.ts";
 import type { Context, NodeId, Operation, Protocol, ServedLoad } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
@@ -108,14 +109,15 @@ function leave(operation: Operation, home: NodeId, served: boolean, ctx: Ctx): v
 }
 
 /** Utilisation of the busiest station: clients ask some, and `onward` passes on from each to the next, round and round. */
-function busiestStation(settings: Settings, { rates, reads }: ServedLoad): number | null {
+function busiestStation(settings: Settings, { rates, reads }: ServedLoad): Demand[] {
   const { serviceTime, readTime, servers, places, onward } = settings;
-  if (places > 0) return null;
   const mean = reads * (readTime || serviceTime) + (1 - reads) * serviceTime;
   const visits = rates.map((_, node) =>
     rates.reduce((sum, __, back) => sum + (rates.at(node - back) ?? 0) * onward ** back, 0),
   );
-  return (Math.max(...visits) * mean) / (1 - onward ** rates.length) / servers;
+  const utilization = (Math.max(...visits) * mean) / (1 - onward ** rates.length) / servers;
+  const resource = rates.length === 1 ? "station" : "busiest station";
+  return [{ resource, utilization, isBounded: places > 0, isConstant: settings.serviceScv === 0 }];
 }
 
 /** Refuses what cannot be, and settings that could not move the result. */
@@ -162,7 +164,9 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     settings.serviceTime === 0 || settings.readTime > 0 || settings.onward > 0
       ? null
       : { law: serviceOf(settings), random: streams.stream("protocol"), servers: settings.servers },
-  leastUtilisation: busiestStation,
+  demands: busiestStation,
+  resources: ({ station: here }) => [{ name: "station", ...here.load }],
+  stay: (settings) => stayOf(serviceOf(settings)),
   entry: "any",
   refuses: true,
   boot: ({ settings }) => ({

@@ -16,6 +16,7 @@ import { type Counts, observed, partOf, perOther } from "../../simulation/own-me
 import type { Context, Operation, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting, type SettingWithDefault, timeSetting } from "../setting-shapes.ts";
+import { gpuDemand } from "./llm-demands.ts";
 import { type LlmRequest, LlmServer } from "./llm-server.ts";
 import type { SharedPart } from "./prefix-memory.ts";
 
@@ -162,6 +163,11 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   latencyTitle: "time to the whole answer",
   // An answer of six times the mean length, by steps of twice their least time.
   stay: ({ answer, stepBase }) => 12 * distributionFrom(answer).mean * stepBase,
+  demands: gpuDemand,
+  callsPerRequest: () => 1,
+  resources: (node) =>
+    node.role === "server" ? [{ name: "GPU", waiting: node.waiting.length, batches: true }] : [],
+  nodeClass: (node) => (node === 0 ? "router" : "server"),
   parameters,
   defaults: { nodes: 2, rate: "5 1/s", keys: 1, bandwidth: "none" },
   entry: "any",

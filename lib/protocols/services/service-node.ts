@@ -1,6 +1,7 @@
 /** A server of a service: workers that go through the steps of each request. */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { callsOf, type Service, type ServiceStep } from "../../core/service-graph.ts";
+import type { ResourceState } from "../../simulation/capacity.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import type { Part } from "../parts/part.ts";
@@ -75,6 +76,13 @@ export class ServiceNode {
   /** Seconds of workers that were taken, by now. */
   heldSeconds(now: number): number {
     return this.service.async ? this.workers.busySeconds : this.held + this.taken * (now - this.since);
+  }
+
+  /** The pools of this server, for the diagnosis. */
+  resources(now: number): ResourceState[] {
+    const { workers } = this.service;
+    const waiting = this.queue.length + Math.max(0, this.workers.length - workers);
+    return [{ name: "worker pool", waiting, busy: this.heldSeconds(now) / workers }];
   }
 
   /** A request comes, from a client or another service; `patience` is −1 where its caller's is not known. */

@@ -24,6 +24,7 @@ import { headerBytesSetting } from "../consensus/settings.ts";
 import type { PartAnswer } from "../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../parts/with-parts.ts";
 import { cacheFill } from "./key-cache.ts";
+import { serviceDemands, servicesStay } from "./service-demands.ts";
 import { OF_CLIENT, ServiceNode } from "./service-node.ts";
 import { innerOf, STORES, seatsOf, settingsOfStore, storesAmong } from "./stores.ts";
 import { KINDS, type Spent } from "./task.ts";
@@ -170,6 +171,10 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
         step.kind === "cache" ? cacheFill(servers * Math.min(step.entries, keys), rate * step.expires) : [],
       ),
     ),
+  stay: (settings) => servicesStay(servicesOf(settings)),
+  demands: (settings, load) => serviceDemands(servicesOf(settings), load),
+  callsPerRequest: () => 1,
+  resources: (node, now) => (node.service === CLIENTS || node.door !== null ? [] : node.resources(now)),
   answers: "none",
   entry: "any",
   refuses: true,

@@ -14,6 +14,7 @@ import type { Operation } from "../protocol.ts";
 import { CallAnswers } from "./call-answers.ts";
 import { renewed } from "./event-slots.ts";
 import { type HistoryRecorder, type HistoryRow, OK } from "./history.ts";
+import { type ArrivalParts, SAMPLED_AT } from "./load-watch.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { RoleSource } from "./role-source.ts";
 import { SamplePath } from "./sample-path.ts";
@@ -42,6 +43,7 @@ export interface Place {
 }
 
 const FIRST_CAPACITY = 256;
+const PARTS = 8;
 
 export class Clients {
   readonly places: readonly Place[];
@@ -75,7 +77,17 @@ export class Clients {
   private placeAt = new Int32Array(FIRST_CAPACITY);
   private userAt = new Int32Array(FIRST_CAPACITY);
   private free: number[] = Array.from({ length: FIRST_CAPACITY }, (_, i) => FIRST_CAPACITY - 1 - i);
-  private readonly warmUp: number;
+  /** Id of the first measured request. It advances until `warmUpUntil` has passed. */
+  warmUp: number;
+  /** Called when the run's load should be sampled. */
+  onSample: ((time: number) => void) | null = null;
+  /** Ids of the requests at which to sample, and the next id that needs attention. */
+  private sampleIds: number[] = [];
+  private nextMark: number;
+  private readonly warmUpUntil: number;
+  /** Sum of latencies and number of successes in each eighth of the measured requests. */
+  private readonly partSeconds = new Float64Array(PARTS);
+  private readonly partCounts = new Float64Array(PARTS);
   private readonly measured: number;
   private readonly history: HistoryRecorder | null;
   private readonly completion: Completion | null;
@@ -90,12 +102,16 @@ export class Clients {
     streams: RandomStreams,
     options: {
       readonly warmUp: number;
+      /** Seconds before which no request is measured. */
+      readonly warmUpUntil?: number;
       readonly measured: number;
       readonly history: HistoryRecorder | null;
       readonly completion: Completion | null;
     },
   ) {
     this.warmUp = options.warmUp;
+    this.nextMark = options.warmUp;
+    this.warmUpUntil = options.warmUpUntil ?? 0;
     this.measured = options.measured;
     this.measuredLeft = options.measured;
     this.history = options.history;
@@ -140,7 +156,7 @@ export class Clients {
     this.reaches[handle] = Number.POSITIVE_INFINITY;
     this.lastInvoked = time;
     this.path.arrive(time);
-    if (id === this.warmUp) this.beginMeasuring(time);
+    if (id === this.nextMark) this.mark(id, time);
     return operation;
   }
 
@@ -222,11 +238,45 @@ export class Clients {
     const index = operation.id - this.warmUp;
     if (index < 0 || index >= this.measured) return;
     this.measuredLeft--;
+    if (outcome === OK) {
+      const part = ((index * PARTS) / this.measured) | 0;
+      this.partSeconds[part] += latency;
+      this.partCounts[part]++;
+    }
     if (this.completion !== null) this.completion(commitLatency, latency, isRead, outcome, this.attribution);
     if (this.ofRole !== null && outcome === OK) this.ofRole(operation.role ?? "", latency);
   }
 
+  /** Latencies and losses of the measured requests, in the order in which they were sent. */
+  get byArrival(): ArrivalParts {
+    const { measured, partSeconds, partCounts } = this;
+    const firstOf = (part: number): number => Math.ceil((part * measured) / PARTS);
+    return {
+      latency: Array.from(partCounts, (count, part) => (count === 0 ? 0 : partSeconds[part] / count)),
+      lost: Array.from(partCounts, (count, part) => {
+        const size = firstOf(part + 1) - firstOf(part);
+        return size === 0 ? 0 : 1 - count / size;
+      }),
+    };
+  }
+
+  /** Ends the warm-up or takes a sample. Keeping both behind one comparison keeps `issue` fast. */
+  private mark(id: number, time: number): void {
+    if (time < this.warmUpUntil) {
+      this.warmUp = id + 1;
+      this.nextMark = id + 1;
+      return;
+    }
+    if (id === this.warmUp) this.beginMeasuring(time);
+    while (this.sampleIds[0] === id) {
+      this.sampleIds.shift();
+      this.onSample?.(time);
+    }
+    this.nextMark = this.sampleIds[0] ?? -1;
+  }
+
   private beginMeasuring(time: number): void {
+    this.sampleIds = SAMPLED_AT.map((fraction) => this.warmUp + Math.floor(fraction * (this.measured - 1)));
     this.measuredFrom = time;
     for (const end of this.earlyEnds) if (end >= time) this.endedInWindow++;
     this.earlyEnds = [];

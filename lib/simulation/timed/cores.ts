@@ -103,6 +103,11 @@ export class Cores {
     return true;
   }
 
+  /** Number of jobs that wait for a core of a node. */
+  waitingAt(node: number): number {
+    return this.queues[node].length - this.heads[node];
+  }
+
   wait(node: number, slot: number): void {
     this.queues[node].push(slot);
   }

@@ -42,6 +42,9 @@ export class Disk {
   end = -1;
   /** Writes take so many times as long. */
   factor = 1;
+  /** Seconds spent transferring bytes: in all writes so far, and in the last one. */
+  private transfer = 0;
+  private lastTransfer = 0;
   private current: Held[] = [];
   private waiting: Waiting[] = [];
   private readonly fsync: Distribution;
@@ -83,12 +86,26 @@ export class Disk {
     for (const held of this.current) held.begun = start;
     this.end = start + time;
     this.busy += time;
+    this.lastTransfer = this.factor * bytes * this.perByte;
+    this.transfer += this.lastTransfer;
     this.writes++;
     return this.end;
   }
 
+  /** Seconds spent transferring bytes by `time`. With group commit, only this part limits throughput. */
+  transferredBy(time: number): number {
+    return this.transfer - Math.min(this.lastTransfer, Math.max(0, this.end - time));
+  }
+
+  /** Seconds of transfer that are pending at `time`. */
+  transferLeft(time: number): number {
+    const bytes = this.waiting.reduce((sum, record) => sum + record.bytes, 0);
+    return this.transfer - this.transferredBy(time) + this.factor * bytes * this.perByte;
+  }
+
   /** The node died: what had not ended is lost. */
   lose(now: number): void {
+    this.transfer = this.transferredBy(now);
     if (this.end > now) this.busy -= Math.min(this.end - now, this.busy);
     this.end = -1;
     this.current = [];

@@ -102,8 +102,8 @@ export abstract class EngineBase {
   protected readonly slots = new slotColumns.EventSlots();
   protected readonly timers: TimerTable;
   protected readonly whenFired: readonly AnyProtocol["timers"][string][];
-  protected readonly cores: Cores | null;
-  protected readonly cpuFree: Float64Array;
+  readonly cores: Cores | null;
+  readonly cpuFree: Float64Array;
   protected readonly local: MessageShape[] = [];
   protected localCount = 0;
   protected readonly protocol: AnyProtocol;
@@ -234,6 +234,10 @@ export abstract class EngineBase {
   /** States of the nodes that are up. */
   get up(): readonly object[] {
     return this.states;
+  }
+
+  isNodeUp(_node: NodeId): boolean {
+    return true;
   }
 
   /** By node: how many nodes it can exchange messages with, itself included. */

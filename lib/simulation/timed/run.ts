@@ -17,6 +17,7 @@ import type { Tally } from "../own-measures.ts";
 import { type AnyProtocol, isAskedOnce } from "../protocol.ts";
 import { Recorder, type Window } from "../recorder.ts";
 import { checkCalls } from "../who-serves.ts";
+import { type Audit, auditsOf } from "./audits.ts";
 import { Clients, type Completion } from "./clients.ts";
 import { TimedEngine } from "./engine.ts";
 import { LOOK_EVERY } from "./engine-base.ts";
@@ -25,6 +26,8 @@ import { FaultEngine, LOOK_EVERY_WITH_FAULTS } from "./faults/fault-engine.ts";
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
 import { FaultMoments } from "./faults/fault-moments.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
+import type { LoadProfile } from "./load-watch.ts";
+import { watchLoad } from "./readings.ts";
 import { Tracer } from "./tracer.ts";
 
 export interface SimulateOptions {
@@ -32,6 +35,8 @@ export interface SimulateOptions {
   readonly seed: number;
   /** Operations issued before measuring begins. */
   readonly warmUp?: number;
+  /** Virtual seconds before which measuring does not begin, even if `warmUp` operations were issued. Defaults to 0. */
+  readonly warmUpUntil?: number;
   /** Operations measured; the run ends when all of them have ended. Ignored without a workload. */
   readonly operations?: number;
   /** Gets every measured operation as it ends. */
@@ -61,16 +66,19 @@ export interface SimulateOptions {
 
 const OPTIONS: readonly (keyof SimulateOptions)[] = [
   ...(["seed", "warmUp", "operations", "completion", "history", "sink", "atEnd", "attribution"] as const),
-  ...(["record", "moments", "maxEvents", "maxSeconds", "queuedCpu", "long", "observation"] as const),
+  ...([
+    "record",
+    "moments",
+    "maxEvents",
+    "maxSeconds",
+    "queuedCpu",
+    "long",
+    "observation",
+    "warmUpUntil",
+  ] as const),
 ];
 
-/** One conservation law, both sides. */
-export interface Audit {
-  readonly law: string;
-  readonly left: number;
-  readonly right: number;
-  readonly holds: boolean;
-}
+export type { Audit };
 
 /** What a run gives. Times in virtual seconds, utilisations as shares of the measured window. */
 export interface RunResult {
@@ -104,6 +112,10 @@ export interface RunResult {
     readonly ingress: readonly number[];
     readonly disk: readonly number[];
   };
+  /** Backlogs and the use of resources. Null without clients, or if the run ended before all requests were sent. */
+  readonly load: LoadProfile | null;
+  /** Requests that were sent before measuring began. */
+  readonly warmUp: number;
   /** Bytes from place to place, row by row; empty unless traffic has a price. */
   readonly carried: readonly number[];
   readonly diskWrites: number;
@@ -165,6 +177,7 @@ export function simulateRun(
       ? null
       : new Clients(system, workload, protocol.entry, streams, {
           warmUp,
+          warmUpUntil: options.warmUpUntil ?? 0,
           measured,
           history,
           completion: options.completion ?? null,
@@ -194,18 +207,24 @@ export function simulateRun(
   moments.listenTo(engine, onLast);
   afterFaults.listenTo(engine, clients, onLast);
   recorder?.listenTo(engine, clients);
+  const loadProfile = watchLoad(engine, protocol, clients);
   engine.run();
   afterFaults.end();
   history?.flush();
   options.atEnd?.(clients?.openRows() ?? []);
-  const audits = auditsOf(engine, clients);
+  const audits = auditsOf(engine, protocol, system, clients);
   const broken = audits.find((audit) => !audit.holds);
   if (broken !== undefined) {
     throw new DomainError(`${where}: audit ${broken.law} must hold, got ${broken.left} and ${broken.right}`);
   }
   const trace = recorder?.trace(system, `${protocol.name}, seed ${options.seed}`) ?? null;
   const result = resultOf(protocol, engine, clients, history, audits, tracer);
-  return { ...result, own: { ...result.own, ...moments.times, ...afterFaults.times }, trace };
+  return {
+    ...result,
+    own: { ...result.own, ...moments.times, ...afterFaults.times },
+    trace,
+    load: loadProfile(),
+  };
 }
 
 /** Refuses what a protocol cannot be asked for, by any role. */
@@ -269,49 +288,6 @@ const refuseDisorder: HistorySink = (chunk) => {
   }
 };
 
-function auditsOf(engine: TimedEngine, clients: Clients | null): Audit[] {
-  const end = engine.end;
-  const audits: Audit[] = [
-    equal(
-      "sent + duplicated = delivered + dropped + in flight",
-      engine.sent + engine.duplicated,
-      engine.delivered + engine.dropped + engine.inFlight,
-    ),
-  ];
-  if (clients !== null) {
-    const [ok, failed, unknown] = clients.ended;
-    const ended = ok + failed + unknown;
-    audits.push(
-      equal(
-        "arrivals = completed + failed + unknown + in progress",
-        clients.issued,
-        ended + clients.inFlight,
-      ),
-    );
-    const { area, timeInSystem } = clients.path.close(end, clients.openSince());
-    // Late in a long run every time is rounded more coarsely.
-    const slack = 1e-9 * Math.abs(area) + 4 * Number.EPSILON * end * clients.issued;
-    audits.push({
-      law: "Little: area under N(t) = times in system",
-      left: area,
-      right: timeInSystem,
-      holds: Math.abs(area - timeInSystem) <= slack,
-    });
-  }
-  const cpuBusiest = engine.cpuBusy.reduce((most, busy) => Math.max(most, busy), 0);
-  const busiest = engine.workBusy.reduce(
-    (most, busy) => Math.max(most, busy),
-    cpuBusiest / Math.max(1, engine.coresPerNode),
-  );
-  audits.push({
-    law: "CPU busy time <= elapsed",
-    left: busiest,
-    right: end,
-    holds: busiest <= end * (1 + 1e-9),
-  });
-  return audits;
-}
-
 /** In one literal: what is made by spreading is of another class in each run, and the compiled loop of events is thrown away. */
 const engineOptionsOf = (
   options: SimulateOptions,
@@ -329,10 +305,6 @@ const engineOptionsOf = (
   deviants,
 });
 
-function equal(law: string, left: number, right: number): Audit {
-  return { law, left, right, holds: left === right };
-}
-
 function resultOf(
   protocol: AnyProtocol,
   engine: TimedEngine,
@@ -340,7 +312,7 @@ function resultOf(
   history: HistoryRecorder | null,
   audits: readonly Audit[],
   tracer: Tracer | null,
-): Omit<RunResult, "trace"> {
+): Omit<RunResult, "trace" | "load"> {
   const end = engine.end;
   const measured = engine.own?.result(end, engine.clockJudge?.counts());
   const utilisation = engine.utilisation();
@@ -371,6 +343,7 @@ function resultOf(
       ingress: utilisation.ingress,
       disk: utilisation.disk,
     },
+    warmUp: clients?.warmUp ?? 0,
     carried: Array.from(engine.network.carried ?? []),
     diskWrites: engine.disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0),
     audits,

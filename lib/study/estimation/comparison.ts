@@ -8,6 +8,7 @@ import { type Feature, unrepresented } from "../../core/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Quantity } from "../../formula/model-types.ts";
 import { relativeError, type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
+import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { thrownAt } from "../own-function.ts";
 import type { PointPlan } from "../plan.ts";
 import type { PointShape } from "../points.ts";
@@ -20,7 +21,6 @@ import {
   readMeasure,
   referenceText,
 } from "./measures.ts";
-import { hasMeans, type LoadState } from "./steadiness.ts";
 
 /** What a study needs of a model; every model of the index fits. */
 export interface ComparableModel {

@@ -14,7 +14,9 @@ import { errorOf, type Outcome, type Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { type PrecisionPlan, precisionPlan } from "../../statistics/sequential.ts";
 import { mser5 } from "../../statistics/warm-up.ts";
-import { isFlooded } from "../full-load.ts";
+import { floodOf } from "../diagnosis/demand.ts";
+import { type Diagnosis, diagnose } from "../diagnosis/diagnose.ts";
+import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import type { IdleMachines } from "../idle-machines.ts";
 import type { RunSettings } from "../options.ts";
 import { longestRun, type PointPlan, queuesOf } from "../plan.ts";
@@ -23,8 +25,6 @@ import { briefLength, canBeBrief, cautiousInterval } from "./brief-runs.ts";
 import { ControlVariates, isHeard, PILOT } from "./control-variates.ts";
 import { intervalOf } from "./estimates.ts";
 import type { MeasureReference } from "./measures.ts";
-import { silenceOf } from "./silence.ts";
-import { judgeSteadiness, knownOverload, type Steadiness } from "./steadiness.ts";
 import type { Pilot, Replication, ReplicationTask } from "./task.ts";
 
 /** What running one point needs besides the point. */
@@ -46,13 +46,7 @@ export interface RunContext {
    *
    * @param isWhole whether the rare events that matter are expected to have come often enough
    */
-  readonly isSettled?: (
-    replications: readonly Replication[],
-    plan: PointPlan,
-    warmUp: number,
-    control: ControlVariates | null,
-    isWhole: boolean,
-  ) => boolean;
+  readonly isSettled?: (soFar: PointOutcome, isWhole: boolean) => boolean;
   /** Refuses machines that change nothing; absent where many systems are tried. */
   readonly idle?: IdleMachines;
 }
@@ -63,7 +57,7 @@ export interface PointOutcome {
   /** Operations dropped before measuring. */
   readonly warmUp: number;
   readonly replications: readonly Replication[];
-  readonly steadiness: Steadiness;
+  readonly diagnosis: Diagnosis;
   readonly precisionReached: boolean;
   /** What the means of the latencies are adjusted by; null where they are as measured. */
   readonly control: ControlVariates | null;
@@ -92,10 +86,10 @@ const LEAST_LONG = 13;
  */
 export async function runPoint(plan: PointPlan, context: RunContext): Promise<PointOutcome> {
   const { settings } = context;
-  const flood = isFlooded(plan.system, plan.workload) ? knownOverload(plan) : null;
-  if (flood !== null) {
-    const nothing = { replications: [], precisionReached: false, control: null };
-    return { plan, warmUp: plan.warmUp ?? 0, steadiness: flood, ...nothing };
+  if (floodOf(plan.system, plan.workload) !== null) {
+    const warmUp = plan.warmUp ?? 0;
+    const diagnosis = diagnose(runsOf(plan, context, [], warmUp, false));
+    return { plan, warmUp, diagnosis, replications: [], precisionReached: false, control: null };
   }
   const brief = await runBriefly(plan, context);
   if (brief !== null) return brief;
@@ -108,6 +102,17 @@ export async function runPoint(plan: PointPlan, context: RunContext): Promise<Po
       settings.warmUp === null && current.warmUp !== null ? current.warmUp * LENGTHEN : plan.warmUp;
     current = { ...current, operations: current.operations * LENGTHEN, warmUp };
   }
+}
+
+/** Collects the facts that the diagnosis of a point needs. */
+export function runsOf(
+  { system, workload, operations }: PointPlan,
+  { measures, settings: { precision, level } }: RunContext,
+  replications: readonly Replication[],
+  warmUp: number,
+  canLengthen: boolean,
+): Runs {
+  return { replications, system, workload, operations, warmUp, measures, precision, level, canLengthen };
 }
 
 /**
@@ -129,9 +134,8 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   if (brief.operations >= plan.operations) return null;
   const replications: Replication[] = [];
   const limit = await runRound(brief, context, { first: 0, count: minReplications, warmUp }, replications);
-  if (limit !== null || silenceOf(replications, plan) !== null) return null;
-  const steadiness = judgeSteadiness(replications, brief, precision, level, true);
-  if (steadiness.state !== "steady") return null;
+  const diagnosis = diagnose(runsOf(brief, context, replications, warmUp, true), limit);
+  if (diagnosis.state !== "steady") return null;
   if (replicationsForTails(brief, context, replications) > minReplications) return null;
   const stop = precisionPlan({
     precision: precision * BRIEF_SHARE,
@@ -146,7 +150,7 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   context.looked(plan, look.relative, minReplications);
   if (!look.reached) return null;
   await refuseIdle(plan, context, replications);
-  return { plan: brief, warmUp, replications, steadiness, precisionReached: true, control: null };
+  return { plan: brief, warmUp, replications, diagnosis, precisionReached: true, control: null };
 }
 
 /** Replications after which the rare events that matter to the measures are expected to have come often enough. */
@@ -184,30 +188,26 @@ async function runAtLength(
     context.settings.controlVariate && isHeard(plan)
       ? new ControlVariates(plan, warmUp, (replication) => seedOf(plan, context, replication, "replication"))
       : null;
-  const done = (steadiness: Steadiness, precisionReached: boolean): PointOutcome => ({
+  const done = (diagnosis: Diagnosis, precisionReached: boolean): PointOutcome => ({
     plan,
     warmUp,
     replications,
-    steadiness,
+    diagnosis,
     precisionReached,
     control,
   });
   for (let next = minReplications; ; ) {
     const round = { first: replications.length, count: next, warmUp };
     const limit = await runRound(plan, context, round, replications);
-    const overload = knownOverload(plan);
-    if (limit !== null) return done(overload ?? { state: "limit", reason: limit }, false);
-    const silence = hasClients(plan.workload) && overload === null ? silenceOf(replications, plan) : null;
-    if (silence !== null) return done(silence, false);
-    const steadiness = judgeSteadiness(replications, plan, precision, level, canLengthen);
-    if (steadiness.state === "unstable" || steadiness.state === "no answers") return done(steadiness, false);
+    const diagnosis = diagnose(runsOf(plan, context, replications, warmUp, canLengthen), limit);
+    if (!hasMeans(diagnosis.state) && diagnosis.state !== "unsettled") return done(diagnosis, false);
     // Only of a load that is carried: in a flood of requests nothing may leave a node.
     if (replications.length === minReplications) await refuseIdle(plan, context, replications);
     control?.hear(replications);
     if (replications.length === minReplications) forTails = replicationsForTails(plan, context, replications);
     const isWhole = replications.length >= forTails;
-    if (context.isSettled?.(replications, plan, warmUp, control, isWhole)) return done(steadiness, true);
-    if (steadiness.state === "unsettled" && canLengthen) return null;
+    if (context.isSettled?.(done(diagnosis, true), isWhole)) return done(diagnosis, true);
+    if (diagnosis.state === "unsettled" && canLengthen) return null;
     const first = Math.max(forTails, factor === 1 ? minReplications : LEAST_LONG);
     const least = Math.min(first, stop.target.maxReplications);
     if (replications.length < least) {
@@ -222,7 +222,7 @@ async function runAtLength(
       ),
     );
     context.looked(plan, look.relative, replications.length + look.next);
-    if (look.done) return done(steadiness, look.reached && isWhole);
+    if (look.done) return done(diagnosis, look.reached && isWhole);
     // To as many as say by themselves how far apart they lie, and no further before.
     const isPilot = control?.isUsed && replications.length < PILOT;
     next = isPilot ? Math.min(look.next, PILOT - replications.length) : look.next;
@@ -300,6 +300,7 @@ function taskOf(plan: PointPlan, context: RunContext, round: Round, purpose: See
     first: round.first,
     seeds: Array.from({ length: round.count }, (_, i) => seedOf(plan, context, round.first + i, purpose)),
     warmUp: round.warmUp,
+    ...(plan.warmUpUntil === undefined ? {} : { warmUpUntil: plan.warmUpUntil }),
     operations: plan.operations,
     attribution: settings.attribution,
     histories: settings.histories,

@@ -77,6 +77,10 @@ class LatencyRecorder {
   }
 }
 
+/** Values of an observed metric that a trend needs, and the batches in which they are summed. */
+const LEAST_FOR_TREND = 40;
+const TREND_BATCHES = 256;
+
 /** Takes in every measured operation as it ends. */
 class Recorder {
   readonly commit = new LatencyRecorder();
@@ -93,18 +97,27 @@ class Recorder {
     this.inOrder = new Halves(operations);
   }
 
-  private readonly observed = new Map<string, LatencyRecorder>();
+  private readonly observed = new Map<string, { readonly all: LatencyRecorder; readonly inOrder: Halves }>();
 
   /** Takes in a value of one of the protocol's own measures. */
   observe(name: string, value: number): void {
-    const recorder = this.observed.get(name) ?? new LatencyRecorder();
-    this.observed.set(name, recorder);
-    recorder.add(value);
+    let recorder = this.observed.get(name);
+    if (recorder === undefined) {
+      recorder = { all: new LatencyRecorder(), inOrder: new Halves(TREND_BATCHES) };
+      this.observed.set(name, recorder);
+    }
+    recorder.all.add(value);
+    recorder.inOrder.add(value);
   }
 
-  get observations(): Pick<Replication, "observed"> {
+  get observations(): Pick<Replication, "observed" | "quarters"> {
     if (this.observed.size === 0) return {};
-    return { observed: Object.fromEntries([...this.observed].map(([name, one]) => [name, one.sample])) };
+    const metrics = [...this.observed];
+    const long = metrics.filter(([, { all }]) => all.moments.count >= LEAST_FOR_TREND);
+    return {
+      observed: Object.fromEntries(metrics.map(([name, { all }]) => [name, all.sample])),
+      quarters: Object.fromEntries(long.map(([name, { inOrder }]) => [name, inOrder.parts(4) as number[]])),
+    };
   }
 
   add(commit: number, client: number, outcome: number, attribution: Attribution | null): void {
@@ -224,6 +237,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     ...judge,
     seed,
     warmUp: task.warmUp,
+    warmUpUntil: task.warmUpUntil ?? 0,
     operations: task.operations,
     attribution: task.attribution,
     maxEvents: task.maxEvents,
@@ -244,6 +258,9 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     ...withCosts(task, run, measuresOf(protocol, run, counted?.())),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
+    load: run.load,
+    unfinished: run.unfinished,
+    seconds: run.seconds,
     cut: asked && ok + failed + unknown < task.operations,
     ok,
     failed,
@@ -269,8 +286,8 @@ const withCosts = (
 ): Pick<RunResult, "own" | "tallies"> => ({ own: { ...own, ...costsOf(system, run) }, tallies });
 
 /** Measured requests that were issued and had not ended: the measured ones follow the warm-up. */
-const openAtEnd = ({ warmUp, operations }: ReplicationTask, run: RunResult, ended: number): number =>
-  Math.min(operations, Math.max(0, run.operations.issued - warmUp)) - ended;
+const openAtEnd = ({ operations }: ReplicationTask, run: RunResult, ended: number): number =>
+  Math.min(operations, Math.max(0, run.operations.issued - run.warmUp)) - ended;
 
 /** Who leads in the end, where somebody does: the first leader may have died long before. */
 function leaderOf({ system }: ReplicationTask, { outcome }: RunResult): number {

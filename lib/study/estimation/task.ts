@@ -2,6 +2,7 @@
 import type { WorkloadSpec } from "../../core/system.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import type { Tally } from "../../simulation/own-measures.ts";
+import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
 import type { SystemTask } from "../protocol-run.ts";
@@ -12,6 +13,8 @@ export interface ReplicationTask extends SystemTask {
   readonly kind: "measure" | "pilot";
   readonly workload: WorkloadSpec;
   readonly warmUp: number;
+  /** Virtual seconds before which nothing is measured. */
+  readonly warmUpUntil?: number;
   readonly operations: number;
   readonly attribution: boolean;
   /** Whether what clients saw is recorded and judged. */
@@ -43,6 +46,14 @@ export interface Replication {
   readonly halves: readonly [number, number] | null;
   /** The same of eight equal parts; null for fewer than 8, absent from journals older than it. */
   readonly eighths?: readonly number[] | null;
+  /** Backlogs and the use of resources. This and the next three fields are absent from older journals. */
+  readonly load?: LoadProfile | null;
+  /** Means of the four quarters of each observed metric that has enough values, in order of completion. */
+  readonly quarters?: Readonly<Record<string, readonly number[]>>;
+  /** Measurements that had begun and not ended, by observed metric. */
+  readonly unfinished?: Readonly<Record<string, number>>;
+  /** Virtual duration of the run. */
+  readonly seconds?: number;
   /** Whether it was cut before all measured operations had ended. */
   readonly cut: boolean;
   readonly ok: number;

@@ -1,7 +1,11 @@
 /** What a comparison of designs found: sentences, a table and plain data. */
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { percent } from "../diagnosis/state.ts";
+import { mergeWarnings, warningSentences } from "../diagnosis/warning-text.ts";
 import { measureInfo, measureTitle, readMeasure, shownReference } from "../estimation/measures.ts";
+import { isRequestLoss } from "../requests.ts";
 import { columnUnit, digits, headed, plusMinus, TextTable, withTable } from "../results/result-table.ts";
 import { spanText } from "../span-text.ts";
 import type { DesignDifference, SimulatedDesign } from "./designs.ts";
@@ -23,6 +27,8 @@ export class DesignComparison {
   /** Level at which all differences hold together. */
   readonly level: number;
   readonly seed: number;
+  /** The warnings of all designs, each with its design. */
+  readonly warnings: readonly Warning[];
   private readonly protocols: readonly string[];
 
   constructor({ designs, differences, protocols, level, seed }: Facts) {
@@ -31,12 +37,32 @@ export class DesignComparison {
     this.protocols = protocols;
     this.level = level;
     this.seed = seed;
+    this.warnings = mergeWarnings(designs.map(({ design, warnings }) => ({ label: design, warnings })));
     this.headline = this.sentences()[0];
   }
 
   /** One sentence a difference. */
   sentences(): string[] {
-    return this.differences.map((one) => this.sentenceOf(one));
+    return this.differences.map((one) => `${this.sentenceOf(one)}${this.lossesOf(one)}`);
+  }
+
+  /** Says how many requests the two designs lose, since a design can look fast by dropping its slow requests. */
+  private lossesOf({ design, than, difference }: DesignDifference): string {
+    const [lost, other] = [design, than].map(
+      (name) => this.designs.find((one) => one.design === name)?.lost ?? 0,
+    );
+    if (difference === null || Math.max(lost, other) === 0) return "";
+    const text = (fraction: number): string => (fraction === 0 ? "none" : percent(fraction));
+    return ` This counts only successful requests: ${design} loses ${text(lost)} of its requests, and ${than} loses ${text(other)}.`;
+  }
+
+  /** Warnings that the sentences about the differences do not already give. */
+  private cautions(): string[] {
+    const others = this.designs.map(({ design, reason, warnings }) => ({
+      label: design,
+      warnings: warnings.filter(({ message }) => message !== reason && !isRequestLoss(message)),
+    }));
+    return warningSentences(mergeWarnings(others));
   }
 
   private sentenceOf({ design, than, measure, difference }: DesignDifference): string {
@@ -64,7 +90,8 @@ export class DesignComparison {
   table(): TextTable {
     const names = [...new Set(this.differences.map(({ measure }) => measure))];
     const rows = names.flatMap((measure) => this.designs.map((design) => ({ ...design, measure })));
-    const cells = rows.map(({ design, measure, measures, state }) => {
+    const isLossy = this.designs.some(({ lost }) => lost > 0);
+    const cells = rows.map(({ design, measure, measures, state, lost }) => {
       const reference = readMeasure("compareDesigns", measure);
       const own = measures[measure];
       const { dimension } = measureInfo(reference.measure, this.protocols);
@@ -79,6 +106,7 @@ export class DesignComparison {
         design,
         shownReference(reference, this.protocols),
         own === undefined ? state : text(own),
+        ...(isLossy ? [percent(lost)] : []),
         difference === null ? "" : text(difference),
         difference === null || !base ? "" : `${digits((100 * difference.mean) / base, 3)} %`,
       ];
@@ -87,19 +115,20 @@ export class DesignComparison {
       { heading: "design", align: "left" },
       { heading: "measure", align: "left" },
       { heading: "value" },
+      ...(isLossy ? [{ heading: "requests lost" }] : []),
       { heading: headed(`less ${this.designs[0].design}`, { unit: "", factor: 1 }) },
       { heading: "relative" },
     ] as const;
-    return new TextTable(columns, cells, [this.toJSON()]);
+    return new TextTable(columns, cells, [this.toJSON()], warningSentences(this.warnings));
   }
 
   toString(): string {
-    return this.sentences().join("\n");
+    return [...this.sentences(), ...this.cautions()].join("\n");
   }
 
   toJSON(): object {
-    const { headline, designs, differences, level, seed } = this;
-    return { text: headline, designs, differences, level, seed };
+    const { headline, designs, differences, warnings, level, seed } = this;
+    return { text: headline, designs, differences, warnings, level, seed };
   }
 
   [inspect.custom](): string {

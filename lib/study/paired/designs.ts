@@ -1,10 +1,13 @@
 /** Which of several designs is faster, and by how much: differences on the same random numbers. */
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { Warning } from "../../core/warning.ts";
 import type { Interval, PairedInterval } from "../../statistics/interval.ts";
+import type { Bottleneck } from "../diagnosis/diagnose.ts";
+import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { type MeasureReference, referenceText } from "../estimation/measures.ts";
-import { hasMeans, type LoadState } from "../estimation/steadiness.ts";
+import { countRequests, lostShare } from "../requests.ts";
 import { DesignComparison } from "./design-answer.ts";
 import { differenceOf } from "./differences.ts";
 import { enoughFor, type PairedPoint, type Pursued } from "./paired-run.ts";
@@ -22,6 +25,12 @@ export interface SimulatedDesign {
   /** Why it has no steady state; null where it has. */
   readonly reason: string | null;
   readonly replications: number;
+  /** Successful requests per second. Null if it was not measured. */
+  readonly goodput: Interval | null;
+  /** Fraction of the requests that were rejected or got no reply. Latencies leave them out. */
+  readonly lost: number;
+  readonly bottleneck: Bottleneck | null;
+  readonly warnings: readonly Warning[];
   /** By name: `clientLatency.p99`; empty without a steady state. SI units. */
   readonly measures: Readonly<Record<string, Interval>>;
 }
@@ -37,6 +46,7 @@ export interface DesignDifference {
 }
 
 const WHERE = "compareDesigns";
+const GOODPUT: MeasureReference = { measure: "throughput", statistic: "mean" };
 
 /**
  * Compares designs under the same load: "B is 12 to 15 ms faster than A".
@@ -96,7 +106,7 @@ function readNames(systems: Readonly<Record<string, SystemSpec>>): string[] {
 
 function simulated(
   design: string,
-  { replications, steadiness: { state, reason } }: PairedPoint,
+  { replications, diagnosis: { state, reason, bottleneck, warnings } }: PairedPoint,
   references: readonly MeasureReference[],
   level: number,
 ): SimulatedDesign {
@@ -104,7 +114,18 @@ function simulated(
     const interval = hasMeans(state) ? intervalOf(replications, reference, level) : undefined;
     return interval === undefined ? [] : [[referenceText(reference), interval] as const];
   });
-  const known = { design, state, reason, replications: replications.length };
+  const goodput = replications.length < 2 ? undefined : intervalOf(replications, GOODPUT, level);
+  const lost = lostShare(countRequests(replications));
+  const known = {
+    design,
+    state,
+    reason,
+    replications: replications.length,
+    goodput: goodput ?? null,
+    lost,
+    bottleneck,
+    warnings,
+  };
   return { ...known, measures: Object.fromEntries(measures) };
 }
 
@@ -117,7 +138,7 @@ function differencesFrom(
   const nameOf = ({ plan }: PairedPoint): string => String(plan.point.design);
   return references.flatMap((reference) =>
     others.map((other) => {
-      const isKnown = [first, other].every(({ steadiness }) => hasMeans(steadiness.state));
+      const isKnown = [first, other].every(({ diagnosis }) => hasMeans(diagnosis.state));
       const difference = isKnown ? differenceOf(first, other, reference, level) : undefined;
       return {
         design: nameOf(other),

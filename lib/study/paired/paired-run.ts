@@ -5,14 +5,20 @@
  * service times and disk writes, so that a difference taken pair by pair has little of their noise (A. M. Law, Simulation
  * Modeling and Analysis, 5th ed. 2015, §11.2).
  */
-import { hasClients } from "../../core/no-clients.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { precisionPlan } from "../../statistics/sequential.ts";
+import { type Diagnosis, diagnose, UNDIAGNOSED } from "../diagnosis/diagnose.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import { ControlVariates, isHeard } from "../estimation/control-variates.ts";
-import { LENGTHEN, LONGER_RUNS, type RunContext, refuseIdle, runRound } from "../estimation/point-run.ts";
-import { silenceOf } from "../estimation/silence.ts";
-import { hasMeans, judgeSteadiness, type Steadiness } from "../estimation/steadiness.ts";
+import {
+  LENGTHEN,
+  LONGER_RUNS,
+  type RunContext,
+  refuseIdle,
+  runRound,
+  runsOf,
+} from "../estimation/point-run.ts";
 import type { Replication } from "../estimation/task.ts";
 import type { PointPlan } from "../plan.ts";
 
@@ -23,7 +29,7 @@ export interface PairedPoint {
   /** What is known about the luck of arrivals and services; null where nothing is. */
   readonly control: ControlVariates | null;
   /** Of a point without a steady state nothing more is simulated. */
-  steadiness: Steadiness;
+  diagnosis: Diagnosis;
 }
 
 /** A difference, and the half-width at which it is known well enough. */
@@ -85,13 +91,13 @@ async function runAtLength(
       plan,
       replications: [],
       control: isHeard(plan) ? new ControlVariates(plan, plan.warmUp ?? 0, seedOf) : null,
-      steadiness: { state: "steady", reason: null },
+      diagnosis: UNDIAGNOSED,
     }),
   );
   for (let next = minReplications; ; ) {
-    const open = points.filter(({ steadiness: { state } }) => hasMeans(state) || state === "unsettled");
+    const open = points.filter(({ diagnosis: { state } }) => hasMeans(state) || state === "unsettled");
     await Promise.all(open.map((point) => extend(point, next, context, canLengthen)));
-    if (canLengthen && points.some(({ steadiness: { state } }) => state === "unsettled")) return null;
+    if (canLengthen && points.some(({ diagnosis: { state } }) => state === "unsettled")) return null;
     const intervals = look(points).map(({ difference: { halfWidth, n }, enough }) => {
       const width = halfWidth / enough;
       return { mean: 0, low: -width, high: width, halfWidth: width, level, n };
@@ -114,13 +120,9 @@ async function extend(
   const isFirst = replications.length === 0;
   const round = { first: replications.length, count, warmUp: plan.warmUp ?? 0 };
   const limit = await runRound(plan, context, round, replications);
-  const silence = limit === null && hasClients(plan.workload) ? silenceOf(replications, plan) : null;
-  if (limit !== null) point.steadiness = { state: "limit", reason: limit };
-  else if (silence !== null) point.steadiness = silence;
-  else {
-    if (isFirst) await refuseIdle(plan, context, replications);
-    const { level } = context.settings;
-    point.steadiness = judgeSteadiness(replications, plan, DRIFT, level, canLengthen);
-    if (hasMeans(point.steadiness.state)) point.control?.hear(replications);
-  }
+  const runs = runsOf(plan, context, replications, round.warmUp, canLengthen);
+  point.diagnosis = diagnose({ ...runs, precision: DRIFT }, limit);
+  const { state } = point.diagnosis;
+  if (isFirst && state !== "limit" && state !== "no answers") await refuseIdle(plan, context, replications);
+  if (hasMeans(state)) point.control?.hear(replications);
 }

@@ -150,6 +150,12 @@ function stateColumns(rows: readonly StudyRow[]): DataColumn[] {
     count("answers", "those that were answered; the latencies are theirs", (r) => r.answers ?? null),
     count("refused", "those that were refused or aborted", (r) => r.refused ?? null),
     count("unanswered", "those that were given up, or still open at the end", (r) => r.unanswered ?? null),
+    text("bottleneck", "the resource that is closest to its capacity", (r) => r.bottleneck?.resource ?? null),
+    text(
+      "warnings",
+      "reasons to read the row with care, separated by ' | '",
+      (r) => r.warnings?.map(({ message }) => message).join(" | ") || null,
+    ),
   ];
 }
 

@@ -5,6 +5,7 @@ import { type ComparisonPoint, comparisonFigure } from "../../charts/comparison-
 import { type HeatmapCell, heatmapFigure } from "../../charts/heatmap-figure.ts";
 import { refuseUnknown, UsageError, unknownName } from "../../core/errors.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import type { Comparison } from "../estimation/comparison.ts";
 import {
   type MeasureReference,
@@ -14,7 +15,6 @@ import {
   referenceText,
   statisticTitle,
 } from "../estimation/measures.ts";
-import { hasMeans } from "../estimation/steadiness.ts";
 import {
   type FigureWords,
   type FixedValues,

@@ -3,13 +3,16 @@ import { changed, type FigureText, TEXT_KEYS } from "../../charts/figure-text.ts
 import { extent } from "../../charts/ticks.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/system.ts";
-import { formatQuantity } from "../../core/units.ts";
-import type { PointShape, PointValue } from "../points.ts";
-import { sharesText } from "../requests.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import { warningMessages } from "../diagnosis/warning-text.ts";
+import type { PointValue } from "../points.ts";
 import { unsafeNotes } from "./fault-words.ts";
 import type { StudyResult } from "./result.ts";
 import { notesOf, parameterNames } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
+import { pointText, valueText, warningsOf } from "./row-warnings.ts";
+
+export { pointText, valueText };
 
 /** Words and sizes that a caller may set; the rest is made from the result. */
 export type FigureWords = Omit<FigureText, "warning">;
@@ -19,20 +22,6 @@ export const WORD_KEYS: readonly string[] = TEXT_KEYS.filter((key) => key !== "w
 
 /** Values of the parameters that a figure does not vary; a list keeps those of one that it does. */
 export type FixedValues = Readonly<Record<string, PointValue | readonly PointValue[]>>;
-
-/** Values of a parameter as legends and labels show them. */
-export function valueText(result: StudyResult, name: string, value: PointValue): string {
-  if (typeof value !== "number") return String(value);
-  const dimension = result.study.unitOf(name);
-  return dimension === "one" ? `${value}` : formatQuantity(value, dimension);
-}
-
-export function pointText(result: StudyResult, point: PointShape, leave: readonly string[] = []): string {
-  return Object.entries(point)
-    .filter(([name]) => !leave.includes(name))
-    .map(([name, value]) => `${name} ${valueText(result, name, value)}`)
-    .join(", ");
-}
 
 export function requireParameter(where: string, rows: readonly StudyRow[], name: unknown): string {
   const names = parameterNames(rows);
@@ -87,18 +76,13 @@ export interface FurtherWords {
   readonly model?: string;
 }
 
-/** Points whose shares are listed one by one. */
-const FEW_POINTS = 4;
+/** Warnings of one kind that fit above a figure. */
+const FEW_POINTS = 2;
 
-/** Latencies that are only those of a part of the requests: a figure must say so itself. */
-function partlyAnswered(result: StudyResult): string[] {
-  const rows = result.rows.filter(({ state }) => state === "partly answered");
-  if (rows.length === 0) return [];
-  const texts = rows
-    .slice(0, FEW_POINTS)
-    .map((row) => [pointText(result, row.point), sharesText(row)].filter((text) => text !== "").join(": "));
-  const more = rows.length > FEW_POINTS ? [`and more at ${rows.length - FEW_POINTS} other points`] : [];
-  return [`latencies are of answered requests only; ${[...texts, ...more].join("; ")}`];
+/** Warnings about the points that are drawn with a value. A figure marks the other points as not steady. */
+function drawnWarnings(result: StudyResult): string[] {
+  const rows = result.rows.filter(({ state }) => hasMeans(state));
+  return warningMessages(warningsOf(result, rows), FEW_POINTS);
 }
 
 /** Shared words of a figure: what is fixed, where the numbers come from, what is wrong. */
@@ -112,7 +96,7 @@ export function wordsOf(
   const warnings = [
     ...(result.complete ? [] : [`stopped after ${result.rows.length} of ${result.facts.points} points`]),
     ...unsafeNotes(result.rows),
-    ...partlyAnswered(result),
+    ...drawnWarnings(result),
     ...warning,
   ];
   const count = result.rows.length;

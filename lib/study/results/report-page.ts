@@ -3,7 +3,7 @@ import type { Figure } from "../../charts/figure.ts";
 import { escapeHtml, figureHtml } from "../../charts/html.ts";
 import { plotlyLibrary } from "../../charts/plotly-file.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
-import { hasMeans } from "../estimation/steadiness.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import type { StudyResult } from "./result.ts";
 import { resultProvenance } from "./result-provenance.ts";
 

@@ -10,6 +10,7 @@ import type {
   TargetInput,
 } from "../../charts/series-input.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import {
   LATENCY_NAMES,
   type MeasureReference,
@@ -20,7 +21,6 @@ import {
   referenceText,
   statisticTitle,
 } from "../estimation/measures.ts";
-import { hasMeans } from "../estimation/steadiness.ts";
 import type { PointValue } from "../points.ts";
 import { sharesText } from "../requests.ts";
 import {

@@ -9,6 +9,8 @@ import { neverName, readMomentName, timeName } from "../../simulation/moment-nam
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Tolerance } from "../../statistics/verdict.ts";
+import { hasMeans } from "../diagnosis/state.ts";
+import { warningSentences } from "../diagnosis/warning-text.ts";
 import type { Comparison } from "../estimation/comparison.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
 import {
@@ -23,7 +25,6 @@ import {
   SHARE_NAMES,
   shownReference,
 } from "../estimation/measures.ts";
-import { hasMeans } from "../estimation/steadiness.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { faultNotes, unsafeNotes } from "./fault-words.ts";
 import type { KneeRow } from "./knee.ts";
@@ -40,6 +41,7 @@ import {
   TextTable,
 } from "./result-table.ts";
 import type { StudyRow } from "./row.ts";
+import { warningsOf } from "./row-warnings.ts";
 
 /** A column and its cell for every row. */
 interface Column extends TableColumn {
@@ -218,6 +220,7 @@ function range(values: readonly number[]): string {
 
 /** Notes below a table; a chart has no room for how a file was read. */
 const tableNotes = (result: StudyResult): string[] => [
+  ...warningSentences(warningsOf(result)),
   ...notesOf(result),
   ...networkNotes(result.rows).map((note) => `network's file: ${note}`),
   ...measuredNotes(result.rows),
@@ -379,8 +382,15 @@ export function kneeTable(result: StudyResult, knees: readonly KneeRow[]): TextT
     })),
     { heading: "note", align: "left", cells: knees.map((knee) => knee.simulated.note ?? NOTHING) },
   ];
-  return new TextTable(columns, transposed(columns), knees);
+  return new TextTable(
+    columns,
+    transposed(columns),
+    knees,
+    warningSentences(warningsOf(result, steadyRows(result))),
+  );
 }
+
+const steadyRows = ({ rows }: StudyResult): StudyRow[] => rows.filter(({ state }) => hasMeans(state));
 
 const toleranceText = (tolerance: Tolerance): string =>
   typeof tolerance === "number" ? `${Number((100 * tolerance).toPrecision(4))} %` : JSON.stringify(tolerance);

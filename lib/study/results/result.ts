@@ -4,6 +4,7 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { SI_UNIT } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import type { MeasureReference } from "../estimation/measures.ts";
 import { measureInfo, protocolsOf, referenceText } from "../estimation/measures.ts";
 import type { RunSettings } from "../options.ts";
@@ -31,6 +32,7 @@ import {
   resultTable,
 } from "./result-tables.ts";
 import type { RowAttribution, StudyRow } from "./row.ts";
+import { warningsOf } from "./row-warnings.ts";
 
 /** How a result came about. */
 export interface RunFacts {
@@ -76,6 +78,11 @@ export class StudyResult<P extends PointShape = PointShape> {
 
   get complete(): boolean {
     return this.facts.complete;
+  }
+
+  /** The warnings of all rows, each with its point. Tables and charts show them too. */
+  get warnings(): readonly Warning[] {
+    return warningsOf(this.plain);
   }
 
   /** The measure that the run asked its precision of first. */

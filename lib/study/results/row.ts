@@ -1,8 +1,13 @@
 /** One row of a result: a point, what was simulated there, what was predicted, and how the two compare. */
 import { hasClients } from "../../core/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { Warning } from "../../core/warning.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { observedNames } from "../../simulation/observations.ts";
 import { PARTS, type Part } from "../../simulation/timed/tracer.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import type { Bottleneck } from "../diagnosis/diagnose.ts";
+import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type CompareSpec, type Comparison, compare, type Prediction } from "../estimation/comparison.ts";
 import {
   type Estimate,
@@ -16,7 +21,6 @@ import {
 } from "../estimation/estimates.ts";
 import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../estimation/measures.ts";
 import type { PointOutcome } from "../estimation/point-run.ts";
-import { hasMeans, type LoadState } from "../estimation/steadiness.ts";
 import type { RunSettings } from "../options.ts";
 import type { PointShape } from "../points.ts";
 import { countRequests, type RequestCounts, unservedShare } from "../requests.ts";
@@ -39,12 +43,21 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly state: LoadState;
   /** Why the state is not steady. */
   readonly reason: string | null;
+  /** Reasons to distrust the numbers or to read them with care. Empty if there are none. */
+  readonly warnings: readonly Warning[];
+  /** The resource that is closest to its capacity. Null without clients, or if no resource takes time. */
+  readonly bottleneck: Bottleneck | null;
+  /** Measurements that had begun and not ended when their runs did, by metric. Means leave them out. */
+  readonly unfinished: Readonly<Record<string, number>>;
   /**
    * Estimates by measure, each with its interval. A latency is that of answered requests; it is null where there is no steady
    * state to estimate. Throughput and utilisations then show what the overloaded system does.
    */
   readonly measures: ByMeasure<Estimate | null>;
-  /** Latencies of runs that are not steady: they depend on how long the run was. null where `measures` has them. */
+  /**
+   * Latencies of runs that are not steady, and the observed times of unstable runs. They depend on the length of the
+   * run. Null if `measures` has them.
+   */
   readonly transient: Readonly<Record<(typeof LATENCY_NAMES)[number], Estimate>> | null;
   readonly replications: number;
   /**
@@ -76,8 +89,8 @@ export function makeRow(
   compared: readonly CompareSpec[],
   settings: Pick<RunSettings, "quantiles" | "level" | "histories">,
 ): StudyRow {
-  const { plan, replications, steadiness, warmUp } = outcome;
-  const { state, reason } = steadiness;
+  const { plan, replications, diagnosis, warmUp } = outcome;
+  const { state, reason, warnings, bottleneck, unfinished } = diagnosis;
   const answered = replications.length >= 2 && replications.every((r) => r.ok > 0);
   const asked = hasClients(plan.workload);
   const measured = answered ? estimate(replications, settings.quantiles, settings.level) : null;
@@ -87,6 +100,8 @@ export function makeRow(
       ? null
       : (estimateOwn(replications, settings.quantiles, settings.level) as Estimates);
   const steady = hasMeans(state) && estimates !== null;
+  const measures = measuresOf(estimates, steady, outcome, settings);
+  const growing = state === "unstable" ? observedTimes(plan.protocol).filter((name) => measures[name]) : [];
   const requests = countRequests(replications);
   const unserved = unservedShare(requests, plan.system);
   const sum = (name: "ok" | "failed" | "unknown"): number =>
@@ -96,11 +111,18 @@ export function makeRow(
     key: plan.key,
     state,
     reason,
-    measures: measuresOf(estimates, steady, outcome, settings),
+    warnings,
+    bottleneck,
+    unfinished,
+    measures: { ...measures, ...Object.fromEntries(growing.map((name) => [name, null])) },
     transient:
       steady || !answered || estimates === null
         ? null
-        : { commitLatency: estimates.commitLatency, clientLatency: estimates.clientLatency },
+        : {
+            commitLatency: estimates.commitLatency,
+            clientLatency: estimates.clientLatency,
+            ...Object.fromEntries(growing.map((name) => [name, measures[name]])),
+          },
     replications: replications.length,
     ...(measured === estimates || measured === null
       ? {}
@@ -123,6 +145,12 @@ export function makeRow(
     system: plan.system,
     workload: plan.workload,
   };
+}
+
+/** Names of the times that a protocol observes itself. Like latencies, they have no mean under overload. */
+function observedTimes(protocol: string): string[] {
+  const { measures = {} } = protocolNamed(protocol);
+  return observedNames(measures).filter((name) => measures[name].dimension === "time");
 }
 
 /** The estimates, with the means of the latencies adjusted where a control variate was used; else the very same. */

@@ -4,8 +4,10 @@ import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { type TornadoEnd, tornadoFigure } from "../../charts/tornado-figure.ts";
 import { refuseUnknown, unknownName } from "../../core/errors.ts";
 import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { VarianceShare } from "../../statistics/variance-shares.ts";
+import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
 import { measureInfo, measureTitle, readMeasure, shownReference } from "../estimation/measures.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
@@ -22,6 +24,7 @@ interface Facts {
   /** By measure, what it is at the centre. */
   readonly centres: readonly (readonly [measure: string, value: Interval | null])[];
   readonly corners: Corners | null;
+  readonly warnings: readonly Warning[];
   /** In the order of the parameters; a text where there are none, null where they were not asked for. */
   readonly shares: readonly VarianceShare[] | string | null;
   readonly models: readonly string[];
@@ -63,6 +66,8 @@ export class SensitivityAnswer {
   /** Level at which all intervals hold together. */
   readonly level: number;
   readonly seed: number;
+  /** Warnings about the simulated points, such as lost requests at one end of a range. */
+  readonly warnings: readonly Warning[];
   /** The answer in one sentence. */
   readonly headline: string;
   private readonly facts: Facts;
@@ -79,6 +84,7 @@ export class SensitivityAnswer {
     this.models = facts.models;
     this.level = facts.level;
     this.seed = facts.seed;
+    this.warnings = facts.warnings;
     this.headline = this.headlineOf(measures[0]);
   }
 
@@ -166,6 +172,7 @@ export class SensitivityAnswer {
     const [[measure]] = this.facts.centres;
     const { shares } = this.facts;
     return [
+      ...warningSentences(this.warnings),
       ...this.togetherText(measure),
       ...(typeof shares === "string" ? [`No shares of the variance: ${shares}.`] : this.sharesText(measure)),
       this.source(),
@@ -237,6 +244,7 @@ export class SensitivityAnswer {
     return tornadoFigure({
       title: `What moves the ${name} most`,
       note: this.source(),
+      warning: warningMessages(this.warnings, 1),
       ...words,
       x: { name, dimension },
       centre,
@@ -261,12 +269,16 @@ export class SensitivityAnswer {
   }
 
   toString(): string {
-    return this.headline;
+    // The headline already gives the reason for an end that has no steady state.
+    const others = this.warnings.filter(
+      ({ message }) => !this.headline.includes(message.replace(/^at .*?, /, "")),
+    );
+    return [this.headline, ...warningSentences(others)].join(" ");
   }
 
   toJSON(): object {
-    const { headline, effects, together, shares, at, models, level, seed } = this;
-    return { text: headline, effects, together, shares, at, models, level, seed };
+    const { headline, effects, together, shares, at, models, warnings, level, seed } = this;
+    return { text: headline, effects, together, shares, at, models, warnings, level, seed };
   }
 
   [inspect.custom](): string {

@@ -1,8 +1,8 @@
 /** Answers by simulation, on common random numbers. */
 import { replicationSeed } from "../../runs/seeds.ts";
+import { hasMeans } from "../diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../estimation/estimates.ts";
 import type { MeasureReference } from "../estimation/measures.ts";
-import { hasMeans } from "../estimation/steadiness.ts";
 import { differenceOf, valueIn } from "../paired/differences.ts";
 import type { PairedPoint } from "../paired/paired-run.ts";
 import type { Difference, Session } from "../paired/session.ts";
@@ -38,7 +38,7 @@ export function bySimulation(session: Session, { settings, references }: Differe
 }
 
 function outcomesFrom(points: readonly PairedPoint[], reference: MeasureReference, level: number): Outcomes {
-  const isKnown = (point: number): boolean => hasMeans(points[point].steadiness.state);
+  const isKnown = (point: number): boolean => hasMeans(points[point].diagnosis.state);
   return {
     value: (point) =>
       (isKnown(point) ? intervalOf(points[point].replications, reference, level) : undefined) ?? null,
@@ -47,8 +47,9 @@ function outcomesFrom(points: readonly PairedPoint[], reference: MeasureReferenc
       const change = differenceOf(points[from], points[to], reference, level);
       return change === undefined ? null : intervalOnly(change);
     },
+    warnings: (point) => points[point].diagnosis.warnings,
     reason: (point) => {
-      const { state, reason } = points[point].steadiness;
+      const { state, reason } = points[point].diagnosis;
       return isKnown(point) ? null : (reason ?? state);
     },
   };

@@ -1,5 +1,8 @@
 /** By how much a measure moves when one parameter moves over its range and all others keep their value. */
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import type { PointShape } from "../points.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";
 import type { Outcomes } from "./respondent.ts";
@@ -39,6 +42,19 @@ export function pointsOf({ parameters, centre }: UncertainPoint): PointShape[] {
 }
 
 const CENTRE = 0;
+
+/** Collects the warnings of the points that `pointsOf` lists, each with its point. */
+export function warningsOf(parameters: readonly UncertainParameter[], outcomes: Outcomes): Warning[] {
+  const labels = parameters.flatMap(({ name, from, to, dimension }) =>
+    [from, to].map((value) => `${name} ${formatQuantity(value, dimension)}`),
+  );
+  return mergeWarnings(
+    ["the base values", ...labels].map((label, point) => ({
+      label,
+      warnings: outcomes.warnings?.(point) ?? [],
+    })),
+  );
+}
 
 /** The effect of every parameter on one measure. */
 export function effectsOf(

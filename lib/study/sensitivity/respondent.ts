@@ -1,4 +1,5 @@
 /** Who says what a measure is at a point: a simulation or a formula. */
+import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Pursued } from "../paired/paired-run.ts";
 import type { PointShape } from "../points.ts";
@@ -11,6 +12,8 @@ export interface Outcomes {
   change(from: number, to: number): Interval | null;
   /** Why there is no value; null where there is one. */
   reason(point: number): string | null;
+  /** The diagnosis's warnings. Absent for a model. */
+  warnings?(point: number): readonly Warning[];
 }
 
 export interface Respondent {

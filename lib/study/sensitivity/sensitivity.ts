@@ -21,7 +21,7 @@ import type { PointShape, PointValue } from "../points.ts";
 import { SensitivityAnswer } from "./answer.ts";
 import { byFormula } from "./by-formula.ts";
 import { bySimulation } from "./by-simulation.ts";
-import { effectsOf, pointsOf, swingOf } from "./effects.ts";
+import { effectsOf, pointsOf, swingOf, warningsOf } from "./effects.ts";
 import { cornersOf, sharesOf, unreadBy } from "./interactions.ts";
 import { readRanges, type UncertainParameter, type UncertainPoint, type UncertainRange } from "./ranges.ts";
 import type { Outcomes, Respondent } from "./respondent.ts";
@@ -93,6 +93,7 @@ export async function findSensitivity(
       ...uncertain,
       effects,
       corners,
+      warnings: warningsOf(parameters, outcomes[0]),
       shares: isAsked ? (overload ?? (await sharesOf(respondent, uncertain, settings.seed, level))) : null,
       centres: references.map((reference, i) => [referenceText(reference), outcomes[i].value(0)] as const),
       models: respondent.models,

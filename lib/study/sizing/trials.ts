@@ -4,13 +4,13 @@ import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/turns.ts";
 import { Moments } from "../../statistics/moments.ts";
+import { overloadText, provenOverload } from "../diagnosis/demand.ts";
+import type { LoadState } from "../diagnosis/state.ts";
 import type { ControlVariates } from "../estimation/control-variates.ts";
 import { momentsAmong, quantileOfLabel } from "../estimation/measures.ts";
 import { runPoint } from "../estimation/point-run.ts";
 import { replications as work } from "../estimation/replication.ts";
-import type { LoadState } from "../estimation/steadiness.ts";
 import type { Replication } from "../estimation/task.ts";
-import { endlessQueue } from "../full-load.ts";
 import { type RunSettings, readRunOptions } from "../options.ts";
 import { type PointPlan, planPoints } from "../plan.ts";
 import type { PointShape } from "../points.ts";
@@ -104,8 +104,8 @@ export async function runTrial(
     workload: () =>
       loadIn(scenario, from.workloadAt(point), from.systemAt(point), longestLatency(requirements)),
   };
-  const endless = endlessQueue(builder.system(), builder.workload());
-  if (endless !== null) return { ...UNSERVED, point, scenario, reason: endless };
+  const endless = provenOverload(builder.system(), builder.workload());
+  if (endless !== null) return { ...UNSERVED, point, scenario, reason: overloadText(endless) };
   const moments = momentsAmong(references);
   const [planned] = atOnce(planPoints([point], builder, settings, settings.quantiles, moments));
   const first = unmeasured(scenario, planned.system, planned.workload);
@@ -137,14 +137,14 @@ export async function runTrial(
       context.onOperations(count);
     },
     looked: () => {},
-    isSettled: (runs, length, warmUp, control, hasSeenRare) => {
+    isSettled: ({ replications: runs, plan: length, warmUp, control }, hasSeenRare) => {
       const { isMet, doubt } = combined(judgeAll(runs, length, warmUp, control));
       // What is still to come makes no missed target better.
       isWhole = hasSeenRare || !isMet;
       return isWhole && doubt < error / MOST_LOOKS;
     },
   });
-  const { state, reason } = outcome.steadiness;
+  const { state, reason } = outcome.diagnosis;
   const judgements =
     outcome.replications.length < 2
       ? []

@@ -69,6 +69,10 @@ export class FaultEngine extends FaultyNodes implements Victim {
     super.run();
   }
 
+  override isNodeUp(node: NodeId): boolean {
+    return this.isUp[node];
+  }
+
   override get reach(): readonly number[] {
     const { cuts, alone } = this.nemesis;
     const links = cuts.map((cut) => cut.links);

@@ -2,9 +2,9 @@
 import type { FaultSpec } from "../../core/fault-types.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
+import type { Replication } from "../estimation/task.ts";
 import { isPermanent } from "../requests.ts";
-import type { Steadiness } from "./steadiness.ts";
-import type { Replication } from "./task.ts";
+import type { Steadiness } from "./state.ts";
 
 /** Share of its time that a machine is busy in a system that answers too late rather than never. */
 const BUSY = 0.5;

@@ -1,11 +1,12 @@
 /** Servers that are given all that they can do: no steady state, and no interval. Rates are worked out by hand, 1 % below is carried. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { exponential } from "../core/distributions.ts";
-import { cpu } from "../core/machines.ts";
-import type { SystemSpec } from "../core/system.ts";
-import { type WorkloadOptions, workload } from "../core/workloads.ts";
-import { network } from "../input/rtt-matrix.ts";
+import { exponential } from "../../core/distributions.ts";
+import { fault } from "../../core/faults.ts";
+import { cpu } from "../../core/machines.ts";
+import type { SystemSpec } from "../../core/system.ts";
+import { type WorkloadOptions, workload } from "../../core/workloads.ts";
+import { network } from "../../input/rtt-matrix.ts";
 import {
   balancer,
   chain,
@@ -16,10 +17,11 @@ import {
   redlock,
   shardedStore,
   station,
-} from "../protocols/builders.ts";
-import { closeWorkers } from "../runs/threads.ts";
-import { endlessQueue, isFlooded } from "./full-load.ts";
-import { study } from "./study.ts";
+} from "../../protocols/builders.ts";
+import { services } from "../../protocols/services/describe-services.ts";
+import { closeWorkers } from "../../runs/threads.ts";
+import { study } from "../study.ts";
+import { floodOf, provenOverload } from "./demand.ts";
 
 after(closeWorkers);
 
@@ -45,6 +47,44 @@ const FULL: Record<string, readonly [SystemSpec, rate: number, WorkloadOptions?]
     800,
   ],
   "one key for all, and affinity": [balancer({ ...lan(5), policy: "hash-affinity", serviceTime }), 100],
+  "a balancer's CPU, which handles four messages per request": [
+    balancer({ ...lan(200), cpu: cpu({ receive: "5 us", send: "5 us" }), serviceTime: "1 ms" }),
+    50_000,
+  ],
+  "the servers that remain after a crash": [
+    balancer({ ...lan(10), serviceTime, checkInterval: "1 s", faults: [fault.crash({ node: 3, at: 0 })] }),
+    800,
+  ],
+  "a service's workers": [services({ web: { workers: 100, steps: [{ work: "100 ms" }] } }), 1000],
+  "threads that wait for a call": [
+    services({
+      web: { workers: 3, steps: [{ work: "10 ms" }, { call: "db" }] },
+      db: { workers: 50, steps: [{ work: "20 ms" }] },
+    }),
+    100,
+  ],
+  "a connection pool": [
+    services({
+      web: { servers: 2, workers: 99, steps: [{ call: "db", pool: 2 }] },
+      db: { workers: 50, steps: [{ work: "20 ms" }] },
+    }),
+    200,
+  ],
+  "the consumer of a queue, called twice": [
+    services({
+      web: { steps: [{ queue: "mail" }, { queue: "mail" }] },
+      mail: { steps: [{ work: "20 ms" }] },
+    }),
+    25,
+  ],
+  "a database behind a cache that holds a quarter of the keys": [
+    services({
+      web: { workers: 99, steps: [{ cache: { entries: 25 } }, { call: "db" }] },
+      db: { steps: [{ work: "10 ms" }] },
+    }),
+    400 / 3,
+    { keys: 100 },
+  ],
   "a station of two servers": [station({ ...lan(1), servers: 2, serviceTime }), 200],
   "quick reads": [station({ ...lan(1), serviceTime, readTime: "5 ms" }), 400 / 3, { reads: 0.5 }],
   "two stations that pass on every second request": [station({ ...lan(2), serviceTime, onward: 0.5 }), 75],
@@ -64,15 +104,14 @@ const FULL: Record<string, readonly [SystemSpec, rate: number, WorkloadOptions?]
 
 for (const [name, [system, rate, load]] of Object.entries(FULL))
   test(`${name}: 100 % busy at ${rate.toPrecision(3)} requests a second`, () => {
-    const reason = "the servers are 100 % busy: the queue grows without end";
-    assert.equal(endlessQueue(system, workload.poisson(rate, load)), reason);
-    assert.equal(endlessQueue(system, workload.poisson(0.99 * rate, load)), null);
-    assert.match(String(endlessQueue(system, workload.poisson(1.5 * rate, load))), /given 150 % of what/);
+    const at = (factor: number): string | undefined =>
+      provenOverload(system, workload.poisson(factor * rate, load))?.utilization.toFixed(6);
+    assert.deepEqual([at(0.99), at(1), at(1.5)], [undefined, "1.000000", "1.500000"]);
   });
 
 test("queues that are bounded, even requests and closed loads do not grow without end", () => {
   const never = (system: SystemSpec, load = workload.poisson(5000)): void =>
-    assert.equal(endlessQueue(system, load), null);
+    assert.equal(provenOverload(system, load), null);
   never(station({ ...lan(1), places: 5, serviceTime }));
   never(balancer({ ...lan(3), queueLimit: 5, serviceTime }));
   never(balancer({ ...lan(3), inFlightLimit: 50, serviceTime }));
@@ -89,20 +128,23 @@ test("a study reports it, and no latency", async () => {
     ...{ seed: 1, workers: 1, progress: false },
   });
   const [{ state, reason, measures }] = result.rows;
-  assert.deepEqual([state, reason], ["unstable", "the servers are 100 % busy: the queue grows without end"]);
+  assert.deepEqual(
+    [state, reason],
+    ["unstable", "demand on the server pool is 100% of its capacity, so the backlog grows without bound"],
+  );
   assert.equal(measures.clientLatency, null);
 });
 
 test("a thousand times more than can be served is known without a run", async () => {
   const system = raft({ ...lan(3), cpu: cpu({ receive: "5 us", send: "5 us" }) });
   // 5 us to take a request in and 5 us to answer it: 100,000 a second.
-  assert.equal(isFlooded(system, workload.poisson(99.9e6)), false);
-  assert.equal(isFlooded(system, workload.poisson(100.1e6)), true);
+  assert.equal(floodOf(system, workload.poisson(99.9e6)), null);
+  assert.equal(floodOf(system, workload.poisson(100.1e6))?.resource, "CPU of node 0");
   const { rows } = await study({ system, workload: workload.poisson(1e9) }).run({
     seed: 1,
     workers: 1,
     progress: false,
   });
   assert.deepEqual([rows[0].state, rows[0].replications], ["unstable", 0]);
-  assert.match(rows[0].reason ?? "", /given 1000000 % of what they can do/);
+  assert.match(rows[0].reason ?? "", /is 1000000% of its capacity/);
 });

@@ -1,0 +1,48 @@
+/** The balancer's limits: the demand on its servers, their queues, and which servers are interchangeable. */
+import { serviceOf, stayOf } from "../../core/service-law.ts";
+import type { Capacity, Demand, OfferedLoad } from "../../simulation/capacity.ts";
+import type { Settling } from "../../simulation/settling.ts";
+import type { BalancerSettings } from "./balancer-settings.ts";
+import type { DispatcherNode } from "./dispatcher-node.ts";
+import { type ServerNode, speedOf } from "./server-node.ts";
+
+/** Policies that give every server the same number of requests, whatever its speed. */
+const EVEN = ["random", "round-robin"];
+
+/** Every request is served at least once at each of `fanOut` servers. Hedges and retries only add to that. */
+function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedLoad): Demand[] {
+  const { servers, dispatchers, policy, workers, fanOut, serviceTime, checkInterval } = settings;
+  // Without health checks, a crashed server keeps absorbing requests.
+  const absent = new Set(checkInterval > 0 ? down : []);
+  const speeds = Array.from({ length: servers }, (_, server) => server)
+    .filter((server) => !absent.has(dispatchers + server))
+    .map((server) => speedOf(server, settings))
+    .sort((a, b) => b - a);
+  if (speeds.length === 0) return [];
+  const work = (rate * fanOut * serviceTime) / workers;
+  const isBounded = settings.queueLimit > 0 || settings.inFlightLimit > 0 || settings.abort;
+  const traits = { isBounded, isConstant: settings.serviceScv === 0 };
+  const slowest = speeds[speeds.length - 1];
+  if (EVEN.includes(policy) && slowest < speeds[0] && !settings.tied && !settings.cancel)
+    return [{ resource: "slowest server", utilization: work / speeds.length / slowest, ...traits }];
+  // With fewer keys than servers, affinity can at best use the fastest ones.
+  const used = policy === "hash-affinity" ? speeds.slice(0, keys * fanOut) : speeds;
+  return [
+    { resource: "server pool", utilization: work / used.reduce((sum, speed) => sum + speed), ...traits },
+  ];
+}
+
+export const balancerCapacity: Capacity<BalancerSettings, DispatcherNode | ServerNode> &
+  Pick<Settling<BalancerSettings>, "stay"> = {
+  demands: serverDemand,
+  callsPerRequest: ({ fanOut, inFlightLimit }) => (inFlightLimit > 0 ? 0 : fanOut),
+  resources: (node) =>
+    node.role === "server" ? [{ name: "worker pool", waiting: node.waiting.length }] : [],
+  nodeClass(node, { dispatchers, fastServers, fastSpeed, scaleFrom }) {
+    const server = node - dispatchers;
+    if (server < 0) return "dispatcher";
+    const speed = server >= fastServers ? "" : fastSpeed > 1 ? "fast " : "slow ";
+    return `${scaleFrom > 0 && server >= scaleFrom ? "spare " : ""}${speed}server`;
+  },
+  stay: (settings) => stayOf(serviceOf(settings)),
+};

@@ -1,0 +1,111 @@
+/** Lower bounds on the demand for the worker pools and connection pools of a service graph. */
+import { distributionFrom } from "../../core/distributions.ts";
+import type { Service, ServiceCall, ServiceStep } from "../../core/service-graph.ts";
+import { stayOf } from "../../core/service-law.ts";
+import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
+
+/** Lower bounds for one request to a service. */
+interface Visit {
+  /** Mean seconds of work, and mean seconds from its first step to its reply. */
+  readonly work: number;
+  readonly duration: number;
+  /** Each call with the probability that it is made. */
+  readonly calls: readonly (readonly [call: ServiceCall, probability: number])[];
+  readonly canFail: boolean;
+}
+
+const isSet = Number.isFinite;
+const rejects = ({ queue, shed }: Service): boolean => isSet(queue) || isSet(shed);
+/** Whether the service may never start working on some of these calls. */
+const mayBeDropped = ({ deadline, breakAfter, pool, timeout }: ServiceCall): boolean =>
+  deadline || isSet(breakAfter) || (isSet(pool) && isSet(timeout));
+
+/**
+ * Returns the demand on each pool. The bounds ignore retries, hedges, and network delay, which only add load. They
+ * omit traffic that might not arrive, such as calls after a step that can fail.
+ */
+export function serviceDemands(services: readonly Service[], load: OfferedLoad): Demand[] {
+  const visitOf = visitsOf(services, load);
+  const inbound = services.map((): (readonly [from: number, call: ServiceCall, probability: number])[] => []);
+  for (const from of services.keys())
+    for (const [call, probability] of visitOf(from).calls) inbound[call.to].push([from, call, probability]);
+  const completed = (index: number): number => (rejects(services[index]) ? 0 : rateOf(index));
+  const rateOf: (index: number) => number = memoized((index) =>
+    inbound[index].reduce(
+      (sum, [from, call, probability]) => sum + (mayBeDropped(call) ? 0 : completed(from) * probability),
+      index === 0 ? load.rate : 0,
+    ),
+  );
+  return services.flatMap((service, index): Demand[] => {
+    if (service.store !== null) return [];
+    const { work, duration, calls } = visitOf(index);
+    const isSharded = index > 0 && inbound[index].every(([, call]) => call.byKey && !isSet(call.hedge));
+    const servers = isSharded ? Math.min(service.servers, load.keys) : service.servers;
+    const workers: Demand = {
+      resource: `worker pool of ${service.name}`,
+      utilization: (rateOf(index) * (service.async ? work : duration)) / (servers * service.workers),
+      isBounded: rejects(service),
+      isConstant: service.steps.every(
+        (step) => step.kind !== "work" || distributionFrom(step.work).variance === 0,
+      ),
+    };
+    const pools = calls.map(([call, probability]) => ({
+      resource: `connection pool from ${service.name} to ${services[call.to].name}`,
+      utilization: (completed(index) * probability * waitFor(call, visitOf(call.to))) / (servers * call.pool),
+    }));
+    return [workers, ...pools];
+  });
+}
+
+/** Least mean duration of a call. A call that can end early has no useful bound. */
+const waitFor = (call: ServiceCall, callee: Visit): number =>
+  isSet(call.timeout) || isSet(call.hedge) || callFails(call, callee) ? 0 : callee.duration;
+
+const callFails = (call: ServiceCall, callee: Visit): boolean =>
+  isSet(call.timeout) || mayBeDropped(call) || callee.canFail;
+
+function visitsOf(services: readonly Service[], load: OfferedLoad): (index: number) => Visit {
+  const visitOf: (index: number) => Visit = memoized((index) => {
+    const service = services[index];
+    const calls: [ServiceCall, number][] = [];
+    let [work, duration, reached, canFail] = [0, 0, 1, rejects(service) || service.store !== null];
+    for (const step of service.steps) {
+      if (step.kind === "cache") reached *= leastMisses(step.entries, service.servers, load);
+      else if (step.kind === "work") {
+        work += reached * step.mean;
+        duration += reached * step.mean;
+      } else for (const call of step.calls) calls.push([call, reached]);
+      if (step.kind !== "calls") continue;
+      duration += reached * Math.max(0, ...step.calls.map((call) => waitFor(call, visitOf(call.to))));
+      if (step.calls.some((call) => !call.optional && callFails(call, visitOf(call.to))))
+        [reached, canFail] = [0, true];
+    }
+    return { work, duration, calls, canFail };
+  });
+  return visitOf;
+}
+
+/** Least miss rate of a cache. Sharding by key could let the servers hold different keys. */
+const leastMisses = (entries: number, servers: number, { keys, popularity }: OfferedLoad): number =>
+  popularity === undefined ? Math.max(0, 1 - (entries * servers) / keys) : 0;
+
+/** Seconds that a request, with the messages that it queues, stays in the graph if nothing waits. */
+export function servicesStay(services: readonly Service[]): number {
+  const ofStep = (step: ServiceStep): number => {
+    if (step.kind === "cache") return 0;
+    if (step.kind === "work") return stayOf(distributionFrom(step.work));
+    return Math.max(0, ...step.calls.map(({ to }) => ofService(to)));
+  };
+  const ofService: (index: number) => number = memoized((index) =>
+    services[index].steps.reduce((sum, step) => sum + ofStep(step), 0),
+  );
+  return ofService(0);
+}
+
+function memoized<T>(compute: (index: number) => T): (index: number) => T {
+  const known = new Map<number, T>();
+  return (index) => {
+    if (!known.has(index)) known.set(index, compute(index));
+    return known.get(index) as T;
+  };
+}

@@ -1,0 +1,76 @@
+/** Exact checks at the end of every run. A run that fails one is rejected, because its numbers would be wrong. */
+import type { SystemSpec } from "../../core/system.ts";
+import type { AnyProtocol } from "../protocol.ts";
+import type { Clients } from "./clients.ts";
+import type { TimedEngine } from "./engine.ts";
+import { readingsOf } from "./readings.ts";
+
+/** One conservation law, both sides. */
+export interface Audit {
+  readonly law: string;
+  readonly left: number;
+  readonly right: number;
+  readonly holds: boolean;
+}
+
+export function auditsOf(
+  engine: TimedEngine,
+  protocol: AnyProtocol,
+  system: SystemSpec,
+  clients: Clients | null,
+): Audit[] {
+  const end = engine.end;
+  const audits: Audit[] = [
+    equal(
+      "sent + duplicated = delivered + dropped + in flight",
+      engine.sent + engine.duplicated,
+      engine.delivered + engine.dropped + engine.inFlight,
+    ),
+  ];
+  if (clients !== null) {
+    const [ok, failed, unknown] = clients.ended;
+    const ended = ok + failed + unknown;
+    audits.push(
+      equal(
+        "arrivals = completed + failed + unknown + in progress",
+        clients.issued,
+        ended + clients.inFlight,
+      ),
+    );
+    const { area, timeInSystem } = clients.path.close(end, clients.openSince());
+    // Late in a long run every time is rounded more coarsely.
+    const slack = 1e-9 * Math.abs(area) + 4 * Number.EPSILON * end * clients.issued;
+    audits.push({
+      law: "Little: area under N(t) = times in system",
+      left: area,
+      right: timeInSystem,
+      holds: Math.abs(area - timeInSystem) <= slack,
+    });
+  }
+  const cpuBusiest = engine.cpuBusy.reduce((most, busy) => Math.max(most, busy), 0);
+  const busiest = engine.workBusy.reduce(
+    (most, busy) => Math.max(most, busy),
+    cpuBusiest / Math.max(1, engine.coresPerNode),
+  );
+  audits.push({
+    law: "CPU busy time <= elapsed",
+    left: busiest,
+    right: end,
+    holds: busiest <= end * (1 + 1e-9),
+  });
+  audits.push(capacityAudit(engine, protocol, system));
+  return audits;
+}
+
+/** No link, disk, or resource of the protocol can have done more work than fits into the run. */
+function capacityAudit(engine: TimedEngine, protocol: AnyProtocol, { faults = [] }: SystemSpec): Audit {
+  const { end } = engine;
+  // Protocols time their own resources by the node's clock, which a fault can make run fast.
+  const readings = faults.some(({ fault }) => fault === "clock") ? [] : readingsOf(engine, protocol, end);
+  const busiest = readings.reduce((most, { busy }) => Math.max(most, busy), 0);
+  return { law: "work done <= capacity", left: busiest, right: end, holds: busiest <= end * (1 + 1e-9) };
+}
+
+function equal(law: string, left: number, right: number): Audit {
+  return { law, left, right, holds: left === right };
+}

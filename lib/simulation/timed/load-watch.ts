@@ -1,0 +1,120 @@
+/**
+ * Samples every queue and resource of a run, so that a study can name the bottleneck and detect a growing backlog.
+ *
+ * Samples are taken only four times per run: when the first, the middle, the three-quarter, and the last measured
+ * request are sent.
+ */
+import type { NodeId } from "../../core/system.ts";
+import type { ResourceState } from "../capacity.ts";
+
+/** A resource of one node at one instant. `waiting` is in jobs, or in seconds of work for a CPU core or a link. */
+export interface Reading extends ResourceState {
+  readonly node: NodeId;
+  readonly busy: number;
+}
+
+/** The state of a run at one instant. */
+export interface LoadSample {
+  readonly time: number;
+  readonly readings: readonly Reading[];
+  /** Measurements that have begun and not ended, by observed metric. */
+  readonly open: Readonly<Record<string, number>>;
+}
+
+/** A backlog at the middle, at three quarters, and at the end of the measured requests. */
+export type Backlog = readonly [middle: number, threeQuarters: number, end: number];
+
+/** The busiest resource among those with the same name and role. */
+export interface ResourceUse {
+  readonly name: string;
+  /** Null if the protocol has no roles. */
+  readonly role: string | null;
+  readonly node: NodeId;
+  /** Fraction of the second half of the run during which it was busy. */
+  readonly utilization: number;
+  readonly backlog: Backlog;
+  readonly batches: boolean;
+}
+
+/** The measured requests in eight equal parts, in the order in which they were sent. */
+export interface ArrivalParts {
+  /** Mean client latency of the successful requests, in seconds; 0 if there were none. */
+  readonly latency: readonly number[];
+  /** Fraction of the requests that did not succeed. */
+  readonly lost: readonly number[];
+}
+
+/** How the load affected a run. */
+export interface LoadProfile {
+  /** Times at which the first and the last measured request were sent, in seconds. */
+  readonly from: number;
+  readonly to: number;
+  readonly byArrival: ArrivalParts;
+  /** The busiest first. */
+  readonly resources: readonly ResourceUse[];
+  /** Pending measurements, by observed metric. */
+  readonly open: Readonly<Record<string, Backlog>>;
+}
+
+/** Fractions of the measured requests after which a sample is taken. */
+export const SAMPLED_AT = [0, 0.5, 0.75, 1] as const;
+/** Names of the resources that the engine manages. */
+export const MACHINE_RESOURCES: readonly string[] = [
+  "CPU",
+  "outgoing link",
+  "incoming link",
+  "disk bandwidth",
+];
+/** Limits the size of a run's result in systems with hundreds of roles. */
+const MOST_RESOURCES = 8;
+
+/**
+ * Summarizes the samples of a run.
+ *
+ * The busiest node is chosen on the first half of the run and measured on the second half. Otherwise, the maximum
+ * over many equal nodes would mostly be sampling noise.
+ */
+export function profileOf(
+  samples: readonly LoadSample[],
+  byArrival: ArrivalParts,
+  roleOf: (node: NodeId) => string | null,
+): LoadProfile {
+  const [first, middle, late, last] = samples;
+  const [atFirst, atLate, atLast] = [first, late, last].map(finderIn);
+  const busiest = new Map<string, { readonly use: ResourceUse; readonly early: number }>();
+  for (const [index, reading] of middle.readings.entries()) {
+    const [start, later, end] = [atFirst(reading, index), atLate(reading, index), atLast(reading, index)];
+    if (later === undefined || end === undefined || (end.busy === 0 && end.waiting === 0)) continue;
+    const { name, node, batches = false } = reading;
+    const role = roleOf(node);
+    const key = `${name}/${role}`;
+    const early = reading.busy - (start?.busy ?? 0);
+    if (early <= (busiest.get(key)?.early ?? Number.NEGATIVE_INFINITY)) continue;
+    const seconds = last.time - middle.time;
+    const utilization = seconds > 0 ? Math.min(1, Math.max(0, (end.busy - reading.busy) / seconds)) : 0;
+    const backlog = [reading.waiting, later.waiting, end.waiting] as const;
+    busiest.set(key, { early, use: { name, role, node, utilization, backlog, batches } });
+  }
+  const resources = [...busiest.values()].map(({ use }) => use).sort((a, b) => b.utilization - a.utilization);
+  const open = Object.keys(last.open).map((name) => [
+    name,
+    [middle.open[name], late.open[name], last.open[name]],
+  ]);
+  return {
+    from: first.time,
+    to: last.time,
+    byArrival,
+    resources: resources.slice(0, MOST_RESOURCES),
+    open: Object.fromEntries(open),
+  };
+}
+
+/** Finds the same resource in another sample. It has the same index unless a node crashed or restarted. */
+function finderIn({ readings }: LoadSample): (reading: Reading, index: number) => Reading | undefined {
+  let byKey: Map<string, Reading> | undefined;
+  return ({ node, name }, index) => {
+    if (readings[index]?.node === node && readings[index].name === name) return readings[index];
+    byKey ??= new Map(readings.map((one) => [`${one.node} ${one.name}`, one]));
+    return byKey.get(`${node} ${name}`);
+  };
+}

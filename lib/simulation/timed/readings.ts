@@ -1,0 +1,61 @@
+/** Reads the busy time and the backlog of every resource from a running engine. */
+import type { NodeId } from "../../core/system.ts";
+import type { AnyProtocol } from "../protocol.ts";
+import type { Clients } from "./clients.ts";
+import type { TimedEngine } from "./engine.ts";
+import {
+  type LoadProfile,
+  type LoadSample,
+  MACHINE_RESOURCES,
+  profileOf,
+  type Reading,
+  SAMPLED_AT,
+} from "./load-watch.ts";
+
+const [CPU, EGRESS, INGRESS, DISK] = MACHINE_RESOURCES;
+
+/** Starts sampling a run. Returns a function that summarizes the samples after the run. */
+export function watchLoad(
+  engine: TimedEngine,
+  protocol: AnyProtocol,
+  clients: Clients | null,
+): () => LoadProfile | null {
+  if (clients === null) return () => null;
+  const samples: LoadSample[] = [];
+  clients.onSample = (time) =>
+    samples.push({
+      time,
+      readings: readingsOf(engine, protocol, time),
+      open: engine.observations?.unfinished ?? {},
+    });
+  const roleOf = (node: NodeId): string | null => protocol.role?.(node, engine.settings) ?? null;
+  return () => (samples.length < SAMPLED_AT.length ? null : profileOf(samples, clients.byArrival, roleOf));
+}
+
+/** Returns the resources of all nodes that are up, as of `time`. Work booked beyond that time counts as backlog. */
+export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: number): Reading[] {
+  const { network, cores, coresPerNode, cpuBusy, cpuFree, workBusy, workFree, disks, states } = engine;
+  const readings: Reading[] = [];
+  const ahead = (free: number): number => Math.max(0, free - time);
+  const add = (node: NodeId, name: string, busy: number, waiting: number): void => {
+    if (busy > 0 || waiting > 0) readings.push({ node, name, busy, waiting });
+  };
+  for (let node = 0; node < engine.nodes; node++) {
+    if (!engine.isNodeUp(node)) continue;
+    const cpuAhead = ahead(cpuFree[node]);
+    add(node, CPU, (cpuBusy[node] - cpuAhead) / coresPerNode, cores?.waitingAt(node) ?? cpuAhead);
+    const sent = network.sentUntil(time, node, cpuFree[node], cpuBusy[node]);
+    // Messages that the CPU has yet to produce are not waiting for the link.
+    add(node, EGRESS, sent, Math.max(0, ahead(network.egressFree[node]) - cpuAhead));
+    const incoming = ahead(network.ingressFree[node]);
+    add(node, INGRESS, network.ingressBusy[node] - incoming, incoming);
+    const disk = disks[node];
+    if (disk !== null) add(node, DISK, disk.transferredBy(time), disk.transferLeft(time));
+    const worked = workBusy[node] - ahead(workFree[node]);
+    const own = protocol.resources?.(states[node], time);
+    if (own === undefined) add(node, "worker", worked, 0);
+    for (const { name, busy = worked, waiting, batches = false } of own ?? [])
+      readings.push({ node, name, busy, waiting, batches });
+  }
+  return readings;
+}

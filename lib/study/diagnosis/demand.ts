@@ -1,0 +1,98 @@
+/**
+ * Compares demand with capacity before a run, from the description of the system alone.
+ *
+ * A queue has no steady state at exactly 100% utilization (Kleinrock, "Queueing Systems" vol. 1, 1975, §3.2). It then
+ * grows with the square root of time, which is too slowly for a run to show.
+ */
+import { distributionFrom, meanOf } from "../../core/distributions.ts";
+import { UsageError } from "../../core/errors.ts";
+import { changes } from "../../core/features.ts";
+import { hasClients } from "../../core/no-clients.ts";
+import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
+import { placeOf } from "../../simulation/timed/clients.ts";
+import { isPermanent } from "../requests.ts";
+import { percent } from "./state.ts";
+
+/** Allowance for rounding in products of rates and times. */
+const ROUNDING = 1e-9;
+/** At this multiple of the capacity, a run would only fill the memory with waiting requests. */
+const FLOOD = 1000;
+
+/** Returns lower bounds on the demand for each resource, highest first. Closed and changing loads have none. */
+export function demandsOf(system: SystemSpec, workload: WorkloadSpec): Demand[] {
+  const load = offeredLoad(system, workload);
+  if (load === null) return [];
+  const { demands, leastUtilisation } = protocolNamed(system.protocol);
+  const { settings } = system;
+  const utilization = demands === undefined ? (leastUtilisation?.(settings, load) ?? 0) : 0;
+  const isConstant = Number(settings.serviceScv ?? 0) === 0;
+  const own = demands?.(settings, load) ?? [{ resource: "busiest server", utilization, isConstant }];
+  return [...own, ...entryCpu(system, load)]
+    .filter((demand) => demand.utilization > 0)
+    .sort((a, b) => b.utilization - a.utilization);
+}
+
+/** Returns the resource whose backlog must grow without bound, or null if the description proves no overload. */
+export function provenOverload(system: SystemSpec, workload: WorkloadSpec): Demand | null {
+  const isEven = workload.arrivals.process === "deterministic" && workload.clients.length === 1;
+  const overflows = ({ utilization, isBounded, isConstant }: Demand): boolean =>
+    isBounded !== true && (isEven && isConstant ? utilization > 1 + ROUNDING : utilization >= 1 - ROUNDING);
+  return demandsOf(system, workload).find(overflows) ?? null;
+}
+
+export const overloadText = ({ resource, utilization }: Demand): string =>
+  `demand on the ${resource} is ${percent(utilization)} of its capacity, so the backlog grows without bound`;
+
+/** Returns the resource that is so overloaded that a run would measure nothing, or null. */
+export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | null {
+  try {
+    const overload = provenOverload(system, workload);
+    return overload !== null && overload.utilization >= FLOOD ? overload : null;
+  } catch (error) {
+    // The run reports an invalid load itself, together with the point.
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+}
+
+/** Describes an open load with a constant mean rate. Returns null for any other load. */
+export function offeredLoad(system: SystemSpec, workload: WorkloadSpec): OfferedLoad | null {
+  const { arrivals, clients, reads, keys, popularity, payload } = workload;
+  if (!hasClients(workload) || arrivals.process === "closed" || changes(workload)) return null;
+  const { entry } = protocolNamed(system.protocol);
+  const rates = system.network.placement.map(() => 0);
+  for (const { at, share } of clients) rates[placeOf(system, at, entry).target] += share * arrivals.rate;
+  const load = { rate: arrivals.rate, rates, reads, keys, payload: meanOf(payload), down: downIn(system) };
+  return popularity === undefined ? load : { ...load, popularity };
+}
+
+/** Nodes that are crashed for the whole run. */
+function downIn({ faults = [] }: SystemSpec): NodeId[] {
+  return faults.flatMap((fault) => {
+    if (fault.fault !== "crash" || !isPermanent(fault)) return [];
+    return typeof fault.node === "number" ? [fault.node] : (fault.nodes ?? []);
+  });
+}
+
+/** The CPU of the node with the most clients. It receives each request, makes the protocol's calls, and replies. */
+function entryCpu({ protocol, settings, cpu, machines }: SystemSpec, load: OfferedLoad): Demand[] {
+  const node = load.rates.reduce((best, rate, at) => (rate > load.rates[best] ? at : best), 0);
+  if (machines?.some(({ nodes }) => nodes.includes(node))) return [];
+  const { callsPerRequest, role } = protocolNamed(protocol);
+  const calls = callsPerRequest?.(settings) ?? 0;
+  const [request, reply, send, receive] = [
+    cpu.request ?? cpu.receive,
+    cpu.reply ?? cpu.send,
+    cpu.send,
+    cpu.receive,
+  ].map((spec) => distributionFrom(spec));
+  const seconds = request.mean + reply.mean + calls * (send.mean + receive.mean) + cpu.perByte * load.payload;
+  const variance = request.variance + reply.variance + (calls > 0 ? send.variance + receive.variance : 0);
+  const resource = `CPU of ${nodeText(node, role?.(node, settings) ?? null)}`;
+  return [{ resource, utilization: (seconds * load.rates[node]) / cpu.cores, isConstant: variance === 0 }];
+}
+
+export const nodeText = (node: NodeId, role: string | null): string =>
+  role === null ? `node ${node}` : `node ${node} (${role})`;

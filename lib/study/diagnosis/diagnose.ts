@@ -1,0 +1,249 @@
+/**
+ * The one diagnosis of a point's runs: whether they are steady, what limits them, and what a reader must be warned of.
+ *
+ * It uses the runs and the description of the system, never an analytical model.
+ */
+import { changes } from "../../core/features.ts";
+import { hasClients } from "../../core/no-clients.ts";
+import type { Warning, WarningKind } from "../../core/warning.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { LEAST_STEADY } from "../options.ts";
+import { countRequests, isIncomplete, isPermanent, lossMessage, unservedShare } from "../requests.ts";
+import { demandsOf, overloadText, provenOverload } from "./demand.ts";
+import * as latency from "./latency.ts";
+import * as metrics from "./metrics.ts";
+import {
+  backlogText,
+  causeText,
+  grows,
+  isOverloaded,
+  isSaturated,
+  type MeasuredResource,
+  measuredResources,
+} from "./resources.ts";
+import { setupWarnings } from "./setup.ts";
+import { endsOf, silenceOf } from "./silence.ts";
+import {
+  hasMeans,
+  type LoadState,
+  percent,
+  type Runs,
+  type Steadiness,
+  unsettled,
+  unstable,
+} from "./state.ts";
+
+/** The resource that is closest to its capacity. */
+export interface Bottleneck {
+  /** "CPU of node 0 (dispatcher)". */
+  readonly resource: string;
+  /** Fraction of the time during which it was busy. Null if nothing was simulated. */
+  readonly utilization: Interval | null;
+  /** A lower bound on demand divided by capacity. Null unless the description of the system proves an overload. */
+  readonly demand: number | null;
+}
+
+export interface Diagnosis extends Steadiness {
+  /** Null without clients, or if no resource takes time. */
+  readonly bottleneck: Bottleneck | null;
+  /** True if the bottleneck cannot be shown to have spare capacity. */
+  readonly isAtCapacity: boolean;
+  /** Measurements that had begun and not ended when their runs did, by metric. */
+  readonly unfinished: Readonly<Record<string, number>>;
+  readonly warnings: readonly Warning[];
+}
+
+const STEADY: Steadiness = { state: "steady", reason: null };
+/** The diagnosis of a point before its first run. */
+export const UNDIAGNOSED: Diagnosis = {
+  ...STEADY,
+  bottleneck: null,
+  isAtCapacity: false,
+  unfinished: {},
+  warnings: [],
+};
+/** Fraction of lost requests that deserves a warning. */
+const NOTABLE_LOSS = 0.001;
+/** A bounded queue with at least this utilization may take long to fill. */
+const NEARLY_FULL = 0.9;
+
+const KIND_OF_STATE: Readonly<Partial<Record<LoadState, WarningKind>>> = {
+  unstable: "overload",
+  unsettled: "short-run",
+  limit: "unfinished",
+  "no answers": "losses",
+};
+
+/**
+ * Diagnoses the runs of one point. It needs at least 2 runs, unless a limit was reached or the overload is proven.
+ *
+ * @param limit the message of a limit that stopped a run
+ */
+export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
+  const resources = measuredResources(runs);
+  const overloaded = resources.filter((resource) => isOverloaded(resource, runs.level));
+  const busiest = overloaded[0] ?? resources[0];
+  const proven = provenOverload(runs.system, runs.workload);
+  const steadiness = stateOf(runs, resources, busiest, proven && overloadText(proven), limit);
+  const measured = busiest && { resource: busiest.resource, utilization: busiest.utilization, demand: null };
+  const utilization = measured?.utilization ?? null;
+  return {
+    ...steadiness,
+    bottleneck: proven
+      ? { resource: proven.resource, utilization, demand: proven.utilization }
+      : (measured ?? null),
+    isAtCapacity: resources.some((one) => !one.batches && isSaturated(one) && one.utilization.high >= 0.999),
+    unfinished: metrics.unfinishedOf(runs),
+    warnings: [...runWarnings(runs, steadiness, overloaded), ...setupWarnings(runs)],
+  };
+}
+
+function stateOf(
+  runs: Runs,
+  resources: readonly MeasuredResource[],
+  busiest: MeasuredResource | undefined,
+  proven: string | null,
+  limit: string | null,
+): Steadiness {
+  const isEvent = runs.operations < LEAST_STEADY;
+  if (proven !== null && (!isEvent || runs.replications.length < 2 || limit !== null))
+    return unstable(proven);
+  if (limit !== null) return { state: "limit", reason: limit };
+  if (!hasClients(runs.workload)) return STEADY;
+  const silence = silenceOf(runs.replications, runs);
+  if (silence !== null) return silence;
+  const load = isEvent || isBatch(runs) ? null : loadState(runs, resources, busiest);
+  return load ?? partlyAnswered(runs) ?? STEADY;
+}
+
+/** Whether the load and the faults stay the same for the whole run, so that a steady state can exist. */
+const isStationary = ({ system: { faults = [] }, workload }: Runs): boolean =>
+  hasClients(workload) && faults.every(isPermanent) && !changes(workload);
+
+/**
+ * Tests whether the system sustains its load; returns null if it does. If faults or the load change during the
+ * run, drift is the expected result, and only sustained growth counts.
+ */
+function loadState(
+  runs: Runs,
+  resources: readonly MeasuredResource[],
+  busiest: MeasuredResource | undefined,
+): Steadiness | null {
+  const overload = (symptom: string | null): Steadiness | null =>
+    symptom === null ? null : unstable(`${symptom}${causeText(busiest)}`);
+  const silent = runs.replications.findIndex(({ halves }) => halves === null);
+  if (silent >= 0) return overload(latency.starvation(runs)) ?? noAnswers(runs, silent, busiest);
+  const isFull = resources.some(isSaturated);
+  if (!isStationary(runs))
+    return overload(
+      latency.starvation(runs) ??
+        (isFull ? latency.manyTimeouts(runs) : null) ??
+        latency.growingThroughFaults(runs),
+    );
+  const infinite = latency.infiniteWait(runs);
+  if (infinite !== null) return unstable(infinite);
+  const losses = latency.lossDrift(runs);
+  const isBacklogged = busiest !== undefined && isOverloaded(busiest, runs.level);
+  // Timeouts cap latency, so an overload shows as timeouts at a saturated resource, or as ever more timeouts.
+  const isSwamped = isBacklogged || losses > 0 || (isFull && !isCapped(runs));
+  const growth = (isSwamped ? latency.manyTimeouts(runs) : null) ?? latency.growingLatency(runs);
+  if (growth !== null && runs.canLengthen && isCapped(runs)) return unsettled(growth);
+  const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest) : null;
+  return (
+    overload(growth ?? latency.starvation(runs)) ??
+    metricState(runs, isFull, overload) ??
+    (backlog === null ? null : unstable(backlog)) ??
+    latency.cutShort(runs) ??
+    latency.latencyDrift(runs) ??
+    (losses === 0
+      ? null
+      : unsettled(`the fraction of lost requests drifts by ${percent(losses)}`, losses < 0)) ??
+    latency.fewIndependent(runs) ??
+    metrics.unsettledMetric(runs) ??
+    (runs.canLengthen ? tooShort(runs, resources) : null)
+  );
+}
+
+/** A growing metric is an overload if a resource is saturated, or if longer runs cannot show that it levels off. */
+function metricState(
+  runs: Runs,
+  isFull: boolean,
+  overload: (symptom: string) => Steadiness | null,
+): Steadiness | null {
+  const growth = metrics.growingMetric(runs);
+  if (growth === null) return null;
+  return isFull || !runs.canLengthen ? overload(growth) : unsettled(growth);
+}
+
+/** Whether a busy resource has a bounded queue. Growth then ends once that queue is full. */
+const isCapped = ({ system, workload }: Runs): boolean =>
+  demandsOf(system, workload).some(({ isBounded, utilization }) => isBounded && utilization >= NEARLY_FULL);
+
+/** Signs that runs are too short. They lengthen the runs, or give a warning if the user has fixed the length. */
+function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
+  const filling = resources.find(
+    (one) => isSaturated(one) && grows(one.backlogs, runs.level, 0) && !isOverloaded(one, runs.level),
+  );
+  const cause =
+    latency.stillFilling(runs) ??
+    metrics.outlastingMetric(runs) ??
+    (filling === undefined ? null : `the backlog of the ${filling.resource} has not leveled off`);
+  return cause === null ? null : unsettled(cause);
+}
+
+function noAnswers(runs: Runs, silent: number, busiest: MeasuredResource | undefined): Steadiness {
+  const ends = endsOf(runs.replications[silent], runs.workload);
+  const cause = busiest !== undefined && isSaturated(busiest) ? causeText(busiest) : "";
+  const reason = `no operation ended ok in a half of replication ${silent}${ends && ` (${ends})`}${cause}`;
+  return { state: "no answers", reason };
+}
+
+/** Whether a recorded load is mostly served after its last arrival. Such a batch ends, so its waits are finite. */
+function isBatch({ replications, workload: { arrivals } }: Runs): boolean {
+  if (arrivals.process !== "replay") return false;
+  const { instants } = arrivals;
+  return replications.every(
+    ({ cut, ok, unknown, failed, scalars }) =>
+      !cut &&
+      unknown === 0 &&
+      ok > 0 &&
+      ok + failed <= instants.length &&
+      ok / scalars.throughput > 2 * instants[instants.length - 1],
+  );
+}
+
+const lossText = ({ replications }: Runs): string => lossMessage(countRequests(replications));
+
+function partlyAnswered(runs: Runs): Steadiness | null {
+  const unserved = unservedShare(countRequests(runs.replications), runs.system);
+  return isIncomplete(unserved, { statistic: "mean" })
+    ? { state: "partly answered", reason: lossText(runs) }
+    : null;
+}
+
+function runWarnings(
+  runs: Runs,
+  { state, reason }: Steadiness,
+  overloaded: readonly MeasuredResource[],
+): Warning[] {
+  const warnings: Warning[] = [];
+  const warn = (kind: WarningKind | undefined, message: string | null | undefined): void => {
+    if (kind !== undefined && message) warnings.push({ kind, message });
+  };
+  warn(KIND_OF_STATE[state], reason);
+  if (runs.replications.length < 2) return warnings;
+  if (state !== "unstable" && hasClients(runs.workload) && !isBatch(runs)) {
+    // Clients may not wait for this resource, as with a slow follower, so their latency can still be steady.
+    for (const resource of overloaded.slice(0, 1)) warn("overload", backlogText(resource));
+    if (!isStationary(runs)) warn("overload", metrics.growingMetric(runs));
+  }
+  if (hasMeans(state) && isStationary(runs) && runs.operations >= LEAST_STEADY)
+    warn("short-run", tooShort(runs, measuredResources(runs))?.reason);
+  const { requests, answers } = countRequests(runs.replications);
+  if (state !== "no answers" && requests - answers > NOTABLE_LOSS * requests) warn("losses", lossText(runs));
+  return [
+    ...warnings,
+    ...metrics.lostWorkWarnings(runs),
+    ...metrics.unfinishedWarnings(runs, state !== "unstable"),
+  ];
+}

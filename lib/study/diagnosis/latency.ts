@@ -1,0 +1,183 @@
+/**
+ * Tests whether client latency and losses have reached a steady state.
+ *
+ * The tests order requests by the time at which they were sent. In order of completion, slow requests come last,
+ * which would look like growth.
+ */
+import { distributionFrom } from "../../core/distributions.ts";
+import type { ArrivalSpec } from "../../core/system.ts";
+import { formatQuantity } from "../../core/units.ts";
+import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { Moments } from "../../statistics/moments.ts";
+import type { Replication } from "../estimation/task.ts";
+import { queuesOf } from "../plan.ts";
+import { requestsIn } from "../requests.ts";
+import { spanText } from "../span-text.ts";
+import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
+
+/** Fraction of timeouts below which they do not indicate overload. */
+const FEW_TIMEOUTS = 0.02;
+/**
+ * At 100% utilization, a queue grows with the square root of time. Over n requests, its latency then grows by
+ * about 1/√n seconds per second. Growth beyond `EDGE`/√n indicates overload.
+ */
+const EDGE = 1.4;
+/** Requests that each of several parallel queues needs before its growth means anything. They all start empty. */
+const LEAST_PER_QUEUE = 200;
+/**
+ * Effective sample size that a run needs: at least, and if it can be lengthened. A few long busy periods dominate
+ * a queue's mean. With only a dozen of them, the variance between runs is often underestimated.
+ */
+const LEAST_EFFECTIVE = 10;
+const GOOD_EFFECTIVE = 100;
+/** Fraction of the precision below which even the strict test ignores drift. */
+const NEGLIGIBLE_DRIFT = 0.1;
+/** Under sustained overload, each step of the latency is at least this fraction of the mean step. */
+const EVEN_STEPS = 1 / 3;
+/** Smallest change in the fraction of lost requests that counts as drift. */
+const LOSS_DRIFT = 0.005;
+
+const over = ({ replications, level }: Runs, of: (run: Replication) => number): Interval =>
+  replicationInterval(replications.map(of), level);
+
+const meanOf = (values: readonly number[]): number => Moments.of(values).mean;
+
+/** Mean latency of each eighth of a run. If an eighth has no successful request, completion order is used. */
+function eighthsOf({ load, cut, eighths }: Replication): readonly number[] | null {
+  return load && !cut && load.byArrival.lost.every((lost) => lost < 1)
+    ? load.byArrival.latency
+    : (eighths ?? null);
+}
+
+/** Seconds by which the mean latency of the second half exceeds that of the first. */
+function growthOf(run: Replication): number {
+  const eighths = eighthsOf(run);
+  if (eighths !== null) return meanOf(eighths.slice(4)) - meanOf(eighths.slice(0, 4));
+  return run.halves === null ? 0 : run.halves[1] - run.halves[0];
+}
+
+/** Requests per second. Closed-loop users in a mixed load send as many as are served. */
+const rateOf = (arrivals: Exclude<ArrivalSpec, { process: "closed" }>, { scalars }: Replication): number =>
+  arrivals.process === "mixed" && arrivals.clients > 0 ? scalars.throughput : arrivals.rate;
+
+/** Describes latency that grows faster than a stable queue can explain, or returns null. */
+export function growingLatency(runs: Runs): string | null {
+  const { arrivals } = runs.workload;
+  if (arrivals.process === "closed") return null;
+  // The middles of the two halves are half of the requests apart.
+  const slope = over(runs, (run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
+  const queues = queuesOf(runs.system);
+  const perQueue = Math.max(...runs.replications.map(({ ok }) => ok)) / queues;
+  if ((queues > 1 && perQueue < LEAST_PER_QUEUE) || slope.low <= EDGE / Math.sqrt(perQueue)) return null;
+  return `latency grows by ${formatQuantity(slope.mean, "time")} in a second of load (${spanText(slope.low, slope.high, "time")})`;
+}
+
+/**
+ * Describes growth that no passing fault explains, or returns null. Latency must rise evenly through the second half.
+ * The backlog of a single fault drains afterward, and a recurring fault adds the same to every eighth.
+ */
+export function growingThroughFaults(runs: Runs): string | null {
+  const { arrivals } = runs.workload;
+  if (arrivals.process === "closed" || !runs.replications.every(eighthsOf)) return null;
+  const steps = [5, 6, 7].map((at) =>
+    over(runs, (run) => {
+      const means = eighthsOf(run) as readonly number[];
+      return ((means[at] - means[at - 1]) * rateOf(arrivals, run)) / (run.ok / 8);
+    }),
+  );
+  const slope = meanOf(steps.map(({ mean }) => mean));
+  const least = EDGE / Math.sqrt(Math.max(...runs.replications.map(({ ok }) => ok / 2)));
+  if (slope <= least || steps.some(({ low, mean }) => low <= 0 || mean < EVEN_STEPS * slope)) return null;
+  return `latency grows by ${formatQuantity(slope, "time")} in a second of load, through faults and between them`;
+}
+
+/** Describes runs that hit their time limit after serving less than half of the load, or returns null. */
+export function starvation(runs: Runs): string | null {
+  const { arrivals } = runs.workload;
+  if (arrivals.process === "closed" || !runs.replications.every(({ cut }) => cut)) return null;
+  const served = over(runs, ({ scalars }) => scalars.throughput);
+  if (served.high >= arrivals.rate / 2) return null;
+  const [rate, offered] = [served.mean, arrivals.rate].map((value) => Number(value.toPrecision(4)));
+  return `${rate} operations a second are answered of ${offered} that arrive`;
+}
+
+/** Describes the timeouts if there are clearly more than a few, or returns null. */
+export function manyTimeouts(runs: Runs): string | null {
+  const { mean, low, high } = over(runs, (run) => run.unknown / Math.max(1, requestsIn(run)));
+  if (low <= FEW_TIMEOUTS) return null;
+  return `${percent(mean)} of the operations got no answer in time (${percent(low)} to ${percent(Math.min(1, high))})`;
+}
+
+/** Change in the fraction of lost requests from the first half to the second. Returns 0 if it may be noise. */
+export function lossDrift(runs: Runs): number {
+  const { mean, low, high } = over(runs, ({ load }) =>
+    load ? meanOf(load.byArrival.lost.slice(4)) - meanOf(load.byArrival.lost.slice(0, 4)) : 0,
+  );
+  const lost = over(runs, (run) => 1 - run.ok / Math.max(1, requestsIn(run))).mean;
+  const band = Math.max(LOSS_DRIFT, 2 * runs.precision * lost);
+  return low > band || high < -band ? mean : 0;
+}
+
+/**
+ * Describes a single core whose time per message has infinite variance, or returns null. The mean wait is then
+ * infinite at any load (Kiefer and Wolfowitz 1956), unless clients time out or retry.
+ */
+export function infiniteWait({
+  system: { cpu },
+  workload: { arrivals, timeout, retry },
+}: Runs): string | null {
+  if (arrivals.process === "closed" || cpu.cores > 1 || timeout !== null || retry !== undefined) return null;
+  for (const step of ["receive", "send"] as const) {
+    const time = distributionFrom(cpu[step]);
+    if (time.variance === Number.POSITIVE_INFINITY)
+      return `the mean wait is infinite: the processor's time to ${step} a message, ${time.describe("time")}, has an infinite variance`;
+  }
+  return null;
+}
+
+/** Checks for runs that hit their time limit before all measured requests had ended. */
+export function cutShort({ replications }: Runs): Steadiness | null {
+  const cut = replications.filter((run) => run.cut).length;
+  if (cut === 0) return null;
+  return {
+    state: "unsettled",
+    reason: `in ${cut} of ${replications.length} replications some operations had not ended in twice the time that all took to arrive; measure more operations`,
+  };
+}
+
+/**
+ * Checks for a drift between the halves that moves the mean by more than the precision. Parallel queues get a stricter
+ * test: while they fill, the mean is precise but too low.
+ */
+export function latencyDrift(runs: Runs): Steadiness | null {
+  const { mean } = over(runs, ({ latencies }) => latencies.clientLatency.moments.mean);
+  const half = over(runs, (run) => growthOf(run) / 2);
+  const isStrict = runs.canLengthen && queuesOf(runs.system) > 1;
+  const band = runs.precision * mean * (isStrict ? NEGLIGIBLE_DRIFT : 1);
+  if (half.low <= band && half.high >= -band) return null;
+  const cause = `latency drifts by ${percent(half.mean / mean)} of its mean from the middle of the run to its ends`;
+  return unsettled(cause, half.mean < 0);
+}
+
+/**
+ * Checks for runs that are short compared with the queue's memory, so that the empty start biases their means. The
+ * effective sample size is the variance of one request divided by the variance of a run's mean.
+ */
+export function fewIndependent({ replications, precision, canLengthen }: Runs): Steadiness | null {
+  const samples = replications.map(({ latencies }) => latencies.clientLatency.moments);
+  const means = Moments.of(samples.map(({ mean }) => mean));
+  const effective = (meanOf(samples.map(({ m2, count }) => m2 / count)) + means.variance) / means.variance;
+  if (means.standardDeviation <= precision * means.mean) return null;
+  if (effective >= (canLengthen ? GOOD_EFFECTIVE : LEAST_EFFECTIVE)) return null;
+  return unsettled(`a replication is worth only ${Number(effective.toPrecision(2))} independent operations`);
+}
+
+/** Describes a warm-up that ends before the first requests do, so that measuring starts while the system fills. */
+export function stillFilling(runs: Runs): string | null {
+  const { arrivals } = runs.workload;
+  if (arrivals.process === "closed") return null;
+  const latency = over(runs, ({ latencies }) => latencies.clientLatency.moments.mean).mean;
+  const inFlight = arrivals.rate * latency;
+  if (!(inFlight > runs.warmUp && inFlight > runs.operations / 10)) return null;
+  return `about ${Math.round(inFlight)} requests are in flight at a time, more than the warm-up of ${runs.warmUp}`;
+}

@@ -1,0 +1,124 @@
+/** Checks the metrics that a protocol observes itself, such as consumer lag, for growth and for unfinished work. */
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import type { OwnMeasure } from "../../simulation/own-measures.ts";
+import { replicationInterval } from "../../statistics/interval.ts";
+import { Moments } from "../../statistics/moments.ts";
+import type { Replication } from "../estimation/task.ts";
+import { grows } from "./resources.ts";
+import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
+
+/** Rise from the second to the last quarter that indicates overload. Linear growth gives at least 0.36. */
+const OVERLOAD_RISE = 0.2;
+/** A mean above this fraction of the run's duration is biased, because the longest values never finish. */
+const LONG_VALUE = 0.2;
+/** Fraction of unfinished measurements, beyond those normally in progress, that deserves a warning. */
+const NOTABLE = 0.01;
+
+const metricsOf = ({ system }: Runs): [string, OwnMeasure][] =>
+  Object.entries(protocolNamed(system.protocol).measures ?? {});
+
+const observedOf = (runs: Runs): [string, OwnMeasure][] =>
+  metricsOf(runs).filter(([, { isObserved }]) => isObserved);
+
+const isAsked = ({ measures }: Runs, name: string): boolean =>
+  measures.some(({ measure }) => measure === name);
+
+const average = ({ replications }: Runs, of: (run: Replication) => number): number =>
+  Moments.of(replications.map(of)).mean;
+
+/** Means of the four quarters of a metric in each run. Null if a run has too few values. */
+function quartersOf({ replications }: Runs, name: string): (readonly number[])[] | null {
+  const quarters = replications.flatMap((run) => (run.quarters?.[name] ? [run.quarters[name]] : []));
+  return quarters.length === replications.length ? quarters : null;
+}
+
+/** Describes a metric that grows through the whole run, or returns null. */
+export function growingMetric(runs: Runs): string | null {
+  for (const [name, { title, dimension }] of observedOf(runs)) {
+    const quarters = quartersOf(runs, name);
+    if (quarters === null) continue;
+    const values = quarters.map(([, second, third, last]) => [second, third, last] as const);
+    const open = runs.replications.flatMap(({ load }) => (load?.open[name] ? [load.open[name]] : []));
+    // Timed measurements must pile up too. A metric that reports its values directly has none pending.
+    const pilesUp = open.every(([, , end]) => end === 0) || grows(open, runs.level, 0);
+    if (!pilesUp || !grows(values, runs.level, OVERLOAD_RISE)) continue;
+    const [from, to] = [0, 3].map((at) => Moments.of(quarters.map((one) => one[at])).mean);
+    const [first, last] = [from, to].map((value) => formatQuantity(value, dimension, 2));
+    return `the ${title} grows through the run, from ${first} in the first quarter to ${last} in the last`;
+  }
+  return null;
+}
+
+/** Checks that the runs are long enough for the metrics that were asked for. */
+export function unsettledMetric(runs: Runs): Steadiness | null {
+  for (const [name, { title }] of observedOf(runs)) {
+    const quarters = isAsked(runs, name) ? quartersOf(runs, name) : null;
+    if (quarters === null) continue;
+    const mean = average(runs, (run) => run.own[name]);
+    const drift = replicationInterval(
+      quarters.map(([a, b, c, d]) => (c + d - a - b) / 4),
+      runs.level,
+    );
+    const band = runs.precision * Math.abs(mean);
+    if (drift.low > band || drift.high < -band)
+      return unsettled(`the ${title} drifts by ${percent(drift.mean / mean)} of its mean`, drift.mean < 0);
+  }
+  return null;
+}
+
+/** Describes an asked metric whose values are long compared with the runs, or returns null. */
+export function outlastingMetric(runs: Runs): string | null {
+  const seconds = average(runs, ({ load }) => (load ? load.to - load.from : Number.NaN));
+  for (const [name, { title, dimension }] of observedOf(runs)) {
+    if (dimension !== "time" || !isAsked(runs, name) || !(average(runs, (run) => pending(run, name)) > 0))
+      continue;
+    if (average(runs, (run) => run.own[name]) <= LONG_VALUE * seconds || !(seconds > 0)) continue;
+    return `the runs last ${formatQuantity(seconds, "time", 2)}, which is too short for the ${title}`;
+  }
+  return null;
+}
+
+const pending = (run: Replication, name: string): number => run.unfinished?.[name] ?? 0;
+
+/** Counts the measurements that had begun and not ended when their runs did, by metric. Omits zeros. */
+export function unfinishedOf(runs: Runs): Record<string, number> {
+  const counts = observedOf(runs).map(
+    ([name]) => [name, runs.replications.reduce((sum, run) => sum + pending(run, name), 0)] as const,
+  );
+  return Object.fromEntries(counts.filter(([, count]) => count > 0));
+}
+
+/** Warns of measurements that a mean leaves out, unless they were simply in progress when the run ended. */
+export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
+  const { replications } = runs;
+  return observedOf(runs).flatMap(([name, { title }]): Warning[] => {
+    if (!replications[0]?.load && !isAsked(runs, name)) return [];
+    const open = average(runs, (run) => pending(run, name));
+    const ended = average(runs, (run) => run.observed?.[name]?.moments.count ?? 0);
+    // By Little's law, the rate of measurements times their mean duration are in progress at any time.
+    const usual = average(runs, ({ load, own, seconds = 0 }) => {
+      const duration = load ? load.to - load.from : seconds;
+      return duration > 0 && own[name] > 0 ? ((open + ended) * own[name]) / duration : 0;
+    });
+    const excess = isSteady ? open - 2 * usual - 1 : open;
+    if (!(excess > NOTABLE * (open + ended))) return [];
+    const fraction = percent(open / (open + ended));
+    const message = `${fraction} of the measurements of the ${title} never finished, and its mean leaves them out`;
+    return [{ kind: "unfinished", message }];
+  });
+}
+
+/** Warns of work that was lost after clients saw it succeed. */
+export function lostWorkWarnings(runs: Runs): Warning[] {
+  return metricsOf(runs).flatMap(([name, { isLoss, title, dimension, of }]): Warning[] => {
+    const mean = isLoss ? average(runs, (run) => run.own[name] || 0) : 0;
+    if (!(mean > 0)) return [];
+    const amount =
+      "isShare" in of && of.isShare ? percent(mean) : `${formatQuantity(mean, dimension)} per run`;
+    return [
+      { kind: "losses", message: `work was lost although clients saw it succeed (${title}: ${amount})` },
+    ];
+  });
+}

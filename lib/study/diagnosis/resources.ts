@@ -1,0 +1,85 @@
+/** Finds the bottleneck of a point, and any resource whose backlog grows, from the samples of its runs. */
+import { type Backlog, MACHINE_RESOURCES, type ResourceUse } from "../../simulation/timed/load-watch.ts";
+import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { Moments } from "../../statistics/moments.ts";
+import { meanInterval } from "../estimation/estimates.ts";
+import { nodeText } from "./demand.ts";
+import { percent, type Runs } from "./state.ts";
+
+/** One resource, as measured by all runs of a point. */
+export interface MeasuredResource {
+  /** "CPU of node 0 (dispatcher)". */
+  readonly resource: string;
+  readonly utilization: Interval;
+  readonly batches: boolean;
+  /** True if the protocol manages it, false for a CPU, link, or disk. */
+  readonly isSoftware: boolean;
+  /** One for each run. */
+  readonly backlogs: readonly Backlog[];
+}
+
+/** A resource that is busy for this fraction of the time has no spare capacity that a run could show. */
+const SATURATED = 0.98;
+/**
+ * Growth over the second half of a run, relative to the backlog at its middle, that indicates overload. A backlog
+ * that grows linearly from the start reaches 0.71 with the default warm-up, and 0.33 with one as long as the run.
+ */
+const OVERLOAD_GROWTH = 0.25;
+
+/** Returns the resources that most runs list among their busiest, the busiest first. */
+export function measuredResources({ replications, level }: Runs): MeasuredResource[] {
+  const groups = new Map<string, ResourceUse[]>();
+  for (const use of replications.flatMap(({ load }) => load?.resources ?? [])) {
+    const key = `${use.name}/${use.role}`;
+    groups.set(key, groups.get(key) ?? []);
+    groups.get(key)?.push(use);
+  }
+  return [...groups.values()]
+    .filter(({ length }) => length >= Math.max(2, replications.length / 2))
+    .map((uses): MeasuredResource => {
+      const [{ name, role, node, batches }] = uses;
+      const where = uses.every((use) => use.node === node) ? nodeText(node, role) : busiestText(role);
+      const fractions = uses.map(({ utilization }) => utilization);
+      const backlogs = uses.map(({ backlog }) => backlog);
+      return {
+        resource: `${name} of ${where}`,
+        utilization: meanInterval(fractions, level, 1),
+        batches,
+        isSoftware: !MACHINE_RESOURCES.includes(name),
+        backlogs,
+      };
+    })
+    .sort((a, b) => b.utilization.mean - a.utilization.mean);
+}
+
+const busiestText = (role: string | null): string => `the busiest ${role === null ? "" : `${role} `}node`;
+
+export const isSaturated = ({ utilization }: MeasuredResource): boolean => utilization.mean >= SATURATED;
+
+/** Whether a backlog grows through the whole second half of the runs, by more than sampling noise explains. */
+export function grows(backlogs: readonly Backlog[], level: number, least = OVERLOAD_GROWTH): boolean {
+  if (backlogs.length < 2) return false;
+  const [middle, late, end] = [0, 1, 2].map((at) => Moments.of(backlogs.map((one) => one[at])).mean);
+  const growth = replicationInterval(
+    backlogs.map(([from, , to]) => to - from),
+    level,
+  );
+  const isEven = Math.min(late - middle, end - late) > growth.mean / 6;
+  return isEven && growth.low > least * middle && backlogs.every((one) => Math.min(...one) > 0);
+}
+
+export const isOverloaded = (resource: MeasuredResource, level: number): boolean =>
+  isSaturated(resource) && grows(resource.backlogs, level);
+
+export const backlogText = ({ resource }: MeasuredResource): string =>
+  `the ${resource} is saturated, and its backlog keeps growing`;
+
+/** Names the cause of an overload, as a clause to append to the symptom. */
+export function causeText(busiest: MeasuredResource | undefined): string {
+  if (busiest === undefined) return "";
+  const { resource, utilization } = busiest;
+  const busy = `the ${resource}, ${percent(utilization.mean)} busy`;
+  // Below this, fluctuations cannot make a resource the cause.
+  if (utilization.mean >= 0.9) return `; the bottleneck is ${busy}`;
+  return `; the busiest resource is ${busy}, so the limit lies in the protocol, such as a lock or a window`;
+}

@@ -1,0 +1,54 @@
+/** The states that a diagnosis assigns to the runs of a point, and the facts that it works from. */
+import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import type { MeasureReference } from "../estimation/measures.ts";
+import type { Replication } from "../estimation/task.ts";
+
+/**
+ * - `steady`: means and quantiles estimate the steady state.
+ * - `unstable`: a backlog grows without bound, or the mean wait is infinite.
+ * - `partly answered`: more than 1% of the requests were not served. Latencies describe the others.
+ * - `unsettled`: the runs are too short to reach a steady state.
+ * - `limit`: a run reached the limit on events.
+ * - `no answers`: no request succeeded.
+ */
+export type LoadState = "steady" | "unstable" | "partly answered" | "unsettled" | "limit" | "no answers";
+
+/** Whether latencies can be estimated in this state. */
+export const hasMeans = (state: LoadState): boolean => state === "steady" || state === "partly answered";
+
+export interface Steadiness {
+  readonly state: LoadState;
+  /** Why the state is not steady; null if it is. */
+  readonly reason: string | null;
+  /** True if the runs are unsettled because they improve over time, so that longer runs may give better results. */
+  readonly isImproving?: boolean;
+}
+
+export const unstable = (reason: string): Steadiness => ({ state: "unstable", reason });
+
+export const unsettled = (cause: string, isImproving = false): Steadiness => ({
+  state: "unsettled",
+  reason: `${cause}; measure more operations after a longer warm-up`,
+  isImproving,
+});
+
+/** The runs of one point, with the question that they should answer. */
+export interface Runs {
+  readonly replications: readonly Replication[];
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec;
+  /** Requests that each run measured, and requests that it sent before that. */
+  readonly operations: number;
+  readonly warmUp: number;
+  /** The metrics that the user asked for. */
+  readonly measures: readonly MeasureReference[];
+  /** The smallest drift that matters, relative to the mean. */
+  readonly precision: number;
+  /** Confidence level of the tests. */
+  readonly level: number;
+  /** Whether an unsettled point will be run again with longer runs. The checks are then stricter. */
+  readonly canLengthen: boolean;
+}
+
+/** Formats a fraction with three significant digits: "12.5%". */
+export const percent = (fraction: number): string => `${Number((100 * fraction).toPrecision(3))}%`;

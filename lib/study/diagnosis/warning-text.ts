@@ -1,0 +1,38 @@
+/** Combines the warnings of several points or designs into a few lines. */
+import type { Warning } from "../../core/warning.ts";
+
+/** The warnings of one point or design. */
+export interface Labeled {
+  /** "rate 200 1/s". Empty if there is only one point. */
+  readonly label: string;
+  readonly warnings: readonly Warning[];
+}
+
+/** Lists every warning with its point. A warning that all points share appears once, without a label. */
+export function mergeWarnings(sources: readonly Labeled[]): Warning[] {
+  const counts = new Map<string, number>();
+  for (const { message } of sources.flatMap(({ warnings }) => warnings))
+    counts.set(message, (counts.get(message) ?? 0) + 1);
+  const isShared = ({ message }: Warning): boolean => counts.get(message) === sources.length;
+  const own = sources.flatMap(({ label, warnings }) =>
+    warnings
+      .filter((warning) => !isShared(warning))
+      .map(({ kind, message }) => ({ kind, message: label === "" ? message : `at ${label}, ${message}` })),
+  );
+  return [...(sources[0]?.warnings.filter(isShared) ?? []), ...own];
+}
+
+/** Returns the first `most` messages of each kind, and says how many were left out. */
+export function warningMessages(warnings: readonly Warning[], most = 2): string[] {
+  return [...new Set(warnings.map(({ kind }) => kind))].flatMap((kind) => {
+    const messages = warnings.filter((warning) => warning.kind === kind).map(({ message }) => message);
+    const more = messages.length - most;
+    if (more <= 0) return messages;
+    const last = `${messages[most - 1]} (and ${more} more ${more === 1 ? "warning" : "warnings"} of this kind)`;
+    return [...messages.slice(0, most - 1), last];
+  });
+}
+
+/** The same as sentences: "Warning: …." */
+export const warningSentences = (warnings: readonly Warning[], most?: number): string[] =>
+  warningMessages(warnings, most).map((message) => `Warning: ${message}.`);

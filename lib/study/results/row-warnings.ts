@@ -1,0 +1,30 @@
+/** The warnings of a result's rows, labeled with their points. */
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import { mergeWarnings } from "../diagnosis/warning-text.ts";
+import type { PointShape, PointValue } from "../points.ts";
+import type { StudyResult } from "./result.ts";
+import type { StudyRow } from "./row.ts";
+
+/** Formats a parameter's value for legends and labels. */
+export function valueText(result: StudyResult, name: string, value: PointValue): string {
+  if (typeof value !== "number") return String(value);
+  const dimension = result.study.unitOf(name);
+  return dimension === "one" ? `${value}` : formatQuantity(value, dimension);
+}
+
+export function pointText(result: StudyResult, point: PointShape, leave: readonly string[] = []): string {
+  return Object.entries(point)
+    .filter(([name]) => !leave.includes(name))
+    .map(([name, value]) => `${name} ${valueText(result, name, value)}`)
+    .join(", ");
+}
+
+/** Returns the warnings of some rows. */
+export function warningsOf(result: StudyResult, rows: readonly StudyRow[] = result.rows): Warning[] {
+  const labeled = rows.map(({ point, warnings = [] }) => ({
+    label: warnings.length === 0 ? "" : pointText(result, point),
+    warnings,
+  }));
+  return mergeWarnings(labeled);
+}
