@@ -1,32 +1,41 @@
-/** Calls of one server: connections, timeouts, retries within a budget, circuit breakers. */
+/** The outgoing calls of one server: connection pools, timeouts, deadlines, retries, and hedges. */
 import type { ServiceCall } from "../../core/service-graph.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import { Pauses } from "../balancing/pauses.ts";
-import { hashKey } from "../sharding/placement/key-hash.ts";
+import { CircuitBreaker } from "./circuit-breaker.ts";
+import { type Callee, ServerPicker } from "./server-picker.ts";
 import type { ServicesContext } from "./services.ts";
 import type { Spent, Task } from "./task.ts";
 
-/** Retries that a budget can save up, as the balancer's. */
+/** Capacity of a retry budget, the same as the balancer's. */
 const MOST_TOKENS = 10;
 const TICKETS = 2 ** 50;
+const NEVER = Number.POSITIVE_INFINITY;
+/** Seconds. A callee that gives up at an inherited deadline replies at the caller's timeout, and must count as late. */
+const CLOCK_ROUNDING = 1e-9;
 
 /** One call of a task, with all its attempts. */
 export class CallUnderWay {
-  /** Attempts so far; a deadline of an earlier one is void. */
-  attempt = 0;
+  attempts = 0;
+  /** Increases whenever an attempt ends, which invalidates its timers and its slot in the pool's queue. */
+  epoch = 0;
+  /** Tickets of the attempt and of its hedge, or −1 if not in flight. */
   ticket = -1;
-  /** Of the second server that is asked for the same attempt, and when it was. */
   hedge = -1;
-  hedged = 0.5;
-  /** Seconds until the server was asked that answered, after the first one. */
-  lost = 0;
-  /** Whom it was sent to last, among the service's servers. */
-  server = 0;
-  over = false;
-  /** Since when it waits for a connection, and until when it did. */
+  /** Whether the attempt is the trial of a half-open circuit breaker. */
+  isProbe = false;
+  /** The server that the attempt was last sent to, or −1 if none was sent yet. */
+  server: NodeId = -1;
+  /** Times at which the attempt started, got its connection, sent its hedge, and times out. */
   asked: number;
   sent: number;
+  hedged = 0.5;
+  expires = 0.5;
+  /** Seconds from sending the attempt to sending its hedge, if the hedge decides the result. Otherwise 0. */
+  lost = 0;
+  /** Time at which the whole call fails, including its retries. Inherited from the task with `deadline`. */
+  readonly deadline: number;
   readonly task: Task;
   readonly call: ServiceCall;
   readonly site: Site;
@@ -36,74 +45,41 @@ export class CallUnderWay {
     this.task = task;
     this.call = call;
     this.site = site;
+    this.deadline = call.deadline ? task.deadline : NEVER;
     this.began = now;
     this.asked = now;
     this.sent = now;
   }
 }
 
-/** What a server knows of one call in its description. */
-interface Site {
-  readonly servers: number;
-  readonly first: NodeId;
-  /** Those nearby, where callers prefer them; null: any. */
-  readonly near: readonly number[] | null;
-  /** Whether it is a store: whoever has answered is asked again, since it leads or knows who does. */
-  readonly isStore: boolean;
-  next: number;
-  tokens: number;
-  /** Connections in use, and calls that wait for one. */
-  open: number;
-  readonly waiting: Fifo<CallUnderWay>;
-  failures: number;
-  /** The breaker is open until then; 0: closed. */
-  openUntil: number;
-  isTrying: boolean;
+/** A reference to an attempt. It is stale once the call's epoch has changed. */
+interface AttemptRef {
+  readonly under: CallUnderWay;
+  readonly epoch: number;
 }
 
-interface Due {
-  readonly under: CallUnderWay;
-  readonly attempt: number;
+interface Due extends AttemptRef {
   readonly what: "timeout" | "retry" | "hedge";
 }
 
-/** The ticket of a request whose answer nobody waits for. */
+/** A server's state for one call in the description. */
+interface Site {
+  readonly picker: ServerPicker;
+  readonly breaker: CircuitBreaker;
+  /** Remaining retry budget. */
+  tokens: number;
+  /** Connections in use, and attempts that wait for one. */
+  open: number;
+  readonly waiting: Fifo<AttemptRef>;
+}
+
+/** The ticket of a message that needs no reply. */
 export const NO_ANSWER = -2;
 
 export const CALL_COUNTS = { calls: 0, attempts: 0, gaveUp: 0, late: 0, brokenOff: 0 };
 
-/** Called when a call has ended, with what its answer says; null where there was none. */
+/** Receives the result of a call. `spent` is null if the call failed. */
 export type Ended = (under: CallUnderWay, spent: Spent | null, context: ServicesContext) => void;
-
-/** One of the called service's servers, from 0. */
-function serverOf({ call, task, site }: CallUnderWay, context: ServicesContext): number {
-  const { servers, next, near } = site;
-  if (servers === 1) return 0;
-  if (call.byKey) return hashKey(task.operation.key) % servers;
-  if (site.isStore) return next;
-  const among = near?.length ?? servers;
-  if (context.settings.balancing === "random") return context.random.integer(servers);
-  site.next = next + 1 >= among ? 0 : next + 1;
-  return near === null ? next : near[next];
-}
-
-/** A service that is called: where it stands, and whether it is a store. */
-export interface Called {
-  readonly call: ServiceCall;
-  readonly first: NodeId;
-  readonly servers: number;
-  readonly isStore: boolean;
-}
-
-/** Its servers in the caller's region, where there are any. */
-function nearby({ first, servers }: Called, context: ServicesContext): readonly number[] | null {
-  if (context.settings.balancing !== "nearest") return null;
-  const here = context.regionOf(context.self);
-  const near = Array.from({ length: servers }, (_, i) => i).filter(
-    (i) => context.regionOf(first + i) === here,
-  );
-  return near.length === 0 ? null : near;
-}
 
 export class ServiceCalls {
   readonly counts = { ...CALL_COUNTS };
@@ -113,19 +89,21 @@ export class ServiceCalls {
   private nextTicket: number;
   private readonly ended: Ended;
 
-  constructor(calls: readonly Called[], context: ServicesContext, ended: Ended) {
+  constructor(
+    calls: readonly ServiceCall[],
+    calleeOf: (service: number) => Callee,
+    context: ServicesContext,
+    ended: Ended,
+  ) {
     this.ended = ended;
-    // Answers to a server that has crashed must not pass for answers to the one that comes after it.
+    // After a restart, replies to calls from before the crash must not match new tickets.
     this.nextTicket = context.localTime() > 0 ? context.random.integer(TICKETS) : 0;
-    for (const called of calls) {
-      const { call, first, servers, isStore } = called;
-      const near = nearby(called, context);
-      this.sites.set(call.id, {
-        servers,
-        ...{ first, near, isStore, tokens: MOST_TOKENS, open: 0, waiting: new Fifo() },
-        ...{ failures: 0, openUntil: 0, isTrying: false },
-        next: servers > 1 && !isStore ? context.random.integer(near?.length ?? servers) : 0,
-      });
+    const pickers = new Map<number, ServerPicker>();
+    for (const call of calls) {
+      const picker = pickers.get(call.to) ?? new ServerPicker(calleeOf(call.to), context);
+      pickers.set(call.to, picker);
+      const breaker = new CircuitBreaker(call);
+      this.sites.set(call.id, { picker, breaker, tokens: MOST_TOKENS, open: 0, waiting: new Fifo() });
     }
   }
 
@@ -134,175 +112,154 @@ export class ServiceCalls {
   }
 
   begin(task: Task, call: ServiceCall, context: ServicesContext): void {
-    const now = context.localTime();
     const site = this.sites.get(call.id) as Site;
     this.counts.calls++;
     if (site.tokens < MOST_TOKENS) site.tokens = Math.min(MOST_TOKENS, site.tokens + call.budget);
-    this.launch(new CallUnderWay(task, call, site, now), context);
+    this.launch(new CallUnderWay(task, call, site, context.localTime()), context);
   }
 
-  /** Leaves a message and goes on: what becomes of it this server never hears. */
-  leave(task: Task, call: ServiceCall, context: ServicesContext): void {
-    const under = new CallUnderWay(task, call, this.sites.get(call.id) as Site, context.localTime());
-    this.dispatch(under, serverOf(under, context), NO_ANSWER, -1, context);
+  /** Sends the message of a `queue` step. It gets no reply, and counts neither as a call nor as an attempt. */
+  leave({ operation }: Task, call: ServiceCall, context: ServicesContext): void {
+    const server = (this.sites.get(call.id) as Site).picker.pick(call, operation.key, context);
+    context.send(server, { kind: "call", ticket: NO_ANSWER, operation, site: call.id, patience: -1 });
   }
 
   answered(ticket: number, spent: Spent | null, from: NodeId, context: ServicesContext): void {
     const under = this.pending.get(ticket);
-    if (under === undefined) {
+    if (under === undefined || context.localTime() >= under.expires - CLOCK_ROUNDING) {
       this.counts.late++;
       return;
     }
-    const { site } = under;
     if (under.hedge >= 0) {
+      const hedgeDecides = spent === null ? ticket !== under.hedge : ticket === under.hedge;
+      if (hedgeDecides) under.lost = under.hedged - under.sent;
       if (spent === null) {
-        this.closeOne(under, ticket, context); // the other one may still answer
+        this.closeOne(under, ticket, context); // The other copy may still succeed.
         return;
       }
-      if (ticket === under.hedge) under.lost = under.hedged - under.sent;
     }
     this.close(under, context);
     if (spent === null) {
       this.failed(under, context);
       return;
     }
-    if (site.isStore) site.next = from - site.first;
-    site.failures = 0;
-    site.openUntil = 0;
-    site.isTrying = false;
-    under.over = true;
+    under.site.picker.succeeded(from);
+    under.site.breaker.succeeded(under.isProbe);
     this.ended(under, spent, context);
   }
 
-  /** Timeouts and pauses that have ended. */
+  /** Handles the timeouts, backoffs, and hedge delays that have elapsed. */
   resume(context: ServicesContext): void {
     const now = context.localTime();
     const { due } = this;
     while (due.length > 0 && due.first <= now) {
-      const { under, attempt, what } = due.shift();
-      if (under.over || under.attempt !== attempt) continue;
+      const { under, epoch, what } = due.shift();
+      if (under.epoch !== epoch) continue;
       if (what === "retry") this.launch(under, context);
-      else if (what === "hedge") this.askAnother(under, context);
+      else if (what === "hedge") this.sendHedge(under, context);
       else {
         this.counts.gaveUp++;
-        if (under.ticket >= 0) this.close(under, context);
+        this.close(under, context);
         this.failed(under, context);
       }
     }
     if (due.length > 0) context.setTimer("due", due.first - now);
   }
 
+  /** Starts an attempt. Its timeout includes the wait for a connection. */
   private launch(under: CallUnderWay, context: ServicesContext): void {
     const { call, site } = under;
     const now = context.localTime();
-    under.attempt++;
-    under.asked = now;
-    if (site.openUntil > 0) {
-      if (now < site.openUntil || site.isTrying) {
-        this.counts.brokenOff++;
-        this.end(under, context);
-        return;
-      }
-      site.isTrying = true;
+    if (now >= under.deadline) {
+      this.ended(under, null, context);
+      return;
     }
-    if (call.timeout < Number.POSITIVE_INFINITY) this.plan(call.timeout, under, "timeout", context);
+    const verdict = site.breaker.admit(now);
+    if (verdict === "reject") {
+      this.counts.brokenOff++;
+      this.ended(under, null, context);
+      return;
+    }
+    under.attempts++;
+    under.isProbe = verdict === "probe";
+    under.asked = now;
+    under.expires = Math.min(now + call.timeout, under.deadline);
+    this.plan(under.expires, under, "timeout", context);
     if (site.open < call.pool) this.send(under, context);
-    else site.waiting.push(under);
+    else site.waiting.push({ under, epoch: under.epoch });
   }
 
   private send(under: CallUnderWay, context: ServicesContext): void {
-    const { call, task, asked, site } = under;
-    const now = context.localTime();
-    site.open++;
-    under.sent = now;
+    const { call, task, site } = under;
+    under.sent = context.localTime();
     under.lost = 0;
-    under.ticket = this.nextTicket++;
-    this.pending.set(under.ticket, under);
-    const patience = call.deadline ? Math.min(call.timeout - (now - asked), task.deadline - now) : -1;
-    this.dispatch(under, serverOf(under, context), under.ticket, patience, context);
-    if (call.hedge < Number.POSITIVE_INFINITY) this.plan(call.hedge, under, "hedge", context);
+    under.ticket = this.dispatch(under, site.picker.pick(call, task.operation.key, context), context);
+    this.plan(under.sent + call.hedge, under, "hedge", context);
   }
 
-  private dispatch(
-    under: CallUnderWay,
-    server: number,
-    ticket: number,
-    patience: number,
-    context: ServicesContext,
-  ): void {
+  /** A hedge needs a connection of its own, and is skipped if the pool has none free. */
+  private sendHedge(under: CallUnderWay, context: ServicesContext): void {
+    const { site, call } = under;
+    if (site.open >= call.pool) return;
+    under.hedged = context.localTime();
+    under.hedge = this.dispatch(under, site.picker.pickForHedge(call, under.server), context);
+  }
+
+  /** Takes a connection, sends the request, and returns its ticket. */
+  private dispatch(under: CallUnderWay, server: NodeId, context: ServicesContext): number {
+    const { call, task, site } = under;
+    const ticket = this.nextTicket++;
+    site.open++;
     under.server = server;
     this.counts.attempts++;
-    const { operation } = under.task;
-    context.send(under.site.first + server, {
-      kind: "call",
-      ticket,
-      operation,
-      site: under.call.id,
-      patience,
-    });
+    this.pending.set(ticket, under);
+    const patience = call.deadline ? Math.max(0, under.expires - context.localTime()) : -1;
+    context.send(server, { kind: "call", ticket, operation: task.operation, site: call.id, patience });
+    return ticket;
   }
 
-  /** Nobody has answered for long: the next server is asked, if there is a connection for it. */
-  private askAnother(under: CallUnderWay, context: ServicesContext): void {
-    const { site, call } = under;
-    if (under.ticket < 0 || site.open >= call.pool) return;
-    site.open++;
-    under.hedged = context.localTime();
-    under.hedge = this.nextTicket++;
-    this.pending.set(under.hedge, under);
-    this.dispatch(under, (under.server + 1) % site.servers, under.hedge, -1, context);
-  }
-
-  /** An attempt is over: its connections serve the next ones. */
+  /** Ends an attempt and releases its connections. */
   private close(under: CallUnderWay, context: ServicesContext): void {
-    if (under.hedge >= 0) this.closeOne(under, under.hedge, context);
-    this.pending.delete(under.ticket);
-    under.ticket = -1;
-    this.freed(under, context);
+    under.epoch++;
+    while (under.ticket >= 0) this.closeOne(under, under.ticket, context);
   }
 
-  /** One of two that were asked is not waited for any more. */
+  /** Stops waiting for one ticket of an attempt, and hands its connection to the next waiting attempt. */
   private closeOne(under: CallUnderWay, ticket: number, context: ServicesContext): void {
+    const { site, call } = under;
     this.pending.delete(ticket);
     if (ticket === under.ticket) under.ticket = under.hedge;
     under.hedge = -1;
-    this.freed(under, context);
-  }
-
-  private freed(under: CallUnderWay, context: ServicesContext): void {
-    const { site } = under;
     site.open--;
-    while (site.waiting.length > 0 && site.open < under.call.pool) {
+    while (site.waiting.length > 0 && site.open < call.pool) {
       const next = site.waiting.shift();
-      if (!next.over && next.ticket < 0 && next !== under) this.send(next, context);
+      if (next.under.epoch === next.epoch) this.send(next.under, context);
     }
   }
 
+  /** Retries a failed attempt, or fails the call. */
   private failed(under: CallUnderWay, context: ServicesContext): void {
-    const { call, attempt, site } = under;
-    if (site.isStore) site.next = (under.server + 1) % site.servers;
-    if (++site.failures >= call.breakAfter) {
-      site.openUntil = context.localTime() + call.breakFor;
-      site.isTrying = false;
-    }
-    if (attempt > call.retries || site.tokens < 1) {
-      this.end(under, context);
+    const { call, attempts, site, deadline } = under;
+    const now = context.localTime();
+    if (under.server >= 0) site.picker.failed(under.server);
+    site.breaker.failed(under.isProbe, now);
+    if (attempts > call.retries || site.tokens < 1 || now >= deadline) {
+      this.ended(under, null, context);
       return;
     }
-    if (call.budget < Number.POSITIVE_INFINITY) site.tokens--;
-    if (call.backoff === 0) this.launch(under, context);
-    else this.plan(call.backoff * 2 ** (attempt - 1) * context.random.uniform(), under, "retry", context);
+    if (call.budget < NEVER) site.tokens--;
+    if (call.backoff === 0) {
+      this.launch(under, context);
+      return;
+    }
+    const pause = call.backoff * 2 ** (attempts - 1) * context.random.uniform();
+    this.plan(Math.min(now + pause, deadline), under, "retry", context);
   }
 
-  private end(under: CallUnderWay, context: ServicesContext): void {
-    under.over = true;
-    this.ended(under, null, context);
-  }
-
-  private plan(delay: number, under: CallUnderWay, what: Due["what"], context: ServicesContext): void {
-    const at = context.localTime() + delay;
+  private plan(at: number, under: CallUnderWay, what: Due["what"], context: ServicesContext): void {
+    if (at === NEVER) return;
     const isFirst = this.due.length === 0 || at < this.due.first;
-    this.due.push(at, { under, attempt: under.attempt, what });
-    if (isFirst) context.setTimer("due", delay);
+    this.due.push(at, { under, epoch: under.epoch, what });
+    if (isFirst) context.setTimer("due", at - context.localTime());
   }
 }

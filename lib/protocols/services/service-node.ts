@@ -1,4 +1,9 @@
-/** A server of a service: workers that go through the steps of each request. */
+/**
+ * A server of a service: workers that go through the steps of each request.
+ *
+ * A request needs a worker to start. With `async`, it releases the worker during calls, and queues for one again before
+ * its next `work` step. New and resumed requests share one FIFO queue.
+ */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { callsOf, type Service, type ServiceStep } from "../../core/service-graph.ts";
 import type { ResourceState } from "../../simulation/capacity.ts";
@@ -31,15 +36,14 @@ export class ServiceNode {
   /** Seconds by service and kind of all requests that the clients' side has answered. */
   readonly spent: number[];
   readonly queue = new Fifo<Task>();
-  /** Requests that have a worker; of an `async` service all that have begun. */
+  /** Requests that hold a worker. */
   taken = 0;
   private readonly workers: Workers;
   private readonly laws: readonly (Distribution | null)[];
   private readonly caches: readonly (KeyCache | null)[];
   private held = 0;
-  private isFreeing = false;
+  private isDraining = false;
   private since: number;
-  private readonly limit: number;
 
   constructor(
     services: readonly Service[],
@@ -52,8 +56,7 @@ export class ServiceNode {
     this.door = parts.length === 0 ? null : new StoreDoor(parts[0], services);
     this.service = services[index];
     this.index = index;
-    const { steps, workers, async: isAsync } = this.service;
-    this.limit = isAsync ? Number.POSITIVE_INFINITY : workers;
+    const { steps, workers } = this.service;
     this.since = context.localTime();
     this.spent = new Array<number>(services.length * KINDS.length).fill(0);
     this.workers = new Workers(workers);
@@ -61,11 +64,12 @@ export class ServiceNode {
     this.caches = steps.map((step) =>
       step.kind === "cache" ? new KeyCache(step.entries, step.expires) : null,
     );
-    const sites = callsOf(this.service).map((call) => {
-      const { servers, store } = services[call.to];
-      return { call, first: first[call.to], servers, isStore: store !== null };
-    });
-    this.calls = new ServiceCalls(sites, context, (under, spent, now) => this.callEnded(under, spent, now));
+    this.calls = new ServiceCalls(
+      callsOf(this.service),
+      (to) => ({ first: first[to], servers: services[to].servers, isStore: services[to].store !== null }),
+      context,
+      (under, spent, now) => this.callEnded(under, spent, now),
+    );
   }
 
   /** When a worker was last taken or freed. */
@@ -75,7 +79,7 @@ export class ServiceNode {
 
   /** Seconds of workers that were taken, by now. */
   heldSeconds(now: number): number {
-    return this.service.async ? this.workers.busySeconds : this.held + this.taken * (now - this.since);
+    return this.held + this.taken * (now - this.since);
   }
 
   /** The pools of this server, for the diagnosis. */
@@ -99,11 +103,9 @@ export class ServiceNode {
     if (this.door !== null) {
       task.isPassedOn = isPassedOn;
       this.door.ask(task, context);
-    } else if (this.isFull()) {
-      this.counts.refused++;
-      this.send(task, false, context);
-    } else if (this.taken < this.limit) this.start(task, context);
-    else this.queue.push(task);
+    } else if (this.hasFreeWorker()) this.start(task, context);
+    else if (this.queue.length < this.service.queue) this.enqueue(task, context);
+    else this.reject(task, context);
   }
 
   /** The store has answered one of its requests, or has not: then its caller may try again. */
@@ -122,25 +124,63 @@ export class ServiceNode {
     context.send(to, { kind: "passedOn", caller, call: { ticket, operation, site, patience } });
   }
 
-  private isFull(): boolean {
-    const { async: isAsync, workers, queue } = this.service;
-    if (isAsync) return this.workers.length - workers >= queue;
-    return this.taken >= this.limit && this.queue.length >= queue;
-  }
-
   /** A piece of work is done. */
   served(context: ServicesContext): void {
     const task = this.workers.leave(context);
-    task.parts[WAITING] += task.began - task.since;
     task.parts[WORK] += context.localTime() - task.began;
     this.proceed(task, context);
   }
 
+  private hasFreeWorker(): boolean {
+    return this.taken < this.service.workers && this.queue.length === 0;
+  }
+
+  private enqueue(task: Task, context: ServicesContext): void {
+    context.queued(task);
+    task.wasQueued = true;
+    task.since = context.localTime();
+    this.queue.push(task);
+  }
+
+  private reject(task: Task, context: ServicesContext): void {
+    this.counts.refused++;
+    this.send(task, false, context);
+  }
+
+  /** Gives a worker to a new request, unless its deadline has passed or it has waited for too long. */
   private start(task: Task, context: ServicesContext): void {
     const now = context.localTime();
+    // An expired request needs no reply, because its caller times out at the same deadline.
+    if (now >= task.deadline) this.counts.expired++;
+    else if (now - task.came > this.service.shed) this.reject(task, context);
+    else this.run(task, context);
+  }
+
+  /** Gives a worker to a request and runs its next steps. */
+  private run(task: Task, context: ServicesContext): void {
+    const now = context.localTime();
     this.hold(1, now);
-    task.parts[WAITING] += now - task.came;
+    task.hasWorker = true;
+    if (task.wasQueued) task.parts[WAITING] += now - task.since;
     this.proceed(task, context);
+  }
+
+  private release(task: Task, now: number): void {
+    if (task.hasWorker) this.hold(-1, now);
+    task.hasWorker = false;
+  }
+
+  /** Hands free workers to waiting requests. */
+  private drain(context: ServicesContext): void {
+    // A request can release its worker inside this loop, which then continues with the next request.
+    if (this.isDraining) return;
+    this.isDraining = true;
+    while (this.taken < this.service.workers && this.queue.length > 0) {
+      const next = this.queue.shift();
+      if (next.step === 0) this.start(next, context);
+      else this.run(next, context);
+    }
+    this.isDraining = false;
   }
 
   private hold(change: number, now: number): void {
@@ -153,6 +193,11 @@ export class ServiceNode {
   private proceed(task: Task, context: ServicesContext): void {
     const { steps } = this.service;
     while (task.step < steps.length) {
+      if (!task.hasWorker && steps[task.step].kind === "work") {
+        if (this.hasFreeWorker()) this.run(task, context);
+        else this.enqueue(task, context);
+        return;
+      }
       const at = task.step++;
       if (this.begins(steps[at], at, task, context)) return;
       if (task.step < 0) break;
@@ -163,8 +208,9 @@ export class ServiceNode {
   /** Whether the step takes time; an answer from a cache ends the request. */
   private begins(step: ServiceStep, at: number, task: Task, context: ServicesContext): boolean {
     if (step.kind === "work") {
-      task.seconds = (this.laws[at] as Distribution).sample(context.random);
-      this.workers.arrive(task, context);
+      if (!task.wasQueued) context.queued(task);
+      task.wasQueued = false;
+      this.workers.begin(task, (this.laws[at] as Distribution).sample(context.random), context);
       return true;
     }
     if (step.kind === "queue") {
@@ -173,7 +219,10 @@ export class ServiceNode {
     }
     if (step.kind === "calls") {
       task.open = step.calls.length;
+      task.wasQueued = false;
+      if (this.service.async) this.release(task, context.localTime());
       for (const call of step.calls) this.calls.begin(task, call, context);
+      this.drain(context);
       return true;
     }
     const cache = this.caches[at] as KeyCache;
@@ -182,7 +231,7 @@ export class ServiceNode {
       task.step = -1;
     } else {
       this.counts.misses++;
-      task.fills = cache;
+      task.missed(cache);
     }
     return false;
   }
@@ -209,22 +258,11 @@ export class ServiceNode {
     const now = context.localTime();
     if (isOk) {
       this.counts.answered++;
-      task.fills?.put(task.operation.key, now);
+      for (const cache of task.fills) cache.put(task.operation.key, now);
     } else this.counts.failed++;
     this.send(task, isOk, context);
-    this.hold(-1, now);
-    // A request that fails at once ends within this loop, which then takes the next one.
-    if (this.isFreeing) return;
-    this.isFreeing = true;
-    while (this.taken < this.limit && this.queue.length > 0) {
-      const next = this.queue.shift();
-      if (now > next.deadline) this.counts.expired++;
-      else if (now - next.came > this.service.shed) {
-        this.counts.refused++;
-        this.send(next, false, context);
-      } else this.start(next, context);
-    }
-    this.isFreeing = false;
+    this.release(task, now);
+    this.drain(context);
   }
 
   private send(task: Task, isOk: boolean, context: ServicesContext): void {

@@ -212,9 +212,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   bytes: (_message, settings) => settings.headerBytes,
   always: {
     noRequestWaitsForAFreeWorker: (nodes) =>
-      nodes.every(
-        ({ taken, service, queue }) => service.async || taken >= service.workers || queue.length === 0,
-      ),
+      nodes.every(({ taken, service, queue }) => taken >= service.workers || queue.length === 0),
   },
   revision: ({ taken, queue }) => taken * 2 ** 20 + queue.length,
   role: (node, settings) => {

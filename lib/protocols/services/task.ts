@@ -17,7 +17,7 @@ export interface Spent {
   readonly earlier: readonly Spent[];
 }
 
-const NONE: readonly Spent[] = [];
+const NONE: readonly never[] = [];
 /** Zeros that stay a list of floating-point numbers when they are copied and added to. */
 const ZEROS = KINDS.map(() => 0.5).map((half) => half - 0.5);
 
@@ -29,10 +29,12 @@ export class Task {
   failed = false;
   /** Whether another node of the store has sent it here. */
   isPassedOn = false;
-  /** The cache that the answer fills. */
-  fills: KeyCache | null = null;
-  /** Its work: how long it takes, when it came to the workers, and since when one is at it. */
-  seconds = 0.5;
+  hasWorker = false;
+  /** Whether it has waited for a worker since its last work or call. */
+  wasQueued = false;
+  /** The caches that missed, which its result fills. */
+  fills: readonly KeyCache[] = NONE;
+  /** Times at which it last queued for a worker, and last began a `work` step. */
   since = 0.5;
   began = 0.5;
   readonly caller: NodeId;
@@ -48,7 +50,7 @@ export class Task {
   /** Seconds by kind. */
   readonly parts: number[] = ZEROS.slice();
   private call: Spent | null = null;
-  private earlier = NONE;
+  private earlier: readonly Spent[] = NONE;
 
   constructor(
     caller: NodeId,
@@ -64,6 +66,10 @@ export class Task {
     this.deadline = deadline;
     this.operation = operation;
     this.site = site;
+  }
+
+  missed(cache: KeyCache): void {
+    this.fills = [...this.fills, cache];
   }
 
   /** A call that decided when the next step begins. */

@@ -1,5 +1,4 @@
-/** The workers of one server: first come, first served. */
-import { Fifo } from "../balancing/fifo.ts";
+/** Times the `work` steps that are in progress at one server. Each task already holds a worker. */
 import type { ServicesContext } from "./services.ts";
 import type { Task } from "./task.ts";
 
@@ -10,10 +9,7 @@ interface Served {
 }
 
 export class Workers {
-  /** Seconds that they have worked, all together, on what is done. */
-  busySeconds = 0;
   private readonly workers: number;
-  private readonly waiting = new Fifo<Task>();
   /** The task of a single worker. */
   private only: Task | null = null;
   /** Those of several, the next to end first. */
@@ -23,41 +19,24 @@ export class Workers {
     this.workers = workers;
   }
 
-  /** Tasks here, those that wait included. */
-  get length(): number {
-    return this.waiting.length + this.several.length + (this.only === null ? 0 : 1);
-  }
-
-  arrive(task: Task, context: ServicesContext): void {
-    context.queued(task);
-    task.since = context.localTime();
-    if (this.workers === 1 ? this.only === null : this.several.length < this.workers)
-      this.begin(task, task.since, context);
-    else this.waiting.push(task);
-  }
-
   /** The node's timer has fired: the task that is done leaves. */
   leave(context: ServicesContext): Task {
-    const now = context.localTime();
-    const task = this.workers === 1 ? (this.only as Task) : (this.several.shift() as Served).task;
-    this.only = null;
-    const spent = now - task.began;
-    this.busySeconds += spent;
-    if (this.workers > 1) context.served(task, spent, this.workers);
-    if (this.waiting.length > 0) this.begin(this.waiting.shift(), now, context);
-    else if (this.several.length > 0) this.awaitNext(context);
+    if (this.workers === 1) return this.only as Task;
+    const { task } = this.several.shift() as Served;
+    context.served(task, context.localTime() - task.began, this.workers);
+    if (this.several.length > 0) this.awaitNext(context);
     return task;
   }
 
-  private begin(task: Task, now: number, context: ServicesContext): void {
-    task.began = now;
+  begin(task: Task, seconds: number, context: ServicesContext): void {
+    task.began = context.localTime();
     if (this.workers === 1) {
       this.only = task;
-      context.work("worked", task.seconds, task);
+      context.work("worked", seconds, task);
       return;
     }
     const { several } = this;
-    const ends = runTime(context) + task.seconds * (context.slowness?.() ?? 1);
+    const ends = runTime(context) + seconds * (context.slowness?.() ?? 1);
     let at = several.length;
     while (at > 0 && several[at - 1].ends > ends) at--;
     several.splice(at, 0, { task, ends });
