@@ -1,4 +1,5 @@
 /** How long a system takes to forget how a run began, or to follow its load. */
+import type { PopularitySpec } from "../core/key-popularity.ts";
 
 export interface Settling<Settings> {
   /**
@@ -9,10 +10,11 @@ export interface Settling<Settings> {
   /**
    * Requests that a run needs to fill what starts empty, such as caches, and those of a cycle in which their contents expire. Studies
    * warm up and measure for at least that many. `rate` is in requests per second, and infinite for a closed load.
+   * Without `popularity`, keys are equally popular.
    */
   readonly fills?: (
     settings: Settings,
-    load: { readonly rate: number; readonly keys: number },
+    load: { readonly rate: number; readonly keys: number; readonly popularity?: PopularitySpec | undefined },
   ) => readonly { readonly warmUp: number; readonly cycle: number }[];
   /** How the system follows its load, as an autoscaler does. */
   readonly adapts?: {

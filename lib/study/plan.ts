@@ -221,7 +221,11 @@ export function defaultLengths(
     operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
   }
   const rate = arrivals.process === "closed" ? Number.POSITIVE_INFINITY : arrivals.rate;
-  for (const fill of fills?.(system.settings, { rate, keys: workload.keys }) ?? [])
+  for (const fill of fills?.(system.settings, {
+    rate,
+    keys: workload.keys,
+    popularity: workload.popularity,
+  }) ?? [])
     [warmUp, operations] = [Math.max(warmUp, fill.warmUp), Math.max(operations, fill.cycle)];
   for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
   warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_A_QUEUE * queuesOf(system)));
