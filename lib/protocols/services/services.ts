@@ -23,7 +23,7 @@ import type { Context, NodeId, Operation, Protocol, SystemFacts } from "../../si
 import { headerBytesSetting } from "../consensus/settings.ts";
 import type { PartAnswer } from "../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../parts/with-parts.ts";
-import { cacheFill } from "./key-cache.ts";
+import { cacheFills } from "./cache-warm-up.ts";
 import { serviceDemands, servicesStay } from "./service-demands.ts";
 import { OF_CLIENT, ServiceNode } from "./service-node.ts";
 import { innerOf, STORES, seatsOf, settingsOfStore, storesAmong } from "./stores.ts";
@@ -165,12 +165,8 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
         `services: nodes must be ${needed}, one for clients and one per server, got ${nodes}`,
       );
   },
-  fills: (settings, { rate, keys }) =>
-    servicesOf(settings).flatMap(({ servers, steps }) =>
-      steps.flatMap((step) =>
-        step.kind === "cache" ? cacheFill(servers * Math.min(step.entries, keys), rate * step.expires) : [],
-      ),
-    ),
+  fills: (settings, { rate, keys, popularity = { kind: "uniform", keys } }) =>
+    cacheFills(servicesOf(settings), rate, popularity),
   stay: (settings) => servicesStay(servicesOf(settings)),
   demands: (settings, load) => serviceDemands(servicesOf(settings), load),
   callsPerRequest: () => 1,

@@ -1,0 +1,163 @@
+/**
+ * Estimates how many client requests the caches of a service graph need to reach their steady state.
+ *
+ * Uses Che's approximation: an LRU cache keeps a key for a characteristic time, which is also the time that the empty cache
+ * needs to fill. The misses of one cache are the requests of the caches behind it. All times are counted in client requests.
+ */
+import { hottestShare, type PopularitySpec } from "../../core/key-popularity.ts";
+import { callsOf, type Service, type ServiceStep } from "../../core/service-graph.ts";
+
+/** Miss rates below this are negligible, and so are caches that fewer of the requests reach. */
+const NEGLIGIBLE = 0.005;
+/** A cache is warm once its miss rate is at most this factor above the steady one. */
+const CLOSE = 1.01;
+/** Ratio between the last and first rank of the keys that are treated as equally popular. */
+const GROUP_RATIO = 1.1;
+
+/** The warm-up that one cache needs, and the period over which a run must measure it. */
+export interface CacheFill {
+  readonly warmUp: number;
+  readonly cycle: number;
+}
+
+const NO_FILL: CacheFill = { warmUp: 0, cycle: 0 };
+
+/** Keys of equal popularity. `rate` is the number of lookups of each key per client request. */
+interface KeyGroup {
+  readonly keys: number;
+  readonly rate: number;
+}
+
+/** The requests that reach a step. */
+interface Traffic {
+  readonly groups: readonly KeyGroup[];
+  /** Warm-up of the caches in front of the step. */
+  readonly warmUp: number;
+  /** Whether all of them were routed by key. */
+  readonly byKey: boolean;
+}
+
+function groupsOf(popularity: PopularitySpec): KeyGroup[] {
+  if (popularity.kind === "scan" || popularity.kind === "shifting") return groupsOf(popularity.of);
+  const { keys } = popularity;
+  if (popularity.kind === "uniform") return [{ keys, rate: 1 / keys }];
+  if (popularity.kind === "hot") {
+    const { hotKeys, share } = popularity;
+    const hot = { keys: hotKeys, rate: share / hotKeys };
+    return hotKeys === keys ? [hot] : [hot, { keys: keys - hotKeys, rate: (1 - share) / (keys - hotKeys) }];
+  }
+  const groups: KeyGroup[] = [];
+  for (let from = 0, to = 1; from < keys; from = to, to = Math.min(keys, Math.ceil(to * GROUP_RATIO))) {
+    const fraction = Math.max(0, hottestShare(popularity, to) - hottestShare(popularity, from));
+    groups.push({ keys: to - from, rate: fraction / (to - from) });
+  }
+  return groups;
+}
+
+const sumOver = (groups: readonly KeyGroup[], perKey: (rate: number) => number): number =>
+  groups.reduce((sum, { keys, rate }) => sum + (rate > 0 ? keys * perKey(rate) : 0), 0);
+
+/** Returns the first time at which a monotonic condition holds, or Infinity if it never does. */
+function firstTime(holds: (time: number) => boolean): number {
+  let [low, high] = [0, Math.log(Number.MAX_SAFE_INTEGER)];
+  if (!holds(Math.exp(high))) return Number.POSITIVE_INFINITY;
+  while (high - low > 1e-4) {
+    const middle = (low + high) / 2;
+    if (holds(Math.exp(middle))) high = middle;
+    else low = middle;
+  }
+  return Math.exp(high);
+}
+
+/** Analyzes one cache step on all servers of a service. Returns its fill and the traffic that misses it. */
+function throughCache(
+  traffic: Traffic,
+  { entries, expires }: Extract<ServiceStep, { kind: "cache" }>,
+  servers: number,
+  requestRate: number,
+): { readonly fill: CacheFill; readonly misses: Traffic } {
+  const { groups, byKey } = traffic;
+  const lookups = sumOver(groups, (rate) => rate);
+  if (lookups < NEGLIGIBLE) return { fill: NO_FILL, misses: traffic };
+  // Sharded caches act as one large cache. Otherwise, each server must load every key for itself.
+  const [capacity, copies] = byKey ? [entries * servers, 1] : [entries, servers];
+  const unseen = (rate: number, time: number): number => Math.exp((-rate * time) / copies);
+  const missRate = (perKey: (rate: number) => number): number =>
+    sumOver(groups, (rate) => rate * perKey(rate)) / lookups;
+  const full = firstTime((time) => sumOver(groups, (rate) => 1 - unseen(rate, time)) > capacity);
+  const withoutExpiry = missRate((rate) => unseen(rate, full));
+  const allowed = Math.max(CLOSE * withoutExpiry, NEGLIGIBLE);
+  const warm = firstTime((time) => missRate((rate) => unseen(rate, time)) <= allowed);
+
+  const lifetime = expires === 0 ? 0 : requestRate * expires;
+  const steadyMiss = (rate: number): number =>
+    Math.max(unseen(rate, full), 1 / (1 + (rate * lifetime) / copies));
+  // Keys that were loaded together expire together, so a run must measure a whole cycle.
+  const cycle = missRate(steadyMiss) - withoutExpiry > NEGLIGIBLE ? lifetime : 0;
+  const warmUp = traffic.warmUp + (cycle === 0 ? warm : Math.max(cycle, Math.min(warm, 2 * cycle)));
+  const missed = groups.map(({ keys, rate }) => ({ keys, rate: rate > 0 ? rate * steadyMiss(rate) : 0 }));
+  return { fill: { warmUp, cycle }, misses: { groups: missed, warmUp, byKey } };
+}
+
+/** A run must cover one move of a shifting hot spot, unless the misses that the move can cause are negligible. */
+function shiftFill(
+  popularity: PopularitySpec,
+  entries: number,
+  servers: number,
+  requestRate: number,
+): CacheFill {
+  if (popularity.kind === "scan") return shiftFill(popularity.of, entries, servers, requestRate);
+  if (popularity.kind !== "shifting") return NO_FILL;
+  const period = popularity.every * (popularity.unit === "seconds" ? requestRate : 1);
+  const misses = servers * Math.min(popularity.step, entries);
+  return misses > NEGLIGIBLE * period ? { warmUp: period, cycle: period } : NO_FILL;
+}
+
+const merged = (a: Traffic, b: Traffic): Traffic => ({
+  groups: a.groups.map(({ keys, rate }, i) => ({ keys, rate: rate + b.groups[i].rate })),
+  warmUp: Math.max(a.warmUp, b.warmUp),
+  byKey: a.byKey && b.byKey,
+});
+
+/** Returns the indexes of the services, with every caller before the services that it calls. */
+function callersFirst(services: readonly Service[]): number[] {
+  const visited = new Set<number>();
+  const visit = (index: number): void => {
+    if (visited.has(index)) return;
+    for (const { to } of callsOf(services[index])) visit(to);
+    visited.add(index);
+  };
+  visit(0);
+  return [...visited].reverse();
+}
+
+/**
+ * Returns the run lengths that the cache steps need. Assumes that calls neither fail nor are retried.
+ *
+ * @param requestRate client requests per second, or Infinity if unknown
+ */
+export function cacheFills(
+  services: readonly Service[],
+  requestRate: number,
+  popularity: PopularitySpec,
+): CacheFill[] {
+  const incoming = new Map<number, Traffic>([[0, { groups: groupsOf(popularity), warmUp: 0, byKey: false }]]);
+  const fills: CacheFill[] = [];
+  for (const index of callersFirst(services)) {
+    let traffic = incoming.get(index) as Traffic;
+    for (const step of services[index].steps) {
+      if (step.kind === "work") continue;
+      if (step.kind === "cache") {
+        const { fill, misses } = throughCache(traffic, step, services[index].servers, requestRate);
+        fills.push(fill, shiftFill(popularity, step.entries, services[index].servers, requestRate));
+        traffic = misses;
+        continue;
+      }
+      for (const { to, byKey } of step.calls) {
+        const [sent, earlier] = [{ ...traffic, byKey }, incoming.get(to)];
+        incoming.set(to, earlier === undefined ? sent : merged(earlier, sent));
+      }
+    }
+  }
+  return fills;
+}
