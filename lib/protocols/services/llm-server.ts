@@ -1,10 +1,14 @@
 /**
  * A server of a language model with continuous batching: requests join and leave between steps, and long prompts are read in pieces.
  *
+ * Follows vLLM's scheduler. A running request whose next chunk does not fit preempts the newest running requests, possibly
+ * itself. A waiting request is admitted only if its whole prompt fits (`scheduler_reserve_full_isl`), and never in a step
+ * that preempted a request.
+ *
  * Source: Yu et al., OSDI 2022 (Orca), §4; Kwon et al., SOSP 2023 (vLLM), §4.5; vLLM, v1/core/sched/scheduler.py.
  */
 import type { Operation } from "../../simulation/protocol.ts";
-import type { LlmContext } from "./llm-serving.ts";
+import type { LlmContext, LlmSettings } from "./llm-serving.ts";
 import { PrefixMemory, type SharedPart } from "./prefix-memory.ts";
 
 /** A request at a server. */
@@ -22,7 +26,16 @@ export interface LlmRequest {
   now: number;
   /** When it got its first token. */
   first: number;
+  /** True if it was preempted, and must recompute its tokens. */
+  wasEvicted?: boolean;
 }
+
+/** Number of tokens that must be in the KV cache before a request can produce its next token. */
+const lengthOf = ({ prompt, answered }: LlmRequest): number => prompt + answered;
+
+/** Memory that a request needs for its next `tokens` tokens. Its shared prefix is already reserved. */
+const growthOf = ({ read, shared }: LlmRequest, tokens: number): number =>
+  Math.max(0, read + tokens - Math.max(read, shared));
 
 export class LlmServer {
   readonly role = "server";
@@ -50,7 +63,7 @@ export class LlmServer {
       if (request.now === 0) continue;
       request.read += request.now;
       request.now = 0;
-      if (request.read < request.prompt + request.answered) continue;
+      if (request.read < lengthOf(request)) continue;
       this.counts.tokens++;
       if (request.answered++ === 0) {
         context.ended?.("firstToken", request.asked.id);
@@ -75,36 +88,23 @@ export class LlmServer {
     const { settings } = context;
     let budget = settings.stepTokens;
     let prompts = 0;
+    const chunkOf = (request: LlmRequest): number => Math.min(lengthOf(request) - request.read, budget);
     const give = (request: LlmRequest): void => {
-      const left = request.prompt + request.answered - request.read;
-      request.now = Math.min(left, budget);
+      request.now = chunkOf(request);
       budget -= request.now;
-      const read = request.read + request.now;
       this.used += request.now;
-      this.own += Math.max(0, read - Math.max(request.read, request.shared));
-      if (request.read < request.shared) this.prefixes.reached(request.parts, read);
-      if (left > 1) prompts += request.now;
+      this.own += growthOf(request, request.now);
+      if (request.read < request.shared) this.prefixes.reached(request.parts, request.read + request.now);
+      if (lengthOf(request) - request.read > 1) prompts += request.now;
     };
-    for (let i = 0; i < this.running.length; i++) {
-      if (this.held >= settings.memory) this.makeRoom(i, context);
-      if (i < this.running.length && budget > 0) give(this.running[i]);
+    const { evicted } = this.counts;
+    for (let i = 0; i < this.running.length && budget > 0; i++) {
+      const request = this.running[i];
+      const needed = growthOf(request, chunkOf(request));
+      while (i < this.running.length && this.held + needed > settings.memory) this.evictNewest();
+      if (i < this.running.length) give(request);
     }
-    while (this.waiting.length > 0 && budget > 0 && this.running.length < settings.mostRunning) {
-      const [next] = this.waiting;
-      const { parts, shared } = next;
-      const read = this.prefixes.found(parts);
-      const reached = read + Math.min(next.prompt + next.answered - read, budget);
-      const needed = this.prefixes.needed(parts) + Math.max(0, reached - shared);
-      if (this.held + needed > settings.memory) break;
-      this.waiting.shift();
-      this.prefixes.use(parts);
-      this.counts.prompts++;
-      if (read > 0) this.counts.hits++;
-      next.read = read;
-      this.used += read;
-      this.running.push(next);
-      give(next);
-    }
+    if (this.counts.evicted === evicted) while (budget > 0 && this.canAdmit(settings)) give(this.admit());
     if (this.running.length === 0) return;
     this.prefixes.shrink(settings.memory - this.own);
     this.isBusy = true;
@@ -122,16 +122,33 @@ export class LlmServer {
     context.work("step", seconds, this);
   }
 
-  /** A request that answers needs room for a token: where there is none, the latest one starts anew later. */
-  private makeRoom(index: number, { settings }: LlmContext): void {
-    while (this.held + 1 > settings.memory && this.running.length > Math.max(1, index)) {
-      const last = this.running.pop() as LlmRequest;
-      last.read += last.now;
-      this.leave(last);
-      Object.assign(last, { read: 0, now: 0 });
-      this.waiting.unshift(last);
-      this.counts.evicted++;
+  private canAdmit({ mostRunning, memory }: LlmSettings): boolean {
+    if (this.waiting.length === 0 || this.running.length >= mostRunning) return false;
+    const [next] = this.waiting;
+    return this.held + this.prefixes.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
+  }
+
+  /** Moves the first waiting request into the batch. It skips the part of its prefix that is cached. */
+  private admit(): LlmRequest {
+    const next = this.waiting.shift() as LlmRequest;
+    next.read = this.prefixes.found(next.parts);
+    this.prefixes.use(next.parts);
+    this.used += next.read;
+    this.running.push(next);
+    if (!next.wasEvicted) {
+      this.counts.prompts++;
+      if (next.read > 0) this.counts.hits++;
     }
+    return next;
+  }
+
+  /** Preempts the newest running request. It loses its KV cache and goes to the front of the queue. */
+  private evictNewest(): void {
+    const last = this.running.pop() as LlmRequest;
+    this.leave(last);
+    Object.assign(last, { read: 0, wasEvicted: true });
+    this.waiting.unshift(last);
+    this.counts.evicted++;
   }
 
   private get held(): number {

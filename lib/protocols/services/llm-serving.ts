@@ -21,6 +21,7 @@ import { type LlmRequest, LlmServer } from "./llm-server.ts";
 import type { SharedPart } from "./prefix-memory.ts";
 
 const FIT = "fitted to measured steps of Llama-3.1-8B on an RTX PRO 6000, vLLM 0.19";
+const SMALL_GPU = "default of `vllm serve` on smaller GPUs, vllm/engine/arg_utils.py";
 
 /** Times of a token are far below a microsecond. */
 const tiny = (meaning: string, fallback: number): SettingWithDefault => timeSetting(meaning, fallback, FIT);
@@ -59,8 +60,22 @@ const parameters = {
     "different questions that follow each prefix and are asked again; 0: all differ",
     0,
   ),
-  mostRunning: countSetting("requests that a server runs together (max_num_seqs)", 256, 1),
-  stepTokens: countSetting("tokens that a step reads at most (max_num_batched_tokens)", 2048, 1),
+  mostRunning: {
+    ...countSetting(
+      "requests that a server runs together (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
+      256,
+      1,
+    ),
+    source: SMALL_GPU,
+  },
+  stepTokens: {
+    ...countSetting(
+      "tokens that a step reads at most (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
+      2048,
+      1,
+    ),
+    source: SMALL_GPU,
+  },
   memory: { ...countSetting("tokens that a server's memory holds", 400_000, 1), max: 1e9 },
   stepBase: tiny("time of a step, whatever it does", 0.0132),
   stepRequest: tiny("time that each request adds to a step", 20.4e-6),
@@ -110,7 +125,7 @@ function drawn(router: Router, asked: Operation, context: LlmContext): RoutedReq
   // Longer than the memory is cut, as a model does at its largest length.
   const whole = Math.min(parts.length > 1 ? shared + 1 : prompt + shared, memory - 1);
   const length = Math.min(answer, memory - whole);
-  const progress = { read: 0, answered: 0, now: 0, first: 0 };
+  const progress = { read: 0, answered: 0, now: 0, first: 0, wasEvicted: false };
   return { prefix, request: { asked, prompt: whole, answer: length, parts, shared, ...progress } };
 }
 
