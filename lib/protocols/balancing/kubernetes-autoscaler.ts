@@ -1,11 +1,14 @@
 /**
- * Kubernetes' Horizontal Pod Autoscaler (documentation, "Algorithm details"; pkg/controller/podautoscaler, replica_calculator.go
- * and horizontal.go).
+ * Kubernetes' Horizontal Pod Autoscaler without a `behavior` field (pkg/controller/podautoscaler, replica_calculator.go and
+ * horizontal.go).
  *
- * wanted = ⌈servers · measured/target⌉, every 15 s; no change within 10 % of the target, so 63 servers stay 63 where 64 are
- * wanted. Metrics are `metricAge` old. A server without a metric, because it is new or does not answer, counts as idle where more servers are
- * wanted and as fully busy where fewer are. Servers are removed only down to the highest number wanted in the last `scaleWindow`.
- * At most 4 servers, or as many as there are, are added in one step. A new server is ready `scaleDelay` after the order.
+ * Every 15 s, it recommends ⌈servers · measured/target⌉ from metrics that are `metricAge` old. Within 10% of the target it
+ * recommends the current count, so 63 servers stay 63 where 64 are needed.
+ * - For a scale-up, starting servers and servers without a metric count as idle.
+ * - For a scale-down, starting servers are left out, and ready servers without a metric count as fully busy.
+ *
+ * The new count is the highest recommendation of the last `scaleWindow`, but at most max(2 · servers, 4). The initial count
+ * is a recommendation too. A new server is ready `scaleDelay` after the decision.
  */
 import { Autoscaler } from "./autoscaler.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
@@ -14,8 +17,8 @@ import type { Knowledge } from "./knowledge.ts";
 import { type Scaler, ScalingCounts, type Usage } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
-/** Servers that may always be added in one step (pkg/apis/autoscaling/v2/defaults.go). */
-const MOST_ADDED = 4;
+/** The count that one step may always reach (`scaleUpLimitMinimum`). */
+const SCALE_UP_LIMIT_MINIMUM = 4;
 /** Rounding of clocks and sums. */
 const SLACK = 1e-9;
 
@@ -25,7 +28,7 @@ interface Metrics {
   readonly byServer: Map<number, number>;
 }
 
-interface Wish {
+interface Recommendation {
   readonly at: number;
   readonly servers: number;
 }
@@ -33,12 +36,13 @@ interface Wish {
 export class KubernetesAutoscaler implements Scaler {
   readonly counts: ScalingCounts;
   private readonly ready = new Set<number>();
-  private readonly starting = new Fifo<{ readonly server: number; readonly at: number }>();
+  /** Servers that are starting, oldest first, and when each is ready. */
+  private readonly starting: { readonly server: number; readonly at: number }[] = [];
   private readonly last = new Map<number, Usage>();
   private collected: Metrics = { at: 0, byServer: new Map() };
   /** The oldest first; all that are not older than the first one that is old enough. */
   private readonly metrics = new Fifo<Metrics>();
-  private wishes: readonly Wish[] = [];
+  private recommendations: readonly Recommendation[];
   private readonly settings: BalancerSettings;
 
   constructor(settings: BalancerSettings) {
@@ -49,6 +53,7 @@ export class KubernetesAutoscaler implements Scaler {
       this.ready.add(server);
       this.last.set(server, { busy: 0, at: 0 });
     }
+    this.recommendations = [{ at: 0, servers: this.target }];
     this.counts.pay(this.target, 0);
   }
 
@@ -77,7 +82,9 @@ export class KubernetesAutoscaler implements Scaler {
       current = this.metrics.shift();
     if (current === null) return;
     this.metrics.unshift(current);
-    const change = this.stabilised(this.wanted(current.byServer), now) - this.target;
+    const recommended = this.recommend(current.byServer);
+    if (recommended === null) return;
+    const change = this.stabilize(recommended, now) - this.target;
     this.counts.step(change);
     if (change > 0) this.add(change, know, context);
     else if (change < 0) this.remove(-change, know);
@@ -95,46 +102,40 @@ export class KubernetesAutoscaler implements Scaler {
   }
 
   arrive(know: Knowledge, context: BalancerContext): void {
-    while (this.starting.length > 0 && this.starting.first.at <= know.time + SLACK) {
-      const { server } = this.starting.shift();
+    while (this.starting.length > 0 && this.starting[0].at <= know.time + SLACK) {
+      const [{ server }] = this.starting.splice(0, 1);
       this.ready.add(server);
       know.join(server);
       context.send(this.settings.dispatchers + server, { kind: "measure" });
     }
-    if (this.starting.length > 0) context.setTimer("scaled", this.starting.first.at - know.time);
+    if (this.starting.length > 0) context.setTimer("scaled", this.starting[0].at - know.time);
   }
 
-  private wanted(metrics: ReadonlyMap<number, number>): number {
-    const { target } = this;
+  /** Returns the count that the metrics call for, or null if no ready server has a metric. */
+  private recommend(metrics: ReadonlyMap<number, number>): number | null {
     const { scaleTarget, scaleTolerance } = this.settings;
     const known = [...metrics].flatMap(([server, used]) => (this.ready.has(server) ? [used] : []));
-    if (known.length === 0) return target;
+    if (known.length === 0) return null;
     const sum = known.reduce((all, one) => all + one, 0);
     const isHigh = sum / known.length > scaleTarget;
-    const ratio = (sum + (isHigh ? 0 : target - known.length)) / target / scaleTarget;
+    const counted = isHigh ? this.target : this.ready.size;
+    const ratio = (sum + (isHigh ? 0 : counted - known.length)) / counted / scaleTarget;
     const isClose = Math.abs(ratio - 1) <= scaleTolerance + SLACK;
-    return isClose || ratio > 1 !== isHigh ? target : Math.ceil(target * ratio - SLACK);
+    return isClose || ratio > 1 !== isHigh ? this.target : Math.ceil(counted * ratio - SLACK);
   }
 
-  /** No more than one step up, no less than what was wanted lately. */
-  private stabilised(wanted: number, now: number): number {
-    const { target } = this;
+  /** Records a recommendation, and returns the highest one in the window, capped by the scale-up limit. */
+  private stabilize(recommended: number, now: number): number {
     const { scaleWindow, servers } = this.settings;
-    this.wishes = [...this.wishes.filter(({ at }) => at > now - scaleWindow), { at: now, servers: wanted }];
-    const most = Math.min(servers, Math.max(target + MOST_ADDED, 2 * target));
-    if (wanted >= target) return Math.min(most, wanted);
-    const highest = this.wishes.reduce((top, wish) => Math.max(top, wish.servers), 1);
-    return Math.min(target, highest);
+    const recent = this.recommendations.filter(({ at }) => at > now - scaleWindow);
+    this.recommendations = [...recent, { at: now, servers: recommended }];
+    const highest = this.recommendations.reduce((top, one) => Math.max(top, one.servers), 1);
+    return Math.min(highest, servers, Math.max(2 * this.target, SCALE_UP_LIMIT_MINIMUM));
   }
 
   private add(count: number, know: Knowledge, context: BalancerContext): void {
     const { servers, scaleDelay } = this.settings;
-    const taken = new Set(this.ready);
-    for (let i = this.starting.length; i > 0; i--) {
-      const one = this.starting.shift();
-      taken.add(one.server);
-      this.starting.push(one);
-    }
+    const taken = new Set([...this.ready, ...this.starting.map(({ server }) => server)]);
     const wasEmpty = this.starting.length === 0;
     for (let server = 0, left = count; server < servers && left > 0; server++) {
       if (taken.has(server)) continue;
@@ -145,16 +146,13 @@ export class KubernetesAutoscaler implements Scaler {
     if (wasEmpty) context.setTimer("scaled", scaleDelay);
   }
 
-  /** Servers that are still starting go first, then ejected ones. */
+  /** Removes starting servers first, newest first, and then ejected ones. */
   private remove(count: number, know: Knowledge): void {
     const order = [...this.ready].sort(
       (a, b) => Number(know.isMember(a)) - Number(know.isMember(b)) || b - a,
     );
     for (let left = count; left > 0; left--) {
-      if (this.starting.length > 0) {
-        this.starting.shift();
-        continue;
-      }
+      if (this.starting.pop() !== undefined) continue;
       const server = order.shift() as number;
       this.ready.delete(server);
       know.leave(server);
