@@ -82,7 +82,7 @@ export class AlertManager {
     const problems = (held: readonly Held[]): number[] => held.map(({ alert }) => alert.problem);
     const entry = this.log.get(key);
     if (context.rules.isNews(entry, targets(firing), targets(ended), now, context.settings.repeatInterval)) {
-      context.send(RECEIVER, { kind: "page", firing: problems(firing), ended: problems(ended) });
+      context.send(RECEIVER, { kind: "page", group: key, firing: problems(firing), ended: problems(ended) });
       const logged: Logged = { kind: "logged", key, firing: targets(firing), ended: targets(ended), at: now };
       this.log.set(key, logged);
       for (let peer = FIRST_MANAGER; peer < FIRST_MANAGER + context.settings.managers; peer++)

@@ -43,15 +43,26 @@ test("no alert is earlier or later than the formula says, and their mean is its 
 
 test("two managers rarely notify twice while they hear of one another, always while they do not", () => {
   const apart = fault.cut({ links: [[2, 3], [3, 2]], at: 0 }); // biome-ignore format: two directions of one link
-  // The second manager sends the state of 15 s ago; meanwhile the first may have sent the end (Alertmanager, issue 2447).
-  const together = run(24, 24, { managers: 2 }).own.repeatedPages;
-  assert.ok(together > 0 && together < 0.1, `${together}`);
+  assert.equal(run(24, 24, { managers: 2 }).own.repeatedPages, 0);
+  // The second manager sends its state of 15 s ago. With a shorter group interval, the first may have sent the all-clear
+  // meanwhile (Alertmanager, issue 2447).
+  assert.ok(run(24, 2, { managers: 2, groupInterval: 10 }).own.repeatedPages > 0);
   // Both tell the beginning and the end of each problem.
   const { repeatedPages } = run(24, 24, { managers: 2, faults: [apart] }).own;
   assert.ok(repeatedPages > 1.8 && repeatedPages < 2.2, `${repeatedPages}`);
   // Without reading the log, managers repeat one another.
   const deaf = { ...monitoring, rules: { isNews: () => true } };
   assert.ok(run(24, 24, { managers: 2 }, deaf).own.repeatedPages > 1);
+});
+
+test("a single manager never repeats itself, however much alerts flap", () => {
+  for (const oneGroup of [false, true])
+    assert.equal(run(23, 12, { falseReadings: 0.05, oneGroup }).own.repeatedPages, 0);
+});
+
+test("reminders after the repeat interval are not repeats, even while other groups notify", () => {
+  const given = { problemLength: 3 * HOUR, repeatInterval: HOUR };
+  assert.equal(run(13, 12, given).own.repeatedPages, 0);
 });
 
 test("a manager that was down gets the log of its peer", () => {

@@ -2,7 +2,8 @@
  * Monitoring: the delay of alerts, missed problems and false alerts.
  *
  * Source      Prometheus, rules/alerting.go and config/config.go; Alertmanager, dispatch/dispatch.go and notify/notify.go
- * Promises    a problem that lasts for longer than all waits together is notified, while monitor and managers are up
+ * Promises    a problem that lasts for longer than all waits together is notified, while monitor and managers are up, unless an
+ *             earlier alert of its target is still unresolved
  * Assumes     one rule per target, true while the target's last reading shows a problem; loops with phases of their own
  * Leaves out  queries over a window, such as rate[5m]; silences and inhibition; what a mail or a phone adds; how peers find their places
  *
@@ -70,6 +71,15 @@ const parameters = {
 } as const;
 
 export type MonitoringSettings = ValuesOf<typeof parameters>;
+
+/** A notification of one group, with the problems whose alerts are firing and those whose alerts have resolved. */
+interface Page {
+  readonly kind: "page";
+  readonly group: number;
+  readonly firing: readonly number[];
+  readonly ended: readonly number[];
+}
+
 export type MonitoringMessage =
   | { readonly kind: "scrape" }
   /** The number of the problem, below 0 where there is none; 0: all is well. */
@@ -82,7 +92,7 @@ export type MonitoringMessage =
       /** Seconds since it began to fire. */
       readonly age: number;
     }
-  | { readonly kind: "page"; readonly firing: readonly number[]; readonly ended: readonly number[] }
+  | Page
   | {
       readonly kind: "logged";
       readonly key: number;
@@ -112,7 +122,10 @@ interface Target {
 interface Receiver {
   readonly role: "receiver";
   readonly known: Map<number, boolean>;
-  lastPage: number;
+  /** By target, the real problem that was notified and has had no all-clear yet. */
+  readonly open: Map<number, number>;
+  /** By group, the time of its last notification. */
+  readonly lastPage: Map<number, number>;
   pages: number;
   repeated: number;
   alerts: number;
@@ -141,14 +154,10 @@ function changeHealth(node: Target, context: MonitoringContext): void {
   }
 }
 
-/** A notification: what is new in it, and what was known or is over. */
-function read(
-  node: Receiver,
-  page: { firing: readonly number[]; ended: readonly number[] },
-  context: MonitoringContext,
-): void {
+/** Records a notification. It is a repeat if it has no news and the group's repeat interval has not elapsed. */
+function read(node: Receiver, page: Page, context: MonitoringContext): void {
   const now = context.localTime();
-  const isRepeated = now - node.lastPage < context.settings.repeatInterval;
+  const last = node.lastPage.get(page.group) ?? Number.NEGATIVE_INFINITY;
   let news = 0;
   for (const problem of page.firing) {
     if (node.known.has(problem)) continue;
@@ -158,18 +167,22 @@ function read(
     if (problem < 0) node.falseAlerts++;
     else {
       context.ended?.("alertDelay", problem);
+      node.open.set(targetOf(problem), problem);
       context.send(targetOf(problem), { kind: "seen", problem });
     }
   }
   for (const problem of page.ended) {
-    if (node.known.get(problem) !== true) continue;
+    if (node.known.get(problem) === false) continue;
     news++;
     node.known.set(problem, false);
-    context.ended?.("endDelay", problem);
+    // An alert that flaps between two notifications resolves under another number than the one that was notified.
+    const notified = node.open.get(targetOf(problem));
+    if (notified !== undefined) context.ended?.("endDelay", notified);
+    node.open.delete(targetOf(problem));
   }
   node.pages++;
-  if (news === 0 && isRepeated) node.repeated++;
-  node.lastPage = now;
+  if (news === 0 && now - last < context.settings.repeatInterval) node.repeated++;
+  node.lastPage.set(page.group, now);
 }
 
 /**
@@ -186,7 +199,8 @@ export const monitoring: Protocol<
   name: "monitoring",
   title: "Monitoring and alerts",
   source: PROMETHEUS,
-  promises: "a problem that lasts for longer than all waits is notified while monitor and managers are up",
+  promises:
+    "a problem that lasts for longer than all waits is notified while monitor and managers are up, unless an earlier alert of its target is still unresolved",
   assumes: "one rule per target, true while its last reading shows a problem",
   leavesOut: "queries over a window, silences and inhibition, what a mail or a phone adds",
   parameters,
@@ -214,7 +228,7 @@ export const monitoring: Protocol<
     if (self === RECEIVER)
       return {
         role: "receiver",
-        ...{ known: new Map(), lastPage: Number.NEGATIVE_INFINITY },
+        ...{ known: new Map(), open: new Map(), lastPage: new Map() },
         ...{ pages: 0, repeated: 0, alerts: 0, falseAlerts: 0 },
       };
     if (self < FIRST_MANAGER + settings.managers) {
@@ -291,7 +305,8 @@ export const monitoring: Protocol<
     }),
     missedShare: {
       ...{ dimension: "one", title: "problems missed" },
-      meaning: "share of the problems that end without a notification",
+      meaning:
+        "fraction of problems that end without a notification of their own, also because an earlier alert of the target was still unresolved",
       of: partOf("missed", "over"),
     },
     falseAlertShare: {
