@@ -60,6 +60,14 @@ test("workers that do not wait for calls make a network of Jackson", () => {
   );
 });
 
+test("an async request that begins with a call waits for a worker twice", () => {
+  const pair = { arrivalRate: 0.5, workTimes: [1, 2], workers: [1, 1e6], servers: [1, 1], waits: [0, 0] };
+  const calls = [[0, 1], [0, 0]]; // biome-ignore format: a matrix
+  // M/M/1 at 50% load waits for 1 s on average.
+  near(layeredServices({ ...pair, calls }).commitLatency, 1 + 2 + 1);
+  near(layeredServices({ ...pair, calls, callsFirst: [1, 0] }).commitLatency, 1 + 2 + 1 + 1);
+});
+
 test("calls in a circle and lists of several lengths are refused", () => {
   const given = { arrivalRate: 0.1, workTimes: [1, 1], workers: [1, 1], servers: [1, 1], waits: [1, 1] };
   assert.throws(

@@ -3,7 +3,8 @@
  *
  * A worker that calls another service stays taken until it has its answer, so the service time of a layer is its own work and the response
  * times of all that it calls (Rolia and Sevcik, "The method of layers", IEEE TSE 21(8), 1995). Each server is an M/G/c queue by
- * Allen and Cunneen (Allen 1990, §5.3.4). Where no worker waits for an answer it is the network of Jackson (1957), and exact.
+ * Allen and Cunneen (Allen 1990, §5.3.4). Where each service does its work first and no worker waits for a reply, it is a
+ * Jackson network (1957), and exact.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
@@ -36,7 +37,7 @@ function queueOf(rate: number, hold: number, variance: number, workers: number):
 /** Every service; the first one is asked `rate` times per second. `calls[i][j]`: calls of j per request at i. */
 export function layersOf(
   rate: number,
-  [work, workers, servers, waits]: readonly Numbers[],
+  [work, workers, servers, waits, callsFirst]: readonly Numbers[],
   calls: readonly Numbers[],
   roundTrip: number,
 ): Layer[] {
@@ -62,7 +63,13 @@ export function layersOf(
     if (waits[at] > 0) layers[at] = queueOf(each, work[at] + away, own + spread, workers[at]);
     else {
       const { mean, variance, taken } = queueOf(each, work[at], own, workers[at]);
-      layers[at] = { mean: mean + away, variance: variance + spread, taken };
+      // A request that begins with a call waits for a worker twice: to start, and for its work.
+      const again = callsFirst[at] ?? 0;
+      layers[at] = {
+        mean: mean + away + (again && mean - work[at]),
+        variance: variance + spread + (again && variance - own),
+        taken,
+      };
     }
   }
   return layers;
@@ -95,6 +102,9 @@ function fromSystem({ protocol, settings, network }: SystemSpec, { arrivals }: W
     workers: services.map(({ workers }) => workers),
     servers: services.map(({ servers }) => servers),
     waits: services.map((service) => (service.async ? 0 : 1)),
+    callsFirst: services.map(({ steps }) =>
+      steps.find(({ kind }) => kind !== "cache")?.kind === "calls" ? 1 : 0,
+    ),
     calls: services.map(callsFrom),
     roundTrip: 2 * distributionFrom(link).mean,
   };
@@ -128,6 +138,15 @@ export const layeredServices = defineModel({
     workers: counts("c", 1, 1e6, "workers of a server of each service"),
     servers: counts("n", 1, 1e6, "servers of each service"),
     waits: counts("h", 0, 1, "1 where a worker stays taken while it waits for a call, else 0"),
+    callsFirst: {
+      ...counts(
+        "f",
+        0,
+        1,
+        "1 where a request makes a call before its first work, else 0; missing entries are 0",
+      ),
+      default: [0],
+    },
     calls: matrixInput("matrix", "V", "1", {
       dimension: "one",
       min: 0,
@@ -147,7 +166,7 @@ export const layeredServices = defineModel({
   functions: {
     solve: {
       tex: "\\mathrm{L}",
-      arguments: ["rate", "times", "counts", "counts", "counts", "matrix", "time"],
+      arguments: ["rate", "times", "counts", "counts", "counts", "counts", "matrix", "time"],
       result: "layers",
       meaning:
         "M/G/c at each service, from the last called to the first; a worker is held for its work and its calls",
@@ -157,9 +176,10 @@ export const layeredServices = defineModel({
         workers: Numbers,
         servers: Numbers,
         waits: Numbers,
+        callsFirst: Numbers,
         calls: readonly Numbers[],
         trip: number,
-      ) => layersOf(rate, [work, workers, servers, waits], calls, trip),
+      ) => layersOf(rate, [work, workers, servers, waits, callsFirst], calls, trip),
     },
     busy: {
       tex: "\\max\\rho",
@@ -179,7 +199,7 @@ export const layeredServices = defineModel({
     },
   },
   equations: [
-    "layers = solve(arrivalRate, workTimes, workers, servers, waits, calls, roundTrip)",
+    "layers = solve(arrivalRate, workTimes, workers, servers, waits, callsFirst, calls, roundTrip)",
     "busiest = busy(layers)",
     "commitLatency = first(layers) + roundTrip",
   ],
