@@ -17,7 +17,7 @@ import type { TimeInput } from "./units.ts";
 export interface CallInput {
   /** Name of the service. */
   readonly call: string;
-  /** Time after which an attempt is given up; default: never. */
+  /** Time after which an attempt fails, including its wait for a pooled connection; default: never. */
   readonly timeout?: TimeInput;
   /** Further attempts after the first one; default 0. */
   readonly retries?: number;
@@ -29,7 +29,7 @@ export interface CallInput {
   readonly pool?: number;
   /** Failed attempts in a row after which calls fail at once, and for how long; then one call tries again. */
   readonly breaker?: { readonly after: number; readonly for: TimeInput };
-  /** Whether the service drops a request whose caller has given up by the time a worker is free. */
+  /** Whether the call inherits its request's deadline and passes it on, so that the service drops expired requests. */
   readonly deadline?: boolean;
   /** Whether the request continues without an answer if the call fails. */
   readonly optional?: boolean;
