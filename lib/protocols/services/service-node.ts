@@ -84,9 +84,8 @@ export class ServiceNode {
 
   /** The pools of this server, for the diagnosis. */
   resources(now: number): ResourceState[] {
-    const { workers } = this.service;
-    const waiting = this.queue.length + Math.max(0, this.workers.length - workers);
-    return [{ name: "worker pool", waiting, busy: this.heldSeconds(now) / workers }];
+    const busy = this.heldSeconds(now) / this.service.workers;
+    return [{ name: "worker pool", waiting: this.queue.length, busy }];
   }
 
   /** A request comes, from a client or another service; `patience` is −1 where its caller's is not known. */
