@@ -1,6 +1,6 @@
 /** The command line: help, fields of its JSON, what it ends with, and exit codes. */
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { after, test } from "node:test";
@@ -260,6 +260,16 @@ test("reproduce: exactly these fields, a formula has no width, a tolerance stand
     text,
     /6 numbers of 1 table: 6 agree, 0 differ, 0 undecided; 4 more were calibrated, which shows nothing\n/,
   );
+});
+
+test("reproduce --update rewrites only the named table, and the summary names the kind of evidence", async () => {
+  const committed = readFileSync(join(here, "../data/golden/reproduced.csv"), "utf8");
+  const file = join(folder, "reproduced.csv");
+  const update = (): ReturnType<typeof run> => run("reproduce", "nakamoto_confirmations", "--update", file);
+  assert.match((await update()).err, /reproduced\.csv: cannot be read/);
+  writeFileSync(file, committed.replace(/^nakamoto_confirmations,.*\n/m, ""));
+  assert.match((await update()).out, /others' formulas and simulators: 8 of 8 agree/);
+  assert.equal(readFileSync(file, "utf8"), committed);
 });
 
 test("sweep writes a folder, and export writes the same again from it", async () => {

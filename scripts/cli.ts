@@ -367,12 +367,13 @@ function addChecks(add: Add, choose: Choose): void {
   addCampaigns(add, choose);
   add(
     "reproduce [tables...]",
-    "compare models and simulator with published numbers",
+    "compare models and simulations with measurements and other reference numbers",
     "reproduce queue_erlang_c --json",
   )
     .option("--list", "list the tables, and which numbers of each are compared")
     .option("--effort <factor>", "multiply the number of operations by this for undecided verdicts", "1")
     .option("--out <file>", "write every case as CSV there")
+    .option("--update <file>", "replace only these tables' cases in a CSV file that --out wrote")
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)

@@ -130,7 +130,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   ],
   reproduce: [
     ["", "[{ table, case, measure, published, ours, low, high, tolerance, verdict, note? }]"],
-    ["with --list", "[{ table, tried, tolerance }]"],
+    ["with --list", "[{ table, tried, tolerance, evidence }]"],
   ],
   policies: [
     [

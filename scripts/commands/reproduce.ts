@@ -1,11 +1,18 @@
-/** `protolab reproduce [TABLE…]`: published numbers beside ours, with a verdict each. */
+/** `protolab reproduce [TABLE…]`: prints reference numbers beside ours, each with a verdict. */
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import type { ReproducedCase, Reproduction } from "../../lib/evidence/published/case.ts";
+import { EVIDENCE_KINDS, evidenceOf } from "../../lib/evidence/published/evidence.ts";
 import { reproductionsOf } from "../../lib/evidence/published/index.ts";
 import { REPRODUCE_SEED, reproducePublished } from "../../lib/evidence/published/reproduce.ts";
-import { reproducedTable } from "../../lib/evidence/published/reproduced-table.ts";
+import {
+  readReproducedTable,
+  reproducedTable,
+  withTablesReplaced,
+} from "../../lib/evidence/published/reproduced-table.ts";
+import { classify, GROUPS, tally } from "../../lib/evidence/published/tally.ts";
 import { publishedTable } from "../../lib/input/published-table.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
@@ -18,6 +25,7 @@ export interface ReproduceFlags {
   readonly list?: boolean;
   readonly effort: string;
   readonly out?: string;
+  readonly update?: string;
   readonly on?: string;
   readonly workers?: string;
   readonly quiet?: boolean;
@@ -35,7 +43,11 @@ export async function reproduce(
   const effort = readParameter("reproduce", "effort", flags.effort, rule, true) as number;
   const workers = readWorkers("reproduce", flags.workers) ?? availableParallelism();
   const on = readOn("reproduce", flags.on);
-  checkOutputFile(flags.out);
+  const { out, update } = flags;
+  checkOutputFile(out);
+  // Reject a missing or malformed file before minutes of simulation.
+  if (update !== undefined) readReproducedTable(update);
+  checkOutputFile(update);
   if (flags.list) return list(terminal, chosen, flags.json ?? false);
   const progress = progressOf(terminal, flags.quiet ?? false);
   const all: ReproducedCase[] = [];
@@ -56,13 +68,21 @@ export async function reproduce(
   } finally {
     progress.end();
     // After Ctrl-C the tables that are finished are still given.
-    if (flags.out !== undefined && all.length > 0) await writeAtomic(flags.out, reproducedTable(all));
+    if (out !== undefined && all.length > 0) await writeAtomic(out, reproducedTable(all));
+    if (update !== undefined && all.length > 0) await updateFile(update, all);
     if (flags.json) terminal.out(`${JSON.stringify(all, null, 2)}\n`);
   }
   if (flags.json) return 0;
-  terminal.out(`${summary(all)}\nseed ${REPRODUCE_SEED}\n`);
-  if (flags.out !== undefined) terminal.out(`${fileLines([flags.out]).join("\n")}\n`);
+  terminal.out(`${[summary(all), ...byEvidence(all)].join("\n")}\nseed ${REPRODUCE_SEED}\n`);
+  const written = [out, update].filter((path) => path !== undefined);
+  if (written.length > 0) terminal.out(`${fileLines(written).join("\n")}\n`);
   return 0;
+}
+
+/** Replaces the cases of some tables in a file. Keeps its line endings, so that a diff shows only those cases. */
+async function updateFile(path: string, fresh: readonly ReproducedCase[]): Promise<void> {
+  const text = reproducedTable(withTablesReplaced(readReproducedTable(path), fresh));
+  await writeAtomic(path, readFileSync(path, "utf8").includes("\r\n") ? text : text.replaceAll("\r\n", "\n"));
 }
 
 function list(terminal: Terminal, chosen: readonly Reproduction[], json: boolean): number {
@@ -70,9 +90,13 @@ function list(terminal: Terminal, chosen: readonly Reproduction[], json: boolean
     table,
     tried,
     tolerance: publishedTable(table).tolerance,
+    evidence: evidenceOf(publishedTable(table)).kind,
   }));
   if (json) terminal.out(`${JSON.stringify(rows, null, 2)}\n`);
-  else terminal.out(`${columns(rows.map(({ table, tried }) => [table, tried])).join("\n")}\n`);
+  else
+    terminal.out(
+      `${columns(rows.map(({ table, evidence, tried }) => [table, evidence, tried])).join("\n")}\n`,
+    );
   return 0;
 }
 
@@ -99,10 +123,23 @@ function tableText(
     ...paragraph("  source", source, 13, width),
     ...paragraph("  status", `${status}; tolerance ${tolerance}`, 13, width),
     ...paragraph("  tried", tried, 13, width),
+    ...evidenceText(table, width),
     ...columns([["case", "measure", "published", "ours", "tolerance", "verdict", ""], ...rows]).map(
       (line) => `  ${line}`,
     ),
     ...notes,
+  ];
+}
+
+function evidenceText(table: string, width: number): string[] {
+  const { kind, exceptions, caveats } = evidenceOf(publishedTable(table));
+  const kinds = [
+    EVIDENCE_KINDS[kind],
+    ...exceptions.map((one) => `cases with "${one.text}": ${EVIDENCE_KINDS[one.kind]}`),
+  ];
+  return [
+    ...paragraph("  evidence", kinds.join("; "), 13, width),
+    ...caveats.flatMap((one) => paragraph("  caveat", `${one.kind}: ${one.text}`, 13, width)),
   ];
 }
 
@@ -130,4 +167,17 @@ function summary(cases: readonly ReproducedCase[]): string {
   const calibrated = count("calibration");
   const besides = calibrated > 0 ? `; ${calibrated} more were calibrated, which shows nothing` : "";
   return `${cases.length - calibrated} numbers of ${tables} ${tables === 1 ? "table" : "tables"}: ${count("agrees")} agree, ${count("differs")} differ, ${count("undecided")} undecided${besides}`;
+}
+
+/** Splits the verdicts by kind of evidence, as the manual counts them. */
+function byEvidence(cases: readonly ReproducedCase[]): string[] {
+  const classified = classify(cases);
+  const lines = Object.entries(GROUPS).flatMap(([title, belongs]) => {
+    const { agree, counted, constant } = tally(classified.filter(belongs));
+    return counted === 0 ? [] : [`  ${title}: ${agree} of ${counted} agree (a constant: ${constant})`];
+  });
+  const { fitted, repeated } = tally(classified);
+  return fitted + repeated === 0
+    ? lines
+    : [...lines, `  not counted: ${fitted} fitted, ${repeated} repeated`];
 }

@@ -1,43 +1,112 @@
-/** What was reproduced of published tables, from `data/golden/reproduced.csv`, for `docs/accuracy.md`. */
-
-import { publishedTable } from "../../lib/input/published-table.ts";
+/** Generates the manual's accuracy figures from `data/golden/reproduced.csv` and the tables' headers. */
+import { CAVEAT_KINDS, type Evidence, evidenceOf } from "../../lib/evidence/published/evidence.ts";
+import { readReproducedTable } from "../../lib/evidence/published/reproduced-table.ts";
+import { type ClassifiedCase, classify, GROUPS, grouped, tally } from "../../lib/evidence/published/tally.ts";
+import { publishedNames, publishedTable } from "../../lib/input/published-table.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { sources } from "../house/sources.ts";
-import { type Cells, readCells } from "./cells.ts";
 import { plain, table } from "./markdown.ts";
 
-const cases = (): Cells[] => readCells("data/golden/reproduced.csv");
+type Cases = readonly ClassifiedCase[];
 
-/** Rows under the same key, in the order in which keys first come. */
-function grouped(rows: readonly Cells[], keyOf: (row: Cells) => string): Map<string, Cells[]> {
-  const groups = new Map<string, Cells[]>();
-  for (const row of rows) groups.set(keyOf(row), [...(groups.get(keyOf(row)) ?? []), row]);
-  return groups;
+let classified: Cases | undefined;
+function cases(): Cases {
+  classified ??= classify(readReproducedTable("data/golden/reproduced.csv"));
+  return classified;
 }
 
-const count = (rows: readonly Cells[], verdict: string): number =>
-  rows.filter((row) => row.verdict === verdict).length;
+const byTable = (all: Cases): Cases[] => grouped(all, (one) => one.table);
+const headerOf = (all: Cases): Evidence => evidenceOf(publishedTable(all[0].table));
+const isReal = (all: Cases): boolean => !["theory", "computed"].includes(headerOf(all).kind);
+const predictions = (): Cases => cases().filter(GROUPS["simulations against published measurements"]);
+const percent = (fraction: number | null): string =>
+  fraction === null ? "" : `${Number((100 * fraction).toPrecision(2))}%`;
 
-/** How many published numbers agree, in one line. */
-export function reproducedTotals(): string {
-  const rows = cases();
-  const predicted = rows.length - count(rows, "calibration");
+function score(all: Cases, field: "agree" | "constant" = "agree"): string {
+  const counts = tally(all);
+  return counts.counted === 0 ? "" : `${counts[field]}/${counts.counted}`;
+}
+
+/** Summarizes how well simulations predict real systems, beside the trivial baseline. */
+export function accuracyHeadline(): string {
+  const { agree, counted, constant, tolerance } = tally(predictions());
+  const excluded = byTable(predictions()).reduce((sum, all) => sum + headerOf(all).excludedRows, 0);
+  const notBlind = byTable(predictions()).filter((all) =>
+    headerOf(all).caveats.some(({ kind }) => kind === "hindsight" || kind === "late tolerance"),
+  );
+  const own = tally(cases().filter(GROUPS["simulations against Protolab's own measurements"]));
   return (
-    `Of ${predicted} published numbers from ${new Set(rows.map((row) => row.table)).size} tables ` +
-    `${count(rows, "agrees")} agree, ${count(rows, "differs")} differ and ${count(rows, "undecided")} are undecided; ` +
-    `${count(rows, "calibration")} more were fitted to and are not counted.`
+    `Simulations agree with ${agree} of ${counted} published measurements of real systems, at a median tolerance of ` +
+    `${percent(tolerance)}. A trivial baseline, one constant per table and metric, agrees with ${constant}. ` +
+    `Of the ${agree}, ${tally(notBlind.flat()).agree} are from tables whose model, data, or tolerance was not fixed in advance. ` +
+    `Another ${excluded} table rows were excluded because of their results. ` +
+    `Simulations also agree with ${own.agree} of ${own.counted} of Protolab's own measurements.`
   );
 }
 
-/** The verdicts by published table. */
+/** The headline, its qualifications, and the counts for each kind of evidence. */
+export function reproducedTotals(): string {
+  const hard = tally(predictions().filter(({ constantAgrees }) => !constantAgrees));
+  const rows = Object.entries(GROUPS).map(([title, belongs]) => {
+    const { agree, differ, undecided, constant, tolerance } = tally(cases().filter(belongs));
+    return [title, ...[agree, differ, undecided, constant].map(String), percent(tolerance)];
+  });
+  const { fitted, repeated } = tally(cases());
+  return [
+    accuracyHeadline(),
+    table(["comparison", ">agree", ">differ", ">undecided", ">constant agrees", ">median tolerance"], rows),
+    `The table leaves out ${fitted} fitted and ${repeated} repeated numbers. In its first row, simulations agree with ` +
+      `${hard.agree} of the ${hard.counted} measurements that the constant misses.`,
+  ].join("\n\n");
+}
+
+const caveatsOf = (all: Cases): string =>
+  headerOf(all)
+    .caveats.map(({ kind, text }) => `*${kind}:* ${plain(text)}.`)
+    .join(" ");
+
+/** Tabulates the comparisons with real systems, for all tables or those whose name matches. */
+export function measuredTables(names = /./): string {
+  const rows = byTable(cases().filter((one) => names.test(one.table)))
+    .filter(isReal)
+    .map((all) => {
+      const real = all.filter(({ evidence }) => evidence !== "theory" && evidence !== "computed");
+      const simulated = real.filter((one) => one.simulated);
+      const { fitted, repeated } = tally(real);
+      const { kind } = headerOf(all);
+      return [
+        `\`${all[0].table}\`${kind === "measured" ? "" : ` (${kind})`}`,
+        score(simulated),
+        score(simulated, "constant"),
+        score(real.filter((one) => !one.simulated)),
+        `${fitted || ""}`,
+        `${repeated || ""}`,
+        caveatsOf(all),
+      ];
+    });
+  return table(["table", ">simulation", ">constant", ">model", ">fitted", ">repeated", "caveats"], rows);
+}
+
+/** Explains the caveats, and lists every table with its score. */
 export function reproducedTables(): string {
-  const rows = [...grouped(cases(), (row) => row.table)].map(([name, all]) => [
-    `\`${name}\``,
-    plain(publishedTable(name).source),
-    `${count(all, "agrees")}/${all.length - count(all, "calibration")}`,
-    `${count(all, "calibration") || ""}`,
-  ]);
-  return table(["table", "source", ">agree", ">fitted"], rows);
+  const legend = Object.entries(CAVEAT_KINDS).map(([kind, meaning]) => `*${kind}* (${meaning})`);
+  const listed = (kind: Evidence["kind"]): string =>
+    byTable(cases().filter(({ evidence }) => evidence === kind))
+      .map((all) => {
+        const caveats = headerOf(all).kind !== kind ? "" : caveatsOf(all).slice(0, -1);
+        return `\`${all[0].table}\` ${score(all)}${caveats === "" ? "" : ` (${caveats})`}`;
+      })
+      .join(", ");
+  const unused = publishedNames().filter(
+    (name) => evidenceOf(publishedTable(name)).kind !== "input" && !cases().some((one) => one.table === name),
+  );
+  return [
+    `Each table's file in \`data/published\` names its source. The caveats are ${legend.slice(0, -1).join(", ")}, and ${legend.at(-1)}.`,
+    measuredTables(),
+    `**Others' formulas and simulators:** ${listed("theory")}.`,
+    `**Computed or recalled by Protolab:** ${listed("computed")}.`,
+    `**Not compared by \`reproduce\`:** ${unused.map((name) => `\`${name}\``).join(", ")}.`,
+  ].join("\n\n");
 }
 
 /** How near formulas come on systems drawn at random: the titles of the tests that hold them to it. */
@@ -60,19 +129,22 @@ export function randomSystems(): string {
 const formulaOf = (test: string, file: string): string =>
   [...`${test} ${file}`.matchAll(/\w+/g)].map(([word]) => word).find((word) => modelIndex.has(word)) ?? "";
 
-/** Explanations that differ in their numbers alone are one. */
-const reasonOf = ({ table: name, note }: Cells): string => `${name} ${note.replace(/\d[\d.,]*/g, "#")}`;
+/** Treats explanations that differ only in their numbers as one. */
+const reasonOf = ({ table: name, note = "" }: ClassifiedCase): string =>
+  `${name} ${note.replace(/\d[\d.,]*/g, "#")}`;
 
-const digits = (text: string): string => `${Number(Number(text).toPrecision(4))}`;
+const digits = (value: number): string => `${Number(value.toPrecision(4))}`;
 
-/** What does not agree: the farthest case of each reason. */
+/** Lists the worst miss for each explanation. */
 export function reproducedMisses(): string {
-  const missed = cases().filter(({ verdict }) => verdict === "differs" || verdict === "undecided");
-  const rows = [...grouped(missed, reasonOf).values()].map((group) => {
-    const off = (row: Cells): number => Math.abs(Number(row.ours) / Number(row.published) - 1);
+  const missed = cases().filter(
+    ({ verdict, evidence }) => (verdict === "differs" || verdict === "undecided") && evidence !== "duplicate",
+  );
+  const rows = grouped(missed, reasonOf).map((group) => {
+    const off = (row: ClassifiedCase): number => Math.abs(row.ours / row.published - 1);
     const worst = group.reduce((a, b) => (off(b) > off(a) ? b : a));
-    const farthest = `${worst.case}, ${worst.measure}: published ${digits(worst.published)}, here ${digits(worst.ours)}`;
-    return [`\`${worst.table}\``, `${group.length}`, plain(farthest), plain(worst.note)];
+    const farthest = `${worst.case}, ${worst.measure}: reference ${digits(worst.published)}, here ${digits(worst.ours)}`;
+    return [`\`${worst.table}\``, `${group.length}`, plain(farthest), plain(worst.note ?? "")];
   });
   return table(["table", ">cases", "the farthest", "why"], rows);
 }

@@ -5,7 +5,13 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { randomSystems, reproducedMisses, reproducedTables, reproducedTotals } from "./accuracy.ts";
+import {
+  measuredTables,
+  randomSystems,
+  reproducedMisses,
+  reproducedTables,
+  reproducedTotals,
+} from "./accuracy.ts";
 import { commandList, commandSections } from "./commands.ts";
 import { countedCoverageTable, coverageTable } from "./coverage.ts";
 import { headlines } from "./headlines.ts";
@@ -33,6 +39,7 @@ const MAKERS: Readonly<Record<string, () => string>> = {
   "random systems": randomSystems,
   "reproduced totals": reproducedTotals,
   "reproduced tables": reproducedTables,
+  "consensus accuracy": () => measuredTables(/^(bft_wan|pbft|tendermint)_/),
   "reproduced misses": reproducedMisses,
   coverage: coverageTable,
   "counted coverage": countedCoverageTable,

@@ -72,7 +72,7 @@ export const hdfsYahoo: Reproduction = {
       published("re-replication of a lost node"),
       shifted(time, -given.deadAfter),
       tolerance,
-      "not explained: here nothing else uses disks and network, and the name node orders at once",
+      "not explained: the simulated cluster is otherwise idle. The source says only about 120 s, which is too rough for a 20% tolerance, but even a factor of two would be missed",
     );
     return cases.list;
   },

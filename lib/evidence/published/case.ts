@@ -48,6 +48,8 @@ export interface Reproduction {
   readonly table: string;
   /** What is tried, in a line. */
   readonly tried: string;
+  /** True if every case is simulated. Otherwise, only cases whose measure says so count as simulated. */
+  readonly onlySimulated?: true;
   run(context: ReproduceContext): Promise<ReproducedCase[]>;
 }
 

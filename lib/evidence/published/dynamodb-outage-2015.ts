@@ -42,8 +42,7 @@ function withoutLists(minutes: readonly number[], paused: number, seed: number):
 
 export const dynamodbOutage2015: Reproduction = {
   table: "dynamodb_outage_2015",
-  tried:
-    "whether the errors stay until requests are paused, and then end; their height follows from numbers that Amazon does not give",
+  tried: "an illustration with assumed inputs: the errors persist until requests are paused, and then end",
   async run(context) {
     const cases = new Cases(this.table);
     const { rows } = cases.table;
@@ -56,7 +55,7 @@ export const dynamodbOutage2015: Reproduction = {
     });
     context.progress(0.5);
     const before = "error rate as a share of its plateau, simulated";
-    cases.simulated(
+    cases.calibrated(
       "before the pause",
       before,
       1,
@@ -64,7 +63,7 @@ export const dynamodbOutage2015: Reproduction = {
       cases.tolerance("5% on the error rate before the pause"),
     );
     const end = await overRuns(context, (seed) => 100 * withoutLists([normal], paused, seed)[0]);
-    cases.simulated("normal again", "error rate, simulated [%]", 0, end, cases.tolerance("none at the end"));
+    cases.calibrated("normal again", "error rate, simulated [%]", 0, end, cases.tolerance("none at the end"));
     return cases.list;
   },
 };

@@ -1,4 +1,4 @@
-/** HotStuff as its authors measured it between five regions, with the set-up of their runs and nothing fitted. */
+/** HotStuff as its authors measured it across five regions, without failures. The tables' headers list the caveats. */
 import { mean, shuffle } from "simple-statistics";
 import { randomStreams } from "../../core/random.ts";
 import { workload } from "../../core/workloads.ts";
@@ -12,7 +12,7 @@ import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from ".
 
 const BLOCK_TIME = "time to commit a block, simulated [ms]";
 const WITH_LOAD =
-  "not explained: measured times rise with the load, and single runs of one set-up differ by up to two to one; simulated ones do neither";
+  "measured times rise with the load, probably because each batch is stored and read back before a vote. No storage rate is published, so none is simulated. Storage would not explain the erratic times with 50 nodes";
 const SCATTER =
   "not explained: measured times of neighbouring rates differ by up to a quarter, simulated ones hardly do";
 
@@ -60,7 +60,7 @@ function latencies(
   });
 }
 
-/** Below the knee: what is offered is committed, without a queue in front. */
+/** Selects rows below saturation by their measured result. The header of `bft_wan_hotstuff` counts the others. */
 const isCalm = (row: Readonly<Record<string, string | number>>): boolean =>
   Number(row.consensus_tx_s) > 0.75 * Number(row.offered_tx_s) && Number(row.end_to_end_ms) < 2100;
 

@@ -44,16 +44,8 @@ export const kafkaBatching: Reproduction = {
     }));
     const costs = batchCosts(small, large);
     const printed = printedCosts(cases.table.comment);
-    const used = "from both rows: a check of arithmetic, not of the law";
-    cases.formula(
-      "both rows",
-      "fixed cost of a batch [us]",
-      printed.fixed,
-      costs.fixed * 1e6,
-      tolerance,
-      used,
-    );
-    cases.formula("both rows", "cost of a message [us]", printed.each, costs.each * 1e6, tolerance, used);
+    cases.calibrated("both rows", "fixed cost of a batch [us]", printed.fixed, costs.fixed * 1e6, tolerance);
+    cases.calibrated("both rows", "cost of a message [us]", printed.each, costs.each * 1e6, tolerance);
     // The least a message can cost is its time on the wire; the rest of the row of 1 is then fixed.
     const wire = (MESSAGE * 8) / LINK;
     const predicted = batchedRate(large.batch, small.batch / small.rate - small.batch * wire, wire);

@@ -42,6 +42,7 @@ const SHARES = { p50: 0.5, p99: 0.99 } as const;
 
 export const lifeguardLatency: Reproduction = {
   table: "lifeguard_latency",
+  onlySimulated: true,
   tried:
     "medians of all rows by 100 crashes each, and with --effort 4 their 99th percentiles; not the 99.9th",
   async run({ seed, effort, signal, progress }) {
@@ -103,6 +104,7 @@ async function falsePositives(
 
 export const lifeguardFalsePositives: Reproduction = {
   table: "lifeguard_false_positives",
+  onlySimulated: true,
   tried:
     "shares of SWIM's false positives, by 12 of the paper's settings of slow members, 5 runs each; not the messages, which its TCP adds to",
   async run({ seed, effort, signal, progress }: ReproduceContext) {

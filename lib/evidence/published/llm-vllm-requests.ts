@@ -65,6 +65,7 @@ function simulated(
 
 export const llmVllmRequests: Reproduction = {
   table: "llm_vllm_requests",
+  onlySimulated: true,
   tried: "both runs: mean, median and p99 of the time to the first token and to the whole answer",
   async run({ signal, progress }) {
     const cases = new Cases(this.table);

@@ -41,6 +41,7 @@ const ONE_RUN =
 
 export const loadBalancersMeasured: Reproduction = {
   table: "load_balancers_measured",
+  onlySimulated: true,
   tried: "all rows: mean, median and 99th percentile, with the load that was drawn",
   async run(context) {
     const cases = new Cases(this.table);

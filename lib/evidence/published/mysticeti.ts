@@ -30,7 +30,7 @@ const MEASURES = [
   ["p99", "99th percentile"],
 ] as const;
 
-const UNEXPLAINED = "not explained: measured times rise with the load, simulated ones hardly do";
+const UNEXPLAINED = "not explained: measured latency rises with the load, and simulated latency barely does";
 
 export const bftWanMysticeti: Reproduction = {
   table: "bft_wan_mysticeti",

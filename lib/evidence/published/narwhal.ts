@@ -1,4 +1,4 @@
-/** Narwhal as its authors measured it between five regions, with the set-up of their runs and nothing fitted. */
+/** Narwhal as its authors measured it across five regions. The tables' headers list the caveats. */
 import { mean } from "simple-statistics";
 import { workload } from "../../core/workloads.ts";
 import { narwhal } from "../../protocols/ledger/narwhal.ts";
@@ -46,7 +46,7 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
 
 const UNEXPLAINED = "not explained: at the highest rates measured times rise, simulated ones do not";
 
-/** Rows of Tusk that commit what is offered, without a queue in front. */
+/** Compares the rows of Tusk whose measured latency is below saturation. The tables' headers count the others. */
 async function ofTusk(table: string, words: string, context: ReproduceContext): Promise<Cases> {
   const cases = new Cases(table);
   const tolerance = cases.tolerance(words);

@@ -9,6 +9,7 @@ import { clientLatency } from "./client-latency.ts";
 
 export const postgresMeasured: Reproduction = {
   table: "postgres_measured",
+  onlySimulated: true,
   tried: "all rows: median and 99th percentile of a commit; for the far standby alone the wait for both",
   async run(context) {
     const cases = new Cases(this.table);

@@ -20,6 +20,7 @@ const noteOn = (row: Readonly<Record<string, string | number>>, column: string):
 
 export const replicatedWritesMeasured: Reproduction = {
   table: "replicated_writes_measured",
+  onlySimulated: true,
   tried:
     "all rows: median and 99th percentile; the first write at a leader and the first read calibrate each product",
   async run(context) {

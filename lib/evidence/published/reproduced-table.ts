@@ -4,6 +4,7 @@ import { readDataFile } from "../../input/data-file.ts";
 import type { DataColumn } from "../../study/results/columns.ts";
 import { csvText } from "../../study/results/table-files.ts";
 import type { CaseVerdict, ReproducedCase } from "./case.ts";
+import { REPRODUCTIONS } from "./index.ts";
 
 const TEXTS = ["table", "case", "measure", "verdict", "note"] as const;
 const NUMBERS = ["published", "ours", "low", "high", "tolerance"] as const;
@@ -48,4 +49,16 @@ export function readReproducedTable(path: string): ReproducedCase[] {
     const { note, ...rest } = { ...texts, ...Object.fromEntries(numbers) } as unknown as ReproducedCase;
     return note === "" ? rest : { ...rest, note: note as string };
   });
+}
+
+/** Replaces the stored cases of the tables in `fresh`. Returns all cases in the order of the reproductions. */
+export function withTablesReplaced(
+  stored: readonly ReproducedCase[],
+  fresh: readonly ReproducedCase[],
+): ReproducedCase[] {
+  const replaced = new Set(fresh.map(({ table }) => table));
+  const order = REPRODUCTIONS.map(({ table }) => table);
+  return [...stored.filter(({ table }) => !replaced.has(table)), ...fresh].sort(
+    (a, b) => order.indexOf(a.table) - order.indexOf(b.table),
+  );
 }

@@ -34,6 +34,7 @@ function failures({ failure, redispatch, inter_s: inter }: Row, seed: number): n
 
 export const serverFailureMeasured: Reproduction = {
   table: "server_failure_measured",
+  onlySimulated: true,
   tried: "all rows: requests that fail until health checks have taken the server out",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);

@@ -32,15 +32,8 @@ export const tailTiedRequests: Reproduction = {
         const at = models.hedgedLatency({ response, hedgeDelay: DELAY, probability });
         const name = `${load}, p${percentile}`;
         const plain = cell(percentile, "nohedge");
-        const fit = FITTED.includes(percentile) ? "the law goes through this point" : undefined;
-        cases.formula(
-          name,
-          "without ties, lognormal [ms]",
-          plain,
-          at.plainResponseTimeQuantile * MS,
-          tolerance,
-          fit,
-        );
+        const add = FITTED.includes(percentile) ? "calibrated" : "formula";
+        cases[add](name, "without ties, lognormal [ms]", plain, at.plainResponseTimeQuantile * MS, tolerance);
         const tied = cell(percentile, "tied");
         // How much more often both are slow than two independent servers would be, by the law fitted.
         const both = response.survival(ms(tied)) * response.survival(ms(tied) - DELAY);

@@ -1,6 +1,6 @@
 /**
- * Tendermint in its makers' test of 200 nodes. Two times are fitted: that of gossip to the lowest rate, that of a transaction to the
- * run that they examined (400 per second). The other rates and versions are predicted.
+ * Tendermint in CometBFT's test of 200 nodes. The gossip delay is fitted at the lowest rate, and the time per
+ * transaction at 400/s. The simulation depends only on the offered rate, so every row at these two rates is fitted.
  */
 import { mean } from "simple-statistics";
 import { networks } from "../../core/networks.ts";
@@ -9,13 +9,14 @@ import { tendermint } from "../../protocols/ledger/tendermint.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import type { Interval } from "../../statistics/interval.ts";
 import { latenciesOf } from "./byzantine-runs.ts";
 import { Cases, eachOverRuns, type Reproduction } from "./case.ts";
 
 const LATE =
   "not explained: at some of these rates a few transactions waited for a later block, by the spread of the measured latencies";
 const KNEE =
-  "not explained: the report suspects that contention in the node slowed down the load generator, which is not simulated";
+  "the fitted time per transaction does not determine the saturation point. The real system also rejects transactions when its mempool is full, and loses rounds. Neither is simulated";
 
 /** Transactions that an operation stands for; the most in a block, which is CometBFT's default size of the mempool; seconds of load. */
 const [BUNDLE, MEMPOOL, SECONDS] = [5, 5000, 89];
@@ -54,7 +55,7 @@ function solve(rising: (value: number) => number, target: number, most: number):
 export const tendermintSaturation: Reproduction = {
   table: "tendermint_saturation",
   tried:
-    "mean latency up to the knee and throughput beyond it, simulated with 10 validators instead of 175; the times of gossip and of checking a transaction are fitted to one row each",
+    "mean latency up to the knee and throughput beyond it, simulated with 10 validators instead of 175; the times of gossip and of checking a transaction are fitted at one rate each",
   async run(context) {
     const cases = new Cases(this.table);
     const [latency, throughput] = [cases.tolerance("30% latency"), cases.tolerance("15% throughput")];
@@ -72,16 +73,19 @@ export const tendermintSaturation: Reproduction = {
       delay = fit(idle, (value) => [value, checkTime], 0.5);
       checkTime = fit(busy, (value) => [delay, value], 0.002);
     }
+    const results = new Map<number, Interval[]>();
     for (const [i, row] of rows.entries()) {
       const offered = Number(row.offered_tx_s);
       // From twice the knee on, every block is full.
       const simulated = Math.min(offered, 2 * SUSTAINED);
-      const [time, committed] = await eachOverRuns(context, (seed) =>
-        measured(delay, checkTime, simulated, seed),
-      );
+      const [time, committed] =
+        results.get(simulated) ??
+        (await eachOverRuns(context, (seed) => measured(delay, checkTime, simulated, seed)));
+      results.set(simulated, [time, committed]);
       const name = `${row.version}, ${row.connections} connections, ${offered}/s`;
       const measure = "mean latency, simulated [s]";
-      if (row === idle || row === busy) cases.calibrated(name, measure, Number(row.mean_s), time, latency);
+      if ([idle, busy].some((fitted) => fitted.offered_tx_s === offered))
+        cases.calibrated(name, measure, Number(row.mean_s), time, latency);
       else if (offered <= SUSTAINED) cases.simulated(name, measure, Number(row.mean_s), time, latency, LATE);
       else
         cases.simulated(

@@ -27,6 +27,7 @@ function outage(isCut: boolean, nodes: number, rtt: number, run: number): number
 
 export const zookeeperFailoverMeasured: Reproduction = {
   table: "zookeeper_failover_measured",
+  onlySimulated: true,
   tried: "all rows: the mean time without writes; the killed leader calibrates how long an election takes",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);

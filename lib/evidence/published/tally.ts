@@ -1,0 +1,101 @@
+/** Counts reproduced cases by kind of evidence, so that fitted and repeated numbers do not count as agreement. */
+import { median } from "simple-statistics";
+import { publishedTable } from "../../input/published-table.ts";
+import type { ReproducedCase } from "./case.ts";
+import { type EvidenceKind, evidenceOf, kindOfCase } from "./evidence.ts";
+import { reproductionsOf } from "./index.ts";
+
+export interface ClassifiedCase extends ReproducedCase {
+  readonly evidence: EvidenceKind;
+  /** True if our value comes from a simulation, false if from a model. Reliable only for real systems. */
+  readonly simulated: boolean;
+  readonly role: "counted" | "fitted" | "repeated";
+  /** Whether the median of the metric's reference values, as a constant prediction, is within the tolerance. */
+  readonly constantAgrees: boolean;
+}
+
+export interface Tally {
+  readonly counted: number;
+  readonly agree: number;
+  readonly differ: number;
+  readonly undecided: number;
+  /** Counted cases in which the constant baseline agrees. */
+  readonly constant: number;
+  readonly fitted: number;
+  readonly repeated: number;
+  /** Median relative tolerance of the counted cases. Null if none has a nonzero reference value. */
+  readonly tolerance: number | null;
+}
+
+/** Groups items by a key, in the order of first appearance. */
+export function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] {
+  const groups = new Map<unknown, T[]>();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return [...groups.values()];
+}
+
+/** Classifies cases, keeping their order. The cases of each table must be complete. */
+export function classify(cases: readonly ReproducedCase[]): ClassifiedCase[] {
+  const classified = new Map<ReproducedCase, ClassifiedCase>();
+  for (const ofTable of grouped(cases, ({ table }) => table)) {
+    const [{ table, onlySimulated = false }] = reproductionsOf([ofTable[0].table]);
+    const evidence = evidenceOf(publishedTable(table));
+    for (const ofMetric of grouped(ofTable, (one) => `${kindOfCase(evidence, one)} ${one.measure}`)) {
+      const kind = kindOfCase(evidence, ofMetric[0]);
+      const simulated = onlySimulated || ofMetric[0].measure.includes("simulat");
+      const constant = median(ofMetric.map(({ published }) => published));
+      const constantFits = ({ published, tolerance }: ReproducedCase): boolean =>
+        Math.abs(constant - published) <= tolerance;
+      // An exact 0 or 1 is an outcome such as "no run recovers", which independent predictions can share.
+      for (const same of grouped(ofMetric, (one) => (one.ours === 0 || one.ours === 1 ? one : one.ours))) {
+        const roles = rolesOf(same, kind);
+        const constantAgrees = same.every((one, i) => roles[i] === "fitted" || constantFits(one));
+        for (const [i, one] of same.entries())
+          classified.set(one, { ...one, evidence: kind, simulated, role: roles[i], constantAgrees });
+      }
+    }
+  }
+  return cases.flatMap((one) => classified.get(one) ?? []);
+}
+
+/**
+ * Assigns roles to cases that share one value of ours. The value counts once, with its worst verdict. If the
+ * value was fitted, agreement with it shows nothing, but a miss still counts.
+ */
+function rolesOf(same: readonly ReproducedCase[], kind: EvidenceKind): ClassifiedCase["role"][] {
+  if (kind === "fitted") return same.map(() => "fitted");
+  if (kind === "duplicate") return same.map(() => "repeated");
+  const wasFitted = same.some(({ verdict }) => verdict === "calibration");
+  const isFitted = ({ verdict }: ReproducedCase): boolean =>
+    verdict === "calibration" || (wasFitted && verdict === "agrees");
+  const [worst] = ["differs", "undecided", "agrees"].flatMap((verdict) =>
+    same.filter((one) => one.verdict === verdict),
+  );
+  return same.map((one) => (isFitted(one) ? "fitted" : one === worst ? "counted" : "repeated"));
+}
+
+export function tally(cases: readonly ClassifiedCase[]): Tally {
+  const counted = cases.filter(({ role }) => role === "counted");
+  const tolerances = counted
+    .filter(({ published }) => published !== 0)
+    .map(({ tolerance, published }) => tolerance / Math.abs(published));
+  return {
+    counted: counted.length,
+    agree: counted.filter(({ verdict }) => verdict === "agrees").length,
+    differ: counted.filter(({ verdict }) => verdict === "differs").length,
+    undecided: counted.filter(({ verdict }) => verdict === "undecided").length,
+    constant: counted.filter(({ constantAgrees }) => constantAgrees).length,
+    fitted: cases.filter(({ role }) => role === "fitted").length,
+    repeated: cases.filter(({ role }) => role === "repeated").length,
+    tolerance: tolerances.length === 0 ? null : median(tolerances),
+  };
+}
+
+/** The groups in which agreement is reported, strongest evidence first. */
+export const GROUPS = {
+  "simulations against published measurements": (one) => one.evidence === "measured" && one.simulated,
+  "simulations against Protolab's own measurements": (one) => one.evidence === "self-measured",
+  "models against published measurements": (one) => one.evidence === "measured" && !one.simulated,
+  "checks against others' formulas and simulators": (one) => one.evidence === "theory",
+  "checks against values that Protolab computed or recalled": (one) => one.evidence === "computed",
+} as const satisfies Record<string, (one: ClassifiedCase) => boolean>;
