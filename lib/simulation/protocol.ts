@@ -75,8 +75,11 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   send(to: NodeId, message: Message): void;
   /** Sends one message to every other node, in ascending order of node. */
   broadcast(message: Message): void;
-  /** (Re)starts the named timer of this node, `delay` seconds from now. */
-  setTimer(name: string, delay: number): void;
+  /**
+   * (Re)starts the named timer of this node, `delay` seconds from now. An `adaptive` timer fires later while `transferDelay`
+   * exceeds an eighth of `delay`. Use it for timeouts that treat silence as a lost message or a failed node.
+   */
+  setTimer(name: string, delay: number, kind?: "adaptive"): void;
   clearTimer(name: string): void;
   /**
    * The same once this node's process has run for so many seconds: for work that ends then, and that a pause puts off. Every
@@ -147,6 +150,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * What has not left yet is not lost, however long its answer takes. 0 where there is no time, and without bandwidth.
    */
   backlog(): number;
+  /** Longest time that a message or write took because of its size, among those under way in the last `window` seconds. */
+  transferDelay?(window: number): number;
   /** The region that a node stands in, as its operators would have written it down. */
   regionOf(node: NodeId): number;
   /**

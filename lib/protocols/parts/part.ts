@@ -194,8 +194,8 @@ export class Part implements Context<Settings, MessageShape> {
     else outer.send(to, message);
   }
 
-  setTimer(name: string, delay: number): void {
-    this.outer.setTimer(this.timerOf(name), delay);
+  setTimer(name: string, delay: number, kind?: "adaptive"): void {
+    this.outer.setTimer(this.timerOf(name), delay, kind);
   }
 
   clearTimer(name: string): void {
@@ -274,6 +274,10 @@ export class Part implements Context<Settings, MessageShape> {
 
   backlog(): number {
     return this.outer.backlog();
+  }
+
+  transferDelay(window: number): number {
+    return this.outer.transferDelay?.(window) ?? 0;
   }
 
   regionOf(node: NodeId): number {

@@ -48,7 +48,7 @@ export class Disk {
   private current: Held[] = [];
   private waiting: Waiting[] = [];
   private readonly fsync: Distribution;
-  private readonly perByte: number;
+  readonly perByte: number;
   private readonly random: RandomStream;
 
   constructor(spec: DiskSpec, random: RandomStream) {

@@ -33,6 +33,7 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
   /** A send that passes every step there is. */
   private sendStepwise(to: NodeId, message: MessageShape): void {
     if (this.holding !== null) {
+      this.transfers.recordHeld(this.self, to, this.clock);
       this.hold("send", to, 0, message);
       return;
     }
@@ -53,6 +54,10 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
     if (this.tracer !== null) this.setTrace(slot, this.traceSend(false));
     this.queue.push(arrival, slot);
     this.small?.hold(slot, arrival);
+    if (bytes === 0) return;
+    // A CPU that pays per byte may have to copy the message for every node.
+    const delay = this.network.egressWait + this.network.transmission + this.nodes * this.perByte * bytes;
+    this.transfers.record(this.self, to, delay, this.clock);
   }
 
   /** Seconds that the message last sent waits for small ones before it, as of software that does not set TCP_NODELAY. */
@@ -115,13 +120,23 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
     return (this.tracer as Tracer).message(this.clock, egressWait, transmission, propagation, toClient);
   }
 
-  setTimer(name: string, delay: number): void {
+  setTimer(name: string, delay: number, kind?: "adaptive"): void {
     const index = this.timers.index(this.self, name);
     if (index < 0) throw unknownName(this.protocol.name, "timer", name, this.timers.names);
     if (!(delay >= 0))
       throw new DomainError(`${this.protocol.name}: timer ${name} delay must be >= 0 s, got ${delay}`);
     const deadline = this.clock + delay;
+    if (kind !== undefined) this.transfers.startTimer(index, delay, this.clock);
     if (this.timers.set(index, deadline)) this.queue.push(deadline, TIMERS + index);
+  }
+
+  /** Same as `TimerTable.due` for an event at the current time, but postpones an adaptive timer during slow transfers. */
+  protected deadlineOf(timer: number): number {
+    const due = this.timers.due(timer, this.now);
+    if (due !== this.now) return due;
+    const deadline = this.transfers.deadlineOf(timer, this.timers.nodeOf(timer), due);
+    if (deadline > due) this.timers.set(timer, deadline);
+    return deadline;
   }
 
   clearTimer(name: string): void {
@@ -171,7 +186,9 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
   }
 
   private write(disk: Disk, record: object): void {
-    this.holding = disk.write(this.clock, this.protocol.recordBytes?.(record, this.settings) ?? 0);
+    const bytes = this.protocol.recordBytes?.(record, this.settings) ?? 0;
+    if (disk.perByte > 0) this.transfers.recordWrite(this.self, disk.perByte * bytes, this.clock);
+    this.holding = disk.write(this.clock, bytes);
     this.startWrite(this.self, disk, this.clock);
   }
 
@@ -215,6 +232,10 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
 
   backlog(): number {
     return Math.max(0, this.network.egressFree[this.self] - this.clock);
+  }
+
+  transferDelay(window: number): number {
+    return this.transfers.of(this.self, window, this.clock);
   }
 
   began(name: string, id: number): void {

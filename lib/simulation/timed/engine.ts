@@ -171,6 +171,7 @@ export class TimedEngine extends EngineClients {
       this.reachCpu(slot, node, this.now);
       return;
     }
+    this.transfers.record(node, node, passed - this.now, this.now);
     slots.setType(slot, slots.type(slot) === MESSAGE ? PASSED : REQUEST_PASSED);
     slots.reals[at + FIRST_BIT] = this.now;
     this.queue.push(passed, slot);
@@ -368,7 +369,7 @@ export class TimedEngine extends EngineClients {
   // ---- timers and disk
 
   protected timerDue(timer: number): void {
-    const due = this.timers.due(timer, this.now);
+    const due = this.deadlineOf(timer);
     if (due > this.now) {
       this.queue.push(due, TIMERS + timer);
     } else if (due === this.now) {

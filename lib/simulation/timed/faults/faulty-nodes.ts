@@ -170,10 +170,10 @@ export class FaultyNodes extends TimedEngine {
     if (due >= this.now) this.queue.push(due === this.now ? until : due, TIMERS + timer);
   }
 
-  override setTimer(name: string, delay: number): void {
+  override setTimer(name: string, delay: number, kind?: "adaptive"): void {
     // A clock that is behind has finer steps than the true one: a node that waits for such a step must not wait for ever.
     const step = delay > 0 ? this.clock * Number.EPSILON : delay;
-    super.setTimer(name, Math.max(step, delay / this.clocks.rate[this.self]));
+    super.setTimer(name, Math.max(step, delay / this.clocks.rate[this.self]), kind);
   }
 
   override setWorkTimer(name: string, seconds: number): void {

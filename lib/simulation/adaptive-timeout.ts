@@ -1,0 +1,21 @@
+/**
+ * Timeouts that allow for slow transfers.
+ *
+ * A simulated link sends whole messages one after another, so a large message looks like silence until its last byte
+ * arrives, and it holds up the heartbeats behind it. Real nodes see data trickle in, and TCP does not resend what is still
+ * queued. An adaptive timeout stands in for that knowledge. It returns to its configured length once no slow transfer has
+ * been under way for that long.
+ */
+
+/** Transfers in a row that a timeout allows for, such as a forwarded request, a proposal, a disk write, and a vote. */
+const TRANSFERS_IN_A_ROW = 4;
+
+/** Returns the timeout, or half of it plus the time for the transfers if that is longer. Both arguments are in seconds. */
+export const lengthenedTimeout = (timeout: number, transferDelay: number): number =>
+  Math.max(timeout, timeout / 2 + TRANSFERS_IN_A_ROW * transferDelay);
+
+/** Returns the current length of an adaptive timeout, for handlers that compare clock readings themselves. */
+export const adaptiveTimeout = (
+  timeout: number,
+  context: { transferDelay?(window: number): number },
+): number => lengthenedTimeout(timeout, context.transferDelay?.(timeout) ?? 0);

@@ -1,0 +1,85 @@
+/**
+ * Tracks how long messages and writes take because of their size, and postpones adaptive timers to match.
+ *
+ * Only time that bytes cost counts. Propagation, fsyncs, pauses, and injected slowness do not, so timeouts still detect them.
+ * A node may be waiting for a transfer between two others, so all transfers count, but only up to the longest delay that the
+ * node has recently seen itself. One overloaded machine therefore does not lengthen the timeouts of the rest.
+ */
+import { lengthenedTimeout } from "../adaptive-timeout.ts";
+
+/** Shortest delay that is recorded, in seconds. */
+const LEAST_DELAY = 1e-3;
+/** A delay that a node has seen fades linearly to 0 over this many times its length. */
+const MEMORY = 16;
+/** A postponed timer is checked again after this fraction of its length. */
+const CHECK_AFTER = 0.25;
+
+export class TransferDelays {
+  /** Transfers that are longer than all that end later. The delays fall and the ends rise. */
+  private readonly longest: { readonly delay: number; readonly end: number }[] = [];
+  /** By node, the time at which its longest recent delay has faded. */
+  private readonly fadedAt: Float64Array;
+  /** By node, the time at which its disk has written all bytes given to it. */
+  private readonly writtenAt: Float64Array;
+  private readonly timerCount: number;
+  /** The start, length, and deadline of each adaptive timer. Null until one is set. */
+  private timers: Float64Array | null = null;
+
+  constructor(nodes: number, timersPerNode: number) {
+    this.fadedAt = new Float64Array(nodes);
+    this.writtenAt = new Float64Array(nodes);
+    this.timerCount = nodes * timersPerNode;
+  }
+
+  /** Returns the longest delay of the transfers under way in the last `window` seconds, as far as the node has seen any. */
+  of(node: number, window: number, now: number): number {
+    const seen = (this.fadedAt[node] - now) / MEMORY;
+    if (seen <= 0) return 0;
+    return Math.min(seen, this.longest.find(({ end }) => end > now - window)?.delay ?? 0);
+  }
+
+  /** Records that a message spends `delay` seconds in a queue and in transmission. */
+  record(from: number, to: number, delay: number, now: number): void {
+    if (delay < LEAST_DELAY) return;
+    const { fadedAt, longest } = this;
+    fadedAt[from] = Math.max(fadedAt[from], now + MEMORY * delay);
+    fadedAt[to] = Math.max(fadedAt[to], now + MEMORY * delay);
+    const end = now + delay;
+    let after = longest.length;
+    while (after > 0 && longest[after - 1].end > end) after--;
+    if (after < longest.length && longest[after].delay >= delay) return;
+    let first = after;
+    while (first > 0 && longest[first - 1].delay <= delay) first--;
+    longest.splice(first, after - first, { delay, end });
+  }
+
+  /** Records a write whose bytes occupy the node's disk for `seconds`. */
+  recordWrite(node: number, seconds: number, now: number): void {
+    this.writtenAt[node] = Math.max(this.writtenAt[node], now) + seconds;
+    this.recordHeld(node, node, now);
+  }
+
+  /** Records a message that waits for the sender's disk. */
+  recordHeld(from: number, to: number, now: number): void {
+    this.record(from, to, this.writtenAt[from] - now, now);
+  }
+
+  /** Records that a timer, given by its index in the timer table, was started as an adaptive one. */
+  startTimer(timer: number, length: number, now: number): void {
+    this.timers ??= new Float64Array(3 * this.timerCount).fill(Number.NaN);
+    this.timers[3 * timer] = now;
+    this.timers[3 * timer + 1] = length;
+    this.timers[3 * timer + 2] = now + length;
+  }
+
+  /** Returns the new deadline of a timer that is due, or `now` if it fires. */
+  deadlineOf(timer: number, node: number, now: number): number {
+    const { timers } = this;
+    if (timers === null || timers[3 * timer + 2] !== now) return now;
+    const length = timers[3 * timer + 1];
+    const end = timers[3 * timer] + lengthenedTimeout(length, this.of(node, length, now));
+    if (end <= now) return now;
+    timers[3 * timer + 2] = Math.min(end, now + Math.max(LEAST_DELAY, CHECK_AFTER * length));
+    return timers[3 * timer + 2];
+  }
+}
