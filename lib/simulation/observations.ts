@@ -94,6 +94,11 @@ export class Observations {
     if (since <= time) this.observed(name, time - since);
   }
 
+  /** Discards a mark whose work will never end. It yields no value and does not count as unfinished. */
+  abandon(name: string, id: number): void {
+    this.of(name).open.end(id);
+  }
+
   observed(name: string, value: number): void {
     const seen = this.of(name);
     if (!this.isMeasuring) return;

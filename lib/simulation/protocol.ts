@@ -13,6 +13,7 @@ import type { NodeId } from "../core/system.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
 import type { Capacity } from "./capacity.ts";
 import type { KeptClocks } from "./kept-clocks.ts";
+import type { Oracle } from "./oracle.ts";
 import type { CountedAt, Counts, OwnMeasure } from "./own-measures.ts";
 import type { Settling } from "./settling.ts";
 import type { RunEnd, ServedLoad, SystemFacts } from "./system-facts.ts";
@@ -169,6 +170,8 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   ended?(name: string, id: number): void;
   /** One value of an `observed` measure, in its SI unit. Absent as above. */
   observed?(name: string, value: number): void;
+  /** A global view of the run, only for metrics and for external services that never fail. Absent as above. */
+  readonly oracle?: Oracle;
 }
 
 type MessageHandlers<Settings, Node, Message extends MessageShape, Rules> = {

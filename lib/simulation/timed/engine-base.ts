@@ -245,7 +245,7 @@ export abstract class EngineBase {
 
   /** By node: how many nodes it can exchange messages with, itself included. */
   get reach(): readonly number[] {
-    return this.states.map(() => this.nodes);
+    return new Array<number>(this.nodes).fill(this.nodes);
   }
 
   /** The time the handler now running has reached. */

@@ -7,7 +7,9 @@
 import { DomainError, unknownName } from "../../core/errors.ts";
 import type { NodeId } from "../../core/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
+import { createOracle, type NodeStatus } from "../oracle.ts";
 import type { Context, MessageShape, Operation, TimeInterval } from "../protocol.ts";
+import { underWay } from "../sent-messages.ts";
 import type { Clients } from "./clients.ts";
 import type { Disk, Held } from "./disk.ts";
 import { EngineBase, type Settings } from "./engine-base.ts";
@@ -20,6 +22,18 @@ const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slo
 
 /** The engine as handlers use it. */
 export abstract class EngineContext extends EngineBase implements Context<Settings, MessageShape> {
+  readonly oracle = createOracle({
+    time: () => this.now,
+    status: (node) => this.statusOf(node),
+    reach: () => this.reach,
+    inFlight: () => underWay(this.slots, this.cores),
+    abandon: (metric, id) => this.observations?.abandon(metric, id),
+  });
+
+  protected statusOf(_node: NodeId): NodeStatus {
+    return "running";
+  }
+
   send(to: NodeId, message: MessageShape): void {
     if (this.light && this.holding === null && to !== this.self) {
       this.sent++;

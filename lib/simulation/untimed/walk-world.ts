@@ -22,6 +22,7 @@ import { Flights } from "./walk-flights.ts";
 import { WalkInvariants } from "./walk-invariants.ts";
 import { drawLiars } from "./walk-liars.ts";
 import { type WalkOperation, WalkOperations } from "./walk-operations.ts";
+import { walkOracle } from "./walk-oracle.ts";
 import { WalkTimers } from "./walk-timers.ts";
 
 /** Slots of a claim remembered: walks are short, so this is everything. */
@@ -60,6 +61,7 @@ export class WalkWorld implements Context<Settings, MessageShape> {
   readonly random = new RandomStream(1, 2, 3, 4);
   private readonly lot = new RandomStream(1, 2, 3, 4);
   private seed = 0;
+  oracle = walkOracle(this);
   readonly protocol: AnyProtocol;
   readonly states: object[] = [];
   readonly isUp: boolean[] = [];
@@ -113,6 +115,7 @@ export class WalkWorld implements Context<Settings, MessageShape> {
   reset(seed: number): void {
     this.random.restart(seed);
     this.seed = seed;
+    this.oracle = walkOracle(this);
     this.liars = drawLiars(this, seed);
     this.flights.clear();
     this.timers.clear();

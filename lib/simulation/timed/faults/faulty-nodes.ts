@@ -10,6 +10,7 @@ import type { RandomStreams } from "../../../core/random.ts";
 import type { NodeId, SystemSpec } from "../../../core/system.ts";
 import { DurableStates } from "../../durable-states.ts";
 import type { EngineOptions } from "../../engine-options.ts";
+import type { NodeStatus } from "../../oracle.ts";
 import type { EndOfNode } from "../../own-measures.ts";
 import type { AnyProtocol, MessageShape, TimeInterval } from "../../protocol.ts";
 import { addKind } from "../../sent-messages.ts";
@@ -19,7 +20,7 @@ import type { Held } from "../disk.ts";
 import { TimedEngine } from "../engine.ts";
 import * as slotColumns from "../event-slots.ts";
 import { NodeClocks } from "../node-clocks.ts";
-import { FaultLog } from "./fault-log.ts";
+import { FaultLog, type FaultSpan } from "./fault-log.ts";
 
 const { CORE_FREE, DEAD, MESSAGE, PASSED, TAKEN_IN, TIMERS, WRITTEN } = slotColumns;
 
@@ -69,6 +70,16 @@ export class FaultyNodes extends TimedEngine {
     const { clocks, now } = this;
     const upFor = (other: NodeId): number => (this.isUp[other] ? Math.max(0, now - this.started[other]) : 0);
     return this.ends.get(node) ?? { now: clocks.local(node, now), wallTime: clocks.wall(node, now), upFor };
+  }
+
+  protected override statusOf(node: NodeId): NodeStatus {
+    if (this.isUp[node]) return this.now < this.pausedUntil[node] ? "paused" : "running";
+    const isPermanent = ({ spec: { fault, when }, node: struck }: FaultSpan): boolean =>
+      struck === node &&
+      (fault === "crash" || fault === "failing disk") &&
+      when.times === "scheduled" &&
+      when.lasts === null;
+    return this.log.spans.some(isPermanent) ? "gone" : "down";
   }
 
   crash(node: NodeId): void {
