@@ -7,20 +7,17 @@ import {
   isReplica,
   type Lead,
   type Leadership,
-  type LogMessage,
   type LogNode,
+  type Message,
   type Puller,
   type Replica,
-  recordsIn,
-  replicasOf,
   StoredLog,
 } from "./log-state.ts";
 
-type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kind: Kind }>;
 const NONE: readonly Entry[] = [];
 
 export const newReplica = (stored = new StoredLog()): Replica => ({
-  ...{ stored, high: stored.log.first, epoch: -1, lead: null, fetchedAt: 0, truncated: 0 },
+  ...{ stored, high: stored.log.first, epoch: -1, lead: null, request: 0, fetchedAt: 0, truncated: 0 },
 });
 
 /** A broker learns who leads a partition now. */
@@ -32,7 +29,7 @@ export function follow(node: LogNode, partition: number, known: Leadership, ctx:
     replica.epoch = epoch;
     replica.lead = leader === node.id ? newLead(replica, inSync) : null;
     if (replica.lead === null) {
-      cut(node, partition, replica, ctx.rules.cutFirst(replica), ctx);
+      cut(partition, replica, ctx.rules.cutFirst(replica), ctx);
       fetch(node, partition, replica, false, ctx);
     } else {
       ctx.barrier();
@@ -48,30 +45,34 @@ export function follow(node: LogNode, partition: number, known: Leadership, ctx:
 const newLead = ({ stored: { log } }: Replica, inSync: readonly NodeId[]): Lead => ({
   written: log.first,
   ...{ since: log.end, pullers: new Map(), inSync, asked: null },
-  ...{ consumer: -1, wanted: 0, keep: log.first, worked: log.first },
+  ...{ consumer: -1, wanted: 0, keep: log.first },
 });
 
-function cut(node: LogNode, partition: number, replica: Replica, end: number, ctx: Ctx): void {
+function cut(partition: number, replica: Replica, end: number, ctx: Ctx): void {
   const { stored, high } = replica;
   if (end >= stored.log.end) return;
-  for (const { batch } of stored.slice(Math.max(end, stored.log.first), stored.log.end))
-    if (node.answered.has(batch.id))
-      node.counts.lost += batch.operations.length * ctx.settings.recordsPerRequest;
   replica.truncated++;
   stored.truncate(end);
   replica.high = Math.max(stored.log.first, Math.min(high, end));
   ctx.persist({ kind: "cut", partition, end });
 }
 
-/** Asks the leader for what follows. The leader takes it as the acknowledgement of everything before. */
+/**
+ * Requests the next batches from the leader, which also acknowledges all earlier ones.
+ *
+ * A repeated request (`again`) gets an empty response, which follows any batches that are still in transit. If it
+ * arrives without them, they were lost, and the follower sends a new request.
+ */
 export function fetch(node: LogNode, partition: number, replica: Replica, again: boolean, ctx: Ctx): void {
   const { leader } = node.leaderships[partition];
   if (leader < 0 || leader === node.id) return;
   const { stored, epoch } = replica;
   const offset = stored.log.end;
+  if (!again) replica.request++;
   replica.fetchedAt = ctx.localTime();
   ctx.barrier(); // it acknowledges what is on the disk
-  ctx.send(leader, { kind: "fetch", partition, epoch, offset, last: stored.epochAt(offset - 1), again });
+  const last = stored.epochAt(offset - 1);
+  ctx.send(leader, { kind: "fetch", partition, epoch, offset, last, request: replica.request, again });
 }
 
 /** A follower asks: it has everything before its offset, unless the logs part earlier (KIP-101). */
@@ -80,7 +81,8 @@ export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, 
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead === null || epoch !== replica.epoch) return;
   const { stored, lead } = replica;
-  if (offset < stored.log.first) {
+  // The follower lacks batches that the leader has dropped, or its log diverges among them.
+  if (offset < stored.log.first || last < stored.pastEpoch) {
     ctx.send(from, { kind: "reset", partition, epoch, first: stored.log.first, last: stored.pastEpoch });
     return;
   }
@@ -90,20 +92,36 @@ export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, 
     ctx.send(from, { kind: "diverged", partition, epoch, offset, asked: last, last: common, end });
     return;
   }
-  const puller = take(lead, from, offset, stored.log.end, ctx);
+  const puller = take(lead, from, message, stored.log.end, ctx);
   join(node, partition, replica, from, ctx);
   advance(node, partition, replica, ctx);
   serve(partition, replica, from, puller, again, ctx);
 }
 
 /** When a follower last had everything: Kafka's rule, so that one that always lags a little behind is in sync. */
-function take(lead: Lead, from: NodeId, offset: number, end: number, ctx: Ctx): Puller {
+function take(
+  lead: Lead,
+  from: NodeId,
+  { offset, request, again }: Message<"fetch">,
+  end: number,
+  ctx: Ctx,
+): Puller {
   const now = ctx.localTime();
-  const puller = lead.pullers.get(from) ?? { offset, waits: false, caughtUp: now, end, fetchedAt: now };
+  const puller = lead.pullers.get(from) ?? {
+    offset,
+    request,
+    waits: false,
+    caughtUp: now,
+    end,
+    fetchedAt: now,
+  };
   lead.pullers.set(from, puller);
   if (offset >= end) puller.caughtUp = now;
-  else if (offset >= puller.end) puller.caughtUp = puller.fetchedAt;
-  Object.assign(puller, { offset: Math.max(offset, puller.offset), end, fetchedAt: now });
+  else if (offset >= puller.end) puller.caughtUp = Math.max(puller.caughtUp, puller.fetchedAt);
+  puller.offset = Math.max(offset, puller.offset);
+  puller.request = request;
+  // A repeated request gets no batches, so the follower cannot be expected to reach the current end with it.
+  if (!again) Object.assign(puller, { end, fetchedAt: now });
   return puller;
 }
 
@@ -118,7 +136,7 @@ function join(node: LogNode, partition: number, replica: Replica, from: NodeId, 
 function alter(node: LogNode, partition: number, lead: Lead, inSync: readonly NodeId[], ctx: Ctx): void {
   const { epoch, version } = node.leaderships[partition];
   lead.asked = inSync;
-  ctx.send(controllerOf(ctx.settings), { kind: "alter", partition, epoch, version, inSync });
+  ctx.send(controllerOf(ctx), { kind: "alter", partition, epoch, version, inSync });
 }
 
 /** Every half of the lag limit: who has not caught up for the whole of it leaves the in-sync set. */
@@ -148,14 +166,14 @@ export function advance(node: LogNode, partition: number, replica: Replica, ctx:
     for (const id of set) if (id !== node.id) end = Math.min(end, lead.pullers.get(id)?.offset ?? 0);
   if (end > high) {
     for (let index = high; index < end; index++) {
-      const { id, producer } = stored.at(index).batch;
-      ctx.claim("committed", partition * 2 ** 32 + index, id);
-      if (ctx.settings.acks !== "all") continue;
-      node.answered.add(id);
-      ctx.send(producer, { kind: "produced", partition, id });
+      const { batch } = stored.at(index);
+      ctx.claim("committed", partition * 2 ** 32 + index, batch.id);
+      node.audit.committed(batch);
+      if (ctx.settings.acks === "all")
+        ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
     }
     replica.high = end;
-    feed(node, partition, replica, ctx);
+    feed(partition, replica, ctx);
   }
   const kept = lead.inSync.map((id) => (id === node.id ? replica.high : (lead.pullers.get(id)?.offset ?? 0)));
   const read = ctx.settings.consumers > 0 ? lead.keep : replica.high;
@@ -177,41 +195,65 @@ function serve(
     ctx.send(id, { kind: "reset", partition, epoch, first, last: stored.pastEpoch });
     return;
   }
-  const entries = end > puller.offset ? stored.slice(puller.offset, end) : NONE;
-  ctx.send(id, { kind: "fetched", partition, epoch, from: puller.offset, entries, high, start: first });
+  const { offset: from, request } = puller;
+  const entries = again ? NONE : stored.slice(from, end);
+  ctx.send(id, { kind: "fetched", partition, epoch, request, from, entries, high, start: first });
 }
 
-/** A batch from a producer, or one that it sends again. */
+const acceptsWrites = ({ inSync }: Lead, { settings }: Ctx): boolean =>
+  settings.acks !== "all" || inSync.length >= settings.minInSync;
+
+/** Repeats the acknowledgment of a batch, if it is due. Returns false if the log does not have the batch. */
+function acknowledgeAgain(
+  replica: Replica,
+  partition: number,
+  id: number,
+  producer: NodeId,
+  ctx: Ctx,
+): boolean {
+  const { acks } = ctx.settings;
+  const index = replica.stored.indexOf(id);
+  if (index === undefined) return false;
+  const end = acks === "all" ? replica.high : (replica.lead as Lead).written;
+  if (acks !== "none" && index < end) ctx.send(producer, { kind: "produced", partition, id });
+  return true;
+}
+
+/** Handles a producer's question about an overdue batch. */
+export function onProbe(
+  node: LogNode,
+  { partition, id, attempt }: Message<"probe">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead === null) return;
+  if (!acknowledgeAgain(replica, partition, id, from, ctx) && acceptsWrites(replica.lead, ctx))
+    ctx.send(from, { kind: "missing", partition, id, attempt });
+}
+
+/** Appends a producer's batch, unless the log already has it. */
 export function onProduce(node: LogNode, { partition, batch }: Message<"produce">, ctx: Ctx): void {
   const replica = node.replicas.get(partition);
-  const { acks, minInSync } = ctx.settings;
   if (replica === undefined || replica.lead === null) return;
   const { stored, lead, epoch } = replica;
-  const known = stored.indexOf(batch.id);
-  if (known !== undefined) {
-    if (acks === "leader" || known < replica.high)
-      ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
+  if (acknowledgeAgain(replica, partition, batch.id, batch.producer, ctx) || !acceptsWrites(lead, ctx))
     return;
-  }
-  if (acks === "all" && lead.inSync.length < minInSync) return; // the producer tries again
   const entry = { epoch, batch };
   stored.append(entry);
-  if (acks === "leader") {
-    node.answered.add(batch.id);
-    ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
-  }
   for (const [id, puller] of lead.pullers)
     if (puller.waits) serve(partition, replica, id, puller, false, ctx);
   ctx.persist({ kind: "append", partition, start: stored.log.first, entries: [entry] });
+  if (ctx.settings.acks === "leader") ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
   ctx.send(node.id, { kind: "written", partition, epoch, end: stored.log.end });
 }
 
 export function onFetched(node: LogNode, message: Message<"fetched">, ctx: Ctx): void {
-  const { partition, epoch, from, entries, high, start } = message;
+  const { partition, epoch, request, from, entries, high, start } = message;
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
   const { stored } = replica;
-  if (from !== stored.log.end) return;
+  if (from !== stored.log.end || (entries.length === 0 && request !== replica.request)) return;
   for (const entry of entries) stored.append(entry);
   replica.high = Math.max(replica.high, Math.min(high, stored.log.end));
   stored.drop(Math.min(start, replica.high));
@@ -225,7 +267,7 @@ export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
   // A second copy of the answer comes when the log may be whole again.
   if (replica.stored.log.end !== offset || replica.stored.epochAt(offset - 1) !== asked) return;
-  cut(node, partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
+  cut(partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
   fetch(node, partition, replica, false, ctx);
 }
 
@@ -233,37 +275,40 @@ export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx
 export function onReset(node: LogNode, { partition, epoch, first, last }: Message<"reset">, ctx: Ctx): void {
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
-  if (first <= replica.stored.log.end) return;
+  const { log } = replica.stored;
+  if (first < log.first || (first <= log.end && replica.stored.epochAt(first - 1) === last)) return;
   replica.stored.reset(first, last);
   replica.high = first;
   ctx.persist({ kind: "reset", partition, first, last });
   fetch(node, partition, replica, false, ctx);
 }
 
+/** Handles a consumer's fetch request. A repeated one gets no batches, as for followers. */
 export function onPoll(node: LogNode, message: Message<"poll">, from: NodeId, ctx: Ctx): void {
-  const { partition, offset, keep } = message;
+  const { partition, offset, keep, request, again } = message;
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead === null) return;
+  if (again && offset < replica.high) {
+    ctx.send(from, { kind: "polled", partition, from: offset, entries: NONE, request });
+    return;
+  }
   const { lead } = replica;
   Object.assign(lead, { consumer: from, wanted: offset, keep: Math.max(keep, lead.keep) });
-  // It asks for more once it is done with what it had.
-  lead.worked = Math.max(offset, lead.worked);
-  feed(node, partition, replica, ctx);
+  feed(partition, replica, ctx);
 }
 
-/** Gives a consumer that waits what is committed, up to the number of records that it takes at once. */
-function feed(node: LogNode, partition: number, { stored, lead, high }: Replica, ctx: Ctx): void {
-  if (lead === null || lead.consumer < 0 || lead.wanted >= high) return;
-  const { recordsPerRequest, pollRecords } = ctx.settings;
+/** Sends committed batches to the waiting consumer: as many as fit into `fetchBytes`, and at least one. */
+function feed(partition: number, { stored, lead, high }: Replica, ctx: Ctx): void {
+  if (lead === null || lead.consumer < 0) return;
   const from = Math.max(lead.wanted, stored.log.first);
-  let [end, records] = [from, 0];
+  if (from >= high) return;
+  let [end, bytes] = [from, 0];
   while (end < high) {
-    records += stored.at(end).batch.operations.length * recordsPerRequest;
-    if (records > pollRecords && end > from) break;
+    bytes += stored.at(end).batch.bytes;
+    if (bytes > ctx.settings.fetchBytes && end > from) break;
     end++;
   }
-  node.counts.repeated += recordsIn(stored.slice(from, Math.min(end, lead.worked)), ctx.settings);
-  ctx.send(lead.consumer, { kind: "polled", partition, from, entries: stored.slice(from, end) });
+  ctx.send(lead.consumer, { kind: "polled", partition, from, entries: stored.slice(from, end), request: -1 });
   lead.consumer = -1;
 }
 
@@ -273,10 +318,3 @@ export const replicasAtStart = (ctx: Ctx): Map<number, Replica> =>
       .filter((partition) => isReplica(ctx.self, partition, ctx.settings))
       .map((partition) => [partition, newReplica()]),
   );
-
-/** Who leads when the log is new. */
-export const firstLeaderships = ({ settings }: Pick<Ctx, "settings">): Leadership[] =>
-  Array.from({ length: settings.partitions }, (_, partition) => {
-    const inSync = replicasOf(partition, settings);
-    return { leader: inSync[0], epoch: 0, version: 0, inSync };
-  });

@@ -1,191 +1,121 @@
-/** The controller of the replicated log: who leads each partition, and who reads it. One node, whose disk survives. */
+/**
+ * The controller of the replicated log: it detects dead brokers, elects leaders, and keeps the in-sync sets.
+ *
+ * It stands for a quorum of dedicated controllers, whose own consensus is not simulated. Its state belongs to no
+ * node and survives every fault. A broker sends and receives its messages, so that they cross the network.
+ */
 import type { NodeId } from "../../simulation/protocol.ts";
+import { heartbeatOfMember, newGroup, releasePartitions, watchGroup } from "./log-group.ts";
+import type { Settings } from "./log-settings.ts";
 import {
   type Controller,
   type Ctx,
+  controllerOf,
   isConsumer,
   type Leadership,
-  type LogMessage,
   type LogNode,
-  type Registry,
+  type Message,
+  oracleOf,
   replicasOf,
-  type Share,
+  silenceOf,
 } from "./log-state.ts";
 
-type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kind: Kind }>;
+/** Kafka's controller checks eight times per broker session (QuorumController.maybeFenceStaleBrokerPeriodNs). */
+const CHECKS_PER_SESSION = 8;
 
-const partitionsOf = ({ settings }: Ctx): number[] =>
-  Array.from({ length: settings.partitions }, (_, i) => i);
-const consumersOf = ({ nodes, settings }: Ctx): NodeId[] =>
-  Array.from({ length: nodes }, (_, id) => id).filter((id) => isConsumer(id, nodes, settings));
+export const watchInterval = ({ brokerSession, consumerSession }: Settings): number =>
+  Math.min(brokerSession, consumerSession) / CHECKS_PER_SESSION;
 
-/** In the beginning every node is up, and the partitions are dealt to the consumers. */
-export function newController(ctx: Ctx): Controller {
-  const members = consumersOf(ctx);
-  const targets = partitionsOf(ctx).map((partition) => members[partition % members.length] ?? -1);
-  const heard = Array.from({ length: ctx.nodes }, () => ctx.localTime());
-  return { heard, owners: [...targets], targets, isStopping: false, skipped: 0 };
+/** Returns the leaderships of a new log. */
+export const firstLeaderships = (settings: Settings): Leadership[] =>
+  Array.from({ length: settings.partitions }, (_, partition) => {
+    const inSync = replicasOf(partition, settings);
+    return { leader: inSync[0], epoch: 0, version: 0, inSync };
+  });
+
+export const newController = (ctx: Ctx): Controller => ({
+  leaderships: firstLeaderships(ctx.settings),
+  sessions: Array.from({ length: ctx.nodes }, () => ({ start: 0, heardAt: 0, queueing: null })),
+  group: newGroup(ctx),
+});
+
+function set(controller: Controller, partition: number, change: Partial<Leadership>, ctx: Ctx): void {
+  const before = controller.leaderships[partition];
+  controller.leaderships[partition] = { ...before, ...change, version: before.version + 1 };
+  for (let id = 0; id < ctx.nodes; id++) sendMetadata(controller, id, ctx);
 }
 
-function set(node: LogNode, partition: number, change: Partial<Leadership>, ctx: Ctx): void {
-  const registry = node.registry as Registry;
-  const before = registry.leaderships[partition];
-  const leadership = { ...before, ...change, version: before.version + 1 };
-  registry.leaderships[partition] = leadership;
-  ctx.persist({ kind: "leadership", partition, leadership });
-  for (let id = 0; id < ctx.nodes; id++) sendMetadata(node, id, ctx);
+function sendMetadata({ sessions, leaderships }: Controller, to: NodeId, ctx: Ctx): void {
+  ctx.send(to, { kind: "metadata", start: sessions[to].start, all: [...leaderships] });
 }
 
-function sendMetadata({ registry }: LogNode, to: NodeId, ctx: Ctx): void {
-  const { starts, leaderships } = registry as Registry;
-  ctx.barrier(); // nobody acts by what a crash would undo
-  ctx.send(to, { kind: "metadata", start: starts[to], all: [...leaderships] });
-}
+const isUp = (controller: Controller, id: NodeId, ctx: Ctx): boolean =>
+  silenceOf(controller, id, ctx) <= ctx.settings.brokerSession;
 
-const isUp = ({ heard }: Controller, id: NodeId, ctx: Ctx): boolean =>
-  ctx.localTime() - heard[id] <= ctx.settings.brokerSession;
-
-/** Another leader, of a new epoch: an in-sync replica that is up, if there is one. */
-function elect(node: LogNode, partition: number, inSync: readonly NodeId[], ctx: Ctx): void {
-  const known = { ...(node.registry as Registry).leaderships[partition], inSync };
-  const up = replicasOf(partition, ctx.settings).filter((id) => isUp(node.controller as Controller, id, ctx));
+/** Starts a new epoch whose leader is a live in-sync replica, if there is one. */
+function elect(controller: Controller, partition: number, inSync: readonly NodeId[], ctx: Ctx): void {
+  const known = { ...controller.leaderships[partition], inSync };
+  const up = replicasOf(partition, ctx.settings).filter((id) => isUp(controller, id, ctx));
   const leader = up.find((id) => ctx.rules.mayLead(id, known)) ?? -1;
   if (leader < 0 && known.leader < 0) return;
   const next = leader < 0 || inSync.includes(leader) ? inSync : [leader];
-  set(node, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
+  set(controller, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
 }
 
-/** A broker is dead, or has started again: it leaves the in-sync sets, except where it is the last, and leads no more. */
-function expire(node: LogNode, id: NodeId, ctx: Ctx): void {
-  for (const partition of partitionsOf(ctx)) {
-    const { leader, inSync } = (node.registry as Registry).leaderships[partition];
+/** Removes a dead or restarted broker as leader, and from every in-sync set of which it is not the last member. */
+function expire(controller: Controller, id: NodeId, ctx: Ctx): void {
+  for (const [partition, { leader, inSync }] of controller.leaderships.entries()) {
     const others = inSync.filter((other) => other !== id);
     const left = others.length > 0 ? others : inSync;
-    // In one record: a controller that crashes between two would keep a leader that is not in sync.
-    if (leader === id) elect(node, partition, left, ctx);
-    else if (left.length < inSync.length) set(node, partition, { inSync: left }, ctx);
+    if (leader === id) elect(controller, partition, left, ctx);
+    else if (left.length < inSync.length) set(controller, partition, { inSync: left }, ctx);
   }
 }
 
-export function onAlive(node: LogNode, { start, knows }: Message<"alive">, from: NodeId, ctx: Ctx): void {
-  const { registry, controller } = node;
-  if (registry === null || controller === null) return;
-  const wasUp = isUp(controller, from, ctx);
-  controller.heard[from] = ctx.localTime();
-  if (registry.starts[from] !== start) {
-    registry.starts[from] = start;
-    if (from < ctx.settings.brokers) expire(node, from, ctx);
-    ctx.persist({ kind: "start", node: from, start }); // last: without it all of this is done again
-    release(node, from, ctx);
-    rebalance(node, ctx);
-    sendMetadata(node, from, ctx);
-  } else if (!wasUp || knows < versionsOf(registry.leaderships)) sendMetadata(node, from, ctx);
-  for (const [partition, { leader, inSync }] of registry.leaderships.entries())
-    if (leader < 0) elect(node, partition, inSync, ctx);
-  if (isConsumer(from, ctx.nodes, ctx.settings)) sendShares(node, from, ctx);
+export function sendHeartbeat({ id, start, leaderships, controller }: LogNode, ctx: Ctx): void {
+  controller.sessions[id].queueing ??= ctx.backlog();
+  ctx.send(controllerOf(ctx), { kind: "alive", start, knows: versionsOf(leaderships) });
 }
 
-export const versionsOf = (leaderships: readonly Leadership[]): number =>
+export function onAlive(
+  { controller }: LogNode,
+  { start, knows }: Message<"alive">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const wasUp = isUp(controller, from, ctx);
+  const hasRestarted = controller.sessions[from].start !== start;
+  controller.sessions[from] = { start, heardAt: oracleOf(ctx).time(), queueing: null };
+  if (hasRestarted) {
+    if (from < ctx.settings.brokers) expire(controller, from, ctx);
+    releasePartitions(controller.group, from);
+  }
+  if (hasRestarted || !wasUp || knows < versionsOf(controller.leaderships))
+    sendMetadata(controller, from, ctx);
+  for (const [partition, { leader, inSync }] of controller.leaderships.entries())
+    if (leader < 0) elect(controller, partition, inSync, ctx);
+  if (isConsumer(from, ctx.nodes, ctx.settings)) heartbeatOfMember(controller, from, ctx);
+}
+
+const versionsOf = (leaderships: readonly Leadership[]): number =>
   leaderships.reduce((sum, { version }) => sum + version, 0);
 
-/** A leader asks for another in-sync set. */
-export function onAlter(node: LogNode, message: Message<"alter">, from: NodeId, ctx: Ctx): void {
+/** Handles a leader's request to change its in-sync set. */
+export function onAlter({ controller }: LogNode, message: Message<"alter">, from: NodeId, ctx: Ctx): void {
   const { partition, epoch, version, inSync } = message;
-  const known = node.registry?.leaderships[partition];
-  if (known === undefined) return;
-  const isNew = known.leader === from && known.epoch === epoch && known.version === version;
-  const areUp = inSync.every((id) => isUp(node.controller as Controller, id, ctx));
-  if (isNew && areUp) set(node, partition, { inSync }, ctx);
-  else sendMetadata(node, from, ctx);
-}
-
-/** Looks for nodes that are silent for too long. */
-export function watch(node: LogNode, ctx: Ctx): void {
-  const controller = node.controller as Controller;
-  for (let id = 0; id < ctx.settings.brokers; id++) if (!isUp(controller, id, ctx)) expire(node, id, ctx);
-  for (const id of new Set(controller.owners))
-    if (id >= 0 && !isMember(controller, id, ctx)) release(node, id, ctx);
-  rebalance(node, ctx);
-}
-
-// ---- the consumer group
-
-const isMember = ({ heard }: Controller, id: NodeId, ctx: Ctx): boolean =>
-  ctx.localTime() - heard[id] <= ctx.settings.consumerSession;
-
-/** A consumer that is gone owns nothing; what it had not committed is read again. */
-function release({ controller }: LogNode, id: NodeId, _ctx: Ctx): void {
-  const { owners } = controller as Controller;
-  for (const [partition, owner] of owners.entries()) if (owner === id) owners[partition] = -1;
-}
-
-/** Deals the partitions to the members that are there. Who owns what moves must give it back first. */
-function rebalance(node: LogNode, ctx: Ctx): void {
-  const controller = node.controller as Controller;
-  const { owners, targets } = controller;
-  const members = consumersOf(ctx).filter((id) => isMember(controller, id, ctx));
-  if (members.length === 0) return;
-  const most = Math.ceil(targets.length / members.length);
-  const wanted = targets.map((target) => target);
-  const owned = new Map(members.map((id) => [id, 0]));
-  for (const [partition, target] of wanted.entries()) {
-    const already = owned.get(target);
-    if (already === undefined || already >= most) wanted[partition] = -1;
-    else owned.set(target, already + 1);
+  const known = controller.leaderships[partition];
+  if (known.leader !== from || known.epoch !== epoch || known.version !== version) {
+    sendMetadata(controller, from, ctx);
+    return;
   }
-  for (const [partition, target] of wanted.entries()) {
-    if (target >= 0) continue;
-    const least = members.reduce((one, other) =>
-      (owned.get(other) ?? 0) < (owned.get(one) ?? 0) ? other : one,
-    );
-    owned.set(least, (owned.get(least) ?? 0) + 1);
-    wanted[partition] = least;
-  }
-  const moves = wanted.some((target, partition) => target !== targets[partition]);
-  for (const [partition, target] of wanted.entries()) targets[partition] = target;
-  // Everybody stops, and is given partitions again once all have.
-  if (moves && ctx.settings.rebalance === "eager") controller.isStopping = owners.some((owner) => owner >= 0);
-  grant(node, ctx);
+  // A rejection also gets a new version. Otherwise, the leader would keep waiting for the dead replica.
+  const addsDeadReplica = inSync.some((id) => !known.inSync.includes(id) && !isUp(controller, id, ctx));
+  set(controller, partition, addsDeadReplica ? {} : { inSync }, ctx);
 }
 
-function grant(node: LogNode, ctx: Ctx): void {
-  const { registry, controller } = node as LogNode & { registry: Registry; controller: Controller };
-  const { owners, targets } = controller;
-  if (controller.isStopping && owners.every((owner) => owner < 0)) controller.isStopping = false;
-  if (!controller.isStopping)
-    for (const [partition, target] of targets.entries()) {
-      if (owners[partition] >= 0 || target < 0) continue;
-      owners[partition] = target;
-      const { offset, done, grant: before } = registry.offsets[partition];
-      controller.skipped += Math.max(0, offset - done);
-      registry.offsets[partition] = { offset, done, grant: before + 1 };
-      ctx.persist({ kind: "offset", partition, ...registry.offsets[partition] });
-    }
-  for (const id of consumersOf(ctx)) sendShares(node, id, ctx);
-}
-
-/** What a consumer may read now, and what it must give back. */
-function sendShares({ registry, controller }: LogNode, to: NodeId, ctx: Ctx): void {
-  const { offsets, starts } = registry as Registry;
-  const { owners, targets, isStopping } = controller as Controller;
-  const shares = owners.flatMap((owner, partition): Share[] => {
-    if (owner !== to) return [];
-    const { offset, grant } = offsets[partition];
-    return [{ partition, offset, grant, isOver: isStopping || targets[partition] !== to }];
-  });
-  ctx.barrier();
-  ctx.send(to, { kind: "shares", start: starts[to], shares });
-}
-
-export function onCommit(node: LogNode, message: Message<"commit">, ctx: Ctx): void {
-  const { partition, offset, done, grant: given, isLast } = message;
-  const { registry, controller } = node;
-  if (registry === null || controller === null || registry.offsets[partition].grant !== given) return;
-  const before = registry.offsets[partition];
-  const next = { offset: Math.max(offset, before.offset), done: Math.max(done, before.done), grant: given };
-  registry.offsets[partition] = next;
-  ctx.persist({ kind: "offset", partition, ...next });
-  if (!isLast) return;
-  controller.owners[partition] = -1;
-  grant(node, ctx);
+/** Expires the sessions of silent brokers and consumers. */
+export function watch({ controller }: LogNode, ctx: Ctx): void {
+  for (let id = 0; id < ctx.settings.brokers; id++)
+    if (!isUp(controller, id, ctx)) expire(controller, id, ctx);
+  watchGroup(controller, ctx);
 }

@@ -1,100 +1,11 @@
-/** Settings, messages and state of the replicated log. Offsets count batches. */
+/** Messages and state of the replicated log. Offsets count batches. */
+import { UsageError } from "../../core/errors.ts";
 import { IdSet } from "../../core/id-set.ts";
-import type { ValuesOf } from "../../core/parameters.ts";
 import { SlidingLog } from "../../core/sliding-log.ts";
+import type { Oracle } from "../../simulation/oracle.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
-import { headerBytesSetting } from "../consensus/settings.ts";
-import { countSetting, timeSetting } from "../setting-shapes.ts";
-
-export const parameters = {
-  brokers: countSetting(
-    "nodes that keep the log: the first ones; 0: three, or all nodes if there are fewer",
-    0,
-  ),
-  partitions: countSetting(
-    "partitions, led by the brokers in turn; an operation goes to that of its key",
-    1,
-    1,
-  ),
-  replicas: countSetting("brokers that hold each partition; 0: three, or all brokers if there are fewer", 0),
-  acks: {
-    kind: "choice",
-    choices: ["all", "leader", "none"],
-    default: "all",
-    meaning:
-      "replicas that a producer waits for: all that are in sync, the leader, or none (acks = all, 1, 0)",
-    source: "Kafka, ProducerConfig: acks",
-  },
-  minInSync: {
-    ...countSetting("in-sync replicas below which writes with acks=all wait (min.insync.replicas)", 1, 1),
-    source: "Kafka, ServerLogConfigs",
-  },
-  lagLimit: {
-    ...timeSetting("time without catching up after which a follower leaves the in-sync set", 30),
-    above: 0,
-    source: "Kafka, ReplicationConfigs: replica.lag.time.max.ms; checked every half of it",
-  },
-  batchSize: {
-    dimension: "size",
-    min: 1,
-    default: 16384,
-    meaning: "bytes at which a batch is full (batch.size)",
-    source: "Kafka, ProducerConfig",
-  },
-  linger: {
-    ...timeSetting("time that a batch waits for more records (linger.ms)", 0),
-    source: "Kafka, ProducerConfig: 0, from version 4.0 on 5 ms",
-  },
-  inFlight: {
-    ...countSetting("batches on the way from a producer to a broker", 5, 1),
-    source: "Kafka, ProducerConfig: max.in.flight.requests.per.connection",
-  },
-  recordsPerRequest: countSetting(
-    "records that one operation stands for; payload is the size of all of them",
-    1,
-    1,
-  ),
-  consumers: countSetting("members of the consumer group: the last nodes", 1),
-  pollRecords: {
-    ...countSetting("records that a consumer takes at once, a whole batch at least", 500, 1),
-    source: "Kafka, ConsumerConfig: max.poll.records",
-  },
-  work: timeSetting("work of a consumer for each record", 0),
-  commitInterval: {
-    ...timeSetting("time between two commits of a consumer's offsets", 5),
-    above: 0,
-    source: "Kafka, ConsumerConfig: auto.commit.interval.ms",
-  },
-  rebalance: {
-    kind: "choice",
-    choices: ["eager", "cooperative"],
-    default: "eager",
-    meaning: "eager: all consumers stop when the group changes; cooperative: only partitions that move",
-    source: "Kafka, KIP-429",
-  },
-  heartbeatInterval: {
-    ...timeSetting("time between two heartbeats of a node", 2),
-    above: 0,
-    source: "Kafka, KRaftConfigs: broker.heartbeat.interval.ms (consumers: 3 s)",
-  },
-  brokerSession: {
-    ...timeSetting("silence after which a broker counts as dead", 9),
-    above: 0,
-    source: "Kafka, KRaftConfigs: broker.session.timeout.ms",
-  },
-  consumerSession: {
-    ...timeSetting("silence after which a consumer counts as dead", 45),
-    above: 0,
-    source: "Kafka, ConsumerConfig: session.timeout.ms",
-  },
-  resend: {
-    ...timeSetting("time without an answer after which a message is sent again", 0.5),
-    above: 0,
-    source: "Kafka, ReplicationConfigs: replica.fetch.wait.max.ms; for producers in place of TCP's resending",
-  },
-  headerBytes: headerBytesSetting,
-} as const;
-export type Settings = ValuesOf<typeof parameters>;
+import type { RecordAudit } from "./log-audit.ts";
+import type { Settings } from "./log-settings.ts";
 
 /** Records that a producer sends together. */
 export interface Batch {
@@ -134,20 +45,36 @@ type Of<Kind extends string, Fields> = Fields & { readonly kind: Kind; readonly 
 export type LogMessage =
   | Of<"produce", { readonly batch: Batch }>
   | Of<"produced", { readonly id: number }>
+  | Of<"probe", { readonly id: number; readonly attempt: number }>
+  | Of<"missing", { readonly id: number; readonly attempt: number }>
   | Of<"look", { readonly operation: Operation }>
   | Of<"seen", { readonly operation: Operation; readonly value: number }>
-  | Of<"fetch", { epoch: number; offset: number; last: number; again: boolean }>
-  | Of<"fetched", { epoch: number; from: number; entries: readonly Entry[]; high: number; start: number }>
+  | Of<"fetch", { epoch: number; offset: number; last: number; request: number; again: boolean }>
+  | Of<
+      "fetched",
+      { epoch: number; request: number; from: number; entries: readonly Entry[]; high: number; start: number }
+    >
   | Of<"diverged", { epoch: number; offset: number; asked: number; last: number; end: number }>
   | Of<"reset", { epoch: number; first: number; last: number }>
   | Of<"written", { epoch: number; end: number }>
   | Of<"alter", { epoch: number; version: number; inSync: readonly NodeId[] }>
-  | Of<"poll", { readonly offset: number; readonly keep: number }>
-  | Of<"polled", { readonly from: number; readonly entries: readonly Entry[] }>
+  | Of<"poll", { readonly offset: number; readonly keep: number; request: number; again: boolean }>
+  /** `request` identifies the repeated request that an empty response belongs to. */
+  | Of<"polled", { readonly from: number; readonly entries: readonly Entry[]; request: number }>
   | Of<"commit", { readonly offset: number; readonly done: number; readonly grant: number; isLast: boolean }>
   | { readonly kind: "alive"; readonly start: number; readonly knows: number }
   | { readonly kind: "metadata"; readonly start: number; readonly all: readonly Leadership[] }
-  | { readonly kind: "shares"; readonly start: number; readonly shares: readonly Share[] };
+  | { readonly kind: "joined"; readonly generation: number }
+  | {
+      readonly kind: "shares";
+      readonly start: number;
+      /** Increases with every list, so that a consumer can ignore stale ones. */
+      readonly serial: number;
+      /** The generation that the consumer must join, or null if it need not rejoin. */
+      readonly rejoin: number | null;
+      readonly shares: readonly Share[];
+    };
+export type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kind: Kind }>;
 
 /** The batches of one partition as a broker holds them, in memory or on its disk. */
 export class StoredLog {
@@ -222,6 +149,8 @@ export class StoredLog {
 export interface Puller {
   offset: number;
   waits: boolean;
+  /** Number of its latest fetch request. */
+  request: number;
   /** When it last had everything, and the leader's end and the time at its last fetch. */
   caughtUp: number;
   end: number;
@@ -241,8 +170,6 @@ export interface Lead {
   wanted: number;
   /** Consumers may read again from here on. */
   keep: number;
-  /** A consumer has worked on everything before it. */
-  worked: number;
 }
 export interface Replica {
   readonly stored: StoredLog;
@@ -250,16 +177,25 @@ export interface Replica {
   high: number;
   epoch: number;
   lead: Lead | null;
+  /** Number of the latest fetch request. A repeated request keeps its number. */
+  request: number;
   fetchedAt: number;
   truncated: number;
 }
 
+export interface Unacknowledged {
+  readonly batch: Batch;
+  /** When the batch or a probe for it was last sent. */
+  at: number;
+  to: NodeId;
+  /** Number of times that the batch was resent. */
+  attempt: number;
+}
 export interface Outbox {
   operations: Operation[];
   bytes: number;
   isDue: boolean;
-  /** Batches without an answer, with the time of the last sending. */
-  readonly sent: Map<number, { readonly batch: Batch; at: number; to: NodeId }>;
+  readonly sent: Map<number, Unacknowledged>;
 }
 
 export interface Reader {
@@ -270,60 +206,77 @@ export interface Reader {
   /** Batches that were taken, and those that are done. */
   position: number;
   done: number;
+  /** Number of the latest fetch request. A repeated request keeps its number. */
+  request: number;
   askedAt: number;
-  isBusy: boolean;
+  /** True while fetched records of this partition wait to be processed. */
+  isBuffering: boolean;
 }
 
-export interface Controller {
-  /** When each node was last heard. */
-  readonly heard: number[];
+/** The coordinator's view of the consumer group. The arrays are indexed by partition, and -1 means no consumer. */
+export interface Group {
   readonly owners: NodeId[];
-  readonly targets: NodeId[];
-  /** An eager rebalance: no consumer reads until all have stopped. */
+  /** The owners once the current rebalance is complete. */
+  targets: readonly NodeId[];
+  readonly offsets: { offset: number; done: number; grant: number }[];
+  /** Number of rebalances so far. */
+  generation: number;
+  /** Members that have yet to join the current generation. */
+  joining: Set<NodeId>;
+  /** True during an eager rebalance, in which no consumer reads until all have stopped. */
   isStopping: boolean;
-  /** Batches that a consumer committed without having worked on them, and that the next one skips. */
+  serial: number;
+  /** Number of batches that a consumer committed without processing them, and that the next one skips. */
   skipped: number;
 }
-/** What the controller's disk holds. */
-export interface Registry {
+export interface Session {
+  /** Identifies the node's current process. */
+  readonly start: number;
+  readonly heardAt: number;
+  /** Seconds that the node's next heartbeat waits in its send queue, or null if it has not been sent. */
+  queueing: number | null;
+}
+export interface Controller {
   readonly leaderships: Leadership[];
-  /** By node: what its present start was told apart by. */
-  readonly starts: number[];
-  readonly offsets: { offset: number; done: number; grant: number }[];
+  readonly sessions: Session[];
+  readonly group: Group;
 }
-export interface Disk {
-  readonly logs: Map<number, StoredLog>;
-  readonly registry: Registry;
-}
+
+/** A broker's logs on disk, by partition. */
+export type Disk = Map<number, StoredLog>;
 export interface LogNode {
   readonly id: NodeId;
-  /** Tells its starts apart; 0 the first time. */
+  /** Identifies this process among the node's restarts. It is 0 for the first. */
   readonly start: number;
   leaderships: readonly Leadership[];
   readonly replicas: Map<number, Replica>;
   readonly outboxes: Outbox[];
   readonly readers: Map<number, Reader>;
-  readonly queue: { readonly reader: Reader; readonly from: number; readonly entries: readonly Entry[] }[];
-  readonly registry: Registry | null;
-  readonly controller: Controller | null;
+  /** Buffered polls, each with the offset at which it ends. The first is being processed. */
+  readonly queue: { readonly reader: Reader; readonly end: number; readonly entries: readonly Entry[] }[];
+  sharesSerial: number;
+  /** A rebalance that waits for the end of the current poll. */
+  deferredShares: Message<"shares"> | null;
+  // All nodes share these two objects.
+  readonly controller: Controller;
+  readonly audit: RecordAudit;
+  /** The audit's count of lost records when this process started. */
+  readonly lostAtStart: number;
   readonly counts: {
     records: number;
     batches: number;
     acknowledged: number;
+    /** Acknowledged records whose clients had not yet timed out. */
+    confirmed: number;
     consumed: number;
     repeated: number;
-    lost: number;
   };
-  answered: IdSet;
 }
 
 export type LogRecord =
   | { kind: "append"; partition: number; start: number; entries: readonly Entry[] }
   | { kind: "cut"; partition: number; end: number }
-  | { kind: "reset"; partition: number; first: number; last: number }
-  | { kind: "leadership"; partition: number; leadership: Leadership }
-  | { kind: "start"; node: NodeId; start: number }
-  | { kind: "offset"; partition: number; offset: number; done: number; grant: number };
+  | { kind: "reset"; partition: number; first: number; last: number };
 
 /** The decisions that safety depends on. */
 export interface LogRules {
@@ -342,11 +295,33 @@ export const isReplica = (node: NodeId, partition: number, { brokers, replicas }
   node < brokers && (node - (partition % brokers) + brokers) % brokers < replicas;
 export const replicasOf = (partition: number, { brokers, replicas }: Settings): NodeId[] =>
   Array.from({ length: replicas }, (_, i) => (partition + i) % brokers);
-export const controllerOf = ({ brokers }: Settings): NodeId => brokers - 1;
 export const isConsumer = (node: NodeId, nodes: number, { consumers }: Settings): boolean =>
   node >= nodes - consumers;
 export const recordsIn = (entries: readonly Entry[], { recordsPerRequest }: Settings): number =>
   recordsPerRequest * entries.reduce((sum, { batch }) => sum + batch.operations.length, 0);
+
+export function oracleOf({ oracle }: Ctx): Oracle {
+  if (oracle === undefined) throw new UsageError("log: context must have an oracle, got none");
+  return oracle;
+}
+
+/** Returns the broker that carries the controller's messages: the last running one that reaches the most nodes. */
+export function controllerOf(ctx: Ctx): NodeId {
+  const oracle = oracleOf(ctx);
+  const reach = oracle.reach();
+  let [host, most] = [ctx.settings.brokers - 1, 0];
+  for (let id = host; id >= 0; id--)
+    if (reach[id] > most && oracle.status(id) === "running") [host, most] = [id, reach[id]];
+  return host;
+}
+
+/**
+ * Returns the time since the controller last heard from a node, minus the next heartbeat's wait in the node's send
+ * queue. Real heartbeats have a connection of their own and do not wait for bulk data.
+ */
+export function silenceOf({ sessions }: Controller, id: NodeId, ctx: Ctx): number {
+  return oracleOf(ctx).time() - sessions[id].heardAt - (sessions[id].queueing ?? 0);
+}
 
 const bytesOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { batch }) => sum + batch.bytes, 0);

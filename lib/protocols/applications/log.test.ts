@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
+import { cpu, disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { ms } from "../../core/units.ts";
 import { workload } from "../../core/workloads.ts";
@@ -62,9 +63,9 @@ test("a follower that cannot fetch stops writes for 30 to 45 s; one that is dead
     const seconds = pause("Cut", at);
     assert.ok(seconds >= 30 && seconds <= 46, `cut at ${at} s: ${seconds} s`);
   }
-  // The controller looks every half session.
+  // The controller checks eight times per session.
   const seconds = pause("Pause", 20);
-  assert.ok(seconds >= 7 && seconds <= 14.5, `${seconds} s`);
+  assert.ok(seconds >= 7 && seconds <= 10.5, `${seconds} s`);
 });
 
 test("a leader that dies takes records with it that only it had: not with acks=all", () => {
@@ -111,6 +112,50 @@ test("what a dead consumer has worked on and not committed is read again", () =>
   // Committed at 5 s and at 5.4 s: the records of 0.45 s and 0.05 s, of 1000.
   const shares = [repeated(5), repeated(0.6)];
   assert.ok(Math.abs(shares[0] - 0.045) < 0.003 && Math.abs(shares[1] - 0.005) < 0.003, `${shares}`);
+});
+
+test("a batch that is slow to arrive is sent only once, to the leader, to each follower, and to the consumer", () => {
+  const network = networks.lan({ nodes: 5, rtt: ms(0.5), bandwidth: 20e6 });
+  const load = workload.poisson(0.5, { clients: "node 3", payload: 1e6, timeout: 60 });
+  const { operations, utilisation, seconds } = simulateRun(log, system({ network }), load, {
+    seed: 1,
+    operations: 100,
+  });
+  assert.equal(operations.unknown, 0);
+  const copies = (node: number): number => (utilisation.egress[node] * seconds) / 0.4 / operations.issued;
+  assert.ok(copies(3) < 1.03 && copies(0) < 3.09, `${copies(3)} and ${copies(0)} copies of each batch`);
+});
+
+test("pollRecords does not limit how much a consumer fetches per round trip, but fetchBytes does", () => {
+  const untilConsumed = (settings: object): number => {
+    const network = networks.lan({ nodes: 5, rtt: ms(80), bandwidth: 1e9 });
+    const given = {
+      network,
+      cpu: cpu({ receive: 5e-6, send: 5e-6 }),
+      recordsPerRequest: 50,
+      batchSize: 1e6,
+      linger: ms(20),
+      inFlight: 20,
+      ...settings,
+    };
+    const load = workload.poisson(200, { clients: "node 3", payload: 5000 });
+    return simulateRun(log, system(given), load, { seed: 1, operations: 3000 }).own.untilConsumed;
+  };
+  assert.ok(Math.abs(untilConsumed({}) - 0.29) < 0.03, `${untilConsumed({})} s`);
+  assert.ok(untilConsumed({ fetchBytes: 50_000 }) > 2);
+});
+
+test("producers are no faster than the leader's disk with acks=leader, or than their link with acks=none", () => {
+  const load = workload.closed(4, { clients: "node 3", payload: 1e5, think: ms(1) });
+  const rate = (settings: object): number =>
+    simulateRun(log, system({ replicas: 1, consumers: 0, ...settings }), load, { seed: 1, operations: 300 })
+      .throughput;
+  const network = networks.lan({ nodes: 5, rtt: ms(1), bandwidth: "1 MB/s" });
+  const rates = [
+    rate({ acks: "leader", disk: disk.fsync(0, { bandwidth: "1 MB/s" }) }),
+    rate({ acks: "none", network }),
+  ];
+  for (const found of rates) assert.ok(Math.abs(found - 10) < 0.2, `${rates}`);
 });
 
 test("settings that cannot be are refused", () => {

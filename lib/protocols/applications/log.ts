@@ -6,44 +6,44 @@
  * Promises    with acks=all a record that was answered is kept and read, as long as an in-sync replica keeps its disk; consumers
  *             work on every record at least once
  * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged
- * Leaves out  copies of the controller (one node, whose disk survives), several batches in one request, compaction, transactions
+ * Leaves out  failures of the controller quorum, several batches in one request, compaction, transactions
  *
  * Followers fetch, and their next fetch acknowledges. A batch is committed once every in-sync replica has it: a maximum, not a
  * majority. With a disk in the system, brokers flush each batch; Kafka leaves that to the operating system, as a system without a disk.
  */
 import { DomainError } from "../../core/errors.ts";
-import { IdSet } from "../../core/id-set.ts";
 import { type Counts, counted, type OwnMeasure, observed } from "../../simulation/own-measures.ts";
 import type { Protocol, SystemFacts } from "../../simulation/protocol.ts";
+import { RecordAudit } from "./log-audit.ts";
 import {
   advance,
   fetch,
-  firstLeaderships,
   follow,
   newReplica,
   onDiverged,
   onFetch,
   onFetched,
   onPoll,
+  onProbe,
   onProduce,
   onReset,
   replicasAtStart,
   shrink,
 } from "./log-broker.ts";
+import { commit, onPolled, onShares, poll, worked } from "./log-consumer.ts";
 import {
-  commit,
-  newOutbox,
-  onPolled,
-  onProduced,
-  onShares,
-  poll,
-  request,
-  resend,
-  ship,
-  worked,
-} from "./log-clients.ts";
-import { newController, onAlive, onAlter, onCommit, versionsOf, watch } from "./log-controller.ts";
+  firstLeaderships,
+  newController,
+  onAlive,
+  onAlter,
+  sendHeartbeat,
+  watch,
+  watchInterval,
+} from "./log-controller.ts";
+import { onCommit, onJoined } from "./log-group.ts";
+import { newOutbox, onMissing, onProduced, request, resend, ship } from "./log-producer.ts";
 import { logRules } from "./log-rules.ts";
+import { parameters, type Settings } from "./log-settings.ts";
 import {
   type Ctx,
   controllerOf,
@@ -54,80 +54,77 @@ import {
   type LogRecord,
   type LogRules,
   messageBytes,
-  parameters,
-  type Registry,
+  oracleOf,
   recordBytes,
-  type Settings,
   StoredLog,
 } from "./log-state.ts";
 
 type Handlers = Protocol<typeof parameters, LogNode, LogMessage, Disk, LogRules>;
 
-const newRegistry = (settings: Settings, nodes: number): Registry => ({
-  leaderships: firstLeaderships({ settings }),
-  starts: Array.from({ length: nodes }, () => 0),
-  offsets: Array.from({ length: settings.partitions }, () => ({ offset: 0, done: 0, grant: 0 })),
-});
-
-function store({ logs, registry }: Disk, record: LogRecord): void {
-  if (record.kind === "leadership") registry.leaderships[record.partition] = record.leadership;
-  else if (record.kind === "start") registry.starts[record.node] = record.start;
-  else if (record.kind === "offset") {
-    const { offset, done, grant } = record;
-    registry.offsets[record.partition] = { offset, done, grant };
-  } else {
-    const stored = logs.get(record.partition) ?? new StoredLog();
-    logs.set(record.partition, stored);
-    if (record.kind === "cut") stored.truncate(record.end);
-    else if (record.kind === "reset") stored.reset(record.first, record.last);
-    else {
-      for (const entry of record.entries) stored.append(entry);
-      stored.drop(record.start);
-    }
+function store(logs: Disk, record: LogRecord): void {
+  const stored = logs.get(record.partition) ?? new StoredLog();
+  logs.set(record.partition, stored);
+  if (record.kind === "cut") stored.truncate(record.end);
+  else if (record.kind === "reset") stored.reset(record.first, record.last);
+  else {
+    for (const entry of record.entries) stored.append(entry);
+    stored.drop(record.start);
   }
 }
 
-function boot(ctx: Ctx, disk: Disk | null): LogNode {
-  const { settings, self, nodes } = ctx;
-  const isController = self === controllerOf(settings);
+function newNode(ctx: Ctx, disk: Disk | null): LogNode {
+  const { settings } = ctx;
+  const oracle = oracleOf(ctx);
+  const { controller, audit } = oracle.shared(() => {
+    const controller = newController(ctx);
+    return { controller, audit: new RecordAudit(oracle, controller.leaderships, settings.consumers > 0) };
+  });
   const replicas = replicasAtStart(ctx);
-  for (const [partition, stored] of disk?.logs ?? []) replicas.set(partition, newReplica(stored.copy()));
-  const { leaderships, starts, offsets } = disk?.registry ?? newRegistry(settings, nodes);
-  const node: LogNode = {
-    id: self,
+  for (const [partition, stored] of disk ?? []) replicas.set(partition, newReplica(stored.copy()));
+  const first = firstLeaderships(settings);
+  return {
+    id: ctx.self,
     start: disk === null ? 0 : 1 + ctx.random.integer(2 ** 30),
-    leaderships:
-      disk === null
-        ? leaderships
-        : leaderships.map((one) => ({ ...one, leader: -1, epoch: -1, version: -1 })),
+    leaderships: disk === null ? first : first.map((one) => ({ ...one, leader: -1, epoch: -1, version: -1 })),
     replicas,
     outboxes: Array.from({ length: settings.partitions }, newOutbox),
     readers: new Map(),
     queue: [],
-    registry: isController
-      ? { leaderships: [...leaderships], starts: [...starts], offsets: [...offsets] }
-      : null,
-    controller: isController ? newController(ctx) : null,
-    counts: { records: 0, batches: 0, acknowledged: 0, consumed: 0, repeated: 0, lost: 0 },
-    answered: new IdSet(),
+    sharesSerial: 0,
+    deferredShares: null,
+    controller,
+    audit,
+    lostAtStart: audit.lostRecords,
+    counts: { records: 0, batches: 0, acknowledged: 0, confirmed: 0, consumed: 0, repeated: 0 },
   };
+}
+
+function boot(ctx: Ctx, disk: Disk | null): LogNode {
+  const { settings, self, nodes } = ctx;
+  const node = newNode(ctx, disk);
+  node.audit.started(node);
   if (disk === null)
-    for (const [partition, leadership] of leaderships.entries()) follow(node, partition, leadership, ctx);
-  if (self < settings.brokers) ctx.setTimer("lag", settings.lagLimit / 2);
-  if (isController) ctx.setTimer("watch", settings.brokerSession / 2);
-  if (isConsumer(self, nodes, settings)) ctx.setTimer("commit", settings.commitInterval);
+    for (const [partition, leadership] of node.leaderships.entries())
+      follow(node, partition, leadership, ctx);
+  if (self < settings.brokers) {
+    ctx.setTimer("lag", settings.lagLimit / 2);
+    ctx.setTimer("watch", watchInterval(settings));
+  }
+  const consumes = isConsumer(self, nodes, settings);
+  if (consumes) ctx.setTimer("commit", settings.commitInterval);
   ctx.setTimer("resend", settings.resend);
-  beat(node, ctx);
+  sendHeartbeat(node, ctx);
+  // The members of a group send their heartbeats at different times, so they learn of a rebalance one by one.
+  const phase = consumes && settings.consumers > 1 ? ctx.random.uniform() : 1;
+  ctx.setTimer("beat", phase * settings.heartbeatInterval);
   return node;
 }
 
-function beat(node: LogNode, ctx: Ctx): void {
-  ctx.send(controllerOf(ctx.settings), {
-    kind: "alive",
-    start: node.start,
-    knows: versionsOf(node.leaderships),
-  });
-  ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+/** Returns a node's counts. Node 0 also reports the lost records of the whole log. */
+function countsOf({ id, counts, audit, lostAtStart }: LogNode): Counts {
+  if (id > 0) return { ...counts };
+  audit.search();
+  return { lost: audit.lostRecords - lostAtStart, ...counts };
 }
 
 const timers: Handlers["timers"] = {
@@ -140,15 +137,19 @@ const timers: Handlers["timers"] = {
     ctx.setTimer("lag", ctx.settings.lagLimit / 2);
   },
   watch(node, ctx) {
-    watch(node, ctx);
-    ctx.setTimer("watch", ctx.settings.brokerSession / 2);
+    if (controllerOf(ctx) === node.id) watch(node, ctx);
+    ctx.setTimer("watch", watchInterval(ctx.settings));
   },
-  beat,
+  beat(node, ctx) {
+    sendHeartbeat(node, ctx);
+    node.audit.searchIfDue();
+    ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+  },
   resend(node, ctx) {
     const isLate = (since: number): boolean => ctx.localTime() - since >= ctx.settings.resend;
     resend(node, ctx);
     for (const reader of node.readers.values())
-      if (!reader.isBusy && isLate(reader.askedAt)) poll(node, reader, ctx);
+      if (!reader.isBuffering && isLate(reader.askedAt)) poll(node, reader, true, ctx);
     for (const [partition, replica] of node.replicas)
       if (replica.lead === null && isLate(replica.fetchedAt)) fetch(node, partition, replica, true, ctx);
     ctx.setTimer("resend", ctx.settings.resend);
@@ -163,6 +164,8 @@ const timers: Handlers["timers"] = {
 const messages: Handlers["messages"] = {
   produce: (node, message, _from, ctx) => onProduce(node, message, ctx),
   produced: (node, message, _from, ctx) => onProduced(node, message, ctx),
+  probe: onProbe,
+  missing: (node, message, _from, ctx) => onMissing(node, message, ctx),
   look(node, { partition, operation }, from, ctx) {
     const replica = node.replicas.get(partition);
     if (replica !== undefined && replica.lead !== null)
@@ -183,6 +186,7 @@ const messages: Handlers["messages"] = {
   poll: onPoll,
   polled: (node, message, _from, ctx) => onPolled(node, message, ctx),
   commit: (node, message, _from, ctx) => onCommit(node, message, ctx),
+  joined: onJoined,
   alive: onAlive,
   metadata(node, { start, all }, _from, ctx) {
     // What was meant for an earlier start may call a node leader that has lost the end of its log.
@@ -238,8 +242,8 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   lostRecords: {
     dimension: "one",
     title: "lost records",
-    meaning: "share of the answered records that a broker cut off its log after another one took over",
-    of: counted.part("lost", "acknowledged"),
+    meaning: "fraction of the records confirmed to clients that no consumer can ever read",
+    of: counted.part("lost", "confirmed"),
   },
   repeatedRecords: {
     dimension: "one",
@@ -270,7 +274,7 @@ export const log: Handlers = {
   promises:
     "with acks=all answered records are kept while an in-sync replica keeps its disk; consumers work on each at least once",
   assumes: "crash-recovery nodes; messages lost, repeated, reordered, never forged",
-  leavesOut: "copies of the controller, several batches in one request, compaction, transactions",
+  leavesOut: "failures of the controller quorum, several batches in one request, compaction, transactions",
   parameters,
   rules: logRules,
   defaults: { nodes: 5, clients: "node 3" },
@@ -282,7 +286,7 @@ export const log: Handlers = {
   derive,
   check,
   durable: {
-    empty: (settings, nodes) => ({ logs: new Map(), registry: newRegistry(settings, nodes) }),
+    empty: () => new Map(),
     store: (disk, record) => store(disk, record as LogRecord),
   },
   boot,
@@ -296,7 +300,7 @@ export const log: Handlers = {
   role: (node, settings) => (node < settings.brokers ? "broker" : "client"),
   leads: ({ replicas }) => [...replicas.values()].some(({ lead }) => lead !== null),
   always: {
-    workedBeforeSkipped: (nodes) => nodes.every(({ controller }) => (controller?.skipped ?? 0) === 0),
+    workedBeforeSkipped: (nodes) => nodes.every(({ controller }) => controller.group.skipped === 0),
   },
   moments: { writesGoOn },
   sometimes: {
@@ -312,13 +316,10 @@ export const log: Handlers = {
         return `${i}: ${lead === null ? "follows" : "leads"} in epoch ${epoch}, ${stored.log.end} batches, ${high} committed${inSync}`;
       })
       .join("; "),
-  counts: ({ counts }) => ({ ...counts }),
-  countOn: (node, before) => {
-    node.answered = before.answered;
-  },
+  counts: countsOf,
   measures,
-  outcome: (nodes) => ({
-    inSync: Math.min(...nodes[0].leaderships.map(({ inSync }) => inSync.length)),
-    epoch: Math.max(...nodes.flatMap(({ leaderships }) => leaderships.map(({ epoch }) => epoch))),
+  outcome: ([{ controller }]) => ({
+    inSync: Math.min(...controller.leaderships.map(({ inSync }) => inSync.length)),
+    epoch: Math.max(...controller.leaderships.map(({ epoch }) => epoch)),
   }),
 };
