@@ -12,7 +12,7 @@ export const blockPipeline = defineModel({
   title: "Writing a block through a pipeline",
   cites: ["Shvachko et al. 2010, §III", "Ghemawat et al. 2003, §3.2"],
   assumes: [
-    "the ports carry nothing else; each node sends as fast as it receives",
+    "the ports carry nothing else; each node sends as fast as it receives, and its disks keep up",
     "the client's node holds no copy: with its own copy the write is one packet and one hop shorter",
   ],
   ignores: ["cpu", "jitter"],
@@ -28,7 +28,7 @@ export const blockPipeline = defineModel({
     writeRate: { tex: "B/T", dimension: "bandwidth", meaning: "at which a client writes" },
   },
   equations: [
-    "writeTime = blockBytes * bitsPerByte / bandwidth + (copies - 1) * (packetBytes * bitsPerByte / bandwidth + hop)",
+    "writeTime = blockBytes * bitsPerByte / bandwidth + (copies - 1) * (min(packetBytes, blockBytes) * bitsPerByte / bandwidth + hop)",
     "writeRate = blockBytes * bitsPerByte / writeTime",
   ],
 });

@@ -13,6 +13,11 @@ test("published: GFS needs 17.6 min for 600 GB (§6.2.5), HDFS hands out 54,000 
   assert.ok(Math.abs(hdfs.orderTime - 23.14) < 0.02, `${hdfs.orderTime}`);
 });
 
+test("a few blocks take as long as one of them, however many nodes could help", () => {
+  const { streamTime, diskTime } = blockRecovery({ liveNodes: 1000, blocks: 3, blockBytes: 1e9 });
+  assert.deepEqual([streamTime, diskTime], [160, 10]);
+});
+
 test("the slowest part decides, and more streams than nodes can send change nothing", () => {
   const random = randomStreams(1).stream("blocks");
   for (let i = 0; i < cases(1000); i++) {

@@ -36,6 +36,7 @@ export const blockRecovery = defineModel({
     deadAfter: time("T_d", 630, "silence after which a node is dead"),
     heartbeat: time("h", 3, "time between two heartbeats, whose answers carry the orders"),
     nodeStreams: count("n", 2, "copies that a node sends at a time"),
+    nodeOrders: count("o", 2, "copies that the name node schedules per live node and heartbeat"),
     streams: {
       ...count("S", 0, "copies under way at a time in the whole store; 0: no limit"),
       min: 0,
@@ -61,9 +62,9 @@ export const blockRecovery = defineModel({
   equations: [
     "bytes = blocks * blockBytes",
     "most = streams == 0 ? nodeStreams * liveNodes : min(streams, nodeStreams * liveNodes)",
-    "orderTime = heartbeat * blocks / (nodeStreams * liveNodes)",
-    "diskTime = 2 * rebuiltFrom * bytes * bitsPerByte / (liveNodes * diskRate)",
-    "streamTime = rebuiltFrom * bytes * bitsPerByte / (most * streamRate)",
+    "orderTime = heartbeat * blocks / (min(nodeOrders, nodeStreams) * liveNodes)",
+    "diskTime = rebuiltFrom * bytes * bitsPerByte / (min(liveNodes / 2, blocks) * diskRate)",
+    "streamTime = rebuiltFrom * bytes * bitsPerByte / (min(most, rebuiltFrom * blocks) * streamRate)",
     "copyTime = max(orderTime, max(diskTime, streamTime))",
     "allCopiedAfterCrash = deadAfter + copyTime",
   ],

@@ -93,6 +93,44 @@ test("a write takes one transfer and a packet's time for each further copy, a re
   }
 });
 
+test("a read or write takes as long as its slowest resource needs, even if that is longer than the timeout", () => {
+  const network = networks.lan({ nodes: 8, rtt: 0.0005, bandwidth: 1e9 });
+  const seconds = (given: Given, payload: number, reads: number): number => {
+    const system = build({ network, clientNodes: 1, blocks: 3, ...given });
+    const load = workload.closed(1, { clients: "node 7", reads, payload });
+    return (
+      1 /
+      simulateRun(erased(blockStore), system, load, { seed: 1, operations: 3, maxSeconds: 1e4 }).throughput
+    );
+  };
+  // One packet, 64 packets, and a block that takes longer than the name node waits for an abandoned write.
+  for (const megabytes of [1, 64, 700])
+    for (const reads of [0, 1])
+      for (const given of [{ diskRate: 8e6 }, { clientRate: 8e6 }]) {
+        const ratio = seconds(given, megabytes * 1e6, reads) / megabytes;
+        assert.ok(ratio >= 1 && ratio < 1.04, `${JSON.stringify({ given, megabytes, reads })}: ${ratio}`);
+      }
+});
+
+test("a copy that takes longer than copyTimeout is finished, and no sooner than its cap allows", () => {
+  const given = { blocks: 3, blockBytes: 2.5e9, packetBytes: 1e8, deadAfter: 30 };
+  const { own, messages } = run(6, given);
+  assert.equal(messages.byKind.copy, own.restored);
+  assert.ok(own.allCopiedAfterCrash > 427 && own.allCopiedAfterCrash < 440, `${own.allCopiedAfterCrash} s`);
+});
+
+test("more streams do not make the name node schedule copies faster, but more orders do", () => {
+  const given = { blocks: 2000, blockBytes: 1e6, deadAfter: 30, nodeStreams: 20 };
+  const { own } = run(22, given);
+  const least = models.blockRecovery({ ...given, liveNodes: 20, blocks: own.restored }).allCopiedAfterCrash;
+  assert.ok(
+    own.allCopiedAfterCrash >= Math.max(180, least),
+    `${own.allCopiedAfterCrash} s, at least ${least} s`,
+  );
+  assert.equal(models.blockRecovery({ ...given, liveNodes: 20 }).allCopiedAfterCrash, 180);
+  assert.ok(run(22, { ...given, nodeOrders: 20 }).own.allCopiedAfterCrash < 60);
+});
+
 test("settings that cannot be are refused", () => {
   assert.throws(() => run(1, { faults: [] }), {
     message: "block-store: nodes must be >= 2, a name node, a data node and 0 for clients, got 1",

@@ -14,7 +14,7 @@ import { type Counts, observed, total } from "../../simulation/own-measures.ts";
 import type { Context, NodeId, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
-import { DataNode, type Flow, packetSize } from "./data-node.ts";
+import { DataNode, type Flow, packetSize, type Transfer } from "./data-node.ts";
 import { dataNodesOf, NameNode, type NameNodeDisk, type NameNodeRecord, otherRack } from "./name-node.ts";
 
 const HDFS = "Shvachko et al. 2010, §II–§III";
@@ -38,21 +38,36 @@ const parameters = {
   heartbeat: { ...timeSetting("time between two heartbeats of a data node", 3, HDFS), above: 0 },
   deadAfter: timeSetting("silence after which a data node is dead", 630, "HDFS: 2 × 5 min + 10 × 3 s"),
   nodeStreams: { ...countSetting("copies that a node sends at a time", 2, 1), source: HDFS },
+  nodeOrders: {
+    ...countSetting("copies that the name node schedules per live node and heartbeat", 2, 1),
+    source: "HDFS, BlockManager.computeDatanodeWork: the replication work multiplier",
+  },
   streams: countSetting("copies under way at a time in the whole store; 0: no limit", 0),
-  streamRate: bandwidth("cap on the bandwidth of one copy", 50e6, GFS),
+  streamRate: bandwidth(
+    "cap on the bandwidth of one copy, as in GFS; for HDFS, set it to the bandwidth of the link",
+    50e6,
+    GFS,
+  ),
   diskRate: bandwidth("bandwidth of a node's disks, for reads and writes together", 800e6, HDFS),
   clientRate: bandwidth("cap on the bandwidth of one client's read or write", 10e9, "no limit"),
   clientNodes: countSetting("last nodes, which only serve clients and hold no blocks", 0),
   patience: timeSetting("time without progress after which a read or write is tried again", 60, "HDFS"),
-  copyTimeout: timeSetting("time after which a copy that has not come is ordered again", 300, "HDFS"),
+  copyTimeout: timeSetting("time without progress after which a copy is ordered again", 300, "HDFS"),
   headerBytes: headerBytesSetting,
 } as const;
 
 export type BlockSettings = ValuesOf<typeof parameters>;
 export type BlockMessage =
-  | { readonly kind: "beat"; readonly sending: number; readonly copied: readonly number[] }
+  | {
+      readonly kind: "beat";
+      readonly sending: number;
+      readonly copied: readonly number[];
+      readonly isCongested: boolean;
+    }
   | { readonly kind: "copy"; readonly block: number; readonly target: NodeId }
   | { readonly kind: "packet"; readonly flow: Flow; readonly number: number }
+  | { readonly kind: "end"; readonly flow: Flow }
+  | { readonly kind: "progress"; readonly flow: Transfer }
   /** A write: where the block goes, which nodes have it, and that the name node knows it; or that it must begin again. */
   | { readonly kind: "place"; readonly id: number; readonly attempt: number }
   | {
@@ -159,6 +174,7 @@ export const blockStore: Protocol<
       else node.beat(context);
       context.setTimer("beat", context.settings.heartbeat);
     },
+    flushed: (node, context) => node.role === "data node" && node.flushed(context),
     packet: (node, context) => node.role === "data node" && node.sendNext(context),
   },
   messages: {
@@ -178,6 +194,8 @@ export const blockStore: Protocol<
       ),
     packet: (node, { flow, number }, _from, context) =>
       node.role === "data node" && node.receive(flow, number, context),
+    end: (node, { flow }, _from, context) => node.role === "data node" && node.end(flow, context),
+    progress: (node, { flow }, _from, context) => node.progress(flow, context),
     place: (node, asked, from, context) => node.role === "name node" && node.place(asked, from, context),
     placed: (node, { id, attempt, chain }, _from, context) =>
       node.role === "data node" && node.write(id, attempt, chain, context),
@@ -207,6 +225,7 @@ export const blockStore: Protocol<
   bytes: (message, { headerBytes, packetBytes }) =>
     headerBytes + (message.kind === "packet" ? packetSize(message.flow, message.number, packetBytes) : 0),
   role: (node) => (node === 0 ? "name node" : "data node"),
+  resources: (node, now) => (node.role === "data node" ? [node.disk(now)] : []),
   always: {
     repairsUseTwoRacks: (nodes) => (nameNodeOf(nodes)?.crowded ?? 0) === 0,
     removedNodesHoldNothing: (nodes) => (nameNodeOf(nodes)?.stranded ?? 0) === 0,

@@ -3,6 +3,7 @@
  *
  * Jobs are served first come, first served, and an earlier stage before a later one: its lost outputs are made again first.
  */
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import type { JobContext, JobMessage } from "./job-scheduler.ts";
@@ -262,9 +263,9 @@ export class JobMaster {
       for (let slot = 0; slot < context.settings.slots; slot++) this.release(from);
     }
     // Orders and answers that got lost.
+    const timeout = adaptiveTimeout(context.settings.deadAfter, context);
     for (const attempt of worker.open)
-      if (now - attempt.began > context.settings.deadAfter && !held.includes(attempt.ticket))
-        this.giveUp(attempt, context);
+      if (now - attempt.began > timeout && !held.includes(attempt.ticket)) this.giveUp(attempt, context);
     this.assign(context);
   }
 
@@ -272,8 +273,9 @@ export class JobMaster {
   watch(context: JobContext): void {
     const { heartbeat, deadAfter } = context.settings;
     const now = context.localTime();
+    const timeout = adaptiveTimeout(deadAfter, context);
     for (const [node, { isUp, beatAt }] of this.workers.entries())
-      if (isUp && now - beatAt > deadAfter) this.lose(node, context);
+      if (isUp && now - beatAt > timeout) this.lose(node, context);
     context.setTimer("watch", heartbeat);
     this.assign(context);
   }

@@ -81,7 +81,7 @@ const parameters = {
     SPARK,
   ),
   deadAfter: timeSetting(
-    "time without a report after which a worker is taken for lost; 0: twelve times heartbeat",
+    "time without a report after which a worker is taken for lost; 0: twelve heartbeats, and at least four round trips",
     0,
     SPARK,
   ),
@@ -136,7 +136,7 @@ const workOf = ({ stages, launch }: JobSchedulerSettings): number =>
   stages.reduce((sum, { tasks, duration }) => sum + tasks * (launch + distributionFrom(duration).mean), 0);
 
 /** Fills in an example of a job, and times that suit its tasks. */
-function derive(given: JobSchedulerSettings, { nodes }: SystemFacts): JobSchedulerSettings {
+function derive(given: JobSchedulerSettings, { nodes, longestRtt }: SystemFacts): JobSchedulerSettings {
   const workers = Math.max(1, nodes - 1);
   const duration = exponential(0.01).spec;
   const stages =
@@ -148,7 +148,12 @@ function derive(given: JobSchedulerSettings, { nodes }: SystemFacts): JobSchedul
         ];
   const longest = Math.max(...stages.map((stage) => distributionFrom(stage.duration).mean));
   const heartbeat = given.heartbeat || Math.min(10, Math.max(0.1, longest));
-  return { ...given, stages, heartbeat, deadAfter: given.deadAfter || 12 * heartbeat };
+  return {
+    ...given,
+    stages,
+    heartbeat,
+    deadAfter: given.deadAfter || Math.max(12 * heartbeat, 4 * longestRtt),
+  };
 }
 
 function check({ stages, heartbeat, deadAfter }: JobSchedulerSettings, nodes: number): void {

@@ -11,13 +11,13 @@ import {
   type Controller,
   type Ctx,
   controllerOf,
+  isAlive,
   isConsumer,
   type Leadership,
   type LogNode,
   type Message,
   oracleOf,
   replicasOf,
-  silenceOf,
 } from "./log-state.ts";
 
 /** Kafka's controller checks eight times per broker session (QuorumController.maybeFenceStaleBrokerPeriodNs). */
@@ -35,7 +35,7 @@ export const firstLeaderships = (settings: Settings): Leadership[] =>
 
 export const newController = (ctx: Ctx): Controller => ({
   leaderships: firstLeaderships(ctx.settings),
-  sessions: Array.from({ length: ctx.nodes }, () => ({ start: 0, heardAt: 0, queueing: null })),
+  sessions: Array.from({ length: ctx.nodes }, () => ({ start: 0, heardAt: 0 })),
   group: newGroup(ctx),
 });
 
@@ -50,7 +50,7 @@ function sendMetadata({ sessions, leaderships }: Controller, to: NodeId, ctx: Ct
 }
 
 const isUp = (controller: Controller, id: NodeId, ctx: Ctx): boolean =>
-  silenceOf(controller, id, ctx) <= ctx.settings.brokerSession;
+  isAlive(controller, id, ctx.settings.brokerSession, ctx);
 
 /** Starts a new epoch whose leader is a live in-sync replica, if there is one. */
 function elect(controller: Controller, partition: number, inSync: readonly NodeId[], ctx: Ctx): void {
@@ -72,8 +72,7 @@ function expire(controller: Controller, id: NodeId, ctx: Ctx): void {
   }
 }
 
-export function sendHeartbeat({ id, start, leaderships, controller }: LogNode, ctx: Ctx): void {
-  controller.sessions[id].queueing ??= ctx.backlog();
+export function sendHeartbeat({ start, leaderships }: LogNode, ctx: Ctx): void {
   ctx.send(controllerOf(ctx), { kind: "alive", start, knows: versionsOf(leaderships) });
 }
 
@@ -85,7 +84,7 @@ export function onAlive(
 ): void {
   const wasUp = isUp(controller, from, ctx);
   const hasRestarted = controller.sessions[from].start !== start;
-  controller.sessions[from] = { start, heardAt: oracleOf(ctx).time(), queueing: null };
+  controller.sessions[from] = { start, heardAt: oracleOf(ctx).time() };
   if (hasRestarted) {
     if (from < ctx.settings.brokers) expire(controller, from, ctx);
     releasePartitions(controller.group, from);

@@ -11,10 +11,10 @@ import {
   type Controller,
   type Ctx,
   type Group,
+  isAlive,
   type LogNode,
   type Message,
   type Share,
-  silenceOf,
 } from "./log-state.ts";
 
 const consumersOf = ({ nodes, settings: { consumers } }: Ctx): NodeId[] =>
@@ -46,7 +46,7 @@ export function watchGroup(controller: Controller, ctx: Ctx): void {
   const { group } = controller;
   const members: NodeId[] = [];
   for (const id of consumersOf(ctx)) {
-    if (silenceOf(controller, id, ctx) <= ctx.settings.consumerSession) members.push(id);
+    if (isAlive(controller, id, ctx.settings.consumerSession, ctx)) members.push(id);
     else {
       releasePartitions(group, id);
       group.joining.delete(id);

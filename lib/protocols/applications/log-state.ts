@@ -2,6 +2,7 @@
 import { UsageError } from "../../core/errors.ts";
 import { IdSet } from "../../core/id-set.ts";
 import { SlidingLog } from "../../core/sliding-log.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Oracle } from "../../simulation/oracle.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
 import type { RecordAudit } from "./log-audit.ts";
@@ -233,8 +234,6 @@ export interface Session {
   /** Identifies the node's current process. */
   readonly start: number;
   readonly heardAt: number;
-  /** Seconds that the node's next heartbeat waits in its send queue, or null if it has not been sent. */
-  queueing: number | null;
 }
 export interface Controller {
   readonly leaderships: Leadership[];
@@ -315,13 +314,9 @@ export function controllerOf(ctx: Ctx): NodeId {
   return host;
 }
 
-/**
- * Returns the time since the controller last heard from a node, minus the next heartbeat's wait in the node's send
- * queue. Real heartbeats have a connection of their own and do not wait for bulk data.
- */
-export function silenceOf({ sessions }: Controller, id: NodeId, ctx: Ctx): number {
-  return oracleOf(ctx).time() - sessions[id].heardAt - (sessions[id].queueing ?? 0);
-}
+/** Whether the controller has heard from a node within its session. Slow transfers that delay heartbeats extend it. */
+export const isAlive = ({ sessions }: Controller, id: NodeId, session: number, ctx: Ctx): boolean =>
+  oracleOf(ctx).time() - sessions[id].heardAt <= adaptiveTimeout(session, ctx);
 
 const bytesOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { batch }) => sum + batch.bytes, 0);

@@ -1,13 +1,14 @@
 /** The name node: where the copies of all blocks are, which nodes are alive, and what must be copied again. */
 import type { NodeId } from "../../simulation/protocol.ts";
-import type { BlockContext, BlockSettings, BlockStoreRules } from "./block-store.ts";
+import type { BlockContext, BlockMessage, BlockSettings, BlockStoreRules } from "./block-store.ts";
+import type { Transfer } from "./data-node.ts";
 
-/** A copy that is being made: `slot` is the place of the lost one, `at` when it was ordered. */
+/** A copy that is being made: `slot` is the place of the lost one, `at` when it last made progress. */
 interface Order {
   readonly slot: number;
   readonly source: NodeId;
   readonly target: NodeId;
-  readonly at: number;
+  at: number;
 }
 
 /** No node: node 0 holds no blocks. */
@@ -17,7 +18,7 @@ const TRIES = 8;
 
 /** States of a data node: in service, being decommissioned, and gone. */
 const [IN_SERVICE, LEAVING, GONE] = [0, 1, 2] as const;
-/** After this many times `patience` a write that has not ended is given up. */
+/** After this many times `patience` without progress, a write is given up. */
 const ABANDONED = 10;
 
 /** Nodes that hold blocks: all except the name node and those that only serve clients. */
@@ -36,7 +37,7 @@ export type NameNodeRecord =
 interface Writing {
   readonly attempt: number;
   readonly chain: readonly NodeId[];
-  readonly at: number;
+  at: number;
 }
 
 export class NameNode {
@@ -298,7 +299,7 @@ export class NameNode {
   }
 
   /** A heartbeat: the node lives, has made copies, and may be ordered to send others. */
-  hear(from: NodeId, beat: { sending: number; copied: readonly number[] }, context: BlockContext): void {
+  hear(from: NodeId, beat: Extract<BlockMessage, { kind: "beat" }>, context: BlockContext): void {
     const { settings } = context;
     if (from >= this.isUp.length) return;
     this.heard[from] = context.localTime();
@@ -307,11 +308,27 @@ export class NameNode {
       this.survey();
     }
     for (const block of beat.copied) this.finish(block, from, context);
+    if (beat.isCongested) this.keepWritesAlive(from, context);
     if (!this.canRead(from)) return;
-    for (let sending = beat.sending; sending < settings.nodeStreams; sending++) {
+    for (let left = Math.min(settings.nodeOrders, settings.nodeStreams - beat.sending); left > 0; left--) {
       if (settings.streams > 0 && this.copying.size >= settings.streams) return;
       if (!this.order(from, context)) return;
     }
+  }
+
+  /** A congested node cannot report progress on packets that still wait at its link, so the name node does. */
+  private keepWritesAlive(node: NodeId, context: BlockContext): void {
+    for (const [key, { chain, attempt }] of this.writing) {
+      if (!chain.includes(node)) continue;
+      const [id, client] = [Math.floor(key / context.nodes), key % context.nodes];
+      context.send(client, { kind: "progress", flow: { purpose: "write", id, attempt, client } });
+    }
+  }
+
+  /** Restarts the timeout of a copy or a write. */
+  progress({ purpose, id, client }: Transfer, context: BlockContext): void {
+    const known = purpose === "copy" ? this.copying.get(id) : this.writing.get(id * context.nodes + client);
+    if (known !== undefined) known.at = context.localTime();
   }
 
   private finish(block: number, from: NodeId, context: BlockContext): void {
