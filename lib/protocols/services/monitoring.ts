@@ -122,8 +122,6 @@ interface Target {
 interface Receiver {
   readonly role: "receiver";
   readonly known: Map<number, boolean>;
-  /** By target, the real problem that was notified and has had no all-clear yet. */
-  readonly open: Map<number, number>;
   /** By group, the time of its last notification. */
   readonly lastPage: Map<number, number>;
   pages: number;
@@ -167,18 +165,16 @@ function read(node: Receiver, page: Page, context: MonitoringContext): void {
     if (problem < 0) node.falseAlerts++;
     else {
       context.ended?.("alertDelay", problem);
-      node.open.set(targetOf(problem), problem);
       context.send(targetOf(problem), { kind: "seen", problem });
     }
   }
   for (const problem of page.ended) {
-    if (node.known.get(problem) === false) continue;
+    const wasFiring = node.known.get(problem);
+    if (wasFiring === false) continue;
+    // An alert that flaps between two notifications resolves under a number that was never notified. That is news too.
     news++;
     node.known.set(problem, false);
-    // An alert that flaps between two notifications resolves under another number than the one that was notified.
-    const notified = node.open.get(targetOf(problem));
-    if (notified !== undefined) context.ended?.("endDelay", notified);
-    node.open.delete(targetOf(problem));
+    if (wasFiring) context.ended?.("endDelay", problem);
   }
   node.pages++;
   if (news === 0 && now - last < context.settings.repeatInterval) node.repeated++;
@@ -228,7 +224,7 @@ export const monitoring: Protocol<
     if (self === RECEIVER)
       return {
         role: "receiver",
-        ...{ known: new Map(), open: new Map(), lastPage: new Map() },
+        ...{ known: new Map(), lastPage: new Map() },
         ...{ pages: 0, repeated: 0, alerts: 0, falseAlerts: 0 },
       };
     if (self < FIRST_MANAGER + settings.managers) {
