@@ -29,6 +29,36 @@ test("linger and the farthest in-sync replica make the produce latency, within 5
       assert.equal(verdict, "agrees", `${JSON.stringify(point)}: ${measure}: ${error}`);
 });
 
+test("under load, batches also wait for the follower's next fetch and for the window, within 10 %", () => {
+  for (const inFlight of [1, 5, 1000])
+    for (const rate of [20, 1000]) {
+      const system = buildSystem(log, {
+        network: networks.lan({ nodes: 4, rtt: ms(10) }),
+        inFlight,
+        consumers: 0,
+      });
+      let sum = 0;
+      const completion = (latency: number): void => {
+        sum += latency;
+      };
+      simulateRun(log, system, workload.poisson(rate, { clients: "node 3" }), {
+        seed: 1,
+        operations: 500,
+        completion,
+      });
+      const { commitLatency } = logCommitLatency({
+        arrivalRate: rate,
+        inFlight,
+        leaderTrip: ms(10),
+        followerTrips: [ms(10)],
+      });
+      assert.ok(
+        Math.abs(commitLatency / (sum / 500) - 1) < 0.1,
+        `${inFlight}, ${rate}/s: ${commitLatency} s, simulated ${sum / 500} s`,
+      );
+    }
+});
+
 test("a consumer that was paused is up to date again when the formula says, within 5 %", () => {
   const given = { arrivalRate: 600, pause: 10, workTime: 0.001 };
   const system = buildSystem(log, {

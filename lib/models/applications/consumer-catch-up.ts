@@ -1,8 +1,8 @@
 /**
  * Consumers that stood still: what has gathered, and when they are up to date again.
  *
- * A fluid: the backlog λP is worked off at μ − λ. A partition is read by one consumer of a group, so more consumers than partitions
- * do nothing.
+ * This is a fluid model: the backlog λP shrinks at the rate μ − λ. Each partition has one consumer, so the consumer with the
+ * most partitions, ⌈p/c⌉ of p, is the last to catch up. The group is as fast as p/⌈p/c⌉ equally loaded consumers.
  */
 import { defineModel } from "../../formula/model.ts";
 
@@ -18,7 +18,7 @@ export const consumerCatchUp = defineModel({
   cites: ["Kleinrock 1976, §2.7", "Kafka documentation, Consumers"],
   assumes: [
     "records arrive at a constant rate, evenly over the partitions, and all take the same work",
-    "a pause stops all consumers; partitions are dealt evenly",
+    "a pause stops all consumers; no consumer owns more partitions than it must",
   ],
   inputs: {
     arrivalRate: { tex: "\\lambda", dimension: "rate", min: 0, meaning: "records per second" },
@@ -34,16 +34,20 @@ export const consumerCatchUp = defineModel({
     },
   },
   between: {
-    readers: { tex: "r", dimension: "one", meaning: "consumers that have a partition" },
-    capacity: { tex: "\\mu", dimension: "rate", meaning: "records that they work on per second" },
+    readers: { tex: "r", dimension: "one", meaning: "effective number of consumers" },
+    capacity: {
+      tex: "\\mu",
+      dimension: "rate",
+      meaning: "arrival rate at which the busiest consumer saturates",
+    },
   },
   outputs: {
-    utilisation: { tex: "\\rho", dimension: "one", meaning: "share of the time that consumers work" },
+    utilisation: { tex: "\\rho", dimension: "one", meaning: "utilization of the busiest consumer" },
     backlog: { tex: "N", dimension: "one", meaning: "records that wait at the end of the pause" },
     catchUpTime: { tex: "T", dimension: "time", meaning: "from the end of the pause until none waits" },
   },
   equations: [
-    "readers = min(consumers, partitions)",
+    "readers = partitions / ceil(partitions / consumers)",
     "capacity = readers / workTime",
     "utilisation = arrivalRate / capacity",
     "backlog = arrivalRate * pause",

@@ -3,60 +3,34 @@
  *
  * The wait for the batch is exact for Poisson arrivals (`../consensus/batching.ts`). A batch is committed when all in-sync replicas
  * have it, so that the farthest one counts: a maximum, where consensus waits for a majority.
+ *
+ * Two more waits appear under load. A follower that is in the middle of a round trip fetches the batch half a round trip later, on
+ * average. A batch also waits while the producer has `inFlight` batches outstanding, which is approximated with Erlang's loss formula.
  */
 
-import { distributionFrom } from "../../core/distributions.ts";
-import { DomainError, show } from "../../core/errors.ts";
 import { allFeaturesBut } from "../../core/features.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { gather } from "../consensus/batching.ts";
+import { erlangBlocking } from "../queueing/erlang-b.ts";
 import { listInput } from "../queueing/queue-symbols.ts";
+import { fromSystem, WHERE } from "./log-inputs.ts";
 
-const WHERE = "logCommitLatency";
-
-/** The time from one node to another and back. */
-function tripBetween({ oneWay, placement }: SystemSpec["network"], from: number, to: number): number {
-  if (from === to) return 0;
-  const way = (a: number, b: number): number => distributionFrom(oneWay[placement[a]][placement[b]]).mean;
-  return way(from, to) + way(to, from);
-}
-
-function fromSystem({ protocol, settings, network }: SystemSpec, workload: WorkloadSpec) {
-  if (protocol !== "log") throw new DomainError(`${WHERE}: protocol must be log, got ${show(protocol)}`);
-  const { arrivals, clients, reads, payload } = workload;
-  const { partitions, replicas, acks, linger, batchSize } = settings as Readonly<
-    Record<string, number | string>
-  >;
-  const producer = /^node (\d+)$/.exec(clients[0].at);
-  if (clients.length > 1 || producer === null || !("rate" in arrivals))
-    throw new DomainError(`${WHERE}: clients must be next to one node, such as "node 3", and come at a rate`);
-  if (Number(partitions) > 1 && network.sites.length > 1)
-    throw new DomainError(`${WHERE}: partitions must be 1 where distances differ, got ${partitions}`);
-  const waits = acks === "all" ? Number(replicas) : 1;
-  const { mean } = distributionFrom(payload);
-  return {
-    arrivalRate: (arrivals.rate * (1 - reads)) / Number(partitions),
-    linger: Number(linger),
-    batchLimit: mean > 0 ? Math.ceil(Number(batchSize) / mean) : 1e6,
-    leaderTrip: acks === "none" ? 0 : tripBetween(network, Number(producer[1]), 0),
-    followerTrips: Array.from({ length: waits }, (_, i) => tripBetween(network, 0, i)),
-  };
-}
+const count = (tex: string, fallback: number, meaning: string) =>
+  ({ tex, dimension: "one", integer: true, min: 1, max: 1e6, default: fallback, meaning }) as const;
 
 /**
  * Produce latency of a replicated log, and requests per batch.
  *
  * @example
- * models.logCommitLatency({ arrivalRate: 1000, linger: 0, leaderTrip: ms(1), followerTrips: [ms(1), ms(3)] }).commitLatency; // => 0.004
+ * models.logCommitLatency({ arrivalRate: 1, linger: 0, leaderTrip: ms(1), followerTrips: [ms(1), ms(3)] }).commitLatency.toFixed(4); // => "0.0040"
  */
 export const logCommitLatency = defineModel({
   id: WHERE,
   title: "Produce latency of a replicated log",
   cites: ["Kreps, Narkhede, Rao 2011, §3", "Kafka documentation, Replication"],
   assumes: [
-    "requests are Poisson, and of one size that fills a batch without a rest; nothing queues",
-    "batches are farther apart than the farthest follower's round trip: its next fetch waits at the leader",
+    "requests are Poisson, and of one size that fills a batch without a rest; CPUs, links, and disks have no queues",
+    "the waits for a follower's next fetch and for the producer's window are approximations",
     "all in-sync replicas are up",
   ],
   inputs: {
@@ -67,10 +41,9 @@ export const logCommitLatency = defineModel({
       meaning: "requests per second to a partition",
     },
     linger: { tex: "L", dimension: "time", min: 0, default: 0, meaning: "time that a batch waits for more" },
-    batchLimit: {
-      ...{ tex: "B", dimension: "one", integer: true, min: 1, max: 1e6, default: 1e6 },
-      meaning: "requests that fill a batch",
-    },
+    batchLimit: count("B", 1e6, "requests that fill a batch"),
+    inFlight: count("k", 5, "batches that a producer may have outstanding at a broker"),
+    partitions: count("p", 1, "partitions of that broker, which share this window"),
     leaderTrip: {
       tex: "R_l",
       dimension: "time",
@@ -84,6 +57,18 @@ export const logCommitLatency = defineModel({
         meaning: "round trip from the leader to each replica that it waits for; 0 for itself",
       },
     }),
+  },
+  between: {
+    fetchTrip: { tex: "R", dimension: "time", meaning: "round trip to the farthest follower" },
+    utilisation: {
+      tex: "\\rho",
+      dimension: "one",
+      meaning: "load over the capacity of the producer's window",
+    },
+    idle: { tex: "q", dimension: "one", meaning: "probability that no batch arrives during that round trip" },
+    fetchWait: { tex: "W_f", dimension: "time", meaning: "mean wait for the follower's next fetch" },
+    trip: { tex: "T_b", dimension: "time", meaning: "mean time for which a batch is outstanding" },
+    windowWait: { tex: "W_k", dimension: "time", meaning: "mean wait for the producer's window" },
   },
   outputs: {
     batch: { tex: "n", dimension: "one", meaning: "requests per batch" },
@@ -101,6 +86,11 @@ export const logCommitLatency = defineModel({
       meaning: "their mean wait",
       compute: (rate: number, linger: number, limit: number) => gather(rate, linger, limit).wait,
     },
+    full: {
+      ...{ tex: "E_B", arguments: ["one", "one"], result: "one" },
+      meaning: "probability that all of k slots are taken under a load, by Erlang B",
+      compute: erlangBlocking,
+    },
     farthest: {
       ...{ tex: "\\max", arguments: ["times"], result: "time" },
       meaning: "the largest",
@@ -110,8 +100,15 @@ export const logCommitLatency = defineModel({
   equations: [
     "batch = gathered(arrivalRate, linger, batchLimit)",
     "gathering = waited(arrivalRate, linger, batchLimit)",
-    "commitLatency = gathering + leaderTrip + farthest(followerTrips)",
+    "fetchTrip = farthest(followerTrips)",
+    "utilisation = partitions * arrivalRate * (leaderTrip + fetchTrip) / (inFlight * batchLimit)",
+    "idle = exp(-max(0, arrivalRate * fetchTrip - (batch - 1)))",
+    "fetchWait = (inFlight > partitions ? 1 : 0) * max(0, 1 - batch * idle / (arrivalRate * fetchTrip + idle)) * fetchTrip / 2",
+    "trip = leaderTrip + fetchTrip + fetchWait",
+    "windowWait = full(inFlight, partitions * arrivalRate * trip / batch) * trip * (partitions + 1) / (2 * (inFlight + 1) * (1 - utilisation))",
+    "commitLatency = gathering + windowWait + trip",
   ],
+  stable: ["utilisation < 1"],
   reads: ["log"],
   ignores: allFeaturesBut("client distance", "payload size", "reads", "unequal links"),
   fromSystem,

@@ -9,7 +9,7 @@ const near = (found: number, truth: number, tolerance = 1e-9): void =>
 
 test("without linger the round trips are left; at a high rate half of linger is added; a full batch leaves earlier", () => {
   const trips = { leaderTrip: 0.001, followerTrips: [0.002, 0.005] };
-  near(logCommitLatency({ arrivalRate: 100, ...trips }).commitLatency, 0.006);
+  near(logCommitLatency({ arrivalRate: 1e-9, ...trips }).commitLatency, 0.006);
   near(logCommitLatency({ arrivalRate: 1e5, linger: 0.01, ...trips }).gathering, 0.005, 2e-3);
   // At a low rate each request is alone, and waits for all of it.
   near(logCommitLatency({ arrivalRate: 1e-6, linger: 0.01, ...trips }).gathering, 0.01, 1e-6);
@@ -41,4 +41,19 @@ test("a backlog is worked off by what is left of the capacity; consumers beyond 
   assert.equal(consumerCatchUp({ ...given, consumers: 5 }).catchUpTime, 180);
   assert.equal(consumerCatchUp({ ...given, consumers: 5 }).backlog, 90_000);
   assert.equal(consumerCatchUp.evaluate({ ...given, consumers: 1 }).stable, false);
+});
+
+test("the consumer with the most partitions decides when the group has caught up", () => {
+  const given = { arrivalRate: 1800, pause: 10, workTime: 0.002, consumers: 4 };
+  // With five partitions, one consumer receives 720 records per second and can process 500.
+  const isStable = (partitions: number): boolean => consumerCatchUp.evaluate({ ...given, partitions }).stable;
+  assert.deepEqual([4, 5, 6, 7, 8].map(isStable), [true, false, false, false, true]);
+  near(consumerCatchUp({ ...given, arrivalRate: 1000, partitions: 5 }).catchUpTime, 4000 / (500 - 400));
+});
+
+test("a producer cannot send more than its window of full batches per round trip", () => {
+  const given = { batchLimit: 2, leaderTrip: 0.05, followerTrips: [0.05] };
+  const isStable = (arrivalRate: number): boolean =>
+    logCommitLatency.evaluate({ ...given, arrivalRate }).stable;
+  assert.deepEqual([99, 101].map(isStable), [true, false]);
 });

@@ -1,6 +1,8 @@
 /** Stages of tasks and free slots: by hand, by enumeration, and by the published chance. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { cases } from "../../cases.fixture.ts";
+import { randomStreams } from "../../core/random.ts";
 import { models } from "../index.ts";
 
 const near = (ours: number, truth: number): void =>
@@ -38,6 +40,29 @@ test("without slow attempts a stage is its waves; if all are slow, second attemp
     const waves = Math.ceil(tasks / slots);
     near(models.stageTime({ tasks, slots, taskTime: 2, slowTasks: 0 }).stageTime, 2 * waves);
     near(models.stageTime({ tasks, slots, taskTime: 2, slowTasks: 1 }).saved + 1, 1);
+  }
+});
+
+test("slow tasks in early waves delay the stage, which never beats its work bound", () => {
+  const given = { tasks: 200, slots: 10, taskTime: 10, slowTasks: 0.2 };
+  // The job scheduler takes about 390 s. The work alone takes 200 × 18 s / 10.
+  assert.ok(Math.abs(models.stageTime(given).stageTimeAlone / 390 - 1) < 0.03);
+  near(models.stageTime({ ...given, slots: 1 }).stageTime, 3600);
+  const random = randomStreams(1).stream("stages");
+  for (let i = 0; i < cases(1000); i++) {
+    const [tasks, slots] = [Math.ceil(1e5 ** random.uniform()), Math.ceil(1e3 ** random.uniform())];
+    const [slowTasks, slowFactor] = [random.uniform() ** 3, 100 ** random.uniform()];
+    const stage = { tasks, slots, taskTime: 1, slowTasks, slowFactor };
+    const { stageTime, stageTimeAlone } = models.stageTime(stage);
+    const work = (tasks * (1 + slowTasks * (slowFactor - 1))) / slots;
+    // Graham's bound for list scheduling is the upper limit.
+    const isInOrder = [tasks / slots, stageTime, stageTimeAlone, work + slowFactor].every(
+      (time, at, all) => at === 0 || time >= all[at - 1] * (1 - 1e-6),
+    );
+    assert.ok(
+      isInOrder && stageTimeAlone >= work * (1 - 1e-6),
+      `${JSON.stringify(stage)}: ${stageTime}, ${stageTimeAlone}, ${work}`,
+    );
   }
 });
 

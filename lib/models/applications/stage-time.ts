@@ -4,37 +4,10 @@
  * Source: Dean and Ghemawat, "MapReduce", OSDI 2004, §3.6, for second attempts; their limit as in Spark's configuration.
  */
 import { defineModel, type NumberInput } from "../../formula/model.ts";
+import { stageEnd } from "./stage-end.ts";
 
 const count = (tex: string, meaning: string) =>
   ({ tex, dimension: "one", integer: true, min: 1, max: 1e6, meaning }) as const satisfies NumberInput;
-
-/** Mean time until all waves have ended, in task lengths. Without second attempts `limit` is infinite. */
-function longest(tasks: number, slots: number, slow: number, factor: number, limit: number): number {
-  const waves = Math.ceil(tasks / slots);
-  const inLast = tasks - (waves - 1) * slots;
-  const slotsFreeAt = inLast < slots ? waves - 1 : waves;
-  // A slow task of an earlier wave ends before the last wave does.
-  const first = Math.max(0, waves - Math.ceil(factor));
-  const ends: { readonly tasks: number; readonly once: number; readonly twice: number }[] = [];
-  for (let wave = first; wave < waves; wave++) {
-    const twice = wave + factor;
-    const once = Math.min(twice, Math.max(wave + limit, slotsFreeAt) + 1);
-    ends.push({ tasks: wave === waves - 1 ? inLast : slots, once, twice });
-  }
-  const allEnded = (time: number): number =>
-    ends.reduce((chance, { tasks: some, once, twice }) => {
-      if (time >= twice) return chance;
-      return chance * (1 - (time >= once ? slow * slow : slow)) ** some;
-    }, 1);
-  const times = [waves, ...ends.flatMap(({ once, twice }) => [once, twice])].filter((time) => time >= waves);
-  let [mean, before] = [0, 0];
-  for (const time of times.sort((a, b) => a - b)) {
-    const chance = allEnded(time);
-    mean += time * (chance - before);
-    before = chance;
-  }
-  return mean;
-}
 
 /**
  * Time of a stage with and without second attempts of slow tasks.
@@ -48,7 +21,8 @@ export const stageTime = defineModel({
   cites: ["Dean, Ghemawat 2004, §3.6"],
   assumes: [
     "tasks take equally long, except for slow attempts, which are independent of one another",
-    "the last wave leaves room for tasks that slow attempts displace",
+    "a second attempt starts once no task is waiting, however few tasks are done, and finds a free slot",
+    "slots end independently: mostly within 10% of the simulation, but up to a third too low with few waves and a slowFactor of 20",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {
@@ -75,8 +49,8 @@ export const stageTime = defineModel({
       tex: "L",
       arguments: ["one", "one", "one", "one", "one"],
       result: "one",
-      meaning: "mean end of the last task in task lengths: the largest over independent waves",
-      compute: longest,
+      meaning: "mean end of the last task in task lengths: the latest of the slots, each a renewal process",
+      compute: stageEnd,
     },
   },
   equations: [

@@ -82,3 +82,7 @@ test("a rollout overloads the servers at the number at which their speeds add up
     { numRuns: cases(200), seed: 5 },
   );
 });
+
+test("a rollout needs no pauses if the fleet can carry the load with the slow version everywhere", () => {
+  assert.equal(rolloutLimit({ servers: 20, load: 0.3, slowdown: 2 }).leastStep, 0);
+});

@@ -37,12 +37,19 @@ export const rolloutLimit = defineModel({
     },
   },
   outputs: {
-    changed: { tex: "k^*", dimension: "one", meaning: "changed servers from which the load is too much" },
+    changed: {
+      tex: "k^*",
+      dimension: "one",
+      meaning: "changed servers from which the load is too much; above n if it never is",
+    },
     leastStep: {
       tex: "w^*",
       dimension: "time",
-      meaning: "time between two servers below which the rollout gets that far",
+      meaning: "time between two servers below which the rollout gets that far; 0 if it cannot",
     },
   },
-  equations: ["changed = servers * (1 - load) / (1 - 1 / slowdown)", "leastStep = alarmDelay / changed"],
+  equations: [
+    "changed = servers * (1 - load) / (1 - 1 / slowdown)",
+    "leastStep = changed > servers ? 0 * alarmDelay : alarmDelay / changed",
+  ],
 });

@@ -230,3 +230,11 @@ test("one client never fails; many that write one key commit once in the time of
   assert.equal(optimisticControl.evaluate(beyond).stable, false);
   assert.equal(optimisticControl.evaluate({ ...beyond, validates: "reads" }).stable, true);
 });
+
+test("a hot key near its capacity is waited for as in M/D/1", () => {
+  // Half of the requests go to one key, which is held 90% of the time. The other keys are never contended.
+  const given = { arrivalRate: 1.8, transactionSize: 1, keys: 4, hottestShare: 0.5, holdTime: 1 };
+  const expected = 1 + 0.5 * (0.9 / (2 * (1 - 0.9)));
+  const { commitLatency } = twoPhaseLocking(given);
+  assert.ok(Math.abs(commitLatency / expected - 1) < 0.02, `${commitLatency} s, expected ${expected} s`);
+});

@@ -81,7 +81,10 @@ export const twoPhaseLocking = defineModel({
   id: "twoPhaseLocking",
   title: "Two-phase locking under an open load",
   cites: COMMON.cites,
-  assumes: [...COMMON.assumes, "the hottest key is asked for less than half of the time that it can be held"],
+  assumes: [
+    ...COMMON.assumes,
+    "the hottest key is an M/D/1 queue; near its capacity, transactions with several keys wait longer than that",
+  ],
   inputs: {
     arrivalRate: ARRIVAL_RATE,
     ...ACCESSES,
@@ -90,6 +93,9 @@ export const twoPhaseLocking = defineModel({
   between: {
     ...COMMON.between,
     others: rate("\\lambda'", "rate of the transactions that one may meet"),
+    hotLoad: one("\\rho_h", "utilization of the hottest key"),
+    evenLoad: one("\\rho_e", "utilization of a key if all were equally popular"),
+    hotWait: time("w_h", "mean additional wait of a request because of the queue at the hottest key"),
   },
   outputs: COMMON.outputs,
   functions: {
@@ -109,9 +115,12 @@ export const twoPhaseLocking = defineModel({
   equations: [
     ...COMMON.before,
     "others = arrivalRate",
-    `utilisation = max(others / mostOthers(${LOCKING}), arrivalRate * transactionSize * hottestShare * (1 - readShare ^ 2) * holdTime)`,
+    "hotLoad = arrivalRate * transactionSize * hottestShare * (1 - readShare ^ 2) * holdTime",
+    `utilisation = max(others / mostOthers(${LOCKING}), hotLoad)`,
     "throughputMax = arrivalRate / utilisation",
-    `wait = waitAt(others, ${LOCKING})`,
+    "evenLoad = min(hotLoad, arrivalRate * transactionSize * conflict * holdTime)",
+    "hotWait = hottestShare * holdTime * hotLoad / 2 * (1 / (1 - hotLoad) - 1 / (1 - evenLoad))",
+    `wait = waitAt(others, ${LOCKING}) + hotWait`,
     ...COMMON.after,
   ],
   requires: COMMON.requires,

@@ -1,0 +1,39 @@
+/** Reads the inputs of `logCommitLatency` from a system and its workload. */
+import { distributionFrom } from "../../core/distributions.ts";
+import { DomainError, show } from "../../core/errors.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+
+export const WHERE = "logCommitLatency";
+
+/** The time from one node to another and back. */
+function tripBetween({ oneWay, placement }: SystemSpec["network"], from: number, to: number): number {
+  if (from === to) return 0;
+  const way = (a: number, b: number): number => distributionFrom(oneWay[placement[a]][placement[b]]).mean;
+  return way(from, to) + way(to, from);
+}
+
+/** @throws DomainError where the model does not apply */
+export function fromSystem({ protocol, settings, network }: SystemSpec, workload: WorkloadSpec) {
+  if (protocol !== "log") throw new DomainError(`${WHERE}: protocol must be log, got ${show(protocol)}`);
+  const { arrivals, clients, reads, payload, keys } = workload;
+  const { partitions, brokers, replicas, acks, linger, batchSize, inFlight } = settings as Readonly<
+    Record<string, number | string>
+  >;
+  const producer = /^node (\d+)$/.exec(clients[0].at);
+  if (clients.length > 1 || producer === null || !("rate" in arrivals))
+    throw new DomainError(`${WHERE}: clients must be next to one node, such as "node 3", and come at a rate`);
+  if (Number(partitions) > 1 && network.sites.length > 1)
+    throw new DomainError(`${WHERE}: partitions must be 1 where distances differ, got ${partitions}`);
+  const waits = acks === "all" ? Number(replicas) : 1;
+  const { mean } = distributionFrom(payload);
+  const used = Math.min(Number(partitions), keys);
+  return {
+    arrivalRate: (arrivals.rate * (1 - reads)) / used,
+    partitions: Math.ceil(used / Number(brokers)),
+    inFlight: Number(inFlight),
+    linger: Number(linger),
+    batchLimit: mean > 0 ? Math.ceil(Number(batchSize) / mean) : 1e6,
+    leaderTrip: acks === "none" ? 0 : tripBetween(network, Number(producer[1]), 0),
+    followerTrips: Array.from({ length: waits }, (_, i) => tripBetween(network, 0, i)),
+  };
+}

@@ -1,0 +1,91 @@
+/**
+ * Mean time at which the last task of a stage ends. All times are in units of a normal task's length.
+ *
+ * Each slot runs one task after another, so its start times form a renewal process. The queue of tasks runs empty
+ * when the expected number of starts reaches the number of tasks. The stage ends with the last of the tasks that are
+ * running then, and these are treated as independent. By Wald's identity, the mean slot ends after exactly
+ * tasks × mean length / slots, so the result respects the work bound. It is exact for one wave and for one slot.
+ */
+
+/** Probabilities below this are dropped. */
+const NEGLIGIBLE = 1e-13;
+/** After this many waves, plus three slow tasks' time, further waves only add their work. */
+const SETTLED_WAVES = 50;
+
+/** A time, and the probability that a slot starts a task then. */
+type Start = readonly [time: number, probability: number];
+/** A time, and the probability that a slot's last task ends then. */
+type End = Start;
+
+/** Lists the times up to `until` at which a slot that never runs out of tasks may start one, in order. */
+function startsOf(slow: number, factor: number, until: number): Start[] {
+  const starts = new Map<number, number>();
+  // The probability of each number of slow tasks among those that the slot has done.
+  let row = new Map([[0, 1]]);
+  for (let done = 0; row.size > 0; done++) {
+    const next = new Map<number, number>();
+    for (const [slowOnes, probability] of row) {
+      const time = done + slowOnes * (factor - 1);
+      if (time > until || probability < NEGLIGIBLE) continue;
+      starts.set(time, (starts.get(time) ?? 0) + probability);
+      next.set(slowOnes, (next.get(slowOnes) ?? 0) + probability * (1 - slow));
+      next.set(slowOnes + 1, (next.get(slowOnes + 1) ?? 0) + probability * slow);
+    }
+    row = next;
+  }
+  return [...starts].sort(([a], [b]) => a - b);
+}
+
+/** Returns the mean of the latest end among groups of independent slots. Each group's ends are scaled to sum to 1. */
+function meanLatest(groups: readonly { readonly ends: readonly End[]; readonly slots: number }[]): number {
+  const totals = groups.map(({ ends }) => ends.reduce((sum, [, probability]) => sum + probability, 0));
+  const steps = groups.flatMap(({ ends }, group) =>
+    ends.map(([time, probability]) => ({ time, probability, group })),
+  );
+  const ended = groups.map(() => 0);
+  let [mean, before] = [0, 0];
+  for (const { time, probability, group } of steps.sort((a, b) => a.time - b.time)) {
+    ended[group] += probability;
+    const all = groups.reduce(
+      (product, { slots }, i) =>
+        totals[i] > 0 ? product * Math.min(1, ended[i] / totals[i]) ** slots : product,
+      1,
+    );
+    mean += time * (all - before);
+    before = all;
+  }
+  return mean;
+}
+
+/**
+ * @param slow fraction of the attempts that take `factor` instead of 1
+ * @param limit age at which a task gets a second attempt once a slot is free; `factor` for none
+ */
+export function stageEnd(tasks: number, slots: number, slow: number, factor: number, limit: number): number {
+  const mean = 1 + slow * (factor - 1);
+  const skipped = Math.max(0, Math.floor(tasks / slots - SETTLED_WAVES - (3 * factor) / mean));
+  let waiting = tasks - skipped * slots;
+  const starts = startsOf(slow, factor, (waiting / slots) * mean);
+  let last = 0;
+  while (last < starts.length - 1 && waiting > slots * starts[last][1] + 1e-9)
+    waiting -= slots * starts[last++][1];
+  const [emptyAt, startsThen] = starts[last];
+  const idle = Math.max(0, startsThen - waiting / slots);
+  const freeAt = slots === 1 ? Number.POSITIVE_INFINITY : idle * slots >= 0.5 ? emptyAt : emptyAt + 1;
+  const endsOf = ([time, probability]: Start): End[] => {
+    const ends: End[] = [[time + 1, probability * (1 - slow)]];
+    ends.push([Math.min(time + factor, Math.max(time + limit, freeAt) + 1), probability * slow * (1 - slow)]);
+    ends.push([time + factor, probability * slow * slow]);
+    return ends.filter(([end]) => end > emptyAt + 1e-9);
+  };
+  const others: End[] = [[emptyAt, idle], ...starts.slice(0, last).flatMap(endsOf)];
+  const withLast = (count: number): number =>
+    meanLatest([
+      { ends: endsOf([emptyAt, 1]), slots: count },
+      { ends: others, slots: slots - count },
+    ]);
+  // The expected number of tasks that start last need not be whole.
+  const whole = Math.min(slots, Math.floor(waiting + 1e-9));
+  const part = whole < slots ? Math.max(0, waiting - whole) : 0;
+  return skipped * mean + (1 - part) * withLast(whole) + (part > 0 ? part * withLast(whole + 1) : 0);
+}
