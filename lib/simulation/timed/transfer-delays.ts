@@ -35,7 +35,12 @@ export class TransferDelays {
   of(node: number, window: number, now: number): number {
     const seen = (this.fadedAt[node] - now) / MEMORY;
     if (seen <= 0) return 0;
-    return Math.min(seen, this.longest.find(({ end }) => end > now - window)?.delay ?? 0);
+    const recent = this.longest.find(({ end }) => end > now - window);
+    if (recent === undefined) return 0;
+    if (lengthenedTimeout(window, recent.delay) === window) return Math.min(seen, recent.delay);
+    // A slow transfer may continue a longer one, as the receiver's link continues the sender's.
+    const began = recent.end - recent.delay;
+    return Math.min(seen, (this.longest.find(({ end }) => end > began - window) ?? recent).delay);
   }
 
   /** Records that a message spends `delay` seconds in a queue and in transmission. */
