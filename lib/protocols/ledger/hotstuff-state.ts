@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../parts/certificates.ts";
-import { byzantineQuorum, DIGEST, type Ledger, SIGNED, signatureSettings } from "./ledger.ts";
+import { byzantineQuorum, DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "./ledger.ts";
 
 const YIN = "Yin et al., HotStuff, PODC 2019";
 
@@ -80,9 +80,10 @@ export type Message =
       readonly kind: "late";
       readonly vote: Vote<Late>;
       readonly proof: Proof | null;
-      /** Height up to which the sender has executed, and what its clients wait for. */
+      /** Height up to which the sender has executed. */
       readonly done: number;
-      readonly operations: readonly Operation[];
+      /** Digests of the transactions that the sender's clients wait for. */
+      readonly pending: readonly Operation[];
     }
   | { readonly kind: "ask"; readonly done: number; readonly missing: readonly Operation[] }
   | {
@@ -180,9 +181,6 @@ export function isProof(proof: Proof | null, view: number, nodes: number): boole
   return new Set(proof.map(({ by }) => by)).size >= byzantineQuorum(nodes);
 }
 
-const sizeOf = (operations: readonly Operation[]): number =>
-  operations.reduce((sum, { bytes }) => sum + DIGEST + bytes, 0);
-
 export function messageBytes(message: Message, { spread }: Settings): number {
   const bytesOf = ({ parent, proof, writes }: Block): number =>
     SIGNED * (2 + parent.votes.length + (proof?.length ?? 0)) +
@@ -195,7 +193,7 @@ export function messageBytes(message: Message, { spread }: Settings): number {
     case "late":
       return (
         SIGNED * (1 + message.vote.of.best.votes.length + (message.proof?.length ?? 0)) +
-        sizeOf(message.operations)
+        DIGEST * message.pending.length
       );
     case "ask":
       return SIGNED + DIGEST * message.missing.length;

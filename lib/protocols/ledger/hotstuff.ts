@@ -131,7 +131,7 @@ function keep(node: Replica, block: Block, isWhole: boolean, context: Ctx): void
 // ---- views
 
 function watch(node: Replica, context: Ctx): void {
-  if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout);
+  if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout, "adaptive");
 }
 
 /** Transactions that clients wait for: their views must end. */
@@ -185,8 +185,7 @@ function vote(node: Replica, context: Ctx): void {
     ask(node, from, [], context);
     return;
   }
-  const missing =
-    context.settings.spread === "leader" ? [] : writes.filter((write) => !node.ledger.has(write));
+  const missing = context.settings.spread === "leader" ? [] : node.ledger.missing(writes);
   if (missing.length > 0) {
     ask(node, from, missing, context);
     return;
@@ -230,7 +229,7 @@ function onPropose(node: Replica, block: Block, from: NodeId, context: Ctx): voi
 
 function onLate(
   node: Replica,
-  { vote: seen, proof, done, operations }: Extract<Message, { kind: "late" }>,
+  { vote: seen, proof, done, pending }: Extract<Message, { kind: "late" }>,
   from: NodeId,
   context: Ctx,
 ): void {
@@ -245,7 +244,9 @@ function onLate(
     node.lates.set(view, late.set(seen.by, seen));
     if (late.size >= byzantineQuorum(context.nodes)) enter(node, view + 1, [...late.values()], context);
   }
-  hear(node, operations, context);
+  const missing = node.ledger.missing(pending);
+  if (missing.length > 0) context.send(from, { kind: "ask", done: node.done.height, missing });
+  hear(node, [], context);
 }
 
 function giveUp(node: Replica, context: Ctx): void {
@@ -260,8 +261,8 @@ function giveUp(node: Replica, context: Ctx): void {
     vote: signed(of, context),
     proof: node.proof,
     done: node.done.height,
-    // Who has not heard of it sees no reason to go on.
-    operations: ledger.own,
+    // A node that knows of no transaction runs no view timer.
+    pending: ledger.own,
   } as const;
   context.broadcast(late);
   context.send(context.self, late);

@@ -18,6 +18,10 @@ export const byzantineQuorum = (nodes: number): number => nodes - faultsBorne(no
 export const SIGNED = 100;
 export const DIGEST = 32;
 
+/** Returns the bytes of transactions in a message that carries them whole. */
+export const sizeOf = (operations: readonly Operation[]): number =>
+  operations.reduce((sum, { bytes }) => sum + DIGEST + bytes, 0);
+
 const DALEK =
   "ed25519-dalek 0.7, README: 15.6 us to sign and 46.0 us to verify on an Intel i9-7900X at 3.3 GHz";
 
@@ -81,6 +85,14 @@ export class Ledger {
   /** Whether it is known here, executed or not. */
   has({ id }: Operation): boolean {
     return this.waiting.has(id) || this.machine.applied.mayHave(id);
+  }
+
+  /**
+   * Returns the transactions that this node must fetch. A timeout message only names transactions by their digests, because
+   * most receivers have them already.
+   */
+  missing(named: readonly Operation[]): readonly Operation[] {
+    return named.filter((operation) => !this.has(operation));
   }
 
   /** What this node's clients asked and still wait for. */

@@ -35,7 +35,7 @@ export const parameters = {
   resendDelay: {
     ...{ dimension: "time", min: 0, default: 0 },
     meaning:
-      "time without a new round after which a node sends its last block again; 0 follows the longest round trip",
+      "time without a new round after which a node offers its last block again; 0 follows the longest round trip",
     source: "own choice: 10 round trips, at least 2 roundDelay and 100 ms",
   },
   ...signatureSettings,
@@ -51,6 +51,8 @@ export interface Snapshot {
 
 export type Message =
   | { readonly kind: "block"; readonly block: Block }
+  /** Names the last block of a node whose rounds have stalled. Nodes that lack the block fetch it. */
+  | { readonly kind: "latest"; readonly ref: Ref }
   /** With the sender's `top` and `next`, so that the answer can hold all that it has missed. */
   | { readonly kind: "ask"; readonly missing: readonly Ref[]; readonly top: number; readonly next: number }
   | { readonly kind: "blocks"; readonly blocks: readonly Block[] }
@@ -78,7 +80,7 @@ export interface Replica {
   last: Block | null;
   readonly own: Block[];
   readonly unsent: Operation[];
-  /** Blocks by the first parent that they lack, and blocks that were asked for. */
+  /** Blocks by the first parent that they lack, and blocks that were requested or were missing at the last check. */
   readonly waiting: Map<Ref, Set<Block>>;
   readonly asked: Set<Ref>;
   /** Nodes whose connections are closed: no one waits for them as leaders. */

@@ -102,6 +102,13 @@ function ask({ graph }: Replica, missing: readonly Ref[], to: NodeId, context: C
   if (missing.length > 0) context.send(to, { kind: "ask", missing, top: graph.top, next: graph.next });
 }
 
+/** Half a round trip, as a fraction of the default `resendDelay`. */
+const ONE_WAY = 0.05;
+
+/** Whether links are so slow that a block can overtake its parent, which is then still in its author's send queue. */
+const mayBeInTransit = (context: Ctx): boolean =>
+  (context.transferDelay?.(context.settings.resendDelay) ?? 0) > ONE_WAY * context.settings.resendDelay;
+
 /** Adds blocks to the graph, with those that waited for them. A block whose parents are missing waits, and the sender is asked for them. */
 function accept(node: Replica, blocks: Block[], from: NodeId, context: Ctx): void {
   const { graph, waiting, asked } = node;
@@ -111,8 +118,8 @@ function accept(node: Replica, blocks: Block[], from: NodeId, context: Ctx): voi
     const parent = parents.find((one) => graph.lacks(one));
     if (parent !== undefined) {
       waiting.set(parent, (waiting.get(parent) ?? new Set<Block>()).add(block));
-      const missing =
-        from === context.self ? [] : parents.filter((one) => graph.lacks(one) && !asked.has(one));
+      if (from === context.self || mayBeInTransit(context)) continue;
+      const missing = parents.filter((one) => graph.lacks(one) && !asked.has(one));
       for (const one of missing) asked.add(one);
       ask(node, missing, from, context);
       continue;
@@ -167,19 +174,25 @@ function adopt(node: Replica, snapshot: Snapshot, context: Ctx): void {
   accept(node, known, context.self, context);
 }
 
-/** Asks a random node for blocks that are still missing, and sends the last block again if no round has begun since the last time. */
+/** Asks a random node for blocks that are still missing, and names its last block if no round has begun since the last check. */
 function resend(node: Replica, context: Ctx): void {
   const { self, nodes, random, settings } = context;
-  context.setTimer("resend", settings.resendDelay);
+  context.setTimer("resend", settings.resendDelay, "adaptive");
+  const missing = [...node.waiting.keys()];
+  const overdue = missing.filter((ref) => node.asked.has(ref));
+  if (overdue.length > 0) ask(node, overdue, (self + 1 + random.integer(nodes - 1)) % nodes, context);
   node.asked.clear();
-  if (node.waiting.size > 0)
-    ask(node, [...node.waiting.keys()], (self + 1 + random.integer(nodes - 1)) % nodes, context);
+  for (const ref of missing) node.asked.add(ref);
   const { last, graph } = node;
   // Once it is in the graph, it is on the disk.
   if (last !== null && last === node.before && !graph.lacks(last.ref))
-    context.broadcast({ kind: "block", block: last });
+    context.broadcast({ kind: "latest", ref: last.ref });
   node.before = last;
 }
+
+/** Whether a block has arrived and waits for its parents. */
+const isWaiting = ({ waiting }: Replica, ref: Ref): boolean =>
+  [...waiting.values()].some((blocks) => [...blocks].some((block) => block.ref === ref));
 
 function boot(context: Ctx, disk: Disk | null): Replica {
   const { settings, nodes, rules } = context;
@@ -187,7 +200,7 @@ function boot(context: Ctx, disk: Disk | null): Replica {
   const ledger = new Ledger();
   ledger.machine = machine.copy();
   context.setTimer("round", settings.roundDelay);
-  context.setTimer("resend", settings.resendDelay);
+  context.setTimer("resend", settings.resendDelay, "adaptive");
   return {
     ledger,
     ...{ graph: graph.copy(), last, before: last, own: [], unsent: [], adopted: null, unsaved: [] },
@@ -242,6 +255,10 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   messages: {
     block: (node, { block }, from, context) => receive(node, [block], from, context),
     blocks: (node, { blocks }, from, context) => receive(node, blocks, from, context),
+    latest(node, { ref }, from, context) {
+      node.closed.delete(from);
+      if (node.graph.lacks(ref) && !isWaiting(node, ref)) ask(node, [ref], from, context);
+    },
     ask: help,
     state: (node, { snapshot }, _from, context) => adopt(node, snapshot, context),
     closed(node, _message, from, context) {

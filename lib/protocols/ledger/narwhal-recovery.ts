@@ -73,14 +73,14 @@ function askAgain(node: Replica, context: Ctx): void {
   for (const lacking of node.dag.lacking()) askParents(node, lacking, other(), context);
 }
 
-/** Now and then: sends again what a quorum has not confirmed, and the latest certificates where no round has begun since. */
+/** Offers the batches that a quorum has not confirmed, and resends the latest certificates if no round has begun. */
 export function resend(node: Replica, context: Ctx): void {
-  context.setTimer("resend", context.settings.resendDelay);
+  context.setTimer("resend", context.settings.resendDelay, "adaptive");
   askAgain(node, context);
   for (const [batch, stored] of node.spreading) {
     if (stored.isOld)
       for (let to = 0; to < context.nodes; to++)
-        if (!stored.by.has(to)) context.send(to, { kind: "batch", batch });
+        if (!stored.by.has(to)) context.send(to, { kind: "offer", batch });
     stored.isOld = true;
   }
   const { round, dag, before } = node;
@@ -93,6 +93,13 @@ export function resend(node: Replica, context: Ctx): void {
   }
   const certificates = dag.after(dag.top - 1);
   if (certificates.length > 0) context.broadcast({ kind: "certificates", certificates });
+}
+
+/** Confirms a batch again if it is stored here, and otherwise fetches it. */
+export function onOffer(node: Replica, batch: Batch, context: Ctx): void {
+  context.barrier();
+  if (node.batches.has(batch)) context.send(batch.by, { kind: "stored", batch });
+  else context.send(batch.by, { kind: "askBatch", batch, done: node.done.round });
 }
 
 export function onBatch(node: Replica, batch: Batch, context: Ctx): void {
@@ -155,7 +162,7 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
   const own = ownOf(dag, self);
   const done = disk?.done ?? { round: 0, ordered: 0 };
   context.setTimer("header", settings.headerDelay);
-  context.setTimer("resend", settings.resendDelay);
+  context.setTimer("resend", settings.resendDelay, "adaptive");
   return {
     ledger,
     ...{ dag, own, done, leader: done.round, ordered: done.ordered, queue: [] },

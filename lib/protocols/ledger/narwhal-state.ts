@@ -2,7 +2,6 @@
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
-import { lotsOf } from "../lots.ts";
 import type { Certificate, Certificates, Vote } from "../parts/certificates.ts";
 import { DIGEST, faultsBorne, type Ledger, SIGNED, signatureSettings } from "./ledger.ts";
 import { type Batch, type Bits, countBits, type Dag, type Header } from "./narwhal-dag.ts";
@@ -13,7 +12,7 @@ export const parameters = {
   rule: {
     ...{ kind: "choice", choices: ["tusk", "bullshark"], default: "bullshark" },
     meaning:
-      "who leads, and when a leader commits: tusk draws it when three more rounds are certified, bullshark has turns, waits for it, and commits a round later",
+      "when a leader commits: tusk after three more rounds; bullshark waits for the leader, and commits a round later",
     source: "Danezis et al., EuroSys 2022, §5; Spiegelman et al., CCS 2022, §5",
   },
   batchSize: {
@@ -87,6 +86,8 @@ export interface Done {
 
 export type Message =
   | { readonly kind: "batch"; readonly batch: Batch }
+  /** The digest of a batch that the receiver has not confirmed. */
+  | { readonly kind: "offer"; readonly batch: Batch }
   | { readonly kind: "stored"; readonly batch: Batch }
   | { readonly kind: "header"; readonly header: Header }
   | { readonly kind: "vote"; readonly vote: Vote<Header> }
@@ -189,11 +190,8 @@ export const narwhalRules: NarwhalRules = {
 
 export type Ctx = Context<Settings, Message, NarwhalRules>;
 
-/** The leader of an even round: in turn, or drawn alike at all nodes. */
-export const leaderOf = (round: number, context: Ctx): NodeId =>
-  context.settings.rule === "tusk"
-    ? lotsOf(context, round).integer(context.nodes)
-    : (round / 2) % context.nodes;
+/** Returns the leader of an even round. Tusk's code also uses round robin (`consensus/src/lib.rs`), unlike its paper. */
+export const leaderOf = (round: number, context: Ctx): NodeId => (round / 2) % context.nodes;
 
 /** What the time of a batch in a header is measured by. */
 export const markOf = ({ id }: Header, batch: number): number => 1024 * id + batch;

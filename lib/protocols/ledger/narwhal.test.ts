@@ -62,6 +62,16 @@ test("bullshark skips the turns of a dead node, and waits for it as long as head
   assert.ok(Math.abs(mean / 0.5 - 1) < 0.05, `${mean} s`);
 });
 
+test("tusk's leaders take turns, so a dead node leads exactly one turn in four", () => {
+  const faults = [fault.crash({ node: 1, at: 0 })];
+  const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), faults, rule: "tusk" });
+  const load = workload.deterministic(1, { clients: ["node 0"], timeout: 60 });
+  for (const seed of [1, 2, 3]) {
+    const { own } = simulateRun(erased(narwhal), system, load, { seed, operations: 40 });
+    assert.ok(Math.abs(own["skippedLeaderShare"] - 1 / 4) < 0.01, `${own["skippedLeaderShare"]}`);
+  }
+});
+
 test("a node that was away for longer than rounds are kept gets a copy of the state, and serves", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: 3, at: 1, lasts: 5 })];

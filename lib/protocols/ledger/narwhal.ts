@@ -5,7 +5,7 @@
  *             Kokoris-Kogias, "Bullshark", CCS 2022, §5 (partially synchronous); pace of headers from facebookresearch/narwhal
  * Promises    with f of 3f + 1 nodes lying no two correct nodes order different headers as the n-th; operations are linearizable
  * Assumes     signatures cannot be forged; messages lost, repeated, reordered
- * Leaves out  the shares of the common coin, which cost no message; changes of the group; clients that compare the answers of f + 1
+ * Leaves out  Tusk's common coin (leaders take turns, as in the original code); changes of the group; clients that compare the answers of f + 1
  *             nodes; the size of a copied state and the proof that it is right
  *
  * Rounds go on while there is nothing to order, as in the original. A lying node sends two headers in a round or none, votes for
@@ -17,7 +17,17 @@ import { amongLiars, byzantineQuorum, DIGEST } from "./ledger.ts";
 import type { Batch } from "./narwhal-dag.ts";
 import { onCertificate, onHeader, onVote, propose } from "./narwhal-headers.ts";
 import { execute, note, save } from "./narwhal-order.ts";
-import { adopt, boot, emptyDisk, help, helpOut, onBatch, resend, store } from "./narwhal-recovery.ts";
+import {
+  adopt,
+  boot,
+  emptyDisk,
+  help,
+  helpOut,
+  onBatch,
+  onOffer,
+  resend,
+  store,
+} from "./narwhal-recovery.ts";
 import {
   type Ctx,
   type Disk,
@@ -69,8 +79,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
   source: "Danezis et al., Narwhal and Tusk, EuroSys 2022; Spiegelman et al., Bullshark, CCS 2022",
   promises: "with f of 3f + 1 nodes lying correct nodes order the same headers; operations are linearizable",
   assumes: "signatures cannot be forged; messages lost, repeated, reordered",
-  leavesOut:
-    "shares of the common coin, changes of the group, clients that compare answers, size of a copied state",
+  leavesOut: "the common coin, changes of the group, clients that compare answers, size of a copied state",
   parameters,
   ...amongLiars,
   walkLength: 1000,
@@ -102,6 +111,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
       execute(node, context);
       save(node, context);
     },
+    offer: (node, { batch }, _from, context) => onOffer(node, batch, context),
     stored(node, { batch }, from, context) {
       const stored = node.spreading.get(batch);
       if (stored === undefined) return;

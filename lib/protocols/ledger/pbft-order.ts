@@ -22,7 +22,7 @@ export function save(node: Replica, context: Ctx): void {
 }
 
 export function watch(node: Replica, context: Ctx): void {
-  if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout);
+  if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout, "adaptive");
   else context.clearTimer("view");
 }
 
@@ -31,6 +31,12 @@ export function take(node: Replica, operations: readonly Operation[], context: C
   const wasIdle = node.ledger.waiting.size === 0;
   for (const operation of operations) node.ledger.hear(operation);
   if (wasIdle) watch(node, context);
+}
+
+/** Fetches the requests that another node waits for and that this node lacks. */
+export function fetchMissing(node: Replica, pending: readonly Operation[], from: NodeId, context: Ctx): void {
+  const missing = node.ledger.missing(pending);
+  if (missing.length > 0) context.send(from, { kind: "fetch", missing });
 }
 
 export function propose(node: Replica, context: Ctx): void {
@@ -158,7 +164,7 @@ export function settle(node: Replica, stable: Certificate<Batch> | null, from: N
   node.prepares.forget(({ batch }) => batch.slot <= slot);
   node.checkpoints.forget((batch) => batch.slot <= slot);
   if (slotOf(node.last) < slot && from !== context.self)
-    context.send(from, { kind: "ask", done: slotOf(node.last), view: node.view, operations: [] });
+    context.send(from, { kind: "ask", done: slotOf(node.last), view: node.view, pending: [] });
 }
 
 /** Sends another node what it has missed. */

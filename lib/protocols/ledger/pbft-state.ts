@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../parts/certificates.ts";
-import { DIGEST, type Ledger, SIGNED, signatureSettings } from "./ledger.ts";
+import { DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "./ledger.ts";
 
 export const parameters = {
   viewTimeout: {
@@ -71,18 +71,19 @@ export type Message =
   | { readonly kind: "commit"; readonly proposal: Proposal; readonly vote: Vote<object> }
   | { readonly kind: "checkpoint"; readonly vote: Vote<Batch> }
   | {
-      /** From a node that has not gone on for long: what it has executed, and what its clients wait for. */
+      /** Sent after a timeout. `pending` holds the digests of the requests that the sender's clients wait for. */
       readonly kind: "ask";
       readonly done: number;
       readonly view: number;
-      readonly operations: readonly Operation[];
+      readonly pending: readonly Operation[];
     }
   | {
       readonly kind: "change";
       readonly vote: Vote<Change>;
       readonly done: number;
-      readonly operations: readonly Operation[];
+      readonly pending: readonly Operation[];
     }
+  | { readonly kind: "fetch"; readonly missing: readonly Operation[] }
   | NewView
   | {
       readonly kind: "state";
@@ -191,9 +192,6 @@ export function takenOver(
   return { stable, batches };
 }
 
-const sizeOf = (operations: readonly Operation[]): number =>
-  operations.reduce((sum, { bytes }) => sum + DIGEST + bytes, 0);
-
 const votesIn = (change: Change): number =>
   (change.stable?.votes.length ?? 0) + change.prepared.reduce((sum, { votes }) => sum + votes.length, 0);
 
@@ -207,9 +205,11 @@ export function messageBytes(message: Message): number {
     case "prePrepare":
       return SIGNED + sizeOf(message.proposal.batch.writes);
     case "ask":
-      return SIGNED + sizeOf(message.operations);
+      return SIGNED + DIGEST * message.pending.length;
+    case "fetch":
+      return SIGNED + DIGEST * message.missing.length;
     case "change":
-      return SIGNED * (1 + votesIn(message.vote.of)) + sizeOf(message.operations);
+      return SIGNED * (1 + votesIn(message.vote.of)) + DIGEST * message.pending.length;
     case "newView":
       return newViewBytes(message);
     case "state":

@@ -6,12 +6,12 @@ import {
   accept,
   check,
   checkpoint,
+  fetchMissing,
   help,
   prePrepare,
   propose,
   save,
   settle,
-  take,
   watch,
 } from "./pbft-order.ts";
 import {
@@ -34,7 +34,7 @@ export function onTimer(node: Replica, context: Ctx): void {
   if (!node.hasAsked && !node.isChanging) {
     node.hasAsked = true;
     const done = slotOf(node.last);
-    context.broadcast({ kind: "ask", done, view: node.view, operations: node.ledger.own });
+    context.broadcast({ kind: "ask", done, view: node.view, pending: node.ledger.own });
     watch(node, context);
     return;
   }
@@ -53,7 +53,7 @@ function giveUp(node: Replica, view: number, context: Ctx): void {
   const hides = context.lies && context.random.integer(2) === 0;
   const prepared = hides ? [] : context.rules.carried([...node.prepared.values()]);
   const vote = signed<Change>({ view, stable: node.stable, prepared }, context);
-  context.broadcast({ kind: "change", vote, done: slotOf(node.last), operations: node.ledger.own });
+  context.broadcast({ kind: "change", vote, done: slotOf(node.last), pending: node.ledger.own });
   node.changes.set(context.self, vote);
   watch(node, context);
   lead(node, context);
@@ -70,12 +70,12 @@ function isValid(node: Replica, vote: Vote<Change>): boolean {
 
 export function onChange(
   node: Replica,
-  { vote, done, operations }: Extract<Message, { kind: "change" }>,
+  { vote, done, pending }: Extract<Message, { kind: "change" }>,
   from: NodeId,
   context: Ctx,
 ): void {
   check(node, 1 + vote.of.prepared.length, context);
-  take(node, operations, context);
+  fetchMissing(node, pending, from, context);
   if (!isValid(node, vote)) return;
   if (vote.of.view >= (node.changes.get(vote.by)?.of.view ?? 0)) node.changes.set(vote.by, vote);
   help(node, from, done, vote.of.view - 1, context);

@@ -14,7 +14,18 @@ import { counted, observed } from "../../simulation/own-measures.ts";
 import type { Protocol } from "../../simulation/protocol.ts";
 import { Certificates, isSigned } from "../parts/certificates.ts";
 import { amongLiars, byzantineQuorum, Ledger } from "./ledger.ts";
-import { accept, advance, check, execute, help, propose, settle, take, watch } from "./pbft-order.ts";
+import {
+  accept,
+  advance,
+  check,
+  execute,
+  fetchMissing,
+  help,
+  propose,
+  settle,
+  take,
+  watch,
+} from "./pbft-order.ts";
 import {
   type Ctx,
   type Disk,
@@ -141,8 +152,10 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
       settle(node, node.checkpoints.add(vote), from, context);
       propose(node, context);
     },
-    ask(node, { done, view, operations }, from, context) {
-      take(node, operations, context);
+    fetch: (_node, { missing }, from, context) =>
+      context.send(from, { kind: "request", operations: missing }),
+    ask(node, { done, view, pending }, from, context) {
+      fetchMissing(node, pending, from, context);
       help(node, from, done, view, context);
       propose(node, context);
     },

@@ -30,6 +30,12 @@ test("without two thirds of the votes the chain grows, and nothing becomes final
   assert.ok(stopped.messages.sentByKind.block > 0);
 });
 
+test("finality stops only if more than a third of the validators are offline", () => {
+  const network = networks.lan({ nodes: 30, rtt: 0.2 });
+  assert.ok(finalEpoch(run(6, { network, offline: 10 / 30 })) > 0);
+  assert.equal(finalEpoch(run(6, { network, offline: 11 / 30 })), 0);
+});
+
 test("a divided network finalises nothing, and goes on when it is whole again", () => {
   const half = Array.from({ length: 16 }, (_, node) => node);
   const groups = [half, half.map((node) => node + 16)];

@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../parts/certificates.ts";
-import { DIGEST, type Ledger, SIGNED, signatureSettings } from "./ledger.ts";
+import { DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "./ledger.ts";
 
 const CONFIG = "CometBFT 0.38, config/config.go, DefaultConsensusConfig";
 
@@ -30,8 +30,13 @@ export const parameters = {
   },
   gossipInterval: {
     ...{ dimension: "time", above: 0, default: 0.1 },
-    meaning: "time without progress after which a node sends its votes again",
+    meaning: "time between two checks for progress",
     source: `${CONFIG}: peer_gossip_sleep_duration`,
+  },
+  resendDelay: {
+    ...{ dimension: "time", min: 0, default: 0 },
+    meaning: "time without progress after which a node resends its votes; 0 follows the longest round trip",
+    source: "own choice: 3 round trips and disk writes; CometBFT leaves retransmission to TCP",
   },
   blockLimit: {
     ...{ dimension: "one", integer: true, min: 1, default: 10_000 },
@@ -85,16 +90,25 @@ export interface Executed {
   readonly machine: StateMachine;
 }
 
+/** Sent by a node that makes no progress. Blocks and transactions travel as digests. */
+export interface Again {
+  readonly kind: "again";
+  readonly height: number;
+  /** The sender's votes and proposals of this round and the one before. */
+  readonly said: readonly (Proposed | Ballot)[];
+  /** Transactions that the sender's clients wait for. */
+  readonly pending: readonly Operation[];
+}
+
 export type Message =
   | { readonly kind: "transactions"; readonly operations: readonly Operation[] }
   | Proposed
   | Ballot
+  | Again
   | {
-      /** From a node that has not gone on for long: all that it has said in its round. */
-      readonly kind: "again";
-      readonly height: number;
-      readonly said: readonly (Proposed | Ballot)[];
+      readonly kind: "fetch";
       readonly operations: readonly Operation[];
+      readonly proposals: readonly Proposal[];
     }
   | ({ readonly kind: "state" } & Executed);
 
@@ -149,6 +163,8 @@ export interface Replica {
   /** Whether it looks for progress now and then, and what the last look found. */
   isWatching: boolean;
   seen: string;
+  /** Checks without progress since it last resent its votes. */
+  stalls: number;
   made: number;
   unsaved: { blocks: Block[]; adopted: Executed | null };
   readonly counts: { blocks: number; rounds: number; lost: number; checked: number };
@@ -174,9 +190,6 @@ export type Ctx = Context<Settings, Message, TendermintRules>;
 
 export const proposerOf = (height: number, round: number, nodes: number): NodeId => (height + round) % nodes;
 
-const sizeOf = (operations: readonly Operation[]): number =>
-  operations.reduce((sum, { bytes }) => sum + DIGEST + bytes, 0);
-
 export function messageBytes(message: Message): number {
   switch (message.kind) {
     case "transactions":
@@ -186,10 +199,9 @@ export function messageBytes(message: Message): number {
         SIGNED * (1 + (message.proposal.polka?.votes.length ?? 0)) + sizeOf(message.proposal.block.writes)
       );
     case "again":
-      return message.said.reduce(
-        (sum, said) => sum + messageBytes(said),
-        SIGNED + sizeOf(message.operations),
-      );
+      return SIGNED * (1 + message.said.length) + DIGEST * message.pending.length;
+    case "fetch":
+      return SIGNED + DIGEST * (message.operations.length + message.proposals.length);
     default:
       return SIGNED;
   }

@@ -10,12 +10,15 @@
  * A proposal carries the prevotes of the round in which its block had a quorum, so that a node need not have heard them. A lying node
  * proposes two blocks or none, and votes for whatever it sees.
  */
-import { StateMachine } from "../../semantics/state-machine.ts";
+
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
-import { Certificates, isSigned, signed, type Vote } from "../parts/certificates.ts";
-import { amongLiars, byzantineQuorum, execute, faultsBorne, Ledger, sign } from "./ledger.ts";
+import { isSigned, signed, type Vote } from "../parts/certificates.ts";
+import { amongLiars, byzantineQuorum, faultsBorne, sign } from "./ledger.ts";
+import { boot, emptyDisk, store } from "./tendermint-disk.ts";
 import {
+  type Again,
   type Ballot,
   type Block,
   type Ctx,
@@ -23,7 +26,6 @@ import {
   type Message,
   messageBytes,
   type Phase,
-  type Progress,
   type Proposal,
   parameters,
   proposerOf,
@@ -79,7 +81,7 @@ function startRound(node: Replica, round: number, context: Ctx): void {
   if (round > 0) node.counts.lost++;
   node.waits.clear();
   for (const phase of ["prevote", "precommit"]) context.clearTimer(phase);
-  context.setTimer("propose", proposeTimeout + round * timeoutStep);
+  context.setTimer("propose", proposeTimeout + round * timeoutStep, "adaptive");
   watch(node, context);
   if (proposerOf(node.height, round, context.nodes) === context.self) propose(node, context);
   advance(node, context);
@@ -158,7 +160,11 @@ function advance(node: Replica, context: Ctx): void {
 function expect(node: Replica, phase: Phase, context: Ctx): void {
   if (node.waits.has(phase)) return;
   node.waits.add(phase);
-  context.setTimer(phase, context.settings.voteTimeout + node.round * context.settings.timeoutStep);
+  context.setTimer(
+    phase,
+    context.settings.voteTimeout + node.round * context.settings.timeoutStep,
+    "adaptive",
+  );
 }
 
 function decide(node: Replica, { block }: Proposal, context: Ctx): void {
@@ -242,14 +248,17 @@ function check(node: Replica, from: NodeId, signatures: number, context: Ctx): v
   node.counts.checked += signatures;
 }
 
-/** Without progress since the last look a node sends again what it has said, and what its clients wait for. */
+/** Resends this node's votes, and the digests of its proposals and pending transactions, if it has made no progress. */
 function gossip(node: Replica, context: Ctx): void {
   const { height, round, step, ledger, said } = node;
   node.isWatching = false;
   if (ledger.waiting.size === 0 && (step === "wait" || step === "new")) return;
   const now = `${height}/${round}/${step}`;
-  if (now === node.seen && step !== "wait") {
-    const again = { kind: "again", height, said: [...said], operations: ledger.own } as const;
+  const { gossipInterval, resendDelay } = context.settings;
+  node.stalls = now === node.seen && step !== "wait" ? node.stalls + 1 : 0;
+  if (node.stalls * gossipInterval >= adaptiveTimeout(Math.max(gossipInterval, resendDelay), context)) {
+    node.stalls = 0;
+    const again = { kind: "again", height, said: [...said], pending: ledger.own } as const;
     context.broadcast(again);
     // After a restart it has forgotten its own votes, too.
     context.send(context.self, again);
@@ -258,38 +267,19 @@ function gossip(node: Replica, context: Ctx): void {
   watch(node, context);
 }
 
-// ---- disks
-
-const BEGIN: Progress = { height: 1, round: 0, step: "new", locked: null, valid: null, said: [] };
-
-function store(disk: Disk, { blocks, adopted, ...last }: TendermintRecord): void {
-  if (adopted !== null) disk.machine = adopted.machine.copy();
-  for (const { writes } of blocks) for (const operation of writes) execute(disk.machine, operation);
-  disk.last = last;
-}
-
-function boot(context: Ctx, disk: Disk | null): Replica {
-  const { self, nodes, rules, settings } = context;
-  const ledger = new Ledger();
-  if (disk !== null) ledger.machine = disk.machine.copy();
-  const last = disk?.last ?? BEGIN;
-  const progress = rules.remembers ? last : { ...BEGIN, height: last.height };
-  if (progress.step !== "new") {
-    context.setTimer(progress.step === "wait" ? "commit" : "propose", settings.commitWait);
-    context.setTimer("gossip", settings.gossipInterval);
+/** Counts the votes of a stalled node, and fetches the blocks and transactions that it names and this node lacks. */
+function onAgain(node: Replica, { height, said, pending }: Again, from: NodeId, context: Ctx): void {
+  wake(node, context);
+  if (height < node.height && !context.lies)
+    context.send(from, { kind: "state", height: node.height, machine: node.ledger.machine.copy() });
+  const proposals: Proposal[] = [];
+  for (const message of said) {
+    if (message.kind === "vote" || from === context.self) onSaid(node, message, from, context);
+    else if (height === node.height && !node.proposals.includes(message.proposal))
+      proposals.push(message.proposal);
   }
-  return {
-    self,
-    ...{ nodes, ledger, ...progress },
-    ...{ said: [...progress.said], proposals: [], rounds: new Map(), waits: new Set() },
-    prevotes: new Certificates<Proposal>(byzantineQuorum(nodes), rules.voterOf),
-    precommits: new Certificates<object>(byzantineQuorum(nodes), rules.voterOf),
-    ...{ early: [], decided: null, isWatching: progress.step !== "new", seen: "" },
-    // So that no two blocks have one name.
-    made: disk === null ? 0 : 2 ** 20 * last.height,
-    unsaved: { blocks: [], adopted: null },
-    counts: { blocks: 0, rounds: 0, lost: 0, checked: 0 },
-  };
+  const operations = node.ledger.missing(pending);
+  if (operations.length + proposals.length > 0) context.send(from, { kind: "fetch", operations, proposals });
 }
 
 const greatest = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ height }) => height));
@@ -309,9 +299,13 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   parameters,
   ...amongLiars,
   rules: tendermintRules,
+  derive: (settings, { longestRtt, write }) => ({
+    ...settings,
+    resendDelay: settings.resendDelay || 3 * (longestRtt + write),
+  }),
   stay: ({ commitWait }) => commitWait,
   durable: {
-    empty: () => ({ last: BEGIN, machine: new StateMachine() }),
+    empty: emptyDisk,
     store: (disk, record) => store(disk, record as TendermintRecord),
   },
   boot,
@@ -349,12 +343,10 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
     },
     propose: onSaid,
     vote: onSaid,
-    again(node, { height, said, operations }, from, context) {
-      for (const operation of operations) node.ledger.hear(operation);
-      wake(node, context);
-      if (height < node.height && !context.lies)
-        context.send(from, { kind: "state", height: node.height, machine: node.ledger.machine.copy() });
-      for (const message of said) onSaid(node, message, from, context);
+    again: onAgain,
+    fetch(_node, { operations, proposals }, from, context) {
+      if (operations.length > 0) context.send(from, { kind: "transactions", operations });
+      for (const proposal of proposals) context.send(from, { kind: "propose", proposal });
     },
     state(node, { height, machine }, _from, context) {
       if (height <= node.height) return;
