@@ -31,10 +31,11 @@ import { KINDS, type Spent } from "./task.ts";
 import { timeByService } from "./time-by-service.ts";
 
 /** Without a description: a gateway that calls a database, on all nodes that there are. */
-function exampleFor(nodes: number): ServicesInput {
+function exampleFor({ nodes, longestRtt }: SystemFacts): ServicesInput {
   if (nodes < 3) return { gateway: { steps: [{ work: "1 ms" }] } };
+  const timeout = `${Math.max(200, Math.ceil(4000 * longestRtt))} ms` as const;
   return {
-    gateway: { workers: 32, steps: [{ work: "1 ms" }, { call: "database", timeout: "200 ms" }] },
+    gateway: { workers: 32, steps: [{ work: "1 ms" }, { call: "database", timeout }] },
     database: { servers: nodes - 2, workers: 4, steps: [{ work: "2 ms" }] },
   };
 }
@@ -155,7 +156,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     keys: 1,
   }),
   derive(given, facts) {
-    const text = given.services === "" ? JSON.stringify(exampleFor(facts.nodes)) : given.services;
+    const text = given.services === "" ? JSON.stringify(exampleFor(facts)) : given.services;
     return { ...given, services: withStores(text, facts) };
   },
   check(settings, nodes) {
