@@ -3,6 +3,7 @@
  *
  * Source: when is left open by Moraru et al., SOSP 2013, §4.3.3 ("if a replica suspects another has failed").
  */
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { checkpoint } from "./epaxos-memory.ts";
 import { takeOver } from "./epaxos-recovery.ts";
@@ -43,7 +44,7 @@ export function nudge(node: EPaxosNode, ctx: Ctx): void {
   // What has not left the own port is not lost; and nobody could be asked before it has.
   const isSending = isBusy(ctx.backlog(), patience);
   for (let replica = 0; replica < node.group; replica++) {
-    const wait = Math.max(patience, TIMES * node.usual[replica]);
+    const wait = Math.max(adaptiveTimeout(patience, ctx), TIMES * node.usual[replica]);
     const log = node.logs[replica];
     for (let index = node.executed[replica]; index < log.end; index++) {
       const heardOf = log.get(index) !== undefined;

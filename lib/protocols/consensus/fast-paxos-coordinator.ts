@@ -11,7 +11,7 @@ import { PATIENT } from "./fast-paxos-member.ts";
 import { mostVotes } from "./fast-paxos-rules.ts";
 import type { Ctx, FastPaxosNode, PromiseMessage, Tally, Vote, Voted } from "./fast-paxos-state.ts";
 import * as state from "./fast-paxos-state.ts";
-import { isBusy, isDue } from "./patience.ts";
+import { isBusy, isDue, leastChecks } from "./patience.ts";
 import { countVotes, except, inBoth, includes, including, just, type NodeSet, union } from "./vote-sets.ts";
 
 const { CHOSE_FAST, CHOSEN, COLLIDED, classicRound, FILLED_GAP, fastRound, idOf, newTally, TOOK_OVER } =
@@ -209,9 +209,11 @@ export function watch(node: FastPaxosNode, ctx: Ctx): void {
   ctx.barrier(); // what is said again may not have been durable enough to be said at all
   sayOpen(node, ctx);
   if (isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
+  const leastAge = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
   for (const slot of unsettled(node)) {
     const tally = tallyOf(node, slot);
-    if (isDue(tally.age++, PATIENT)) move(node, slot, tally, ctx);
+    const age = tally.age++;
+    if (age >= leastAge && isDue(age, PATIENT)) move(node, slot, tally, ctx);
   }
 }
 

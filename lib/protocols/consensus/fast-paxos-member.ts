@@ -7,7 +7,7 @@
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import type { Ctx, FastPaxosMessage, FastPaxosNode, Mine, Vote, Voted } from "./fast-paxos-state.ts";
 import * as state from "./fast-paxos-state.ts";
-import { isBusy, isDue } from "./patience.ts";
+import { isBusy, isDue, leastChecks } from "./patience.ts";
 import { countVotes } from "./vote-sets.ts";
 
 const { CAUGHT_UP, CHOSE_FAST, CHOSEN, classicRound, fastRound, idOf, isFast, REPEATED, TRIED_AGAIN } = state;
@@ -38,9 +38,10 @@ function propose(node: FastPaxosNode, operation: Operation, ctx: Ctx): void {
 /** Makes proposals again that may have been lost. */
 export function proposeAgain(node: FastPaxosNode, ctx: Ctx): void {
   if (!isOpen(node) || isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
+  const leastAge = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
   let left = AT_ONCE;
   for (const [slot, mine] of node.mine) {
-    if (!isDue(++mine.age, PATIENT) || slot < node.fastFrom || left-- === 0) continue;
+    if (!isDue(++mine.age, PATIENT) || mine.age < leastAge || slot < node.fastFrom || left-- === 0) continue;
     if (node.log.get(slot)?.round === CHOSEN) continue;
     if (mine.ballot !== node.promised) Object.assign(mine, { ballot: node.promised, votes: 0 });
     ctx.broadcast({ kind: "propose", slot, operation: mine.operation });

@@ -18,6 +18,7 @@
 
 import { DomainError } from "../../core/errors.ts";
 import { SlidingLog } from "../../core/sliding-log.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId, Protocol, SystemFacts } from "../../simulation/protocol.ts";
 import { fastPathMeasures, leaderMeasures } from "../measure-shapes.ts";
 import * as coordinator from "./fast-paxos-coordinator.ts";
@@ -216,8 +217,9 @@ export const fastPaxos: Protocol<
     election(node, ctx) {
       if (node.role === "coordinator") return;
       const waited = ctx.localTime() - node.heardAt;
-      if (waited < node.patience * ALMOST) {
-        ctx.setTimer("election", node.patience - waited);
+      const timeout = adaptiveTimeout(node.patience, ctx);
+      if (waited < timeout * ALMOST) {
+        ctx.setTimer("election", Math.min(node.patience, timeout - waited));
         return;
       }
       waitForCoordinator(node, ctx);
@@ -226,7 +228,7 @@ export const fastPaxos: Protocol<
     watch(node, ctx) {
       ctx.setTimer("watch", ctx.settings.heartbeatInterval);
       const interval = ctx.settings.heartbeatInterval;
-      const isLost = node.resends.look(node.applied, node.next, ctx.backlog(), interval);
+      const isLost = node.resends.look(node.applied, node.next, ctx, interval);
       if (node.role === "coordinator") coordinator.watch(node, ctx);
       else if (isLost && node.known > node.applied && isOpen(node))
         ctx.send(coordinatorOf(node), { kind: "learn", from: node.applied });

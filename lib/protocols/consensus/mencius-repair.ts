@@ -55,7 +55,7 @@ export function remind(node: MenciusNode, ctx: Ctx): void {
   const { resends, nextThen } = node;
   node.nextThen = node.next;
   const from = settledUntil(node);
-  if (!resends.look(from, node.next, ctx.backlog(), ctx.settings.skipDelay)) return;
+  if (!resends.look(from, node.next, ctx, ctx.settings.skipDelay)) return;
   if (node.isRefused) {
     node.isRefused = false;
     revoke(node, node.id, from, nextThen, ctx);

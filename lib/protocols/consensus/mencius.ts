@@ -16,6 +16,7 @@
 
 import { DomainError } from "../../core/errors.ts";
 import { majority } from "../../core/system.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../simulation/protocol.ts";
 import { greatestIn } from "./in-the-end.ts";
 import { choose, noteSkips, proceed, reserve, reserveInTime, suggest } from "./mencius-execution.ts";
@@ -64,7 +65,8 @@ const suspect = (node: MenciusNode, peer: number): void => {
 
 /** Counts the beats of silence: who has been silent for `suspectAfter` is suspected now, not at the next watch. */
 function listen(node: MenciusNode, ctx: Ctx): void {
-  const { skipDelay, suspectAfter } = ctx.settings;
+  const { skipDelay } = ctx.settings;
+  const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
   for (let peer = 0; peer < node.group; peer++) {
     const isHeard = peer === node.id || includes(node.heard, peer);
     node.silence[peer] = isHeard ? 0 : node.silence[peer] + 1;
@@ -147,7 +149,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       const { skipDelay, suspectAfter } = ctx.settings;
       const node = newNode(ctx.self, ctx.nodes, disk ?? durable.empty(), ctx.rules.leavesAlone(ctx.settings));
       ctx.setTimer("beat", skipDelay * ctx.random.uniform());
-      ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()));
+      ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()), "adaptive");
       // First as far as it was: others have dropped what they know it executed, and what `begin` writes must say so still.
       proceed(node, ctx);
       begin(node, ctx);
@@ -178,7 +180,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         node.heardWatched = 0;
         node.revocation = null; // what has not come to an end will not
         unblock(node, ctx);
-        ctx.setTimer("watch", ctx.settings.suspectAfter * (1 + ctx.random.uniform()));
+        ctx.setTimer("watch", ctx.settings.suspectAfter * (1 + ctx.random.uniform()), "adaptive");
       },
     },
     messages: {
@@ -243,7 +245,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         if (m.next > node.executed) node.suspected = except(node.suspected, just(from)); // it knows of what others do
         noteSkips(node, from, m.from, m.next, ctx);
         proceed(node, ctx);
-        const { skipDelay, suspectAfter } = ctx.settings;
+        const { skipDelay } = ctx.settings;
+        const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
         // It lives, and for long nobody has answered it, or it nobody: it hears nothing.
         if (missAnything(node, from, m, ctx) * skipDelay >= 2 * suspectAfter) suspect(node, from);
       },

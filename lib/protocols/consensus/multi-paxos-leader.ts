@@ -4,12 +4,14 @@
  *
  * Source: Lamport, "Paxos Made Simple", 2001, §2.2, §2.4, §3.
  */
+
 import { SlidingLog } from "../../core/sliding-log.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { applyUpTo, drop } from "./multi-paxos-learner.ts";
 import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./multi-paxos-state.ts";
 import * as state from "./multi-paxos-state.ts";
-import { Patience } from "./patience.ts";
+import { leastChecks, Patience } from "./patience.ts";
 import {
   countVotes,
   except,
@@ -267,12 +269,13 @@ function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
     node.answered = 0;
     node.answeredAt = now;
   }
-  return now - node.answeredAt >= ctx.settings.electionTimeoutMin * ALMOST;
+  return now - node.answeredAt >= adaptiveTimeout(ctx.settings.electionTimeoutMin, ctx) * ALMOST;
 }
 
 /** Who holds what, by the votes; and what may have been lost is sent again. */
 function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
   const { votes, holds, stalled } = node;
+  const leastStall = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
   let held = node.next;
   if (node.heard !== 0) {
     node.silent = except(firstNodes(ctx.nodes), union(node.heard, node.heardBefore));
@@ -287,14 +290,13 @@ function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
     held = Math.min(held, upTo);
     const promised = includes(node.promises, peer);
     stalled[peer] = upTo > before || (upTo === node.next && promised) ? 0 : stalled[peer] + 1;
-    if (peer === ctx.self || stalled[peer] < PATIENT || (promised && upTo >= node.chosen)) continue;
+    if (peer === ctx.self || stalled[peer] < leastStall || (promised && upTo >= node.chosen)) continue;
     // Its promise is missing, or it lacks what is chosen by now: its answer tells.
     ctx.send(peer, { kind: "prepare", ballot: node.promised, from: node.next });
     node.happened |= RESENT;
   }
   hold(node, Math.min(held, node.chosen), ctx);
-  if (node.resends.look(node.chosen, node.next, ctx.backlog(), ctx.settings.heartbeatInterval))
-    sendAgain(node, ctx);
+  if (node.resends.look(node.chosen, node.next, ctx, ctx.settings.heartbeatInterval)) sendAgain(node, ctx);
 }
 
 /** Open slots, to those who have not voted. Those that all have voted on only wait for one before them. */

@@ -14,6 +14,7 @@
  */
 
 import { DomainError } from "../../core/errors.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../simulation/protocol.ts";
 import { leaderMeasures } from "../measure-shapes.ts";
 import { greatestIn, leaderIn } from "./in-the-end.ts";
@@ -80,8 +81,9 @@ function isLoyal(node: MultiPaxosNode, candidate: number, ctx: Ctx): boolean {
 function election(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role === "leader") return;
   const waited = ctx.localTime() - node.heardAt;
-  if (waited < node.patience * ALMOST) {
-    ctx.setTimer("election", node.patience - waited);
+  const timeout = adaptiveTimeout(node.patience, ctx);
+  if (waited < timeout * ALMOST) {
+    ctx.setTimer("election", Math.min(node.patience, timeout - waited));
     if (node.told > node.chosen && node.chosen === node.chosenBefore && node.leader >= 0)
       ctx.send(node.leader, { kind: "learn", from: node.chosen }); // it has been behind for long
     node.chosenBefore = node.chosen;

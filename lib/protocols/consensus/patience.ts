@@ -8,6 +8,11 @@
  * Counted in looks, which whoever looks spaces by a round trip at least.
  */
 
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
+import type { Context, MessageShape } from "../../simulation/protocol.ts";
+
+type Link = Pick<Context<unknown, MessageShape>, "backlog" | "transferDelay">;
+
 /** The longest wait between two repetitions, in looks: that a link is mended is found out soon. */
 const LONGEST = 16;
 /** Of the time between two looks: what the port still needs for longer than this is worth waiting for. */
@@ -20,6 +25,15 @@ export const isBusy = (backlog: number, interval: number): boolean => backlog > 
 export function isDue(looks: number, least: number): boolean {
   const times = looks / least;
   return times >= 1 && Number.isInteger(times) && ((times & (times - 1)) === 0 || looks % LONGEST === 0);
+}
+
+/**
+ * Returns the number of checks without progress after which a message may be lost. That is `least`, or more while transfers
+ * are slow. Use it where the timer cannot be adaptive itself, because it also sends heartbeats.
+ */
+export function leastChecks(least: number, interval: number, link: Link): number {
+  const timeout = least * interval;
+  return least * (adaptiveTimeout(timeout, link) / timeout);
 }
 
 /** Patience with things that are done in order: a log's. */
@@ -38,16 +52,16 @@ export class Patience {
    *
    * @param settled all before this number is done
    * @param next the first number that nobody has asked for
-   * @param backlog seconds that the own port still needs
    * @param interval seconds between two looks
    * @returns true when what is open is to be sent again
    */
-  look(settled: number, next: number, backlog: number, interval: number): boolean {
+  look(settled: number, next: number, link: Link, interval: number): boolean {
     if (settled > this.settled || settled >= next) {
       this.settled = settled;
       this.still = 0;
       return false;
     }
-    return !isBusy(backlog, interval) && isDue(++this.still, this.least);
+    if (isBusy(link.backlog(), interval)) return false;
+    return isDue(++this.still, this.least) && this.still >= leastChecks(this.least, interval, link);
   }
 }

@@ -11,10 +11,12 @@
  * group, and answers for all when all have, or for those who have when its patience ends. By `relaySlack` it waits for all but
  * so many, and tells of these in an answer of their own. A vote that comes later is passed on alone. What gets lost with a relay the leader sends again itself, as Multi-Paxos does, to whoever has not voted.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { Plain } from "../../semantics/semantics.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../simulation/protocol.ts";
 import { checkMultiPaxos, deriveMultiPaxos, multiPaxos } from "./multi-paxos.ts";
 import type { MultiPaxosDurable } from "./multi-paxos-durable.ts";
@@ -184,8 +186,8 @@ class RelayingContext implements Ctx {
     return made;
   }
 
-  setTimer(name: string, delay: number): void {
-    this.real.setTimer(name, delay);
+  setTimer(name: string, delay: number, kind?: "adaptive"): void {
+    this.real.setTimer(name, delay, kind);
   }
   clearTimer(name: string): void {
     this.real.clearTimer(name);
@@ -222,6 +224,9 @@ class RelayingContext implements Ctx {
   backlog(): number {
     return this.real.backlog();
   }
+  transferDelay(window: number): number {
+    return this.real.transferDelay?.(window) ?? 0;
+  }
   regionOf(node: NodeId): number {
     return this.real.regionOf(node);
   }
@@ -257,7 +262,7 @@ function answer(node: PigPaxosNode, slot: number, gathered: Gathering, ctx: PigC
 
 /** Those who have not waited long enough wait on; the oldest stand first. */
 function timeout(node: PigPaxosNode, ctx: PigCtx): void {
-  const { relayTimeout } = ctx.settings;
+  const relayTimeout = adaptiveTimeout(ctx.settings.relayTimeout, ctx);
   const now = ctx.localTime();
   node.relaying = false;
   for (const [slot, gathered] of node.relayed) {

@@ -54,7 +54,7 @@ function becomeLeader(node: RaftNode, ctx: Ctx): void {
   node.leader = node.id;
   ctx.clearTimer("election");
   ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval);
-  if (ctx.settings.checkQuorum) ctx.setTimer("quorum", ctx.settings.electionTimeoutMin);
+  if (ctx.settings.checkQuorum) ctx.setTimer("quorum", ctx.settings.electionTimeoutMin, "adaptive");
   appendToOwnLog(node, lead, { term: node.term, operation: null, config: null });
   flush(node, ctx);
 }
@@ -141,7 +141,7 @@ export function checkQuorum(node: RaftNode, ctx: Ctx): void {
     return;
   }
   lead.heard = 0;
-  ctx.setTimer("quorum", ctx.settings.electionTimeoutMin);
+  ctx.setTimer("quorum", ctx.settings.electionTimeoutMin, "adaptive");
 }
 
 function list<T>(nodes: number, value: T): T[] {

@@ -34,7 +34,8 @@ export function save(node: RaftNode, from: number, entries: readonly Entry[], ct
 export function restartElectionTimer(node: RaftNode, ctx: Ctx): void {
   const { electionTimeoutMin: min, electionTimeoutMax: max, tick } = ctx.settings;
   const timeout = min + (max - min) * ctx.random.uniform();
-  ctx.setTimer("election", tick === 0 ? timeout : untilTick(node, wholeTicks(timeout, tick), tick, ctx));
+  const delay = tick === 0 ? timeout : untilTick(node, wholeTicks(timeout, tick), tick, ctx);
+  ctx.setTimer("election", delay, "adaptive");
 }
 
 export function stepDown(node: RaftNode, ctx: Ctx): void {

@@ -18,7 +18,7 @@ import {
 
 export function restartElectionTimer(ctx: Ctx): void {
   const { electionTimeoutMin: min, electionTimeoutMax: max } = ctx.settings;
-  ctx.setTimer("election", min + (max - min) * ctx.random.uniform());
+  ctx.setTimer("election", min + (max - min) * ctx.random.uniform(), "adaptive");
 }
 
 /** Ends whatever lead this node had; `leader` is whom it turns to, −1 for nobody. Reads it was asked for are dropped. */

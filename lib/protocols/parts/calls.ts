@@ -66,7 +66,7 @@ export class Calls<Message extends MessageShape> {
 
   /** Asks; in place of what was asked with the same ticket. */
   ask(ticket: number, group: Group, message: Message, ctx: Ctx<Message>): void {
-    if (this.open.size === 0) ctx.setTimer(this.timer, this.patience);
+    if (this.open.size === 0) ctx.setTimer(this.timer, this.patience, "adaptive");
     const call = { group, message, asked: group.to, looks: 0, redirects: 0, again: false };
     this.open.set(ticket, call);
     ctx.send(group.to, message);
@@ -97,7 +97,7 @@ export class Calls<Message extends MessageShape> {
   /** To be called by the timer: asks again what has waited for long. */
   look(ctx: Ctx<Message>): void {
     if (this.open.size === 0) return;
-    ctx.setTimer(this.timer, this.patience);
+    ctx.setTimer(this.timer, this.patience, "adaptive");
     if (isBusy(ctx.backlog(), this.patience)) return;
     for (const call of this.open.values()) {
       if (!isDue(++call.looks, LEAST)) continue;

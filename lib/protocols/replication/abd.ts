@@ -133,7 +133,7 @@ function askAll(pending: Pending, question: AbdMessage, ctx: Ctx): void {
 function askAgain(node: AbdNode, ctx: Ctx): void {
   const { patience, replicas } = ctx.settings;
   if (node.pending.size === 0) return;
-  ctx.setTimer("again", patience);
+  ctx.setTimer("again", patience, "adaptive");
   if (isBusy(ctx.backlog(), patience)) return;
   for (const [id, pending] of node.pending) {
     if (!isDue(++pending.looks, 2)) continue;
@@ -159,7 +159,7 @@ function answer(node: AbdNode, { operation, newest }: Pending, ctx: Ctx): void {
 function request(node: AbdNode, operation: Operation, ctx: Ctx): void {
   const { id, key, kind } = operation;
   if (node.pending.has(id)) return; // it is being asked for until there is an answer
-  if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.patience);
+  if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.patience, "adaptive");
   const question: AbdMessage = kind === "read" ? { kind: "get", id, key } : { kind: "askTag", id, key };
   const pending = { operation, question, answered: [], newest: null, agreed: true, looks: 0 };
   node.pending.set(id, pending);

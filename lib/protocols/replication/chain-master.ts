@@ -4,6 +4,7 @@
  * The paper takes servers for fail-stop, and a master that sees when one halts (van Renesse and Schneider 2004, §3). Here a server
  * halts by itself when it has not heard from the master for as long as its lease, and the master waits for longer than that.
  */
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { type Chain, type ChainNode, type Ctx, type MasterNode, NOBODY } from "./chain-state.ts";
 
@@ -58,8 +59,10 @@ export function watch(node: ChainNode, master: MasterNode, ctx: Ctx): void {
   const { settings } = ctx;
   ctx.setTimer("heartbeat", settings.heartbeatInterval);
   const now = ctx.localTime();
+  // Waiting longer than the lease is always safe.
+  const grace = adaptiveTimeout(settings.lease, ctx) - settings.lease;
   const isUp = (server: NodeId): boolean =>
-    master.fresh[server] || !ctx.rules.isHalted(now - master.heard[server], settings);
+    master.fresh[server] || !ctx.rules.isHalted(now - master.heard[server] - grace, settings);
   const load = new Array<number>(settings.servers).fill(0);
   for (const { members, joining } of node.chains) {
     for (const member of members) load[member]++;

@@ -224,7 +224,7 @@ export function look(node: ChainNode, ctx: Ctx): void {
     copy.missing = NOTHING;
     if (copy.next === NOBODY) continue;
     const { acked, last, patience, linked } = copy;
-    if (patience.look(acked + 1, last + 1, backlog, interval) || (!linked && !isBusy(backlog, interval)))
+    if (patience.look(acked + 1, last + 1, ctx, interval) || (!linked && !isBusy(backlog, interval)))
       sync(copy, ctx);
     tellCaughtUp(node, copy, ctx);
   }

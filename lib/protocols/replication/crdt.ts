@@ -154,6 +154,8 @@ function send(node: CrdtNode, to: NodeId, message: CrdtMessage, ctx: Ctx): void 
 function gossip(node: CrdtNode, ctx: Ctx): void {
   const { deltas, gossip: interval } = ctx.settings;
   ctx.setTimer("gossip", interval);
+  // The previous state is still in the send queue. Another one would only lengthen the queue.
+  if (ctx.backlog() > interval) return;
   const other = ctx.random.integer(ctx.nodes - 1);
   const to = other < ctx.self ? other : other + 1;
   const since = deltas ? (node.acknowledged.get(to) ?? -1) : -1;

@@ -7,7 +7,9 @@
  * Source: DeCandia et al., "Dynamo", SOSP 2007, §4.5 (get and put; forwarding), §4.6 (sloppy quorum: the first N healthy nodes of the preference
  * list; a hint says whom a write was meant for) and §4.8.2 (who does not answer is taken to be down by whoever asked).
  */
+
 import { LimitError } from "../../core/errors.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
 import {
   covers,
@@ -205,8 +207,9 @@ export function forward(node: DynamoNode, message: Of<"forward">, from: NodeId, 
 export function impatient(node: DynamoNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
   const now = ctx.localTime();
+  const timeout = adaptiveTimeout(patience, ctx);
   for (const [id, pending] of node.pending) {
-    if (now - pending.since < patience) continue;
+    if (now - pending.since < timeout) continue;
     if (pending.coordinator === ctx.self) askOthers(node, pending, ctx);
     else {
       node.silent.add(pending.coordinator);
@@ -216,7 +219,7 @@ export function impatient(node: DynamoNode, ctx: Ctx): void {
     // Its client has given up: it was tried once more, so that hints are left.
     if (ctx.isAwaited?.(pending.operation) === false) node.pending.delete(id);
   }
-  if (node.pending.size > 0) ctx.setTimer("impatient", patience);
+  if (node.pending.size > 0) ctx.setTimer("impatient", patience, "adaptive");
 }
 
 function askOthers(node: DynamoNode, pending: Pending, ctx: Ctx): void {

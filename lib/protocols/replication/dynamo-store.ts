@@ -141,7 +141,7 @@ function get(node: DynamoNode, { id, home, key }: Of<"get">, from: NodeId, ctx: 
 
 /** Tries to deliver what is kept for others, and asks after those that were silent. */
 function handoff(node: DynamoNode, ctx: Ctx): void {
-  ctx.setTimer("handoff", ctx.settings.handoff);
+  ctx.setTimer("handoff", ctx.settings.handoff, "adaptive");
   for (const home of new Set([...node.hints.keys(), ...node.silent]))
     if (home !== node.self)
       ctx.send(home, { kind: "handOff", cells: [...(node.hints.get(home)?.values() ?? [])] });

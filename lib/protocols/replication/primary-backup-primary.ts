@@ -27,6 +27,7 @@ export const beginLead = (node: PrimaryBackupNode, since: Position, contact: num
     since,
     held,
     contact: new Array<number>(ctx.nodes).fill(contact),
+    repairedAt: new Array<number>(ctx.nodes).fill(Number.NEGATIVE_INFINITY),
     confirmedAt: ctx.nodes === 1 ? Number.POSITIVE_INFINITY : contact,
     waiting: new Map(),
   };
@@ -37,7 +38,9 @@ export const beginLead = (node: PrimaryBackupNode, since: Position, contact: num
 };
 
 export const beat = (node: PrimaryBackupNode, { since, held }: Lead, ctx: Ctx): void => {
-  const { epoch, end } = node;
+  const { epoch } = node;
+  // Later writes still wait for the disk, and the beat would overtake them.
+  const end = held[node.id];
   const least = Math.min(...held);
   dropHeld(node, least);
   ctx.broadcast({ kind: "beat", epoch, since, end, sent: ctx.localTime(), held: least });

@@ -219,6 +219,8 @@ export interface Lead {
   readonly held: number[];
   /** By node: when the last beat was sent that it has answered. */
   readonly contact: number[];
+  /** By node, when missing writes were last resent to it. */
+  readonly repairedAt: number[];
   /** When it was surely the only primary. */
   confirmedAt: number;
   readonly waiting: Map<number, Waiting>;

@@ -13,8 +13,10 @@
  * Redis Sentinel and in MongoDB. The old primary answers nobody once its lease has run out (Gray and Cheriton, SOSP 1989).
  * Whoever holds writes that the new one lacks takes over its whole state, as Redis does (PSYNC); they are lost.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import { IdSet } from "../../core/id-set.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import { type OwnMeasure, partOf } from "../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol, SystemFacts } from "../../simulation/protocol.ts";
 import { leaderIn } from "../consensus/in-the-end.ts";
@@ -83,6 +85,12 @@ const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx):
 const trustLeft = ({ watch }: PrimaryBackupNode, now: number, { detector }: Settings): number =>
   detector === "fixed-timeout" ? Number.NEGATIVE_INFINITY : watch.until - now;
 
+/** Returns the seconds for which slow transfers still explain the primary's silence. */
+const graceLeft = ({ heardAt }: PrimaryBackupNode, now: number, ctx: Ctx): number => {
+  const timeout = adaptiveTimeout(ctx.settings.failoverTimeout, ctx);
+  return timeout > ctx.settings.failoverTimeout ? heardAt + timeout - now : Number.NEGATIVE_INFINITY;
+};
+
 /** The detector hears a beat. All that it asks of numbers is that they tell when one was sent. */
 const hearBeat = (node: PrimaryBackupNode, sent: number, ctx: Ctx): void => {
   const { settings } = ctx;
@@ -114,7 +122,7 @@ const timers: Handlers["timers"] = {
     const now = ctx.localTime();
     // Each waits a little longer than the others, so that one is promoted before the next one asks.
     const later = ctx.random.uniform() * (failoverTimeout / 2);
-    const trust = trustLeft(node, now, ctx.settings);
+    const trust = Math.max(trustLeft(node, now, ctx.settings), graceLeft(node, now, ctx));
     const isDue = node.lead === null && trust <= 0 && ctx.rules.isSilent(node, now, ctx.settings);
     if (isDue) stand(node, Math.max(node.promised, node.standing), ctx);
     const silence = failoverTimeout - (now - node.heardAt);
@@ -163,7 +171,10 @@ const messages: Handlers["messages"] = {
       advance(node, lead, ctx);
     }
     if (sent !== null && end >= lead.since.end) confirm(node, lead, from, sent, ctx);
-    if (lacks) repair(node, from, end, ctx);
+    // A beat that left before the last repair says nothing about that repair.
+    if (!lacks || sent === null || sent < lead.repairedAt[from]) return;
+    lead.repairedAt[from] = ctx.localTime();
+    repair(node, from, end, ctx);
   },
   state(node, { epoch, start, end, machine }, from, ctx) {
     if (!follow(node, epoch, from, ctx) || (node.epoch === epoch && node.end >= end)) return;

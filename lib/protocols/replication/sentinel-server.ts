@@ -1,11 +1,14 @@
 /** A server of `sentinel`: the primary answers at once and copies afterwards; a replica takes what comes. */
+
 import { StateMachine } from "../../semantics/state-machine.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { versionAt } from "./primary-backup-state.ts";
 import type { Ctx, Durable, SentinelMessage, ServerNode } from "./sentinel-state.ts";
 
 /** Seconds between two reports of a replica (Redis 7.0, src/replication.c, replicationCron). */
 const REPORT = 1;
+const NEVER = Number.NEGATIVE_INFINITY;
 const HISTORIES = 2 ** 31;
 /** Of a replica that has been sent to another primary: it has none of its data yet. */
 const NO_HISTORY = -1;
@@ -21,7 +24,12 @@ export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
     kind: "server",
     ...{ id: ctx.self, epoch, order, primary, history, offset, era },
     machine: machine.copy(),
-    reports: Array.from({ length: ctx.settings.servers }, () => ({ at: ctx.localTime(), offset: 0, due: 0 })),
+    reports: Array.from({ length: ctx.settings.servers }, () => ({
+      at: ctx.localTime(),
+      offset: 0,
+      due: 0,
+      checkedAt: NEVER,
+    })),
     ...{ answered: [], timesLed: 0, acknowledged: 0, lost: 0, copied: 0 },
   };
   if (isPrimary(node)) lead(node, disk === null ? 0 : newHistory(ctx), ctx);
@@ -40,7 +48,7 @@ function lead(node: ServerNode, history: number, ctx: Ctx): void {
   Object.assign(node, { history, era: node.epoch });
   node.timesLed++;
   const at = ctx.localTime();
-  for (const report of node.reports) Object.assign(report, { at, offset: -1, due: 0 });
+  for (const report of node.reports) Object.assign(report, { at, offset: -1, due: 0, checkedAt: NEVER });
   ctx.claim("leader", node.epoch, node.id);
 }
 
@@ -100,9 +108,15 @@ export function held(node: ServerNode, message: Said<"held">, from: NodeId, ctx:
   const { id, history, offset, era, machine, reports, answered } = node;
   const report = reports[from];
   const isHere = message.history === history;
-  const lacks = !isHere || message.offset < report.due;
-  Object.assign(report, { at: ctx.localTime(), offset: isHere ? message.offset : -1, due: offset });
-  if (lacks) ctx.send(from, { kind: "data", history, offset, era, machine: machine.copy() });
+  const now = ctx.localTime();
+  Object.assign(report, { at: now, offset: isHere ? message.offset : -1 });
+  // Redis does not resynchronize a replica whose writes are merely still in transit.
+  const timeout = adaptiveTimeout(REPORT, ctx);
+  if (timeout === REPORT || now - report.checkedAt >= timeout) {
+    if (report.offset < report.due)
+      ctx.send(from, { kind: "data", history, offset, era, machine: machine.copy() });
+    Object.assign(report, { due: offset, checkedAt: now });
+  }
   const everywhere = Math.min(...reports.filter((_, server) => server !== id).map((one) => one.offset));
   const first = answered.findIndex((one) => one.offset > everywhere);
   answered.splice(0, first < 0 ? answered.length : first);

@@ -127,8 +127,8 @@ export interface ServerNode extends Data {
   /** In which its primary was appointed, and of the last order that it has heeded. */
   epoch: number;
   order: number;
-  /** Of the primary, by server: when it last reported, how far it was, and what it must have by its next report. */
-  readonly reports: { at: number; offset: number; due: number }[];
+  /** Of the primary, by server: when it last reported, how far it was, what it must have by the next check, and the last check. */
+  readonly reports: { at: number; offset: number; due: number; checkedAt: number }[];
   /** Only for counting. */
   answered: Answered[];
   timesLed: number;

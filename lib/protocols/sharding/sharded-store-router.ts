@@ -3,6 +3,7 @@
  *
  * With a front cache it is the only door: it answers what it holds itself, one request at a time.
  */
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import { FrontCache } from "./front-cache.ts";
@@ -120,9 +121,10 @@ export class RouterNode {
   again(context: ShardContext): void {
     const { askRetry } = context.settings;
     const now = context.localTime();
+    const timeout = adaptiveTimeout(askRetry, context);
     const late: [number, Pending][] = [];
     for (const entry of this.pending) {
-      if (now - entry[1].asked < askRetry) break;
+      if (now - entry[1].asked < timeout) break;
       late.push(entry);
     }
     for (const [ticket, part] of late) {

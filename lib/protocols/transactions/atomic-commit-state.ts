@@ -295,7 +295,7 @@ export function write(node: CommitNode, record: LogRecord, forced: boolean, ctx:
 export function watch(node: CommitNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;
-  ctx.setTimer("unanswered", ctx.settings.patience);
+  ctx.setTimer("unanswered", ctx.settings.patience, "adaptive");
 }
 
 /** Fills what follows from the system. */

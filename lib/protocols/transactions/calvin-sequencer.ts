@@ -1,4 +1,5 @@
 /** Calvin's sequencer, one at every node: it gathers requests, makes them durable, and tells all servers their places. */
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { isBusy } from "../consensus/patience.ts";
 import { schedule } from "./calvin-scheduler.ts";
@@ -92,7 +93,7 @@ export function batch(node: CalvinNode, m: Said<"batch">, from: NodeId, ctx: Ctx
   inputs.done = Math.max(inputs.done, m.done);
   if (m.after > inputs.epoch) {
     const now = ctx.localTime();
-    if (now - inputs.askedAt < ctx.settings.patience) return;
+    if (now - inputs.askedAt < adaptiveTimeout(ctx.settings.patience, ctx)) return;
     inputs.askedAt = now;
     ctx.send(from, { kind: "resend", after: inputs.epoch });
   } else if (m.epoch > inputs.epoch) {
@@ -128,7 +129,7 @@ function askAgain(node: CalvinNode, ctx: Ctx): void {
 }
 
 function ask(place: number, waiting: Collector, now: number, ctx: Ctx): void {
-  if (now - waiting.since < waiting.patience) return;
+  if (now - waiting.since < adaptiveTimeout(waiting.patience, ctx)) return;
   waiting.since = now;
   waiting.patience *= 2;
   const missing = waiting.steps.filter((_, step) => waiting.reads[step] === UNREAD);

@@ -1,4 +1,5 @@
 /** Percolator's client library, which runs at the node that is asked: it keeps nothing that others could not clean up. */
+
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { isBusy } from "../consensus/patience.ts";
 import { beginNext, rest } from "./begin-again.ts";
@@ -11,7 +12,7 @@ import {
   type Said,
   watch,
 } from "./percolator-state.ts";
-import { answerClient, serverOf, stepsOf } from "./stores.ts";
+import { adaptiveTimeouts, answerClient, serverOf, stepsOf } from "./stores.ts";
 
 const NONE: readonly number[] = [];
 
@@ -84,9 +85,13 @@ function questionTo(running: Running, to: NodeId, ctx: Ctx): PercolatorMessage {
   }
 }
 
-function prewriteOf(running: Running, keys: readonly number[]): PercolatorMessage {
-  const { attempt, start, oldest, written, operation } = running;
-  const bytes = keys.length * operation.bytes;
+function prewriteOf(
+  running: Running,
+  keys: readonly number[],
+  valueBytes = running.operation.bytes,
+): PercolatorMessage {
+  const { attempt, start, oldest, written } = running;
+  const bytes = keys.length * valueBytes;
   return { kind: "prewrite", attempt, start, oldest, keys, primary: written[0], bytes };
 }
 
@@ -210,7 +215,7 @@ export const restartNext = (node: PercolatorNode, ctx: Ctx): void =>
 
 /** Asks again where an answer is long due, and gives up what takes too long. Whether the primary has committed, only it knows. */
 export function lookAtRunning(node: PercolatorNode, ctx: Ctx): void {
-  const { patience, transactionTimeout } = ctx.settings;
+  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   if (isBusy(ctx.backlog(), patience)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
@@ -220,9 +225,9 @@ export function lookAtRunning(node: PercolatorNode, ctx: Ctx): void {
       ctx.refuse(running.operation, null);
       continue;
     }
-    // Locks whose client is silent are cleaned up, and the primary one tells for all.
+    // A heartbeat keeps the primary lock from being cleaned up. The server already has the value.
     if (running.locked > 0 && running.phase !== "committing")
-      ctx.send(running.written[0], prewriteOf(running, running.writes.slice(0, 1)));
+      ctx.send(running.written[0], prewriteOf(running, running.writes.slice(0, 1), 0));
     if (now - running.moved >= patience) enterPhase(running, running.phase, running.awaiting, ctx);
   }
 }

@@ -1,4 +1,5 @@
 /** A server of Percolator's table: versions, locks beside them, and clean-up by whoever finds a lock that nobody tends. */
+
 import type { NodeId } from "../../simulation/protocol.ts";
 import {
   type Ctx,
@@ -13,6 +14,7 @@ import {
   WINDOW,
   watch,
 } from "./percolator-state.ts";
+import { adaptiveTimeouts } from "./stores.ts";
 
 function write(node: PercolatorNode, record: PercolatorRecord, ctx: Ctx): void {
   enter(node.log, record);
@@ -209,7 +211,11 @@ export function inquire(
     return;
   }
   const since = node.since.get(attempt) ?? Number.NEGATIVE_INFINITY;
-  if (node.storing.has(attempt) || ctx.localTime() - since < ctx.settings.lockLife) return;
+  if (
+    node.storing.has(attempt) ||
+    ctx.localTime() - since < ctx.settings.lockLife * adaptiveTimeouts(ctx).factor
+  )
+    return;
   rollback(node, { kind: "rollback", attempt, start }, from, ctx);
   ctx.barrier();
   ctx.send(from, { kind: "rollback", attempt, start });
@@ -219,7 +225,7 @@ export function inquire(
 export function lookAtLocks(node: PercolatorNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [attempt, since] of [...node.since]) {
-    if (now - since < ctx.settings.lockLife) continue;
+    if (now - since < ctx.settings.lockLife * adaptiveTimeouts(ctx).factor) continue;
     const { primary, start } = node.log.prewrites.get(attempt) as Prewrite;
     ctx.send(primary, { kind: "inquire", attempt, start });
   }

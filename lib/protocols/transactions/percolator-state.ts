@@ -305,7 +305,7 @@ export interface PercolatorNode {
 export function watch(node: PercolatorNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;
-  ctx.setTimer("look", ctx.settings.patience);
+  ctx.setTimer("look", ctx.settings.patience, "adaptive");
 }
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {

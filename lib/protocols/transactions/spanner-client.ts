@@ -1,4 +1,5 @@
 /** Spanner's client library, which runs at the node that is asked: it reads from the groups' leaders, and asks them to commit. */
+
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { beginNext, rest } from "./begin-again.ts";
 import {
@@ -13,7 +14,7 @@ import {
   UNLOCKED,
   watch,
 } from "./spanner-state.ts";
-import { answerClient, stepsOf } from "./stores.ts";
+import { adaptiveTimeouts, answerClient, stepsOf } from "./stores.ts";
 
 export function request(node: SpannerNode, operation: Operation, ctx: Ctx): void {
   const running: Running = {
@@ -210,7 +211,8 @@ export function inquire(node: SpannerNode, m: Said<"inquire">, from: NodeId, ctx
 /** Gives up what does not get its locks, and what nobody can tell the outcome of. */
 export function lookAtRunning(node: SpannerNode, ctx: Ctx): void {
   const now = ctx.localTime();
-  const { transactionTimeout, leaderLease } = ctx.settings;
+  const { transactionTimeout } = adaptiveTimeouts(ctx);
+  const { leaderLease } = ctx.settings;
   for (const running of [...node.running.values()]) {
     if (running.phase === "committing") {
       // A new leader may have to wait for the end of another's lease.

@@ -1,4 +1,5 @@
 /** A group's leader: it locks keys for transactions, promises to commit, and decides for those whose first group it is. */
+
 import type { NodeId } from "../../simulation/protocol.ts";
 import { slotOf } from "./begin-again.ts";
 import { enter, leadershipBy } from "./spanner-leader.ts";
@@ -18,6 +19,7 @@ import {
   type Visitor,
 } from "./spanner-state.ts";
 import { acknowledge, refuse, visitorOf, wound } from "./spanner-visitors.ts";
+import { adaptiveTimeouts } from "./stores.ts";
 
 /** Locks a key for what is asked, or lets it wait: the older goes first, and the younger in its way must abort (§4.2.1). */
 function lock(
@@ -363,7 +365,7 @@ const GATHERING = 4;
 /** Asks what has become of those that nothing was heard of, and gives up those whose other groups do not promise. */
 export function lookAtVisitors(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
   const now = ctx.localTime();
-  const { patience, transactionTimeout } = ctx.settings;
+  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   const earliest = timeAt(node, ctx)?.earliest ?? 0;
   // Those who read have given up by then.
   for (const [call, { m }] of tenure.reads)

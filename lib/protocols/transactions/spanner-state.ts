@@ -257,7 +257,7 @@ export function askGroup(node: SpannerNode, question: Question, ctx: Ctx): numbe
 export function watch(node: SpannerNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;
-  ctx.setTimer("look", ctx.settings.patience);
+  ctx.setTimer("look", ctx.settings.patience, "adaptive");
 }
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {

@@ -13,6 +13,7 @@
  * that are written alone with the commit (`writeLocks`). The last node is the time server.
  */
 
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import { perOther } from "../../simulation/own-measures.ts";
 import { erased, type Protocol, type SystemFacts } from "../../simulation/protocol.ts";
 import { clockMeasures } from "../../simulation/timed/clock-judge.ts";
@@ -96,7 +97,9 @@ function look(node: SpannerNode, ctx: Ctx): void {
   let isBusy = node.running.size > 0;
   for (const tenure of node.tenures.values()) {
     // Whoever does not hear of its own log may not lead it any more.
-    const isSilent = tenure.unanswered > 0 && ctx.localTime() - tenure.moved >= 2 * ctx.settings.patience;
+    const isSilent =
+      tenure.unanswered > 0 &&
+      ctx.localTime() - tenure.moved >= 2 * adaptiveTimeout(ctx.settings.patience, ctx);
     if (isSilent) stepDown(node, tenure);
     else server.lookAtVisitors(node, tenure, ctx);
     isBusy ||= tenure.visitors.size + tenure.unanswered > 0;

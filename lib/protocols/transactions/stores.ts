@@ -1,6 +1,8 @@
 /** What stores of transactions have in common: where keys are kept, what clients ask for, and how they are answered. */
+
 import { DomainError } from "../../core/errors.ts";
 import type { Step } from "../../semantics/transaction.ts";
+import { lengthenedTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, MessageShape, NodeId, Operation, SystemFacts } from "../../simulation/protocol.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
 
@@ -60,4 +62,17 @@ export function answerClient(
 ): void {
   if (operation.call !== undefined) ctx.reply(operation, operation.id, 0, { saw, wrote: attempt });
   else ctx.reply(operation, operation.kind === "read" ? Math.floor(saw[0]) : operation.id);
+}
+
+/**
+ * Returns a store's timeouts, all lengthened by the same `factor` while transfers are slow. A transaction spans many
+ * requests, so its timeout must grow with that of a single request.
+ */
+export function adaptiveTimeouts(context: {
+  readonly settings: { readonly patience: number; readonly transactionTimeout: number };
+  transferDelay?(window: number): number;
+}): { readonly factor: number; readonly patience: number; readonly transactionTimeout: number } {
+  const { patience, transactionTimeout } = context.settings;
+  const factor = lengthenedTimeout(patience, context.transferDelay?.(transactionTimeout) ?? 0) / patience;
+  return { factor, patience: factor * patience, transactionTimeout: factor * transactionTimeout };
 }

@@ -1,8 +1,9 @@
 /** A transaction's coordinator, the node that its client asks: it goes from key to key, and then commits at all servers or at none. */
+
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import { isBusy } from "../consensus/patience.ts";
 import { beginNext, rest } from "./begin-again.ts";
-import { answerClient, serverOf, stepsOf } from "./stores.ts";
+import { adaptiveTimeouts, answerClient, serverOf, stepsOf } from "./stores.ts";
 import {
   type Ctx,
   force,
@@ -215,7 +216,7 @@ export function probe(node: StoreNode, { attempt, path }: Said<"probe">, _from: 
 
 /** Asks again where an answer is long due. */
 export function lookAtRunning(node: StoreNode, ctx: Ctx): void {
-  const { patience, transactionTimeout } = ctx.settings;
+  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   if (isBusy(ctx.backlog(), patience)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {

@@ -243,7 +243,7 @@ export function force(node: StoreNode, record: StoreRecord, ctx: Ctx): void {
 export function watch(node: StoreNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;
-  ctx.setTimer("look", ctx.settings.patience);
+  ctx.setTimer("look", ctx.settings.patience, "adaptive");
 }
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {
