@@ -24,7 +24,6 @@ import { networkOf } from "./run-network.ts";
 import { type SmallMessages, smallMessages } from "./small-messages.ts";
 import { TimerTable } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
-import { TransferDelays } from "./transfer-delays.ts";
 
 /**
  * How often invariants are asked of all nodes, in events; of more nodes than these once for as many events as there are nodes,
@@ -102,7 +101,6 @@ export abstract class EngineBase {
   protected readonly queue = new EventQueue();
   protected readonly slots = new slotColumns.EventSlots();
   protected readonly timers: TimerTable;
-  protected readonly transfers: TransferDelays;
   protected readonly whenFired: readonly AnyProtocol["timers"][string][];
   readonly cores: Cores | null;
   readonly cpuFree: Float64Array;
@@ -172,7 +170,6 @@ export abstract class EngineBase {
     this.ownDispatcher = new Dispatcher(protocol);
     const timers = timersOf(protocol, system.settings);
     this.timers = new TimerTable(this.nodes, Object.keys(timers));
-    this.transfers = new TransferDelays(this.nodes, this.timers.names.length);
     this.whenFired = Object.values(timers);
     this.rules = protocol.rules;
     this.coresPerNode = system.cpu.cores;

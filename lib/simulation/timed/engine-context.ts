@@ -16,12 +16,15 @@ import { EngineBase, type Settings } from "./engine-base.ts";
 import * as slotColumns from "./event-slots.ts";
 import { OK } from "./history.ts";
 import type { Tracer } from "./tracer.ts";
+import { TransferDelays } from "./transfer-delays.ts";
 
 // Copies: the compiler folds constants of this module, but reads an imported binding each time.
 const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slotColumns;
 
 /** The engine as handlers use it. */
 export abstract class EngineContext extends EngineBase implements Context<Settings, MessageShape> {
+  protected readonly transfers = new TransferDelays(this.nodes, this.timers.names.length);
+
   readonly oracle = createOracle({
     time: () => this.now,
     status: (node) => this.statusOf(node),

@@ -7,7 +7,6 @@
  * what it sends is stamped with that clock. That needs no event of its own and gives the same times as a queue with
  * events (a test holds the two together). With several cores, jobs queue and finish by events (`Cores`).
  */
-
 import type { MessageShape, Operation } from "../protocol.ts";
 import type { Cores } from "./cores.ts";
 import type { Disk, Held } from "./disk.ts";
