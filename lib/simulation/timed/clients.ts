@@ -165,6 +165,11 @@ export class Clients {
     return this.operationAt[operation.handle] === operation;
   }
 
+  /** Whether the operation's client has timed out by `time`. */
+  isLate(operation: Operation, time: number): boolean {
+    return time - this.invoked[operation.handle] > this.source.patience(this.placeOf(operation));
+  }
+
   /** The number under which the answer to a call travels. */
   keepAnswer(operation: Operation, answer: Plain): number {
     return this.isOpen(operation) ? this.answers.keep(operation, answer) : 0;

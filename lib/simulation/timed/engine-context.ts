@@ -301,6 +301,8 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
     if (clients.places[place].colocated === this.self) {
+      // A booked handler runs ahead of the event queue, in which the client's timeout may come first.
+      if (clients.timeout < Number.POSITIVE_INFINITY && clients.isLate(operation, this.clock)) return;
       const trace = this.tracer?.message(this.clock, 0, 0, 0, true) ?? -1;
       this.endOperation(operation, this.clock, OK, value, commit, trace);
       return;
