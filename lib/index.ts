@@ -368,7 +368,7 @@ export type { SensitivityAnswer, TornadoOptions } from "./study/sensitivity/answ
 export type { ParameterEffect, RangeEnd } from "./study/sensitivity/effects.ts";
 export type { UncertainRange } from "./study/sensitivity/ranges.ts";
 export type { SensitivityOptions } from "./study/sensitivity/sensitivity.ts";
-export type { SizingAnswer, SizingCost, TriedCandidate } from "./study/sizing/answer.ts";
+export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from "./study/sizing/answer.ts";
 export type { Range } from "./study/sizing/candidates.ts";
 export type { FormulaAnswer } from "./study/sizing/formula.ts";
 export type { Targets } from "./study/sizing/requirements.ts";

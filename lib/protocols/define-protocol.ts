@@ -132,7 +132,16 @@ const CALLED = [
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
   ...(["leastUtilisation", "liars", "nagle", "isBilled"] as const),
-  ...(["demands", "callsPerRequest", "resources", "nodeClass"] as const),
+  ...([
+    "demands",
+    "callsPerRequest",
+    "resources",
+    "nodeClass",
+    "beatsServiceTime",
+    "noticesCrash",
+    "hardware",
+    "stay",
+  ] as const),
 ] as const;
 const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
 const KEYS = [

@@ -9,6 +9,8 @@ export interface OfferedLoad extends ServedLoad {
   readonly rate: number;
   /** Absent if all keys are equally likely. */
   readonly popularity?: PopularitySpec;
+  /** Lower bound on the fraction of the requests that go to the most popular key. */
+  readonly hottestKey: number;
   /** Mean payload of a request, in bytes. */
   readonly payload: number;
   /** Nodes that crash and never restart. */
@@ -47,6 +49,10 @@ export interface Capacity<Settings, Node> {
   readonly demands?: (settings: Settings, load: OfferedLoad) => readonly Demand[];
   /** Minimum number of calls to other nodes that the client's node makes per request. Defaults to 0. */
   readonly callsPerRequest?: (settings: Settings) => number;
+  /** Whether a request can finish sooner than the service time that it `brings`, as with retries or hedges. */
+  readonly beatsServiceTime?: (settings: Settings) => boolean;
+  /** Names the hardware that the settings describe, if they come from measurements of one. Prices do not change it. */
+  readonly hardware?: (settings: Settings) => string | null;
   /** Lists the resources of a node other than its CPU, links, and disk. `now` is in seconds. */
   resources?(node: Node, now: number): readonly ResourceState[];
   /**

@@ -16,6 +16,11 @@ export interface Settling<Settings> {
     settings: Settings,
     load: { readonly rate: number; readonly keys: number; readonly popularity?: PopularitySpec | undefined },
   ) => readonly { readonly warmUp: number; readonly cycle: number }[];
+  /**
+   * Seconds until the system has noticed a node that is down from the start, and works around it. Sizing measures
+   * only after that. Defaults to 1.5 times the longest time setting.
+   */
+  readonly noticesCrash?: (settings: Settings) => number;
   /** How the system follows its load, as an autoscaler does. */
   readonly adapts?: {
     /** Seconds until it has followed; 0 if these settings have it stay as it is. */

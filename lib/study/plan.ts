@@ -17,6 +17,7 @@ import { IdleError } from "./idle-machines.ts";
 import { LEAST_STEADY, MOST_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import { pointText } from "./own-function.ts";
 import { type PointShape, type PointValue, pointKey, valuesOfParameter } from "./points.ts";
+import { isPermanent } from "./requests.ts";
 
 /** One point, ready to run. */
 export interface PointPlan {
@@ -50,6 +51,8 @@ export const LEAST_OPERATIONS = 5000;
 const LEAST_WARM_UP = 1000;
 /** Of several queues side by side each is to have forgotten that it was empty; where that takes longer, runs are lengthened. */
 const WARM_UP_A_QUEUE = 50;
+/** The longest default warm-up for an autoscaler, in requests. */
+const MOST_FOR_SCALING = 200_000;
 
 /** Plans all points, one step each; every system and load is built and checked here, before anything runs. */
 export function* planPoints(
@@ -209,7 +212,7 @@ export function defaultLengths(
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
   if (arrivals.process === "schedule")
     return { warmUp: 0, operations: Math.ceil(new LoadSchedule(arrivals).whole) };
-  const { stay, fills } = protocolNamed(system.protocol);
+  const { stay } = protocolNamed(system.protocol);
   if (arrivals.process === "closed") {
     warmUp = Math.max(warmUp, 4 * arrivals.clients);
     operations = Math.max(operations, 20 * arrivals.clients);
@@ -220,21 +223,41 @@ export function defaultLengths(
     warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);
     operations = Math.max(operations, 5 * inFlight, 20 * burst, 20 * users);
   }
-  const rate = arrivals.process === "closed" ? Number.POSITIVE_INFINITY : arrivals.rate;
-  for (const fill of fills?.(system.settings, {
-    rate,
-    keys: workload.keys,
-    popularity: workload.popularity,
-  }) ?? [])
-    [warmUp, operations] = [Math.max(warmUp, fill.warmUp), Math.max(operations, fill.cycle)];
+  const { caches, autoscaler } = startUpOf(system, workload);
+  // A longer warm-up would swallow scheduled faults. The diagnosis warns if the autoscaler needs too long.
+  const scaling = (system.faults ?? []).every(isPermanent) && autoscaler <= MOST_FOR_SCALING ? autoscaler : 0;
+  warmUp = Math.max(warmUp, caches.warmUp, scaling);
+  operations = Math.max(operations, caches.cycle, scaling);
   for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
   warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_A_QUEUE * queuesOf(system)));
   return { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
 }
 
+/** Requests that a system needs to leave its initial state. */
+interface StartUp {
+  /** To fill the caches, and for one cycle in which their entries expire. */
+  readonly caches: { readonly warmUp: number; readonly cycle: number };
+  /** For the autoscaler to follow the load. It is 0 for a closed load, whose rate is not known. */
+  readonly autoscaler: number;
+}
+
+export function startUpOf(
+  { protocol, settings }: SystemSpec,
+  { arrivals, keys, popularity }: WorkloadSpec,
+): StartUp {
+  const { fills, adapts } = protocolNamed(protocol);
+  const rate = arrivals.process === "closed" ? Number.POSITIVE_INFINITY : arrivals.rate;
+  const caches = fills?.(settings, { rate, keys, popularity }) ?? [];
+  const longest = (part: "warmUp" | "cycle"): number => Math.max(0, ...caches.map((cache) => cache[part]));
+  return {
+    caches: { warmUp: longest("warmUp"), cycle: longest("cycle") },
+    autoscaler: Number.isFinite(rate) ? rate * (adapts?.seconds(settings) ?? 0) : 0,
+  };
+}
+
 /**
  * Virtual seconds that a replication may take: twice as long as its operations take to arrive, and five longest
- * round trips. What has not ended by then waits in a queue that grows: under overload a run would otherwise go on,
+ * round trips and service times. What has not ended by then waits in a queue that grows: under overload a run would otherwise go on,
  * with ever more arrivals, until the last measured operation has been served. A closed load cannot overload.
  */
 export function longestRun(
@@ -249,9 +272,9 @@ export function longestRun(
   const arrivalTime =
     arrivals.process === "schedule" ? new LoadSchedule(arrivals).timeOf(most) : most / arrivals.rate;
   const bursts = arrivals.process === "on-off" ? 10 * (arrivals.onMean + arrivals.offMean) : 0;
-  return (
-    2 * arrivalTime + bursts + backlogOf(system, workload, count) + 5 * longestRtt(system.network, "sites")
-  );
+  const stay = protocolNamed(system.protocol).stay?.(system.settings) ?? 0;
+  const slowest = 5 * (longestRtt(system.network, "sites") + stay);
+  return 2 * arrivalTime + bursts + backlogOf(system, workload, count) + slowest;
 }
 
 /** Seconds in which a record's requests are worked off after the last arrival, with much to spare; 0 for other loads. */

@@ -1,6 +1,7 @@
 /** Turns measured usage into a bill. Studies, sizing, and days all bill through `billOf`. */
 import { HOURS_A_MONTH, type PriceSpec } from "../core/prices.ts";
 import type { NodeId, SystemSpec } from "../core/system.ts";
+import type { Warning } from "../core/warning.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { RunResult } from "../simulation/timed/run.ts";
 import type { COSTS } from "./estimation/measures.ts";
@@ -102,4 +103,12 @@ export function billingSentence(system: SystemSpec, serversInUse = Number.NaN): 
   if (prices.request !== undefined)
     billed.push(`requests at $${rounded(prices.request * 1e6, 6)} per million`);
   return `Billed: ${listed(billed)}${free.length === 0 ? "" : `, but not ${free.join(" or ")}`}.`;
+}
+
+/** Warns if a price is applied to a system whose speed was measured on particular hardware. */
+export function hardwareWarnings({ prices, protocol, settings }: SystemSpec): Warning[] {
+  const hardware = prices === undefined ? null : (protocolNamed(protocol).hardware?.(settings) ?? null);
+  if (hardware === null) return [];
+  const message = `each server is simulated as ${hardware}, whichever machine is priced`;
+  return [{ kind: "assumption", message }];
 }

@@ -87,7 +87,8 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
     [
       "",
       "{ answer: { PARAMETER }, confidence, cost, formula: { model, title, value, note, ignores: [] }, text, reasons: [], " +
-        "tried: [{ point: { PARAMETER }, scenario, meets, doubt, state, operations, measured: { MEASURE: { mean, low, high } } }], seed }",
+        `scenarios: [{ scenario, crashed: [], needs, added: [], measured }], ${WARNINGS}, ` +
+        `tried: [{ point: { PARAMETER }, scenario, meets, doubt, state, operations, lost, ${BOTTLENECK}, measured: { MEASURE: { mean, low, high } } }], seed }`,
     ],
   ],
   sensitivity: [

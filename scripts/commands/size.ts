@@ -71,7 +71,10 @@ export async function size(terminal: Terminal, given: string, asked: SizeFlags):
   });
   progress.end();
   if (flags.json) terminal.out(`${JSON.stringify(jsonOf(answer, first.seed), null, 2)}\n`);
-  else terminal.out(`${answer.headline}\n${answer.reasons.map((reason) => `  ${reason}\n`).join("")}`);
+  else {
+    const table = answer.scenarios.length > 1 ? `\n${answer.table()}\n` : "";
+    terminal.out(`${answer.headline}\n${answer.reasons.map((reason) => `  ${reason}\n`).join("")}${table}`);
+  }
   return answer.answer === null ? 1 : 0;
 }
 
@@ -106,7 +109,7 @@ function inputsOf(
 }
 
 function jsonOf(answer: SizingAnswer, seed: number): object {
-  const { headline, reasons, tried, formula, confidence } = answer;
+  const { headline, reasons, scenarios, warnings, tried, formula, confidence } = answer;
   return {
     answer: answer.answer,
     confidence,
@@ -114,6 +117,8 @@ function jsonOf(answer: SizingAnswer, seed: number): object {
     formula,
     text: headline,
     reasons,
+    scenarios,
+    warnings,
     tried,
     seed,
   };

@@ -264,6 +264,7 @@ export const blockStore: Protocol<
       ...{ dimension: "one", title: "blocks without a copy" },
       meaning: "blocks that the death of a node left without any copy, until one comes back",
       of: total("lost"),
+      isLoss: true,
     },
     restored: {
       ...{ dimension: "one", title: "copies made again" },

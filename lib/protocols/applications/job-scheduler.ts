@@ -199,9 +199,12 @@ export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, obje
   timerSets: ({ slots }) => slots,
   derive,
   check,
-  leastUtilisation: (settings, { rates }) =>
-    (rates.reduce((all, rate) => all + rate, 0) * workOf(settings)) /
-    (settings.slots * Math.max(1, rates.length - 1)),
+  demands: (settings, { rate, rates, down }) => {
+    const slots = settings.slots * Math.max(1, rates.length - 1 - down.filter((node) => node > 0).length);
+    return [
+      { resource: "pool of task slots", utilization: (rate * workOf(settings)) / slots, isConstant: true },
+    ];
+  },
   boot: (context) => (context.self === 0 ? new JobMaster(context) : new JobWorker(context)),
   ready: () => true,
   request(node, operation, context) {

@@ -11,6 +11,7 @@
  * Followers fetch, and their next fetch acknowledges. A batch is committed once every in-sync replica has it: a maximum, not a
  * majority. With a disk in the system, brokers flush each batch; Kafka leaves that to the operating system, as a system without a disk.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import { type Counts, counted, type OwnMeasure, observed } from "../../simulation/own-measures.ts";
 import type { Protocol, SystemFacts } from "../../simulation/protocol.ts";
@@ -40,6 +41,7 @@ import {
   watch,
   watchInterval,
 } from "./log-controller.ts";
+import { consumerDemand } from "./log-demands.ts";
 import { onCommit, onJoined } from "./log-group.ts";
 import { newOutbox, onMissing, onProduced, request, resend, ship } from "./log-producer.ts";
 import { logRules } from "./log-rules.ts";
@@ -242,6 +244,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   lostRecords: {
     dimension: "one",
     title: "lost records",
+    isLoss: true,
     meaning: "fraction of the records confirmed to clients that no consumer can ever read",
     of: counted.part("lost", "confirmed"),
   },
@@ -285,6 +288,7 @@ export const log: Handlers = {
   asksOnce: true,
   derive,
   check,
+  demands: consumerDemand,
   durable: {
     empty: () => new Map(),
     store: (disk, record) => store(disk, record as LogRecord),

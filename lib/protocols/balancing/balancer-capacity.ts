@@ -33,7 +33,7 @@ function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedL
 }
 
 export const balancerCapacity: Capacity<BalancerSettings, DispatcherNode | ServerNode> &
-  Pick<Settling<BalancerSettings>, "stay"> = {
+  Pick<Settling<BalancerSettings>, "stay" | "noticesCrash"> = {
   demands: serverDemand,
   callsPerRequest: ({ fanOut, inFlightLimit }) => (inFlightLimit > 0 ? 0 : fanOut),
   resources: (node) =>
@@ -44,5 +44,9 @@ export const balancerCapacity: Capacity<BalancerSettings, DispatcherNode | Serve
     const speed = server >= fastServers ? "" : fastSpeed > 1 ? "fast " : "slow ";
     return `${scaleFrom > 0 && server >= scaleFrom ? "spare " : ""}${speed}server`;
   },
+  beatsServiceTime: ({ hedgeDelay, tied, retries, fastServers }) =>
+    hedgeDelay > 0 || tied || retries > 0 || fastServers > 0,
+  // A server's first health check decides alone.
+  noticesCrash: ({ checkInterval }) => 2 * checkInterval,
   stay: (settings) => stayOf(serviceOf(settings)),
 };

@@ -37,7 +37,7 @@ import {
   parameters,
   type Said,
 } from "./lock-service-state.ts";
-import { lockUse } from "./lock-use.ts";
+import { lockDemand } from "./lock-use.ts";
 
 type Fences = Map<number, number>;
 
@@ -89,7 +89,7 @@ const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
   answers: "none",
   asksOnce: true,
   commits: false,
-  leastUtilisation: lockUse,
+  demands: lockDemand,
   derive,
   check,
   durable: {

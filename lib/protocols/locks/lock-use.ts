@@ -1,8 +1,13 @@
-/** How busy a load keeps locks, which one holder at a time has for a known time. */
-import type { ServedLoad } from "../../simulation/protocol.ts";
+/** A lower bound on the demand for locks, which one holder at a time keeps for a known time. */
+import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 
-/** Share of the time that a lock is held, or that a node works under one, at least: each node makes one visit at a time. */
-export function lockUse({ hold }: { readonly hold: number }, { rates, keys }: ServedLoad): number {
-  const all = rates.reduce((sum, rate) => sum + rate, 0);
-  return hold * Math.max(all / keys, ...rates);
+/** A lock has one holder at a time, and a node holds one lock at a time. */
+export function lockDemand(
+  { hold }: { readonly hold: number },
+  { rate, rates, keys }: OfferedLoad,
+): Demand[] {
+  return [
+    { resource: keys === 1 ? "lock" : "busiest lock", utilization: (hold * rate) / keys, isConstant: true },
+    { resource: "busiest lock holder", utilization: hold * Math.max(...rates), isConstant: true },
+  ];
 }

@@ -14,7 +14,7 @@
 import { counted } from "../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../simulation/protocol.ts";
 import { overdue } from "../overdue.ts";
-import { lockUse } from "./lock-use.ts";
+import { lockDemand } from "./lock-use.ts";
 import { central, lamport, maekawa, ricartAgrawala } from "./mutex-consent.ts";
 import { look, missing, take } from "./mutex-letters.ts";
 import {
@@ -105,7 +105,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, Mutex
   answers: "none",
   asksOnce: true,
   commits: false,
-  leastUtilisation: (settings, load) => lockUse(settings, { ...load, keys: 1 }),
+  demands: (settings, load) => lockDemand(settings, { ...load, keys: 1 }),
   derive,
   boot,
   ready: () => true,

@@ -19,7 +19,7 @@ import { atLeastOnePer } from "../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { lockMeasures } from "../measure-shapes.ts";
 import { Calls, Group } from "../parts/calls.ts";
-import { lockUse } from "./lock-use.ts";
+import { lockDemand } from "./lock-use.ts";
 import { acquired, attempt, begin, seen, used, work, write } from "./redlock-client.ts";
 import {
   type Ctx,
@@ -108,7 +108,7 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
   answers: "none",
   asksOnce: true,
   commits: false,
-  leastUtilisation: lockUse,
+  demands: lockDemand,
   derive,
   check,
   durable: {

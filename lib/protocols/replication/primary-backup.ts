@@ -293,6 +293,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   lostWrites: {
     dimension: "one",
     title: "lost writes",
+    isLoss: true,
     meaning:
       "share of the acknowledged writes that a failover has lost, counted when the old primary follows the new one",
     of: partOf("lost", "acknowledged"),

@@ -200,6 +200,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
     lostWrites: {
       dimension: "one",
       title: "lost writes",
+      isLoss: true,
       meaning:
         "share of the acknowledged writes that a failover has lost, counted when the old primary follows the new one",
       of: partOf("lost", "acknowledged"),

@@ -84,6 +84,8 @@ const parameters = {
   headerBytes: headerBytesSetting,
 } as const;
 
+const STEP_TIMES = ["stepBase", "stepRequest", "stepContext", "promptToken"] as const;
+
 export type LlmSettings = ValuesOf<typeof parameters>;
 export type LlmMessage =
   | { readonly kind: "ask"; readonly request: LlmRequest }
@@ -179,6 +181,10 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   // An answer of six times the mean length, by steps of twice their least time.
   stay: ({ answer, stepBase }) => 12 * distributionFrom(answer).mean * stepBase,
   demands: gpuDemand,
+  hardware: (settings) =>
+    STEP_TIMES.some((name) => settings[name] === parameters[name].default)
+      ? "one RTX PRO 6000 running Llama-3.1-8B"
+      : null,
   callsPerRequest: () => 1,
   resources: (node) =>
     node.role === "server" ? [{ name: "GPU", waiting: node.waiting.length, batches: true }] : [],

@@ -71,6 +71,17 @@ interface Site {
   /** Connections in use, and attempts that wait for one. */
   open: number;
   readonly waiting: Fifo<AttemptRef>;
+  /** Connection-seconds used up to the time `since`. */
+  held: number;
+  since: number;
+}
+
+const heldBy = ({ held, open, since }: Site, now: number): number => held + open * (now - since);
+
+function changeOpen(site: Site, change: number, now: number): void {
+  site.held = heldBy(site, now);
+  site.since = now;
+  site.open += change;
 }
 
 /** The ticket of a message that needs no reply. */
@@ -103,12 +114,26 @@ export class ServiceCalls {
       const picker = pickers.get(call.to) ?? new ServerPicker(calleeOf(call.to), context);
       pickers.set(call.to, picker);
       const breaker = new CircuitBreaker(call);
-      this.sites.set(call.id, { picker, breaker, tokens: MOST_TOKENS, open: 0, waiting: new Fifo() });
+      this.sites.set(call.id, {
+        picker,
+        breaker,
+        tokens: MOST_TOKENS,
+        open: 0,
+        waiting: new Fifo(),
+        held: 0,
+        since: 0,
+      });
     }
   }
 
   get length(): number {
     return this.pending.size;
+  }
+
+  /** The busy seconds and the queue of a call's connection pool. */
+  poolOf(call: ServiceCall, now: number): { readonly busy: number; readonly waiting: number } {
+    const site = this.sites.get(call.id) as Site;
+    return { busy: heldBy(site, now) / call.pool, waiting: site.waiting.length };
   }
 
   begin(task: Task, call: ServiceCall, context: ServicesContext): void {
@@ -209,7 +234,7 @@ export class ServiceCalls {
   private dispatch(under: CallUnderWay, server: NodeId, context: ServicesContext): number {
     const { call, task, site } = under;
     const ticket = this.nextTicket++;
-    site.open++;
+    changeOpen(site, 1, context.localTime());
     under.server = server;
     this.counts.attempts++;
     this.pending.set(ticket, under);
@@ -230,7 +255,7 @@ export class ServiceCalls {
     this.pending.delete(ticket);
     if (ticket === under.ticket) under.ticket = under.hedge;
     under.hedge = -1;
-    site.open--;
+    changeOpen(site, -1, context.localTime());
     while (site.waiting.length > 0 && site.open < call.pool) {
       const next = site.waiting.shift();
       if (next.under.epoch === next.epoch) this.send(next.under, context);

@@ -40,7 +40,8 @@ export function serviceDemands(services: readonly Service[], load: OfferedLoad):
     if (service.store !== null) return [];
     const { work, duration, calls } = visitOf(index);
     const isSharded = index > 0 && inbound[index].every(([, call]) => call.byKey && !isSet(call.hedge));
-    const servers = isSharded ? Math.min(service.servers, load.keys) : service.servers;
+    // A cache in front could absorb the hottest key, but behind a cache skewed keys give a rate of 0 anyway.
+    const servers = isSharded ? Math.min(service.servers, 1 / load.hottestKey) : service.servers;
     const workers: Demand = {
       resource: `worker pool of ${service.name}`,
       utilization: (rateOf(index) * (service.async ? work : duration)) / (servers * service.workers),

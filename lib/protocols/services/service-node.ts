@@ -38,6 +38,7 @@ export class ServiceNode {
   readonly queue = new Fifo<Task>();
   /** Requests that hold a worker. */
   taken = 0;
+  private readonly services: readonly Service[];
   private readonly workers: Workers;
   private readonly laws: readonly (Distribution | null)[];
   private readonly caches: readonly (KeyCache | null)[];
@@ -54,6 +55,7 @@ export class ServiceNode {
   ) {
     this.parts = parts;
     this.door = parts.length === 0 ? null : new StoreDoor(parts[0], services);
+    this.services = services;
     this.service = services[index];
     this.index = index;
     const { steps, workers } = this.service;
@@ -85,7 +87,13 @@ export class ServiceNode {
   /** The pools of this server, for the diagnosis. */
   resources(now: number): ResourceState[] {
     const busy = this.heldSeconds(now) / this.service.workers;
-    return [{ name: "worker pool", waiting: this.queue.length, busy }];
+    const pools = callsOf(this.service)
+      .filter(({ pool }) => Number.isFinite(pool))
+      .map((call) => ({
+        name: `connection pool to ${this.services[call.to].name}`,
+        ...this.calls.poolOf(call, now),
+      }));
+    return [{ name: "worker pool", waiting: this.queue.length, busy }, ...pools];
   }
 
   /** A request comes, from a client or another service; `patience` is −1 where its caller's is not known. */

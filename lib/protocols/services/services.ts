@@ -121,6 +121,12 @@ function indexOf(node: number, first: readonly number[]): number {
   return index;
 }
 
+/** Name of the service that a node belongs to. */
+function serviceAt(node: NodeId, settings: ServicesSettings): string {
+  const stated = servicesOf(settings);
+  return stated[indexOf(node, firstNodes(stated))]?.name ?? "clients";
+}
+
 const sum = (nodes: readonly Counts[], name: string): number =>
   nodes.reduce((all, counts) => all + (counts[name] ?? 0), 0);
 
@@ -171,6 +177,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   stay: (settings) => servicesStay(servicesOf(settings)),
   demands: (settings, load) => serviceDemands(servicesOf(settings), load),
   callsPerRequest: () => 1,
+  nodeClass: (node, settings) => `${serviceAt(node, settings)} server`,
   resources: (node, now) => (node.service === CLIENTS || node.door !== null ? [] : node.resources(now)),
   answers: "none",
   entry: "any",
@@ -212,10 +219,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
       nodes.every(({ taken, service, queue }) => taken >= service.workers || queue.length === 0),
   },
   revision: ({ taken, queue }) => taken * 2 ** 20 + queue.length,
-  role: (node, settings) => {
-    const stated = servicesOf(settings);
-    return stated[indexOf(node, firstNodes(stated))]?.name ?? "clients";
-  },
+  role: serviceAt,
   isBilled: (node) => node > 0,
   sometimes: { somethingAnswered: (nodes) => nodes.some(({ counts }) => counts.answered > 0) },
   describe: ({ service, taken, queue, calls }) =>

@@ -7,12 +7,13 @@
 import { distributionFrom, meanOf } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
 import { changes } from "../../core/features.ts";
+import { hottestShare } from "../../core/key-popularity.ts";
 import { hasClients } from "../../core/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import { placeOf } from "../../simulation/timed/clients.ts";
-import { isPermanent } from "../requests.ts";
+import { isPermanent, neverEnds } from "../requests.ts";
 import { percent } from "./state.ts";
 
 /** Allowance for rounding in products of rates and times. */
@@ -20,9 +21,16 @@ const ROUNDING = 1e-9;
 /** At this multiple of the capacity, a run would only fill the memory with waiting requests. */
 const FLOOD = 1000;
 
+/** Which crashed nodes count as down: those that are down for the whole run, or all that never restart. */
+type During = "whole run" | "end";
+
 /** Returns lower bounds on the demand for each resource, highest first. Closed and changing loads have none. */
-export function demandsOf(system: SystemSpec, workload: WorkloadSpec): Demand[] {
-  const load = offeredLoad(system, workload);
+export function demandsOf(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  during: During = "whole run",
+): Demand[] {
+  const load = offeredLoad(system, workload, during);
   if (load === null) return [];
   const { demands, leastUtilisation } = protocolNamed(system.protocol);
   const { settings } = system;
@@ -35,11 +43,11 @@ export function demandsOf(system: SystemSpec, workload: WorkloadSpec): Demand[] 
 }
 
 /** Returns the resource whose backlog must grow without bound, or null if the description proves no overload. */
-export function provenOverload(system: SystemSpec, workload: WorkloadSpec): Demand | null {
+export function provenOverload(system: SystemSpec, workload: WorkloadSpec, during?: During): Demand | null {
   const isEven = workload.arrivals.process === "deterministic" && workload.clients.length === 1;
   const overflows = ({ utilization, isBounded, isConstant }: Demand): boolean =>
     isBounded !== true && (isEven && isConstant ? utilization > 1 + ROUNDING : utilization >= 1 - ROUNDING);
-  return demandsOf(system, workload).find(overflows) ?? null;
+  return demandsOf(system, workload, during).find(overflows) ?? null;
 }
 
 export const overloadText = ({ resource, utilization }: Demand): string =>
@@ -58,20 +66,33 @@ export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | nu
 }
 
 /** Describes an open load with a constant mean rate. Returns null for any other load. */
-export function offeredLoad(system: SystemSpec, workload: WorkloadSpec): OfferedLoad | null {
+export function offeredLoad(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  during: During = "whole run",
+): OfferedLoad | null {
   const { arrivals, clients, reads, keys, popularity, payload } = workload;
   if (!hasClients(workload) || arrivals.process === "closed" || changes(workload)) return null;
   const { entry } = protocolNamed(system.protocol);
   const rates = system.network.placement.map(() => 0);
   for (const { at, share } of clients) rates[placeOf(system, at, entry).target] += share * arrivals.rate;
-  const load = { rate: arrivals.rate, rates, reads, keys, payload: meanOf(payload), down: downIn(system) };
+  const isSkewed = popularity?.kind === "zipf" || popularity?.kind === "hot";
+  const hottestKey = isSkewed ? hottestShare(popularity, 1) : 1 / keys;
+  const load = {
+    rate: arrivals.rate,
+    rates,
+    reads,
+    keys,
+    hottestKey,
+    payload: meanOf(payload),
+    down: downIn(system, during),
+  };
   return popularity === undefined ? load : { ...load, popularity };
 }
 
-/** Nodes that are crashed for the whole run. */
-function downIn({ faults = [] }: SystemSpec): NodeId[] {
+function downIn({ faults = [] }: SystemSpec, during: During): NodeId[] {
   return faults.flatMap((fault) => {
-    if (fault.fault !== "crash" || !isPermanent(fault)) return [];
+    if (fault.fault !== "crash" || !(during === "end" ? neverEnds(fault) : isPermanent(fault))) return [];
     return typeof fault.node === "number" ? [fault.node] : (fault.nodes ?? []);
   });
 }

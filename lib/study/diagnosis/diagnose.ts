@@ -9,6 +9,7 @@ import type { Warning, WarningKind } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { LEAST_STEADY } from "../options.ts";
 import { countRequests, isIncomplete, isPermanent, lossMessage, unservedShare } from "../requests.ts";
+import { hardwareWarnings } from "../run-cost.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
 import * as latency from "./latency.ts";
 import * as metrics from "./metrics.ts";
@@ -20,9 +21,11 @@ import {
   isSaturated,
   type MeasuredResource,
   measuredResources,
+  neverRests,
 } from "./resources.ts";
 import { setupWarnings } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
+import { shortWarmUp } from "./start-up.ts";
 import {
   hasMeans,
   type LoadState,
@@ -92,9 +95,13 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
     bottleneck: proven
       ? { resource: proven.resource, utilization, demand: proven.utilization }
       : (measured ?? null),
-    isAtCapacity: resources.some((one) => !one.batches && isSaturated(one) && one.utilization.high >= 0.999),
+    isAtCapacity: resources.some(neverRests),
     unfinished: metrics.unfinishedOf(runs),
-    warnings: [...runWarnings(runs, steadiness, overloaded), ...setupWarnings(runs)],
+    warnings: [
+      ...runWarnings(runs, steadiness, overloaded),
+      ...setupWarnings(runs),
+      ...hardwareWarnings(runs.system),
+    ],
   };
 }
 
@@ -151,7 +158,7 @@ function loadState(
   const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest) : null;
   return (
     overload(growth ?? latency.starvation(runs)) ??
-    metricState(runs, isFull, overload) ??
+    metricState(runs, resources, overload) ??
     (backlog === null ? null : unstable(backlog)) ??
     latency.cutShort(runs) ??
     latency.latencyDrift(runs) ??
@@ -167,12 +174,15 @@ function loadState(
 /** A growing metric is an overload if a resource is saturated, or if longer runs cannot show that it levels off. */
 function metricState(
   runs: Runs,
-  isFull: boolean,
+  resources: readonly MeasuredResource[],
   overload: (symptom: string) => Steadiness | null,
 ): Steadiness | null {
-  const growth = metrics.growingMetric(runs);
+  const growth = metrics.growingMetric(
+    runs,
+    resources.some((one) => one.isSoftware && neverRests(one)),
+  );
   if (growth === null) return null;
-  return isFull || !runs.canLengthen ? overload(growth) : unsettled(growth);
+  return resources.some(isSaturated) || !runs.canLengthen ? overload(growth) : unsettled(growth);
 }
 
 /** Whether a busy resource has a bounded queue. Growth then ends once that queue is full. */
@@ -181,13 +191,21 @@ const isCapped = ({ system, workload }: Runs): boolean =>
 
 /** Signs that runs are too short. They lengthen the runs, or give a warning if the user has fixed the length. */
 function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
+  const { requests, answers } = countRequests(runs.replications);
+  // Under random arrivals, a worker that never rests has a growing backlog unless something drops requests.
+  const mustRest = ["poisson", "on-off"].includes(runs.workload.arrivals.process) && answers === requests;
   const filling = resources.find(
-    (one) => isSaturated(one) && grows(one.backlogs, runs.level, 0) && !isOverloaded(one, runs.level),
+    (one) =>
+      !isOverloaded(one, runs.level) &&
+      ((isSaturated(one) && grows(one.backlogs, runs.level, 0)) ||
+        (mustRest && one.isSoftware && neverRests(one))),
   );
   const cause =
     latency.stillFilling(runs) ??
     metrics.outlastingMetric(runs) ??
-    (filling === undefined ? null : `the backlog of the ${filling.resource} has not leveled off`);
+    (filling === undefined
+      ? null
+      : `the ${filling.resource} is saturated, and its backlog may still be growing`);
   return cause === null ? null : unsettled(cause);
 }
 
@@ -238,7 +256,7 @@ function runWarnings(
     if (!isStationary(runs)) warn("overload", metrics.growingMetric(runs));
   }
   if (hasMeans(state) && isStationary(runs) && runs.operations >= LEAST_STEADY)
-    warn("short-run", tooShort(runs, measuredResources(runs))?.reason);
+    warn("short-run", shortWarmUp(runs) ?? tooShort(runs, measuredResources(runs))?.reason);
   const { requests, answers } = countRequests(runs.replications);
   if (state !== "no answers" && requests - answers > NOTABLE_LOSS * requests) warn("losses", lossText(runs));
   return [

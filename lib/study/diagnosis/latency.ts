@@ -136,8 +136,11 @@ export function infiniteWait({
 }
 
 /** Checks for runs that hit their time limit before all measured requests had ended. */
-export function cutShort({ replications }: Runs): Steadiness | null {
-  const cut = replications.filter((run) => run.cut).length;
+export function cutShort({ replications, system: { faults = [] } }: Runs): Steadiness | null {
+  // If even the first requests never ended, a fault has swallowed them, and longer runs would not help.
+  const isSwallowed = ({ load }: Replication): boolean =>
+    faults.length > 0 && (load?.byArrival.lost[0] ?? 0) > 0;
+  const cut = replications.filter((run) => run.cut && !isSwallowed(run)).length;
   if (cut === 0) return null;
   return {
     state: "unsettled",

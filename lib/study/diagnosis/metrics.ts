@@ -34,8 +34,12 @@ function quartersOf({ replications }: Runs, name: string): (readonly number[])[]
   return quarters.length === replications.length ? quarters : null;
 }
 
-/** Describes a metric that grows through the whole run, or returns null. */
-export function growingMetric(runs: Runs): string | null {
+/**
+ * Describes a metric that grows through the whole run, or returns null.
+ *
+ * @param isSaturated whether a worker never rests. Any clear rise then counts, because batches make growth uneven.
+ */
+export function growingMetric(runs: Runs, isSaturated = false): string | null {
   for (const [name, { title, dimension }] of observedOf(runs)) {
     const quarters = quartersOf(runs, name);
     if (quarters === null) continue;
@@ -43,7 +47,11 @@ export function growingMetric(runs: Runs): string | null {
     const open = runs.replications.flatMap(({ load }) => (load?.open[name] ? [load.open[name]] : []));
     // Timed measurements must pile up too. A metric that reports its values directly has none pending.
     const pilesUp = open.every(([, , end]) => end === 0) || grows(open, runs.level, 0);
-    if (!pilesUp || !grows(values, runs.level, OVERLOAD_RISE)) continue;
+    const rise = replicationInterval(
+      quarters.map(([, second, , last]) => last - (1 + OVERLOAD_RISE) * second),
+      runs.level,
+    );
+    if (!(isSaturated && rise.low > 0) && !(pilesUp && grows(values, runs.level, OVERLOAD_RISE))) continue;
     const [from, to] = [0, 3].map((at) => Moments.of(quarters.map((one) => one[at])).mean);
     const [first, last] = [from, to].map((value) => formatQuantity(value, dimension, 2));
     return `the ${title} grows through the run, from ${first} in the first quarter to ${last} in the last`;

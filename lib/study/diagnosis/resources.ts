@@ -56,6 +56,10 @@ const busiestText = (role: string | null): string => `the busiest ${role === nul
 
 export const isSaturated = ({ utilization }: MeasuredResource): boolean => utilization.mean >= SATURATED;
 
+/** Whether the runs show no spare capacity at all. A resource that batches can be always busy and still have some. */
+export const neverRests = (resource: MeasuredResource): boolean =>
+  !resource.batches && isSaturated(resource) && resource.utilization.high >= 0.999;
+
 /** Whether a backlog grows through the whole second half of the runs, by more than sampling noise explains. */
 export function grows(backlogs: readonly Backlog[], level: number, least = OVERLOAD_GROWTH): boolean {
   if (backlogs.length < 2) return false;

@@ -9,7 +9,7 @@ export interface Labeled {
 }
 
 /** Lists every warning with its point. A warning that all points share appears once, without a label. */
-export function mergeWarnings(sources: readonly Labeled[]): Warning[] {
+export function mergeWarnings(sources: readonly Labeled[], preposition = "at"): Warning[] {
   const counts = new Map<string, number>();
   for (const { message } of sources.flatMap(({ warnings }) => warnings))
     counts.set(message, (counts.get(message) ?? 0) + 1);
@@ -17,7 +17,10 @@ export function mergeWarnings(sources: readonly Labeled[]): Warning[] {
   const own = sources.flatMap(({ label, warnings }) =>
     warnings
       .filter((warning) => !isShared(warning))
-      .map(({ kind, message }) => ({ kind, message: label === "" ? message : `at ${label}, ${message}` })),
+      .map(({ kind, message }) => ({
+        kind,
+        message: label === "" ? message : `${preposition} ${label}, ${message}`,
+      })),
   );
   return [...(sources[0]?.warnings.filter(isShared) ?? []), ...own];
 }

@@ -46,7 +46,7 @@ export interface RunContext {
    *
    * @param isWhole whether the rare events that matter are expected to have come often enough
    */
-  readonly isSettled?: (soFar: PointOutcome, isWhole: boolean) => boolean;
+  readonly isSettled?: (soFar: PointOutcome & { readonly canLengthen: boolean }, isWhole: boolean) => boolean;
   /** Refuses machines that change nothing; absent where many systems are tried. */
   readonly idle?: IdleMachines;
 }
@@ -206,7 +206,7 @@ async function runAtLength(
     control?.hear(replications);
     if (replications.length === minReplications) forTails = replicationsForTails(plan, context, replications);
     const isWhole = replications.length >= forTails;
-    if (context.isSettled?.(done(diagnosis, true), isWhole)) return done(diagnosis, true);
+    if (context.isSettled?.({ ...done(diagnosis, true), canLengthen }, isWhole)) return done(diagnosis, true);
     if (diagnosis.state === "unsettled" && canLengthen) return null;
     const first = Math.max(forTails, factor === 1 ? minReplications : LEAST_LONG);
     const least = Math.min(first, stop.target.maxReplications);

@@ -8,7 +8,7 @@ import { mmc } from "../../models/queueing/mmc.ts";
 import { balancer, raft, station } from "../../protocols/builders.ts";
 import { rentedMachine, withPrices } from "../prices.ts";
 import { study } from "../study.ts";
-import { atPeak } from "./scenarios.ts";
+import { atPeak } from "./loads.ts";
 
 const quiet = { seed: 3, progress: false } as const;
 

@@ -6,7 +6,7 @@
  */
 import { isAutoscaled, machineCost } from "../run-cost.ts";
 import type { SizingAnswer } from "./answer.ts";
-import { decide, type Question, type Run } from "./decide.ts";
+import { type Question, type Run, Search } from "./decide.ts";
 
 /** Lower bound on a candidate's cost in US dollars per month. An autoscaled fleet has none until it is simulated. */
 function costOf({ from, points }: Question, index: number): number {
@@ -25,21 +25,15 @@ function below(question: Question, most: number): Question | null {
 export async function cheapestOf(questions: readonly Question[], run: Run): Promise<SizingAnswer> {
   // Cheap machines first: the sooner a cheap answer is known, the more others are passed over.
   const inOrder = [...questions].sort((a, b) => costOf(a, 0) - costOf(b, 0));
-  let best: SizingAnswer | null = null;
-  let last: SizingAnswer | null = null;
+  let best: { readonly search: Search; readonly cost: number } | null = null;
+  let last = new Search(inOrder[0], run);
   for (const question of inOrder) {
-    const cheaper = below(question, best?.cost?.perMonth ?? Number.POSITIVE_INFINITY);
+    const cheaper = below(question, best?.cost ?? Number.POSITIVE_INFINITY);
     if (cheaper === null) continue;
-    if (best !== null && !(await isEnough(cheaper, run))) continue;
-    last = await decide(cheaper, run);
-    const cost = last.cost?.perMonth;
-    if (cost !== undefined && cost < (best?.cost?.perMonth ?? Number.POSITIVE_INFINITY)) best = last;
+    last = new Search(cheaper, run);
+    if (best !== null && !(await last.canMeet())) continue;
+    const cost = (await last.find())?.perMonth;
+    if (cost !== undefined && (best === null || cost < best.cost)) best = { search: last, cost };
   }
-  return (best ?? last) as SizingAnswer;
-}
-
-/** Whether the most machines that a question can afford meet its targets in every scenario. */
-async function isEnough({ points, scenarios }: Question, run: Run): Promise<boolean> {
-  for (const scenario of scenarios) if (!(await run(points[points.length - 1], scenario)).isMet) return false;
-  return true;
+  return (best?.search ?? last).explain();
 }

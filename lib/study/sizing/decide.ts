@@ -1,162 +1,200 @@
-/** Decides one question: the lowest of some ordered candidates that meets its targets in every scenario. */
-
+/** Searches ordered candidates for the first one that meets the targets in every scenario. */
 import { hasClients } from "../../core/no-clients.ts";
-import { randomStreams } from "../../core/random.ts";
-import { canonicalJson } from "../../core/system.ts";
-import { type Dimension, formatQuantity } from "../../core/units.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import type { Dimension } from "../../core/units.ts";
 import type { CompareSpec } from "../estimation/comparison.ts";
-import { quantileOfLabel } from "../estimation/measures.ts";
 import type { PointShape } from "../points.ts";
-import { machineCost, pricedMachines } from "../run-cost.ts";
-import { type Facts, type Found, SizingAnswer, type SizingCost } from "./answer.ts";
+import { billingSentence, machineCost, pricedMachines } from "../run-cost.ts";
+import { SizingAnswer, type SizingCost } from "./answer.ts";
+import type { Facts, Need } from "./facts.ts";
 import { askFormula, formulasFor } from "./formula.ts";
+import { impossibility } from "./impossibility.ts";
 import { type Requirement, requirementText } from "./requirements.ts";
-import type { Scenario } from "./scenarios.ts";
+import { type Failure, type Scenario, UNDISTURBED } from "./scenarios.ts";
 import { firstGood, lowestGood } from "./search.ts";
 import type { Trial, TrialSystem } from "./trials.ts";
 
-/** What a search needs of a study. */
+/** The parts of a study that a search uses. */
 export interface SizingSource extends TrialSystem {
   readonly compared: readonly CompareSpec[];
-  /** Unit of a parameter. */
   unitOf(parameter: string): Dimension;
 }
 
-/** A question, ready to be decided. */
 export interface Question {
   readonly from: SizingSource;
-  /** The parameter that is sought. */
+  /** The parameter to search. */
   readonly name: string;
-  /** Its candidates: numbers from the lowest on, where good ones lie together, or words in the user's order. */
+  /** The candidates in order of preference. Among numbers, the good ones must be adjacent. */
   readonly points: readonly PointShape[];
+  /** False for words, which are tried one by one. */
   readonly isOrdered: boolean;
-  /** Whether numbers come from the highest on, and the highest good one is sought. */
+  /** Whether the candidates descend, so that the search finds the highest good one. */
   readonly highest: boolean;
-  /** Candidates that the answer may be among, the first ones; absent: all. */
+  /** Number of leading candidates that may be the result. Defaults to all. */
   readonly affordable?: number;
   readonly requirements: readonly Requirement[];
-  readonly scenarios: readonly Scenario[];
+  readonly failures: readonly Failure[];
   readonly confidence: number;
 }
 
 /** Simulates one candidate in one scenario. */
 export type Run = (point: PointShape, scenario: Scenario) => Promise<Trial>;
 
-/** How much more load the answer looks ahead to. */
+/** Factor on the load for the outlook. */
 const GROWTH = 1.1;
 
-/** Looks for the lowest candidate that is enough in every scenario, beginning with the undisturbed system. */
-export async function decide(question: Question, run: Run): Promise<SizingAnswer> {
-  const { points, scenarios } = question;
-  const impossible = impossibility(question);
-  if (impossible !== null)
-    return answerOf(question, { found: [{ scenario: scenarios[0], index: null }], trials: [], impossible });
-  const formula = await guessed(question);
-  const trials = new Map<string, Trial>();
-  const isMet = async (i: number, scenario: Scenario): Promise<boolean> => {
-    const key = `${i} ${scenario.text} ${scenario.load}`;
-    const trial = trials.get(key) ?? (await run(points[i], scenario));
-    trials.set(key, trial);
-    return trial.isMet;
-  };
-  const lowest = (scenario: Scenario, start: number, count: number): Promise<number | null> => {
-    if (question.isOrdered) return lowestGood(count, start, (i) => isMet(i, scenario));
-    // A later word may fail where an earlier one did not.
-    const until = scenarios.slice(0, scenarios.indexOf(scenario) + 1);
-    return firstGood(count, async (i) => {
-      for (const one of until) if (!(await isMet(i, one))) return false;
-      return true;
+/** The search for one question. It simulates each candidate at most once per scenario. */
+export class Search {
+  private readonly question: Question;
+  private readonly run: Run;
+  private readonly trials = new Map<string, Trial>();
+  private readonly count: number;
+  private impossible: string | null = null;
+  private formula: Facts["formula"] = null;
+  /** Positions of the first good candidate without failures, and in all scenarios. */
+  private undisturbed: number | null = null;
+  private index: number | null = null;
+
+  constructor(question: Question, run: Run) {
+    this.question = question;
+    this.run = run;
+    this.count = question.affordable ?? question.points.length;
+  }
+
+  /** Finds the result. Returns its cost, or null if there is no result or no price. */
+  async find(): Promise<SizingCost | null> {
+    this.impossible = impossibility(this.question);
+    if (this.impossible !== null) return null;
+    this.formula = await estimateFromModel(this.question);
+    this.undisturbed = await this.first(this.formula?.index ?? 0, (i) => this.meets(i, UNDISTURBED));
+    if (this.undisturbed !== null)
+      this.index = await this.first(this.undisturbed, async (i) => (await this.firstMiss(i)) === null);
+    return this.cost();
+  }
+
+  /** Whether the last candidate that may be the result meets the targets in every scenario. */
+  async canMeet(): Promise<boolean> {
+    return (await this.firstMiss(this.count - 1)) === null;
+  }
+
+  /** Finds what each scenario needs and what more load would need. Call it after `find`. */
+  async explain(): Promise<SizingAnswer> {
+    const { from, name, points, highest, isOrdered, requirements, confidence } = this.question;
+    const { index, impossible, formula } = this;
+    const needs = impossible === null ? await this.needs() : [];
+    const rejected = isOrdered
+      ? [(index ?? this.count) - 1]
+      : [...points.keys()].slice(0, index ?? this.count);
+    const misses: Trial[] = [];
+    for (const at of impossible === null ? rejected : []) {
+      const miss = at < 0 ? null : await this.firstMiss(at);
+      if (miss !== null) misses.push(miss);
+    }
+    const hasOutlook = index !== null && isOrdered && !highest && hasClients(from.workloadAt(points[0]));
+    const isEnough = async (i: number): Promise<boolean> => (await this.firstMiss(i, GROWTH)) === null;
+    const withMoreLoad = hasOutlook
+      ? { load: GROWTH, index: await lowestGood(points.length, index, isEnough) }
+      : null;
+    const system = from.systemAt(points[index ?? this.count - 1]);
+    return new SizingAnswer({
+      sought: { name, dimension: from.unitOf(name), highest },
+      points,
+      index,
+      needs,
+      misses,
+      withMoreLoad,
+      trials: [...this.trials.values()],
+      formula,
+      confidence,
+      protocol: system.protocol,
+      targets: requirements.map((requirement) => requirementText(requirement, [system.protocol])),
+      cost: this.cost(),
+      billed: index === null ? null : billingSentence(system, needs[0].trial.serversInUse),
+      impossible,
     });
-  };
-  const found: Found[] = [];
-  let start = formula?.index ?? 0;
-  for (const scenario of scenarios) {
-    const index = await lowest(scenario, start, question.affordable ?? points.length);
-    found.push({ scenario, index });
-    if (index === null) break;
-    start = index;
   }
-  const last = found[found.length - 1];
-  const growing = { ...last.scenario, load: GROWTH };
-  const isAsked =
-    last.index !== null &&
-    question.isOrdered &&
-    !question.highest &&
-    hasClients(question.from.workloadAt(points[0]));
-  const withMoreLoad = isAsked
-    ? { scenario: growing, index: await lowest(growing, start, points.length) }
-    : null;
-  return answerOf(question, { found, trials: [...trials.values()], formula, withMoreLoad });
-}
 
-function answerOf(
-  { from, name, points, highest, requirements, confidence }: Question,
-  {
-    found,
-    trials,
-    formula = null,
-    withMoreLoad = null,
-    ...rest
-  }: Pick<Facts, "found" | "trials"> & Partial<Facts>,
-): SizingAnswer {
-  const { protocol } = from.systemAt(points[points.length - 1]);
-  const { index } = found[found.length - 1];
-  return new SizingAnswer({
-    sought: { name, dimension: from.unitOf(name), highest },
-    ...{ points, found, trials, formula, withMoreLoad, confidence, protocol },
-    targets: requirements.map((requirement) => requirementText(requirement, [protocol])),
-    cost: index === null ? null : costAt(from, points[index], trials),
-    ...rest,
-  });
-}
-
-/** What a candidate costs: measured where traffic or requests have a price, else its machines. */
-function costAt(from: TrialSystem, point: PointShape, trials: readonly Trial[]): SizingCost | null {
-  const system = from.systemAt(point);
-  const machines = machineCost(system);
-  if (machines === null) return null;
-  const measured = trials.find((trial) => trial.point === point && trial.scenario.load === 1)?.monthlyCost;
-  return { perMonth: measured ?? machines, machines: pricedMachines(system) };
-}
-
-/** Share of a target's lateness that services alone must exceed before it is called impossible. */
-const CLEARLY = 1.0001;
-
-/** Services that are too long by themselves, whatever the number of servers; null where there is no such reason. */
-function impossibility({ from, points, requirements }: Question): string | null {
-  const laws = [points[0], points[points.length - 1]].map((point) => {
-    const { protocol, settings } = from.systemAt(point);
-    const { hedgeDelay = 0, tied = false, fastServers = 0 } = settings;
-    if (hedgeDelay !== 0 || tied !== false || fastServers !== 0) return null;
-    return protocolNamed(protocol).brings?.(settings, randomStreams(0))?.law ?? null;
-  });
-  const [law, other] = laws;
-  if (law === null || other === null || canonicalJson(law.spec) !== canonicalJson(other.spec)) return null;
-  for (const { reference, dimension, isUpper, limit } of requirements) {
-    const p = quantileOfLabel(reference.statistic);
-    if (!isUpper || p === undefined || dimension !== "time") continue;
-    const longer = law.survival(limit);
-    if (longer <= (1 - p) * CLEARLY) continue;
-    const share = Number((100 * longer).toPrecision(2));
-    return `${share} % of the requests take longer than ${formatQuantity(limit, "time")} to serve, without any waiting, so that no number of machines meets ${reference.measure}.${reference.statistic}`;
+  /** Lists the scenarios of the result, or of the last candidate if there is none, each with its own best candidate. */
+  private async needs(): Promise<Need[]> {
+    const at = this.index ?? this.count - 1;
+    const needs: Need[] = [];
+    for (const scenario of this.undisturbed === null ? [UNDISTURBED] : this.scenariosAt(at)) {
+      const trial = await this.trial(at, scenario);
+      const meets = async (i: number): Promise<boolean> => {
+        const ofFailure = this.scenariosAt(i).filter(({ asked }) => asked === scenario.asked);
+        // A smaller candidate may have other classes of nodes. It must then survive the whole failure.
+        const same = ofFailure.filter(({ text }) => text === scenario.text);
+        for (const one of same.length > 0 ? same : ofFailure) if (!(await this.meets(i, one))) return false;
+        return true;
+      };
+      const isSearched = scenario !== UNDISTURBED && (trial.isMet || !this.question.isOrdered);
+      const index = isSearched
+        ? await this.first(at, meets)
+        : scenario === UNDISTURBED
+          ? this.undisturbed
+          : null;
+      const own = index === null ? undefined : this.trials.get(keyOf(index, scenario));
+      needs.push({ trial, index, own: own ?? trial });
+    }
+    return needs;
   }
-  return null;
+
+  private first(start: number, isGood: (index: number) => Promise<boolean>): Promise<number | null> {
+    return this.question.isOrdered ? lowestGood(this.count, start, isGood) : firstGood(this.count, isGood);
+  }
+
+  private scenariosAt(index: number): Scenario[] {
+    const { from, points, failures } = this.question;
+    const system = from.systemAt(points[index]);
+    return [UNDISTURBED, ...failures.flatMap((failure) => failure(system))];
+  }
+
+  /** Returns a trial in which a candidate misses the targets, or null. A clear miss is preferred to a narrow one. */
+  private async firstMiss(index: number, load = 1): Promise<Trial | null> {
+    let narrow: Trial | null = null;
+    for (const scenario of this.scenariosAt(index)) {
+      const trial = await this.trial(index, { ...scenario, load });
+      if (trial.isMet) continue;
+      if (load !== 1 || trial.doubt <= (1 - this.question.confidence) / 2) return trial;
+      narrow ??= trial;
+    }
+    return narrow;
+  }
+
+  private async meets(index: number, scenario: Scenario): Promise<boolean> {
+    return (await this.trial(index, scenario)).isMet;
+  }
+
+  private async trial(index: number, scenario: Scenario): Promise<Trial> {
+    const key = keyOf(index, scenario);
+    const trial = this.trials.get(key) ?? (await this.run(this.question.points[index], scenario));
+    this.trials.set(key, trial);
+    return trial;
+  }
+
+  /** The measured cost without failures, which includes traffic and autoscaling. */
+  private cost(): SizingCost | null {
+    if (this.index === null) return null;
+    const system = this.question.from.systemAt(this.question.points[this.index]);
+    const machines = machineCost(system);
+    if (machines === null) return null;
+    const measured = this.trials.get(keyOf(this.index, UNDISTURBED))?.monthlyCost;
+    return { perMonth: measured ?? machines, machines: pricedMachines(system) };
+  }
 }
 
-/** The answer of the first formula that has one. */
-async function guessed({
-  from,
-  name,
-  points,
-  requirements,
-}: Question): Promise<Awaited<ReturnType<typeof askFormula>> | null> {
+const keyOf = (index: number, { text, load }: Scenario): string => `${index} ${text} ${load}`;
+
+/** Returns the result of the first analytical model that has one. */
+async function estimateFromModel({ from, name, points, requirements }: Question): Promise<Facts["formula"]> {
   const last = points[points.length - 1];
-  const { clients } = from.workloadAt(last);
-  const isBesideServer = clients.every(({ at }) => at === "leader");
-  let first: Awaited<ReturnType<typeof askFormula>> | null = null;
-  const { protocol } = from.systemAt(last);
-  for (const reader of formulasFor(from.compared, protocol, requirements, isBesideServer)) {
+  const isBesideServer = from.workloadAt(last).clients.every(({ at }) => at === "leader");
+  let first: Facts["formula"] = null;
+  for (const reader of formulasFor(
+    from.compared,
+    from.systemAt(last).protocol,
+    requirements,
+    isBesideServer,
+  )) {
     const answer = await askFormula(reader, requirements, from, points, name);
     if (answer.index !== null) return answer;
     first ??= answer;

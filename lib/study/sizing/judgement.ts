@@ -1,17 +1,14 @@
 /**
- * Whether a system meets a target, judged from as few replications as that takes.
+ * Decides whether a candidate's runs meet the targets, and how likely that decision is to be wrong.
  *
- * Each question is put as one mean against one limit. "The p99 is at most 100 ms" becomes "at most 1 % of the requests take
- * longer than 100 ms", which a few thousand requests decide wherever the p99 is not close to the limit. A request without an
- * answer took longer than any limit.
- *
- * The replications are looked at again and again until the answer is clear, and every look can be wrong by chance. So the
- * allowed error is shared among the looks (Bonferroni); their number is bounded, since each look has about twice the
- * replications of the one before.
+ * Every target becomes a comparison of one mean with one limit. "The p99 is at most 100 ms" becomes "at most 1% of the
+ * requests take longer than 100 ms," which a few thousand requests decide unless the p99 is close to the limit.
  */
 import { studentCdf } from "../../core/special.ts";
+import type { SystemSpec } from "../../core/system.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { controlledValues } from "../../statistics/control-variate.ts";
+import { countedInterval } from "../../statistics/counted.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
@@ -20,126 +17,152 @@ import type { ControlVariates } from "../estimation/control-variates.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { LATENCY_NAMES, type LatencyName, quantileOfLabel } from "../estimation/measures.ts";
 import type { Replication } from "../estimation/task.ts";
+import { countRequests, requestsIn, unservedShare } from "../requests.ts";
 import type { Requirement } from "./requirements.ts";
 
-/** What the replications say about one target. */
+/** The verdict on one target. */
 export interface Judgement {
   readonly requirement: Requirement;
   readonly isMet: boolean;
-  /** Chance that this is wrong, as estimated from the replications. */
+  /** Estimated probability that `isMet` is wrong. */
   readonly doubt: number;
-  /** The measure itself, for texts; undefined where there were too few answers. */
+  /** The metric with its 95% confidence interval. Undefined if there are too few values. */
   readonly estimate: Interval | undefined;
-  /** Share of the requests without an answer. */
-  readonly unanswered: number;
+  /** For a latency percentile, the fraction of requests that were too slow or lost. The verdict rests on it. */
+  readonly late?: Interval;
 }
 
-/** Looks at most: from 8 replications to some thousand, twice as many each time. */
-export const MOST_LOOKS = 8;
-/** A mean says nothing of requests without an answer: with more than this share of them it meets no target. */
-const MOST_UNANSWERED = 0.005;
-
-const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);
-
-/** A mean on the scale on which its limit is 0: below is met. */
-interface Margin {
-  readonly mean: number;
-  readonly error: number;
-  readonly degrees: number;
-}
-
-/** What is known about the luck of the replications, and taken out of the estimates. */
-export interface KnownLuck {
-  /** For means of latencies. */
+/** The runs of one candidate, all of the same length. */
+export interface Evidence {
+  readonly replications: readonly Replication[];
+  readonly system: SystemSpec;
+  /** Requests that each run was to measure. */
+  readonly operations: number;
+  /** Reduces the sampling noise of mean latencies. */
   readonly control: ControlVariates | null;
-  /** For shares of late requests: what each replication's services alone had too many. */
+  /** For each run, the excess fraction of service times above a limit. Reduces the noise of percentiles. */
   readonly lateServices: (limit: number) => readonly number[] | null;
 }
 
-const NO_LUCK: KnownLuck = { control: null, lateServices: () => null };
-
 /**
- * Judges one target from at least 2 replications of the same length.
- *
- * @param operations measured in each replication
+ * Most times that a candidate's runs are checked. Each check has about twice the runs of the one before, and the
+ * allowed error is divided among the checks (Bonferroni).
  */
-export function judge(
-  replications: readonly Replication[],
-  operations: number,
-  requirement: Requirement,
-  luck: KnownLuck = NO_LUCK,
-): Judgement {
-  const { reference } = requirement;
-  const unanswered = unansweredShare(replications, operations);
-  const estimate = estimateOf(replications, requirement);
-  const known = { requirement, estimate, unanswered };
-  if (isLatency(reference.measure) && reference.statistic === "mean" && unanswered > MOST_UNANSWERED)
-    return { ...known, isMet: false, doubt: 0 };
-  const margin = marginOf(replications, operations, requirement, luck);
-  if (margin === null) return { ...known, isMet: false, doubt: 0.5 };
-  const { mean, error, degrees } = margin;
-  const doubt = error === 0 ? 0 : studentCdf(-Math.abs(mean) / error, degrees);
-  return { ...known, isMet: mean <= 0, doubt };
-}
+export const MOST_LOOKS = 8;
+/** Name of the implicit target that limits losses when no stated target does. */
+export const LOST = "lostShare";
 
-/** The measure with its interval at 95 %; a quantile is missing where the replications are too short for it. */
-function estimateOf(replications: readonly Replication[], { reference }: Requirement): Interval | undefined {
-  if (isLatency(reference.measure) && replications.some((r) => r.ok === 0)) return undefined;
-  return intervalOf(replications, reference, 0.95);
-}
-
-function unansweredShare(replications: readonly Replication[], operations: number): number {
-  if (replications.every(({ ok, failed, unknown }) => ok + failed + unknown === 0)) return 0; // no clients
-  const answered = replications.reduce((sum, { ok }) => sum + ok, 0);
-  return 1 - answered / (operations * replications.length);
-}
-
-function marginOf(
-  replications: readonly Replication[],
-  operations: number,
-  { reference, isUpper, limit }: Requirement,
-  { control, lateServices }: KnownLuck,
-): Margin | null {
-  const { measure, statistic } = reference;
-  const sign = isUpper ? 1 : -1;
-  const p = statistic === "mean" ? undefined : quantileOfLabel(statistic);
-  if (isLatency(measure) && p !== undefined) {
-    const late = replications.map((r) => lateShare(r, measure, operations, limit));
-    const { mean, variance, count } = Moments.of(withoutLuck(late, lateServices(limit)));
-    // Near the limit the share varies at least as that of independent requests: also where none was late so far.
-    const least = variance > 0 ? 0 : (p * (1 - p)) / operations;
-    const error = Math.sqrt(Math.max(variance, least) / count);
-    return { mean: sign * (mean - (1 - p)), error, degrees: count - 1 };
-  }
-  const interval = isLatency(measure)
-    ? (control?.lookAt(replications, reference, 0.95) ?? cautiousInterval(replications, reference, 0.95))
-    : intervalOf(replications, reference, 0.95);
-  if (interval === undefined) return null;
-  const { mean, low, high, n } = interval;
-  // The side on which the limit lies: intervals of rare events reach further up than down.
-  const reach = limit > mean ? high - mean : mean - low;
-  return { mean: sign * (mean - limit), error: reach / criticalValue(0.95, n - 1), degrees: n - 1 };
-}
-
-/** Replications from which on a slope is learned from them. */
+const LEVEL = 0.95;
+/** Losses that pass without a target on them: next to a mean latency, and next to any other metric. */
+const LOST_BESIDE_MEAN = 0.005;
+const LOST_OTHERWISE = 0.01;
+const REJECTION_METRICS = ["failedShare", "refusedShare", "rejectedShare", "abortShare"];
+/** Runs that are needed to estimate the slope of a control variate. */
 const LEAST_FOR_SLOPE = 8;
 
-/** The shares without what they owe to the luck of services. */
-function withoutLuck(shares: readonly number[], luck: readonly number[] | null): readonly number[] {
-  if (luck === null || shares.length < LEAST_FOR_SLOPE || Moments.of(luck).variance === 0) return shares;
-  return controlledValues(
-    shares,
-    shares.map((share, i) => ({ values: [share], controls: [[luck[i]]] })),
+export const isLatency = (name: string): name is LatencyName => (LATENCY_NAMES as string[]).includes(name);
+
+const limits = (requirements: readonly Requirement[], metrics: readonly string[]): boolean =>
+  requirements.some(({ reference, isUpper }) => isUpper && metrics.includes(reference.measure));
+
+/** Whether a target limits rejections. Latency targets then apply to the requests that were not rejected. */
+export const allowsRejections = (requirements: readonly Requirement[]): boolean =>
+  limits(requirements, REJECTION_METRICS);
+
+/** Judges every target from at least 2 runs. Adds a verdict on losses that no target covers. */
+export function judge(evidence: Evidence, requirements: readonly Requirement[]): Judgement[] {
+  const stated = requirements.map((requirement) => {
+    const { measure, statistic } = requirement.reference;
+    const p = quantileOfLabel(statistic);
+    return isLatency(measure) && p !== undefined
+      ? judgePercentile(evidence, requirement, p, allowsRejections(requirements))
+      : judgeInterval(requirement, estimateOf(evidence, requirement));
+  });
+  return [...stated, ...judgeLosses(evidence, requirements)];
+}
+
+function estimateOf({ replications, control }: Evidence, { reference }: Requirement): Interval | undefined {
+  if (!isLatency(reference.measure)) return intervalOf(replications, reference, LEVEL);
+  if (replications.some(({ ok }) => ok === 0)) return undefined;
+  if (reference.statistic !== "mean") return intervalOf(replications, reference, LEVEL);
+  return (
+    control?.intervalOf(replications, reference, LEVEL) ?? cautiousInterval(replications, reference, LEVEL)
   );
 }
 
-/** Share of a replication's requests that took longer than a limit, or for ever. */
-function lateShare(
-  { latencies, ok }: Replication,
-  name: LatencyName,
-  operations: number,
+function judgeInterval(requirement: Requirement, estimate: Interval | undefined): Judgement {
+  if (estimate === undefined) return { requirement, estimate, isMet: false, doubt: 0.5 };
+  return { requirement, estimate, ...compare(estimate, requirement.limit, requirement.isUpper) };
+}
+
+function compare(
+  { mean, low, high, n }: Interval,
   limit: number,
-): number {
-  const late = ok === 0 ? 0 : BucketCounts.fromJSON(latencies[name].histogram).fractionAbove(limit) * ok;
-  return (late + operations - ok) / operations;
+  isUpper: boolean,
+): Pick<Judgement, "isMet" | "doubt"> {
+  // Intervals of rare events are asymmetric, so use the side on which the limit lies.
+  const error = (limit > mean ? high - mean : mean - low) / criticalValue(LEVEL, n - 1);
+  const doubt = error === 0 ? 0 : studentCdf(-Math.abs(mean - limit) / error, n - 1);
+  return { isMet: isUpper ? mean <= limit : mean >= limit, doubt };
+}
+
+function judgePercentile(
+  evidence: Evidence,
+  requirement: Requirement,
+  p: number,
+  skipsRejected: boolean,
+): Judgement {
+  const { replications, operations, lateServices } = evidence;
+  const { reference, limit, isUpper } = requirement;
+  const fractions = replications.map(({ latencies, ok, failed }) => {
+    const { histogram } = latencies[reference.measure as LatencyName];
+    const inTime = ok === 0 ? 0 : (1 - BucketCounts.fromJSON(histogram).fractionAbove(limit)) * ok;
+    return 1 - inTime / Math.max(1, operations - (skipsRejected ? failed : 0));
+  });
+  const controlled = withoutNoise(fractions, lateServices(limit));
+  const { mean, variance, count } = Moments.of(controlled);
+  // At the limit, the plain fraction varies at least as much as that of independent requests.
+  const least = controlled === fractions || variance === 0 ? (p * (1 - p)) / operations : 0;
+  const halfWidth = criticalValue(LEVEL, count - 1) * Math.sqrt(Math.max(variance, least) / count);
+  const late = { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level: LEVEL, n: count };
+  return { requirement, estimate: estimateOf(evidence, requirement), late, ...compare(late, 1 - p, isUpper) };
+}
+
+function withoutNoise(fractions: readonly number[], noise: readonly number[] | null): readonly number[] {
+  if (noise === null || fractions.length < LEAST_FOR_SLOPE || Moments.of(noise).variance === 0)
+    return fractions;
+  return controlledValues(
+    fractions,
+    fractions.map((fraction, i) => ({ values: [fraction], controls: [[noise[i]]] })),
+  );
+}
+
+/**
+ * Limits the losses that no target covers. Otherwise, a candidate could pass by dropping its slow requests.
+ * A latency percentile counts lost requests as late, and a least throughput counts only successful ones.
+ */
+function judgeLosses({ replications, system }: Evidence, requirements: readonly Requirement[]): Judgement[] {
+  const latencies = requirements.filter(({ reference, isUpper }) => isUpper && isLatency(reference.measure));
+  const hasGoodput = requirements.some(
+    ({ reference, isUpper }) => !isUpper && reference.measure === "throughput",
+  );
+  if (hasGoodput || latencies.some(({ reference }) => reference.statistic !== "mean")) return [];
+  const counts = countRequests(replications);
+  // Aborts and similar rejections are normal replies, unless they would make a mean latency look better.
+  const isFailure = latencies.length > 0 || unservedShare({ ...counts, unanswered: 0 }, system) > 0;
+  const countsRejected = isFailure && !allowsRejections(requirements);
+  const countsTimeouts = !limits(requirements, ["unansweredShare"]);
+  const runs = replications.map((run) => ({
+    events: (countsRejected ? run.failed : 0) + (countsTimeouts ? requestsIn(run) - run.ok - run.failed : 0),
+    among: requestsIn(run),
+  }));
+  if (runs.every(({ events }) => events === 0)) return [];
+  const limit = latencies.length > 0 ? LOST_BESIDE_MEAN : LOST_OTHERWISE;
+  const requirement = {
+    reference: { measure: LOST, statistic: "mean" },
+    dimension: "one",
+    isUpper: true,
+    limit,
+  } as const;
+  return [judgeInterval(requirement, countedInterval(runs, { isShare: true }, LEVEL))];
 }

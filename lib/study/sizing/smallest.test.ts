@@ -115,7 +115,7 @@ thorough("survives machines that are down", async () => {
   assert.deepEqual((await group.smallest(sizes, { ...options, survive: "1 node" })).answer, { nodes: 3 });
   const two = await group.smallest(sizes, { ...options, survive: "2 nodes" });
   assert.deepEqual(two.answer, { nodes: 5 });
-  assert.match(String(two), /but 3 are not enough while the first leader and 1 more are down/);
+  assert.match(String(two), /but 3 are not enough while the first leader and 1 follower are down/);
 });
 
 test("bad questions are refused before anything is simulated", async () => {

@@ -29,9 +29,10 @@ import { stopSignal } from "../stop-signal.ts";
 import type { SizingAnswer } from "./answer.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
-import { decide, type Question, type Run, type SizingSource } from "./decide.ts";
+import { type Question, type Run, Search, type SizingSource } from "./decide.ts";
+import { atPeak } from "./loads.ts";
 import { readRequirements, type Targets } from "./requirements.ts";
-import { atPeak, readScenarios, UNDISTURBED } from "./scenarios.ts";
+import { readFailures } from "./scenarios.ts";
 import { ServiceLuck } from "./service-luck.ts";
 import { runTrial, type TrialContext } from "./trials.ts";
 
@@ -106,14 +107,16 @@ export async function findSmallest(
       executor: place.executor,
       codes,
       signal: stopSignal(options.signal),
-      onOperations: () => {},
     };
     const run: Run = async (point, scenario) => {
       const trial = await runTrial(from, point, scenario, context);
       counter.finished(++trials);
       return trial;
     };
-    return questions.length === 1 ? await decide(questions[0], run) : await cheapestOf(questions, run);
+    if (questions.length > 1) return await cheapestOf(questions, run);
+    const search = new Search(questions[0], run);
+    await search.find();
+    return await search.explain();
   } finally {
     counter.end();
     await place.close();
@@ -183,8 +186,8 @@ function questionOf(
 ): Question {
   const inOrder = highest ? [...values].reverse() : values;
   const points = inOrder.map((value) => ({ [name]: value, ...fixed }));
-  const system = from.systemAt(points[points.length - 1]);
-  const scenarios = survive === undefined ? [] : readScenarios(survive, system);
+  const system = from.systemAt({ [name]: values[values.length - 1], ...fixed });
+  const failures = survive === undefined ? [] : readFailures(survive, system);
   const requirements = readRequirements(where, meet, system.protocol);
   return {
     from,
@@ -193,7 +196,7 @@ function questionOf(
     isOrdered,
     highest,
     requirements,
-    scenarios: [UNDISTURBED, ...scenarios],
+    failures,
     confidence,
   };
 }

@@ -1,0 +1,117 @@
+/** Enumerates the distinct ways in which a number of nodes or sites can crash. */
+import type { NodeId, SystemSpec } from "../../core/system.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+
+export interface Crash {
+  /** "1 fast server and 2 servers". */
+  readonly name: string;
+  readonly isPlural: boolean;
+  readonly nodes: readonly NodeId[];
+}
+
+/** Interchangeable nodes. */
+interface NodeClass {
+  /** Names `count` of them. */
+  readonly name: (count: number) => string;
+  readonly nodes: NodeId[];
+}
+
+/** Up to this many nodes are tried one by one if the protocol does not say which are interchangeable. */
+const FEW_NODES = 7;
+/** With more combinations than this, only those that take as many nodes as possible from one class are tried. */
+const MOST_COMBINATIONS = 35;
+
+const listed = (names: readonly string[]): string => new Intl.ListFormat("en-US").format(names);
+
+/**
+ * Lists the ways in which `count` of some nodes can crash.
+ *
+ * @param text names the crash if all the nodes are interchangeable
+ */
+export function crashesOf(
+  system: SystemSpec,
+  members: readonly NodeId[],
+  count: number,
+  text: string,
+): Crash[] {
+  const classes = classesOf(system, members);
+  if (classes.length <= 1 || count >= members.length)
+    return [{ name: text, isPlural: count > 1, nodes: members.slice(0, count) }];
+  const sizes = classes.map(({ nodes }) => nodes.length);
+  return splitsOf(sizes, count).map((split) => ({
+    name: listed(classes.flatMap(({ name }, i) => (split[i] === 0 ? [] : [name(split[i])]))),
+    isPlural: count > 1,
+    nodes: classes.flatMap(({ nodes }, i) => nodes.slice(0, split[i])),
+  }));
+}
+
+/** Lists the ways in which `count` sites can fail. Sites without nodes cannot fail. */
+export function siteCrashes(
+  sites: readonly (readonly [name: string, nodes: NodeId[]])[],
+  count: number,
+): Crash[] {
+  const used = sites.filter(([, nodes]) => nodes.length > 0).sort(([a], [b]) => (a < b ? -1 : 1));
+  const ones = used.map(() => 1);
+  return splitsOf(ones, Math.min(count, used.length), Number.POSITIVE_INFINITY).map((split) => {
+    const failed = used.filter((_, i) => split[i] === 1);
+    const nodes = failed.flatMap(([, inSite]) => inSite);
+    return { name: listed(failed.map(([name]) => name)), isPlural: failed.length > 1, nodes };
+  });
+}
+
+/** Groups nodes by the protocol's class, their site, their machine, and the faults that they already have. */
+function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] {
+  const { protocol, settings, network, machines = [], faults = [] } = system;
+  const { nodeClass, role, entry } = protocolNamed(protocol);
+  const leader = entry === "leader" ? Math.max(0, Number(settings.initialLeader ?? 0)) : -1;
+  const isSpread = new Set(members.map((node) => network.placement[node])).size > 1;
+  const isKnown = nodeClass !== undefined || entry === "leader";
+  const isUnique = (node: NodeId): boolean =>
+    faults.some((fault) => "node" in fault && fault.node === node) ||
+    (!isKnown && (members.length <= FEW_NODES || node === members[0] || node === members.at(-1)));
+  const classes = new Map<string, NodeClass>();
+  for (const node of members) {
+    const noun = nodeClass?.(node, settings) ?? role?.(node, settings) ?? (leader < 0 ? "node" : "follower");
+    const machine = machines.find(({ nodes }) => nodes.includes(node));
+    const site = isSpread ? ` in ${network.sites[network.placement[node]]}` : "";
+    const like =
+      machine === undefined || members.every((one) => machine.nodes.includes(one))
+        ? ""
+        : ` like node ${machine.nodes[0]}`;
+    const name = (count: number): string => {
+      if (node === leader) return "the first leader";
+      return isUnique(node)
+        ? `node ${node}`
+        : `${count} ${noun}${count === 1 || noun.endsWith("s") ? "" : "s"}${like}${site}`;
+    };
+    const known = classes.get(name(1)) ?? { name, nodes: [] };
+    known.nodes.push(node);
+    classes.set(name(1), known);
+  }
+  return [...classes.values()];
+}
+
+/** Lists the ways to take `count` items from classes of these sizes, as a number per class. */
+function splitsOf(sizes: readonly number[], count: number, most = MOST_COMBINATIONS): number[][] {
+  const splits: number[][] = [];
+  const limit = Math.max(most, sizes.length);
+  const extend = (taken: readonly number[], left: number): void => {
+    const rest = sizes.slice(taken.length);
+    if (splits.length > limit || left > rest.reduce((sum, size) => sum + size, 0)) return;
+    if (left === 0) splits.push([...taken, ...rest.map(() => 0)]);
+    else for (let here = Math.min(left, rest[0]); here >= 0; here--) extend([...taken, here], left - here);
+  };
+  extend([], count);
+  return splits.length <= limit ? splits : sizes.map((_, first) => concentrated(sizes, count, first));
+}
+
+/** Takes as many items as possible from one class, and the rest from the classes after it. */
+function concentrated(sizes: readonly number[], count: number, first: number): number[] {
+  const split = sizes.map(() => 0);
+  for (let step = 0, left = count; step < sizes.length; step++) {
+    const at = (first + step) % sizes.length;
+    split[at] = Math.min(left, sizes[at]);
+    left -= split[at];
+  }
+  return split;
+}

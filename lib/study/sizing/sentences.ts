@@ -1,0 +1,162 @@
+/** Puts the result of a search into words. */
+import { formatQuantity } from "../../core/units.ts";
+import { percent } from "../diagnosis/state.ts";
+import { measureTitle } from "../estimation/measures.ts";
+import type { PointValue } from "../points.ts";
+import { percentSpan, spanText } from "../span-text.ts";
+import type { Facts } from "./facts.ts";
+import type { FormulaAnswer } from "./formula.ts";
+import { type Judgement, LOST } from "./judgement.ts";
+import type { Trial } from "./trials.ts";
+import { isEnoughText, isNotEnoughText, shortText, valueText, verb } from "./value-words.ts";
+
+/** Formats dollars: `1,203` from 100 on, and `12.50` below. */
+export const moneyText = (dollars: number): string =>
+  dollars >= 100
+    ? Math.round(dollars)
+        .toString()
+        .replace(/\B(?=(?:\d{3})+$)/g, ",")
+    : dollars.toFixed(2);
+
+/** A machine's name needs no label. */
+const otherText = (name: string, value: PointValue): string =>
+  /^(?:price|machine|region)$/.test(name) ? String(value) : `${name} = ${String(value)}`;
+
+const whileText = ({ scenario }: Trial): string => (scenario.asked === null ? "" : ` while ${scenario.text}`);
+
+/** "11 servers, $644 a month." or "No: …". */
+export function headlineOf(facts: Facts): string {
+  const { sought, points, index, cost, misses, targets, impossible } = facts;
+  if (impossible !== null) return `No: ${impossible}.`;
+  if (index === null) {
+    const miss = misses[misses.length - 1];
+    const last = miss.point[sought.name];
+    const wanted = targets.join(" and ");
+    if (typeof last !== "string")
+      return `No: even ${valueText(sought, last)} ${verb(sought, last, "do", "does")} not meet ${wanted}${whileText(miss)}.`;
+    const isSame = misses.every((one) => whileText(one) === whileText(miss));
+    return `No: no ${sought.name} meets ${wanted}${isSame ? whileText(miss) : " in every scenario"}.`;
+  }
+  const { [sought.name]: found, ...others } = points[index];
+  const value = valueText(sought, found);
+  const parts = [
+    sought.highest ? `up to ${value}` : value,
+    ...Object.entries(others).map(([name, other]) => otherText(name, other)),
+    ...(cost === null ? [] : [`$${moneyText(cost.perMonth)} a month`]),
+  ];
+  return `${parts.join(", ")}.`;
+}
+
+/** The evidence for a trial's verdict, with its losses: "p99 84 to 88 ms, 2.1% of the requests lost". */
+export function measuredText({ judgements, failure, lost }: Trial, protocol: string): string {
+  if (failure !== null) return failure;
+  const missed = judgements.filter(({ isMet }) => !isMet);
+  const shown = missed.length > 0 ? missed : judgements.filter((one) => !isLoss(one));
+  const losses = lost && !shown.some(isLoss) ? [`${percent(lost)} of the requests lost`] : [];
+  return [...shown.map((one) => evidenceText(one, protocol, Boolean(lost))), ...losses].join(", ");
+}
+
+const isLoss = ({ requirement }: Judgement): boolean => requirement.reference.measure === LOST;
+
+function evidenceText(judgement: Judgement, protocol: string, isLossy: boolean): string {
+  const { requirement, estimate, late, isMet } = judgement;
+  const { reference, dimension, limit, isUpper } = requirement;
+  if (isLoss(judgement) && estimate !== undefined)
+    return `${percentSpan(estimate.low, estimate.high)} of the requests lost, and no target allows more than ${percent(limit)}`;
+  const { measure, statistic } = reference;
+  const name = measureTitle(measure, [protocol]);
+  const isMain = /Latency$/.test(measure);
+  const title = isMain ? statistic : statistic === "mean" ? name : `${name} ${statistic}`;
+  const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;
+  if (late === undefined) return span ?? `too few values for the ${title}`;
+  // The percentile describes only successful requests, and it is noisier than the fraction that decides.
+  const [isBelow, isAbove] =
+    estimate === undefined ? [false, false] : [estimate.high <= limit, estimate.low > limit];
+  const [supports, contradicts] = isMet === isUpper ? [isBelow, isAbove] : [isAbove, isBelow];
+  if (span !== undefined && supports) return span;
+  const fraction = percentSpan(Math.max(0, late.low), Math.min(1, late.high));
+  const slow = `${fraction} ${isLossy ? "lost or " : ""}slower than ${formatQuantity(limit, "time")}`;
+  return span === undefined || contradicts ? slow : `${span}, ${slow}`;
+}
+
+/** Explains why the candidate before the result is not enough, and what the result measures. */
+export function reasonsOf(facts: Facts): string[] {
+  const { sought, points, index, needs, misses, protocol } = facts;
+  const because = (trial: Trial): string => ` (${measuredText(trial, protocol)})`;
+  if (needs.length === 0) return [];
+  const [miss] = misses.slice(-1);
+  if (typeof points[0][sought.name] === "string") {
+    const each = misses.map(
+      (one) => `${String(one.point[sought.name])} does not meet it${whileText(one)}${because(one)}.`,
+    );
+    return [...each, ...(index === null ? bottleneckText(miss) : resultText(facts))];
+  }
+  if (index === null)
+    return [
+      `${miss.failure === null ? "Measured" : "Reason"}: ${measuredText(miss, protocol)}.`,
+      ...bottleneckText(miss),
+    ];
+  if (miss === undefined) return resultText(facts);
+  const lower = isNotEnoughText(sought, miss.point[sought.name]);
+  const [alone] = needs;
+  if (alone.index === null || alone.index >= index)
+    return [`${lower}${whileText(miss)}${because(miss)}.`, ...resultText(facts)];
+  const enough = `${isEnoughText(sought, points[alone.index][sought.name])} while nothing is down${because(alone.own)}`;
+  const but = alone.index === index - 1 ? "not" : lower;
+  return [`${enough}, but ${but}${whileText(miss)}${because(miss)}.`, ...resultText(facts)];
+}
+
+/** The result's own numbers, in the scenario that needs the most. */
+function resultText({ needs, protocol }: Facts): string[] {
+  const { trial } = needs.reduce((worst, need) => ((need.index ?? -1) >= (worst.index ?? -1) ? need : worst));
+  const added = [...new Set(needs.flatMap((need) => need.trial.added))];
+  return [
+    `Measured${whileText(trial)}: ${measuredText(trial, protocol)}.`,
+    ...(added.length === 0 ? [] : [`Added for the failures: ${added.join("; ")}.`]),
+  ];
+}
+
+function bottleneckText({ bottleneck, failure, added }: Trial): string[] {
+  const additions = added.length === 0 ? [] : [`Added for the failure: ${added.join("; ")}.`];
+  if (!bottleneck?.utilization || failure?.includes(bottleneck.resource)) return additions;
+  const { resource, utilization } = bottleneck;
+  return [`The busiest resource is the ${resource}, ${percent(utilization.mean)} busy.`, ...additions];
+}
+
+/** Names the deciding trials whose verdicts are less certain than was asked. */
+export function doubtText({ sought, confidence }: Facts, deciding: readonly Trial[]): string[] {
+  return deciding
+    .filter(({ doubt }) => doubt > 1 - confidence)
+    .map((trial) => {
+      const { point, isMet, isWhole, state } = trial;
+      const value = point[sought.name];
+      const does = isMet ? verb(sought, value, "meet", "meets") : verb(sought, value, "miss", "misses");
+      const start = `${shortText(sought, value)} ${does} the target${whileText(trial)}`;
+      if (state === "unsettled" || state === "limit")
+        return `${start} in runs that never reached a steady state, so the verdict is uncertain.`;
+      const how = isWhole
+        ? " so narrowly that the simulation cannot be sure"
+        : ", but the rare slow services, writes, or faults that matter hardly occurred";
+      return `${start}${how}; a larger effort decides it.`;
+    });
+}
+
+export function formulaText({ sought, needs }: Facts, formula: FormulaAnswer | null): string[] {
+  if (formula === null) return [];
+  const { model, value, note, ignores } = formula;
+  if (value === null) return [`The formula (${model}) has no answer: ${note}.`];
+  const when = needs.length > 1 ? " while nothing is down" : "";
+  const without = ignores.length === 0 ? "" : `; it ignores ${ignores.join(", ")}`;
+  return [`The formula (${model}) says ${shortText(sought, value)}${when}${without}.`];
+}
+
+export function growthText({ sought, points, index, withMoreLoad }: Facts): string[] {
+  if (withMoreLoad === null || index === null) return [];
+  const share = `${Math.round(100 * (withMoreLoad.load - 1))} % more load`;
+  if (withMoreLoad.index !== null && withMoreLoad.index <= index)
+    return [`That is enough for ${share}, too.`];
+  const value = points[withMoreLoad.index ?? points.length - 1][sought.name];
+  return withMoreLoad.index === null
+    ? [`With ${share} even ${shortText(sought, value)} would not be enough.`]
+    : [`With ${share} you need ${shortText(sought, value)}.`];
+}
