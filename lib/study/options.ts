@@ -39,9 +39,9 @@ export interface RunOptions {
   /** Another name of `maxRuns`. */
   readonly maxReplications?: number;
   /**
-   * Operations measured per run. Default 5000, or more if five of the longest round trips, twenty rounds of a closed load or
-   * twenty bursts take longer, or if requests spread over many servers. Points where that proves too short get four or sixteen
-   * times as many. With fewer than 10, each run is an event by itself, one job under one fault, without a warm-up.
+   * Operations measured per run. Defaults to 5000, or more to cover five of the longest round trips and service times,
+   * twenty rounds of a closed load, twenty bursts, an autoscaler's reaction, or many servers. If that proves too short,
+   * a point gets 4 or 16 times as many. With fewer than 10, each run is a single event without a warm-up.
    */
   readonly operations?: number;
   /**
@@ -51,8 +51,9 @@ export interface RunOptions {
    */
   readonly minOperations?: number;
   /**
-   * How much of the beginning is not measured. Default: 1000 operations, or more if three of the longest round trips, four
-   * rounds of a closed load or five bursts take longer, or if caches must fill; it grows with `operations`.
+   * The start of each run, which is not measured. Defaults to 1000 operations, or more to cover three of the longest
+   * round trips and service times, four rounds of a closed load, five bursts, the filling of caches, or an autoscaler's
+   * reaction. It grows with `operations`.
    */
   readonly warmUp?: WarmUp;
   /**
