@@ -44,6 +44,8 @@ const NEWER = [
   ...["autoscaler", "scaleTolerance", "scaleWindow", "metricAge"],
   // Killed servers, and Zab's wait before an election ends.
   ...["abort", "reconnects", "redispatch", "electionWait"],
+  // The diagnosis.
+  ...["warnings", "bottleneck", "unfinished"],
 ];
 
 /** To 12 digits: the last ones of powers and logarithms belong to the version of Node. */

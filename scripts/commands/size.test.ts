@@ -200,7 +200,7 @@ thorough("the printed interval is the one that decided", async () => {
 });
 
 thorough("a deadline is judged by time, not by a number of requests", async () => {
-  // Health checks every 2 s remove a silent server after 10 to 12 s. Until then, it swallows a twentieth of the load.
+  // Health checks every 2 s remove a silent server within 12 s. Until then, it swallows a twentieth of the load.
   for (const rate of ["20/s", "200/s"]) {
     const question = `${MM1} | rate=${rate} | --find servers=19:20 | --meet clientLatency.p99 <= 100 ms`;
     assert.equal((await size(`${question} | --survive 1 server within 5 s`)).answer, null, rate);

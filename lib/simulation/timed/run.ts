@@ -167,11 +167,7 @@ export function simulateRun(
   const measured = count(where, "operations", options.operations ?? 1000, 1);
   if (workload !== null) checkLoad(where, protocol, system, workload);
   const streams = randomStreams(options.seed);
-  const mode = options.history ?? "stream";
-  const history =
-    mode === "off"
-      ? null
-      : new HistoryRecorder({ keep: mode === "keep", sink: options.sink ?? refuseDisorder });
+  const history = historyOf(options);
   const clients =
     workload === null
       ? null
@@ -225,6 +221,10 @@ export function simulateRun(
     trace,
     load: loadProfile(),
   };
+}
+
+function historyOf({ history = "stream", sink = refuseDisorder }: SimulateOptions): HistoryRecorder | null {
+  return history === "off" ? null : new HistoryRecorder({ keep: history === "keep", sink });
 }
 
 /** Refuses what a protocol cannot be asked for, by any role. */

@@ -1,4 +1,5 @@
 /** Checks the metrics that a protocol observes itself, such as consumer lag, for growth and for unfinished work. */
+import { hasClients } from "../../core/no-clients.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -100,9 +101,9 @@ export function unfinishedOf(runs: Runs): Record<string, number> {
 
 /** Warns of measurements that a mean leaves out, unless they were simply in progress when the run ended. */
 export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
-  const { replications } = runs;
+  // Without clients, measurements end by design or not at all, such as the alert of a problem that went unnoticed.
+  if (!hasClients(runs.workload)) return [];
   return observedOf(runs).flatMap(([name, { title }]): Warning[] => {
-    if (!replications[0]?.load && !isAsked(runs, name)) return [];
     const open = average(runs, (run) => pending(run, name));
     const ended = average(runs, (run) => run.observed?.[name]?.moments.count ?? 0);
     // By Little's law, the rate of measurements times their mean duration are in progress at any time.

@@ -96,7 +96,7 @@ test("an autoscaled fleet competes by its machine time, not by its largest size"
 });
 
 thorough(
-  "a dead server is taken out by health checks: within ten seconds the target holds again",
+  "a dead server is taken out by health checks: within 13 seconds the target holds again",
   async () => {
     const servers = study({
       system: ({ count }) =>
@@ -106,7 +106,7 @@ thorough(
     const meet = "clientLatency <= 250 ms";
     const enough = await servers.smallest({ count: [1, 12] }, { ...quiet, meet });
     assert.deepEqual(enough.answer, { count: 4 }, "M/M/1 each: 0.1/(1 - 2/4) = 0.2 s");
-    for (const survive of few(["1 server within 10 s", "1 server"]))
+    for (const survive of few(["1 server within 13 s", "1 server"]))
       assert.deepEqual((await servers.smallest({ count: [1, 12] }, { ...quiet, meet, survive })).answer, {
         count: 5,
       });
@@ -132,7 +132,7 @@ thorough("of words the first is found that holds in every scenario, not only in 
   const options = { ...quiet, meet: "clientLatency <= 1 s" };
   assert.deepEqual((await group.smallest(homes, { ...options, survive: "a" })).answer, { home: "b" });
   const none = await group.smallest(homes, { ...options, survive: ["a", "b"] });
-  assert.match(none.headline, /^No: no home meets clientLatency <= 1 s while b is down\.$/);
+  assert.match(none.headline, /^No: no home meets clientLatency <= 1 s in every scenario\.$/);
 });
 
 test("the peak of a day is its highest rate, and of a record its busiest part", () => {

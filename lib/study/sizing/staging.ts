@@ -52,11 +52,11 @@ export function stage(
   const { down, within } = scenario;
   const workload = scaled(load, scenario.load);
   if (down.length === 0) return { system: stated, workload, measureFrom: 0, added: [] };
-  const isServing = hasClients(workload);
-  // A crash with a deadline must strike a system that has warmed up.
-  const at = within === null || !isServing ? 0 : defaultLengths(stated, workload).warmUp / rateOf(workload);
-  const faults = [...(stated.faults ?? []), ...down.map((node) => fault.crash({ node, at }))];
-  if (!isServing) return { system: { ...stated, faults }, workload, measureFrom: 0, added: [] };
+  const crashedAt = (system: SystemSpec, at: number): SystemSpec => ({
+    ...system,
+    faults: [...(system.faults ?? []), ...down.map((node) => fault.crash({ node, at }))],
+  });
+  if (!hasClients(workload)) return { system: crashedAt(stated, 0), workload, measureFrom: 0, added: [] };
   const added: string[] = [];
   let { settings } = stated;
   if (settings.checkInterval === 0) {
@@ -64,10 +64,19 @@ export function stage(
     settings = { ...settings, checkInterval };
     added.push(`health checks every ${timeText(checkInterval)}`);
   }
-  const system = { ...stated, settings, faults };
+  const at = within === null ? 0 : worstInstant({ ...stated, settings }, workload);
+  const system = crashedAt({ ...stated, settings }, at);
   const clients = failingOver(system, workload, down, timeoutFor(system, longestLimit));
   const measureFrom = within === null ? recoveryTime(system, clients.workload) : at + within;
   return { system, workload: clients.workload, measureFrom, added: [...added, ...clients.added] };
+}
+
+/** The time of a crash with a deadline: after the warm-up, and just after a health check has succeeded. */
+function worstInstant(system: SystemSpec, workload: WorkloadSpec): number {
+  const warm = defaultLengths(system, workload).warmUp / rateOf(workload);
+  const interval = Number(system.settings.checkInterval ?? 0);
+  if (interval === 0) return warm;
+  return (Math.ceil(warm / interval) + 0.01) * interval + longestRtt(system.network, "nodes");
 }
 
 /** An interval that notices a crash soon, but that a healthy server's reply always meets. */
