@@ -92,6 +92,7 @@ const OF_MODEL: Readonly<Record<string, Readonly<Record<string, readonly unknown
     workers: [[8, 4], [1]],
     servers: [[2, 1], [1]],
     waits: [[1, 0], [0]],
+    callsFirst: [[0, 0], [1, 0], [0]],
     calls: [
       [
         [0, 1],

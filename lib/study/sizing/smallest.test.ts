@@ -83,7 +83,7 @@ thorough(
       workload: () => workload.poisson(500),
     });
     const options = { meet: "clientLatency.p99 <= 20 ms", seed: 2, progress: false };
-    // With two cores, overlapping stalls and their backlog still make 1.3% late (M/G/2 recursion over 2·10⁸ requests).
+    // With two cores, overlapping stalls and their backlog still make 1.2% late (M/G/2 recursion over 2·10⁸ requests).
     assert.deepEqual((await stalling.smallest({ cores: [1, 4] }, options)).answer, { cores: 3 });
   },
 );
