@@ -28,6 +28,7 @@ export type Completion = (
   isRead: boolean,
   outcome: number,
   attribution: Attribution | null,
+  sentAt: number,
 ) => void;
 
 /** A place clients stand at. */
@@ -248,7 +249,8 @@ export class Clients {
       this.partSeconds[part] += latency;
       this.partCounts[part]++;
     }
-    if (this.completion !== null) this.completion(commitLatency, latency, isRead, outcome, this.attribution);
+    if (this.completion !== null)
+      this.completion(commitLatency, latency, isRead, outcome, this.attribution, invoked);
     if (this.ofRole !== null && outcome === OK) this.ofRole(operation.role ?? "", latency);
   }
 

@@ -5,6 +5,7 @@
  */
 
 import type { Operation } from "../protocol.ts";
+import type { ArrivalProcess } from "./arrivals.ts";
 import type { Clients } from "./clients.ts";
 import type { ClockJudge } from "./clock-judge.ts";
 import { EngineContext } from "./engine-context.ts";
@@ -20,6 +21,8 @@ export abstract class EngineClients extends EngineContext {
   protected abstract reachCpu(slot: number, node: number, arrived: number): void;
   /** The request of a client beside a node reaches its one booked core, in one step. */
   protected abstract request(operation: Operation, node: number): void;
+  /** Handles events up to the next check. Returns false when the run has ended. */
+  protected abstract advance(): boolean;
 
   protected arrive(): void {
     const clients = this.clients as Clients;
@@ -27,6 +30,19 @@ export abstract class EngineClients extends EngineContext {
     this.ask(clients.issue(this.now, clients.source.drawPlace(), -1), this.now);
     const { arrivals } = clients.source;
     this.nextArrival = this.now + (arrivals === null ? Number.POSITIVE_INFINITY : arrivals.gap());
+  }
+
+  /** Continues a run that stopped at `maxSeconds` until a later time. */
+  resume(until: number): void {
+    this.options.maxSeconds = until;
+    while (this.advance()) this.check();
+    this.now = until;
+  }
+
+  /** Replaces the arrival process of an open load from now on. Null stops the arrivals. */
+  replaceArrivals(arrivals: ArrivalProcess | null): void {
+    (this.clients as Clients).source.arrivals = arrivals;
+    this.nextArrival = this.open && arrivals !== null ? this.now + arrivals.gap() : Number.POSITIVE_INFINITY;
   }
 
   /** A closed-loop client has finished thinking. */

@@ -74,7 +74,7 @@ export class TimedEngine extends EngineClients {
   /**
    * Handles events up to the next check; false when the run has ended. Called often, to be compiled as a whole.
    */
-  private advance(): boolean {
+  protected advance(): boolean {
     const { clients, queue, options } = this;
     while (this.events < this.nextCheck) {
       if (clients !== null && clients.measuredLeft <= 0) return false;

@@ -11,7 +11,7 @@ import { type ArrivalProcess, arrivalProcess } from "./arrivals.ts";
 /** A load whose clients all do the same (`PlainSource`), or one of several roles (`RoleSource`). */
 export interface OperationSource {
   /** null: no client comes in open loop. */
-  readonly arrivals: ArrivalProcess | null;
+  arrivals: ArrivalProcess | null;
   /** Number of closed-loop users. */
   readonly users: number;
   /** Places from which a client asks. */

@@ -28,6 +28,7 @@ import { FaultMoments } from "./faults/fault-moments.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import { watchLoad } from "./readings.ts";
+import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 
 export interface SimulateOptions {
@@ -62,10 +63,22 @@ export interface SimulateOptions {
   readonly queuedCpu?: boolean;
   /** What is done once the run has handled many events. */
   readonly long?: LongRun;
+  /** Advances the run step by step, in place of `maxSeconds`, and sets its arrivals. The run ends when it returns. */
+  readonly drive?: (run: SteppedRun) => void;
 }
 
 const OPTIONS: readonly (keyof SimulateOptions)[] = [
-  ...(["seed", "warmUp", "operations", "completion", "history", "sink", "atEnd", "attribution"] as const),
+  ...([
+    "seed",
+    "warmUp",
+    "operations",
+    "completion",
+    "history",
+    "sink",
+    "atEnd",
+    "attribution",
+    "drive",
+  ] as const),
   ...([
     "record",
     "moments",
@@ -205,6 +218,7 @@ export function simulateRun(
   recorder?.listenTo(engine, clients);
   const loadProfile = watchLoad(engine, protocol, clients);
   engine.run();
+  if (clients !== null) options.drive?.(new SteppedRun(engine, protocol, clients));
   afterFaults.end();
   history?.flush();
   options.atEnd?.(clients?.openRows() ?? []);
@@ -297,7 +311,7 @@ const engineOptionsOf = (
 ): EngineOptions & { readonly retry: number | null } => ({
   retry,
   maxEvents: options.maxEvents ?? 1e9,
-  maxSeconds: options.maxSeconds ?? Number.POSITIVE_INFINITY,
+  maxSeconds: options.drive === undefined ? (options.maxSeconds ?? Number.POSITIVE_INFINITY) : 0,
   tracer,
   queuedCpu: options.queuedCpu ?? false,
   long: options.long ?? null,

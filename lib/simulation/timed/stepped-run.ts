@@ -1,0 +1,82 @@
+/** A run that its caller advances step by step, so that the load can depend on the state of the system. */
+import type { Counts } from "../own-measures.ts";
+import type { AnyProtocol } from "../protocol.ts";
+import type { ArrivalProcess } from "./arrivals.ts";
+import type { Clients } from "./clients.ts";
+import type { TimedEngine } from "./engine.ts";
+
+/** Seconds for which a run waits for its protocol to become ready. */
+const LONGEST_START = 600;
+
+export class SteppedRun {
+  /** Virtual seconds since the start of the run. */
+  now = 0;
+  private readonly engine: TimedEngine;
+  private readonly protocol: AnyProtocol;
+  private readonly clients: Clients;
+
+  /**
+   * Stops the arrivals, and advances until the protocol is ready for clients, for example after its first election.
+   *
+   * @param engine an engine that has run until time 0
+   */
+  constructor(engine: TimedEngine, protocol: AnyProtocol, clients: Clients) {
+    this.engine = engine;
+    this.protocol = protocol;
+    this.clients = clients;
+    this.setArrivals(null);
+    this.advance(0);
+    while (!protocol.ready(engine.states) && this.now < LONGEST_START) this.advance(this.now + 1);
+  }
+
+  /** Handles all events up to `time`. */
+  advance(time: number): void {
+    this.engine.resume(time);
+    this.now = time;
+  }
+
+  /** Replaces the arrival process from now on. Null stops the arrivals. */
+  setArrivals(arrivals: ArrivalProcess | null): void {
+    this.engine.replaceArrivals(arrivals);
+  }
+
+  /** Requests that clients have sent. */
+  get issued(): number {
+    return this.clients.issued;
+  }
+
+  /** Bytes from site to site, row by row. Empty unless traffic has a price. */
+  get carried(): readonly number[] {
+    return Array.from(this.engine.network.carried ?? []);
+  }
+
+  /** The protocol's counters, by node. They may be live objects that the next step changes. */
+  counts(): Counts[] {
+    const { now, engine, protocol } = this;
+    const at = { now, wallTime: now, upFor: () => now, settings: engine.settings };
+    return engine.states.map((state) => protocol.counts?.(state, at) ?? {});
+  }
+
+  /** Entries in the caches of all nodes. */
+  cachedEntries(): number {
+    return this.engine.states.reduce((sum, state) => sum + (this.protocol.cachedEntries?.(state) ?? 0), 0);
+  }
+
+  /**
+   * Estimates the number of jobs in the system. This includes queued work whose client has timed out.
+   *
+   * @param rate requests per second, to convert the seconds of work that wait for a CPU or a link into jobs
+   */
+  backlog(rate: number): number {
+    const { now, engine, protocol } = this;
+    const { states, cores, cpuFree, network } = engine;
+    let [waiting, bookedUntil] = [0, now];
+    for (let node = 0; node < states.length; node++) {
+      for (const resource of protocol.resources?.(states[node], now) ?? []) waiting += resource.waiting;
+      waiting += cores?.waitingAt(node) ?? 0;
+      bookedUntil = Math.max(bookedUntil, cpuFree[node], network.egressFree[node], network.ingressFree[node]);
+    }
+    const unfinished = Object.values(engine.observations?.unfinished ?? {});
+    return Math.max(this.clients.inFlight, waiting, Math.floor((bookedUntil - now) * rate), ...unfinished);
+  }
+}
