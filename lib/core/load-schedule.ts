@@ -64,8 +64,8 @@ export class LoadSchedule {
     const cycles = repeats ? Math.floor(time / length) : 0;
     const inside = time - cycles * length;
     if (inside <= 0) return { rate: rates[0], expected: cycles * whole };
-    const next = times.findIndex((at) => at > inside);
-    if (next < 0) {
+    const next = this.firstAfter(inside);
+    if (next === times.length) {
       const rate = rates[rates.length - 1];
       return { rate, expected: (cycles + 1) * whole + (inside - length) * rate };
     }
@@ -77,17 +77,14 @@ export class LoadSchedule {
     };
   }
 
-  /** The rates between two times, counted from the first. */
-  between(from: number, to: number): (readonly [at: number, rate: number])[] {
-    const { times, length, repeats } = this;
-    const inner: number[] = [];
-    const first = repeats ? Math.floor(from / length) : 0;
-    const last = repeats ? Math.floor(to / length) : 0;
-    for (let cycle = first; cycle <= last; cycle++)
-      for (const time of times) {
-        const at = cycle * length + time;
-        if (at > from && at < to && at > (inner.at(-1) ?? from)) inner.push(at);
-      }
-    return [from, ...inner, to].map((at) => [at - from, this.at(at).rate] as const);
+  /** Index of the first point after a time, or the number of points if there is none. */
+  private firstAfter(time: number): number {
+    let [low, high] = [0, this.times.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.times[middle] > time) high = middle;
+      else low = middle + 1;
+    }
+    return low;
   }
 }

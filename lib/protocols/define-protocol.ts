@@ -141,6 +141,8 @@ const CALLED = [
     "noticesCrash",
     "hardware",
     "stay",
+    "cacheExpiries",
+    "cachedEntries",
   ] as const),
 ] as const;
 const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;

@@ -55,6 +55,10 @@ export interface Capacity<Settings, Node> {
   readonly hardware?: (settings: Settings) => string | null;
   /** Lists the resources of a node other than its CPU, links, and disk. `now` is in seconds. */
   resources?(node: Node, now: number): readonly ResourceState[];
+  /** Lists the lifetime of the entries of each cache, in seconds; Infinity if they do not expire. Empty without caches. */
+  readonly cacheExpiries?: (settings: Settings) => readonly number[];
+  /** Counts the entries in a node's caches. A day is simulated without gaps until this stops growing. */
+  cachedEntries?(node: Node): number;
   /**
    * Names the class of a node, such as "fast server". Nodes with the same class, site, and machine must be
    * interchangeable, because sizing crashes only the first ones. Without it, sizing tries more nodes.

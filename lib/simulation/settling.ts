@@ -1,5 +1,14 @@
 /** How long a system takes to forget how a run began, or to follow its load. */
 import type { PopularitySpec } from "../core/key-popularity.ts";
+import type { RandomStream } from "../core/random.ts";
+
+/** The load from the start of a run until `seconds` later. */
+export interface LoadHistory {
+  /** Requests per second at a time. */
+  readonly rateAt: (time: number) => number;
+  readonly seconds: number;
+  readonly random: RandomStream;
+}
 
 export interface Settling<Settings> {
   /**
@@ -27,5 +36,7 @@ export interface Settling<Settings> {
     seconds(settings: Settings): number;
     /** What its settings must be for it to start as it would be after a long time at this rate. */
     to(settings: Settings, rate: number): Readonly<Record<string, number>>;
+    /** Like `to`, but after a changing load. Define it if the system's state depends on more than the current rate. */
+    after?(settings: Settings, history: LoadHistory): Readonly<Record<string, number>>;
   };
 }

@@ -1,6 +1,8 @@
 /** What studies measure of an autoscaler, whichever rule it follows. */
 import type { OwnMeasure } from "../../simulation/own-measures.ts";
+import type { LoadHistory } from "../../simulation/settling.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
+import { fleetAfter } from "./fleet-history.ts";
 import type { Knowledge } from "./knowledge.ts";
 import type { BalancerContext } from "./server-node.ts";
 
@@ -79,6 +81,8 @@ export const scalingTime = {
     const needed = Math.ceil((rate * fanOut * serviceTime) / workers / scaleTarget);
     return { scaleFrom: Math.min(servers, Math.max(1, needed)) };
   },
+  after: (settings: BalancerSettings, history: LoadHistory): Readonly<Record<string, number>> =>
+    settings.scaleInterval === 0 ? {} : { scaleFrom: fleetAfter(settings, history) },
 };
 
 const whenScaled =

@@ -10,6 +10,10 @@ export class KeyCache {
     this.expires = expires;
   }
 
+  get size(): number {
+    return this.keys.size;
+  }
+
   has(key: number, now: number): boolean {
     const since = this.keys.get(key);
     if (since === undefined) return false;

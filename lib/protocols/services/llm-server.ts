@@ -45,7 +45,7 @@ export class LlmServer {
   used = 0;
   /** Tokens of running requests in memory, without shared prefixes. */
   private own = 0;
-  private readonly prefixes = new PrefixMemory();
+  readonly prefixes = new PrefixMemory();
   private isBusy = false;
   readonly counts = { steps: 0, inSteps: 0, tokens: 0, evicted: 0, prompts: 0, hits: 0, busy: 0 };
 

@@ -189,6 +189,8 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   resources: (node) =>
     node.role === "server" ? [{ name: "GPU", waiting: node.waiting.length, batches: true }] : [],
   nodeClass: (node) => (node === 0 ? "router" : "server"),
+  cacheExpiries: ({ prefixes }) => (prefixes > 0 ? [Number.POSITIVE_INFINITY] : []),
+  cachedEntries: (node) => (node.role === "server" ? node.prefixes.size : 0),
   parameters,
   defaults: { nodes: 2, rate: "5 1/s", keys: 1, bandwidth: "none" },
   entry: "any",

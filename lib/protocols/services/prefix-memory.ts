@@ -24,6 +24,11 @@ export class PrefixMemory {
   private tokens = 0;
   private readonly parts = new Map<number, Held>();
 
+  /** Number of cached parts. */
+  get size(): number {
+    return this.parts.size;
+  }
+
   /** Tokens at the beginning of a prompt that need not be read again. */
   found(prompt: readonly SharedPart[]): number {
     let found = 0;

@@ -41,7 +41,7 @@ export class ServiceNode {
   private readonly services: readonly Service[];
   private readonly workers: Workers;
   private readonly laws: readonly (Distribution | null)[];
-  private readonly caches: readonly (KeyCache | null)[];
+  readonly caches: readonly (KeyCache | null)[];
   private held = 0;
   private isDraining = false;
   private since: number;

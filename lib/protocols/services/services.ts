@@ -179,6 +179,11 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   callsPerRequest: () => 1,
   nodeClass: (node, settings) => `${serviceAt(node, settings)} server`,
   resources: (node, now) => (node.service === CLIENTS || node.door !== null ? [] : node.resources(now)),
+  cacheExpiries: (settings) =>
+    servicesOf(settings).flatMap(({ steps }) =>
+      steps.flatMap((step) => (step.kind === "cache" ? step.expires : [])),
+    ),
+  cachedEntries: ({ caches }) => caches.reduce((entries, cache) => entries + (cache?.size ?? 0), 0),
   answers: "none",
   entry: "any",
   refuses: true,

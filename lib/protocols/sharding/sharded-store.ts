@@ -244,6 +244,8 @@ export const shardedStore: Store = {
   messages: messagesOf,
   commands: commandsOf,
   role: (node, { routers }) => (node < routers ? "router" : "server"),
+  cacheExpiries: ({ frontKeys }) => (frontKeys > 0 ? [Number.POSITIVE_INFINITY] : []),
+  cachedEntries: ({ router }) => router.front?.size ?? 0,
   leads: (node) => node.monitor !== null,
   bytes: messageBytes,
   recordBytes: (record, settings) => recordBytes(record as ShardRecord, settings),
