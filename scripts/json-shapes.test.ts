@@ -67,7 +67,7 @@ test("fits of files: their JSON, and the law that made the numbers", async (t) =
   assert.deepEqual(settings, { cpuRequest: "50 us", cpuReply: "0 s", requestDelay: "850 us" });
 });
 
-test("a day from the hours that decide: its JSON, its text, and what it refuses", async () => {
+test("day prints JSON and text, and rejects invalid settings", async () => {
   const asked = ["balancer", "--set", "schedule=load_llm_day#chat", "--set", "nodes=3", "--set", "seed=1"];
   const few = [
     "--requests",
@@ -90,7 +90,7 @@ test("a day from the hours that decide: its JSON, its text, and what it refuses"
   };
   const [code, text] = await told(...words);
   assert.equal(code, 0);
-  assert.match(text, /^balancer: 2,000,000 requests in 24 h\n15 of 720 pieces of 2 min simulated/);
+  assert.match(text, /^balancer: 2,000,000 requests in 24 h\n\d+ of 720 pieces of 2 min simulated in 6 runs/);
   assert.match(text, /\nhighest load +7\.\d %/);
   assert.deepEqual(await told("balancer"), [
     2,

@@ -16,7 +16,7 @@ export const chain: Workload = {
 
 export const recordedDay: Workload = {
   name: "day",
-  title: "a recorded day with 10^8 requests, answered from the hours that decide",
+  title: "a recorded day with 10^8 requests, estimated from a sample",
   unit: "ms",
   size: 1e8,
   operations: 1,

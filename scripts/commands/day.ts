@@ -1,9 +1,11 @@
-/** `protolab day NAME --set schedule=FILE`: a whole day from the hours that decide. */
+/** `protolab day NAME --set schedule=FILE`: latencies, losses, and costs of a whole day. */
 import { UsageError } from "../../lib/core/errors.ts";
 import { parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
+import { boundedText } from "../../lib/study/day/day-answer.ts";
+import { clockText, countText } from "../../lib/study/day/day-warnings.ts";
 import { type DayAnswer, type DayPartAnswer, simulateDay } from "../../lib/study/day/simulate-day.ts";
-import { columnUnit, headed, intervalText } from "../../lib/study/results/result-table.ts";
+import { columnUnit, headed } from "../../lib/study/results/result-table.ts";
 import { inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
@@ -26,7 +28,7 @@ export interface DayFlags extends RunFlags {
 
 const WHERE = "day";
 
-/** Simulates the hours that decide, and prints the day. */
+/** Simulates a day and prints its result. */
 export async function day(terminal: Terminal, given: string, flags: DayFlags): Promise<number> {
   const { name, set } = inProtocolWords(given, flags.set);
   checkSettings(set);
@@ -47,7 +49,7 @@ export async function day(terminal: Terminal, given: string, flags: DayFlags): P
     ...{ ...number("requests"), ...number("effort"), ...time("within"), ...time("piece"), ...time("before") },
     ...(workers === undefined ? {} : { workers }),
     onProgress: ({ done, total }) =>
-      progress.update(done / total, `${input.protocol.name}: piece ${done} of ${total}`),
+      progress.update(done / total, `${input.protocol.name}: run ${done} of ${total}`),
   }).finally(() => progress.end());
   if (flags.json) terminal.out(`${JSON.stringify(jsonOf(input.protocol.name, answer), null, 2)}\n`);
   else terminal.out(`${textOf(input.protocol.name, answer).join("\n")}\n`);
@@ -68,72 +70,58 @@ function checkSettings(set: readonly string[]): void {
     );
 }
 
-function jsonOf(protocol: string, { measures, ...answer }: DayAnswer): object {
-  const shown = Object.entries(measures).map(([name, { dimension, ...rest }]) => [
+function jsonOf(protocol: string, answer: DayAnswer): object {
+  const shown = Object.entries(answer.measures).map(([name, { dimension, ...rest }]) => [
     name,
     { unit: SI_UNIT[dimension], ...rest },
   ]);
-  return { protocol, ...answer, measures: Object.fromEntries(shown) };
-}
-
-/** Seconds from which on a time is shown in hours. */
-const HOURS = 1800;
-
-const count = (value: number): string => Math.round(value).toLocaleString("en");
-
-/** `14:30`, or days before it. */
-function clock(seconds: number): string {
-  const minutes = Math.round(seconds / 60);
-  const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
-  return `${String(hours).padStart(2, "0")}:${String(rest).padStart(2, "0")}`;
+  return { protocol, ...answer.toJSON(), measures: Object.fromEntries(shown) };
 }
 
 function textOf(protocol: string, answer: DayAnswer): string[] {
-  const { requests, length, simulated, pieceLength, parts, measures, seed } = answer;
+  const { requests, length, simulated, pieceLength, runs, isFull, parts, seed } = answer;
   const pieces = parts.reduce((sum, part) => sum + part.simulated, 0);
   const all = parts.reduce((sum, part) => sum + part.pieces, 0);
+  const covered = isFull
+    ? "the whole day"
+    : `${pieces} of ${all} pieces of ${significant(pieceLength / 60, 2)} min`;
+  const { cells, notes } = answer.table();
+  return [
+    `${protocol}: ${countText(requests)} requests in ${significant(length / 3600, 3)} h`,
+    `${covered} simulated in ${runs} runs, with ${countText(simulated)} requests; seed ${seed}`,
+    "",
+    ...columns(cells),
+    ...(notes.length === 0 ? [] : ["", ...notes]),
+    "",
+    ...partLines(parts),
+    "99% prediction intervals for one full simulation of the day, which starts with empty queues and caches",
+  ];
+}
+
+function partLines(parts: readonly DayPartAnswer[]): string[] {
   const latency = columnUnit(
     "time",
     parts.map(({ p99 }) => p99),
   );
-  const partRow = (part: DayPartAnswer): string[] => [
+  const rows = parts.map((part) => [
     part.name,
     `${significant(100 * part.share, 2)} %`,
     `${part.simulated} of ${part.pieces}`,
     significant(part.rate, 4),
-    intervalText(part.clientLatency, latency),
-    significant(part.p99 / latency.factor, 3),
-    clock(part.busiestAt),
+    boundedText(part.clientLatency, latency),
+    Number.isNaN(part.p99) ? "" : significant(part.p99 / latency.factor, 3),
+    part.lostShare > 0 ? `${significant(100 * part.lostShare, 2)} %` : "none",
+    clockText(part.busiestAt),
+  ]);
+  const latencies = [headed("mean", latency), headed("p99", latency)];
+  const header = [
+    "part of the day",
+    "requests",
+    "simulated",
+    "rate [1/s]",
+    ...latencies,
+    "lost",
+    "busiest at",
   ];
-  return [
-    `${protocol}: ${count(requests)} requests in ${significant(length / 3600, 3)} h`,
-    `${pieces} of ${all} pieces of ${significant(pieceLength / 60, 2)} min simulated, with ${count(simulated)} requests; seed ${seed}`,
-    "",
-    ...columns(
-      Object.values(measures).map((measure) => {
-        const { title, dimension, ...interval } = measure;
-        const size = interval.mean || interval.high;
-        const unit =
-          dimension === "time" && size >= HOURS ? { unit: "h", factor: 3600 } : columnUnit(dimension, [size]);
-        return [headed(title, unit), intervalText(interval, unit)];
-      }),
-    ),
-    "",
-    ...columns(
-      [
-        [
-          "part of the day",
-          "requests",
-          "simulated",
-          "rate [1/s]",
-          headed("mean", latency),
-          headed("p99", latency),
-          "busiest at",
-        ],
-        ...parts.map(partRow),
-      ],
-      [1, 2, 3],
-    ),
-    "95 % intervals; each part counts for as many requests as it has",
-  ];
+  return columns([header, ...rows], [1, 2, 3]);
 }

@@ -110,8 +110,8 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   day: [
     [
       "",
-      `{ protocol, requests, length, simulated, pieceLength, measures: { MEASURE: { title, unit, ${INTERVAL} } }, ` +
-        `parts: [{ name, share, pieces, simulated, rate, clientLatency: { ${INTERVAL} }, p99, busiestAt }], seed }`,
+      `{ protocol, requests, length, simulated, pieceLength, runs, isFull, summary, billed, ${WARNINGS}, measures: { MEASURE: { title, unit, ${INTERVAL} } }, ` +
+        `parts: [{ name, share, pieces, simulated, rate, clientLatency: { ${INTERVAL} }, p99, lostShare, busiestAt }], timeline: [{ at, clientLatency, lostShare }], seed }`,
     ],
   ],
   sweep: [["", STUDY]],

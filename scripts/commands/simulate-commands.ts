@@ -51,7 +51,7 @@ export function addSimulation(add: Add, choose: Choose): void {
 export function addDay(add: Add, choose: Choose): void {
   add(
     "day <protocol> [settings...]",
-    "answer for a whole day by simulating the hours that decide",
+    "estimate the latencies, losses, and costs of a whole day",
     'day balancer --set schedule=load_llm_day#chat --requests 1e8 --set nodes=95 --set serviceTime="50 ms"',
   )
     .option("--set <key=value>", "a setting, as for simulate; schedule is the load of the day", collect, [])

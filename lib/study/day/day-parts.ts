@@ -1,39 +1,51 @@
-/** A day in pieces, grouped by what decides how a system fares in them: the load, and how fast it rises. */
-import type { LoadSchedule } from "../../core/load-schedule.ts";
-import type { RandomStream } from "../../core/random.ts";
+/** Cuts a day into pieces, and groups the pieces by their load. */
+import { LoadSchedule } from "../../core/load-schedule.ts";
+import type { ScheduleSpec } from "../../core/system.ts";
 
 export interface DayPiece {
-  /** Seconds from the beginning of the day. */
+  readonly index: number;
+  /** Seconds from the start of the day. */
   readonly from: number;
   readonly to: number;
-  /** Requests that are expected. */
+  /** Expected number of requests. */
   readonly requests: number;
-  /** How many more are expected in the time after its beginning than in as long a time before. */
+  /** Highest rate within the piece, in requests per second. */
+  readonly peak: number;
+  /** Expected requests in the half hour after the start of the piece, minus those in the half hour before. */
   readonly rise: number;
 }
 
-/** Pieces that are alike. */
+/** Pieces with a similar load. A result reports each part in its own row. */
 export interface DayPart {
   readonly name: string;
   readonly pieces: readonly DayPiece[];
 }
 
-/** Time over which the load's rise is measured. */
-const RISE = 1800;
+const RISE_SECONDS = 1800;
 
-/** Cuts a day into pieces of about this length. */
-export function piecesOf(day: LoadSchedule, length: number): DayPiece[] {
+/** Cuts a day into equal pieces of about `length` seconds. */
+export function piecesOf(schedule: ScheduleSpec, length: number): DayPiece[] {
+  const day = new LoadSchedule(schedule);
   const count = Math.max(1, Math.round(day.length / length));
+  const innerPeaks = new Float64Array(count);
+  for (const [at, rate] of schedule.points) {
+    const index = Math.min(count - 1, Math.floor((at * count) / day.length));
+    innerPeaks[index] = Math.max(innerPeaks[index], rate);
+  }
   const by = (time: number): number => day.at(time).expected;
-  const span = Math.max(RISE, day.length / count);
-  return Array.from({ length: count }, (_, i) => {
-    const [from, to] = [(i * day.length) / count, ((i + 1) * day.length) / count];
+  const span = Math.max(RISE_SECONDS, day.length / count);
+  return Array.from({ length: count }, (_, index) => {
+    const [from, to] = [(index * day.length) / count, ((index + 1) * day.length) / count];
+    const peak = Math.max(innerPeaks[index], day.at(from).rate, day.at(to).rate);
     const rise = by(from + span) - 2 * by(from) + by(from - span);
-    return { from, to, requests: by(to) - by(from), rise };
+    return { index, from, to, requests: by(to) - by(from), peak, rise };
   });
 }
 
-/** Shares of all pieces, the highest load first: few requests come late elsewhere, so the peaks are looked at more closely. */
+export const requestsOf = (pieces: readonly DayPiece[]): number =>
+  pieces.reduce((sum, { requests }) => sum + requests, 0);
+
+/** Cumulative fractions of the pieces, from the highest load down. */
 const LOADS = [
   ["highest load", 0.06],
   ["high load", 0.2],
@@ -41,39 +53,20 @@ const LOADS = [
   ["low load", 1],
 ] as const;
 const STEEPEST = 0.06;
-/** Pieces from which on a part may be made: an interval needs two. */
-const LEAST = 2;
+/** Smaller rises are rounding errors, in requests. */
+const LEAST_RISE = 1e-3;
 
-/** Groups the pieces. */
+/** Groups the pieces into the steepest rise and four levels of load. Empty parts are left out. */
 export function partsOf(pieces: readonly DayPiece[]): DayPart[] {
-  const count = (share: number): number => Math.max(LEAST, Math.round(share * pieces.length));
-  const byRise = [...pieces].sort((a, b) => b.rise - a.rise || a.from - b.from);
-  const steepest = byRise.slice(0, count(STEEPEST)).filter(({ rise }) => rise > 0);
-  const parts = steepest.length < LEAST ? [] : [{ name: "steepest rise", pieces: steepest }];
-  const taken = new Set(parts.flatMap((part) => part.pieces));
+  const steepest = [...pieces]
+    .sort((a, b) => b.rise - a.rise || a.from - b.from)
+    .slice(0, Math.round(STEEPEST * pieces.length))
+    .filter(({ rise }) => rise > LEAST_RISE);
+  const taken = new Set(steepest);
   const byLoad = pieces
     .filter((piece) => !taken.has(piece))
     .sort((a, b) => b.requests - a.requests || a.from - b.from);
-  let first = 0;
-  for (const [name, share] of LOADS) {
-    const next = share === 1 ? byLoad.length : Math.max(first + LEAST, Math.round(share * byLoad.length));
-    const found = byLoad.slice(first, next);
-    // What is left over for a part of its own joins the one before.
-    if (found.length >= LEAST || parts.length === 0) parts.push({ name, pieces: found });
-    else
-      parts[parts.length - 1] = {
-        ...parts[parts.length - 1],
-        pieces: [...parts[parts.length - 1].pieces, ...found],
-      };
-    first = next;
-  }
-  return parts.filter((part) => part.pieces.length > 0);
-}
-
-/** Chooses pieces of a part at random, all equally likely, in the order of the day. */
-export function chosen(part: DayPart, count: number, random: RandomStream): DayPiece[] {
-  const left = [...part.pieces];
-  const found: DayPiece[] = [];
-  while (found.length < count && left.length > 0) found.push(...left.splice(random.integer(left.length), 1));
-  return found.sort((a, b) => a.from - b.from);
+  const ends = LOADS.map(([, fraction]) => Math.ceil(fraction * byLoad.length));
+  const levels = LOADS.map(([name], i) => ({ name, pieces: byLoad.slice(ends[i - 1] ?? 0, ends[i]) }));
+  return [{ name: "steepest rise", pieces: steepest }, ...levels].filter((part) => part.pieces.length > 0);
 }

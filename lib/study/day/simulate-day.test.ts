@@ -1,14 +1,16 @@
-/** A day from some of its pieces, compared with what the whole day must come to. */
+/** Days compared with exact values, with Lindley's recursion, and with values calculated by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cases } from "../../cases.fixture.ts";
+import { few, thorough } from "../../cases.fixture.ts";
 import { LoadSchedule } from "../../core/load-schedule.ts";
 import { networks } from "../../core/networks.ts";
+import type { ScheduleSpec, WorkloadSpec } from "../../core/system.ts";
 import { workload } from "../../core/workloads.ts";
 import { balancer } from "../../protocols/builders.ts";
-import { dayInterval, dayQuantile, daySum } from "./day-estimates.ts";
+import { services } from "../../protocols/services/describe-services.ts";
+import { withPrices } from "../prices.ts";
 import { partsOf, piecesOf } from "./day-parts.ts";
-import { simulateDay } from "./simulate-day.ts";
+import { type DayAnswer, simulateDay } from "./simulate-day.ts";
 
 const DAY = workload.schedule(
   [
@@ -25,7 +27,7 @@ const quiet = { system, workload: DAY, workers: 1, progress: false } as const;
 /** Mean time at one M/M/1 server over the day, by request: Σ λ/(μ − λ) / Σ λ. */
 function exactMean(): number {
   assert.equal(DAY.arrivals.process, "schedule");
-  const day = new LoadSchedule(DAY.arrivals as ConstructorParameters<typeof LoadSchedule>[0]);
+  const day = new LoadSchedule(DAY.arrivals as ScheduleSpec);
   let [time, all] = [0, 0];
   for (let second = 30; second < day.length; second += 60) {
     const { rate } = day.at(second);
@@ -35,39 +37,194 @@ function exactMean(): number {
   return time / all;
 }
 
-test("the mean of a day at one server lies in the intervals of most seeds, and they are narrow", async () => {
+/** Asserts that a metric's interval contains a value, and that its half-width is at most `widest`. */
+function assertCovers({ measures }: DayAnswer, name: string, value: number, widest: number): void {
+  const { low, high, halfWidth } = measures[name];
+  assert.ok(
+    low <= value && value <= high && halfWidth <= widest,
+    `${name}: ${low} to ${high}, expected ${value}`,
+  );
+}
+
+const messagesOf = ({ warnings }: DayAnswer, kind: string): string =>
+  warnings.flatMap((warning) => (warning.kind === kind ? warning.message : [])).join("\n");
+
+/** A constant rate that jumps to `peak` between two times, in hours. The jumps take `ramp` hours. */
+function burst(
+  rate: number,
+  peak: number,
+  [from, to, ramp]: readonly number[],
+  timeout?: number,
+): WorkloadSpec {
+  const points = [
+    [0, rate],
+    [from, rate],
+    [from + ramp, peak],
+    [to, peak],
+    [to + ramp, rate],
+  ];
+  return workload.schedule(
+    points.map(([hours, value]) => ({ at: 3600 * hours, rate: value })),
+    { every: "24 h", ...(timeout === undefined ? {} : { timeout }) },
+  );
+}
+
+const lan = networks.lan({ nodes: 2, rtt: 0 });
+const tenPerSecond = { ...quiet, seed: 1, system: balancer({ network: lan, serviceTime: 0.1 }) };
+const SPIKE = [12, 12 + 3.9 / 60, 0.1 / 60];
+
+test("the mean latency of a calm day agrees with the M/M/1 formula, without warnings", async () => {
   const exact = exactMean();
-  const seeds = Array.from({ length: Math.max(8, cases(60)) }, (_, i) => i + 1);
-  let held = 0;
-  const widths: number[] = [];
-  for (const seed of seeds) {
-    const { measures, simulated } = await simulateDay({ ...quiet, seed, effort: 0.01 });
-    const { low, high } = measures["clientLatency"];
-    if (low <= exact && exact <= high) held++;
-    widths.push(high - low);
-    assert.ok(simulated < 150_000, `${simulated} requests`);
+  for (const seed of few([1, 2, 3, 4, 5])) {
+    const answer = await simulateDay({ ...quiet, seed, effort: 0.01 });
+    assertCovers(answer, "clientLatency", exact, 0.2 * exact);
+    assert.deepEqual([answer.warnings, answer.isFull], [[], false]);
+    assert.ok(answer.simulated < 0.2 * answer.requests, `${answer.simulated} requests`);
   }
-  // A few pieces of each part of the day: some intervals are twice as wide as most.
-  widths.sort((a, b) => a - b);
-  assert.ok(widths[widths.length >> 1] < 0.3 * exact, `${widths}`);
-  assert.ok(held >= 0.85 * seeds.length, `${held} of ${seeds.length}`);
 });
 
-test("requests scale a day, and the same seed gives the same", async () => {
+test("a two-hour overload is followed until its backlog has drained", async () => {
+  const load = burst(2, 12, [11, 13, 0.01]);
+  const answer = await simulateDay({ ...tenPerSecond, workload: load, effort: 0.005, within: "60 s" });
+  // Lindley's recursion gives these values. A surplus of 2/s for 2 h drains at 8/s in half an hour.
+  assertCovers(answer, "inTimeShare", 0.65, 0.03);
+  assertCovers(answer, "clientLatency.p99", 1430, 400);
+  assert.match(messagesOf(answer, "overload"), /server pool is overloaded for 2\.0 h from 11:00, .* 120%/);
+  assert.match(
+    messagesOf(answer, "overload"),
+    /backlog of up to 1[345],000 requests .* for 2\.5 h, until 13:[23]/,
+  );
+  assert.equal(answer.isFull, false);
+});
+
+test("a four-minute spike is simulated with every seed, and no interval claims certainty", async () => {
+  for (const seed of few([1, 2, 3, 4, 5, 6], 2)) {
+    const options = { workload: burst(2, 20, SPIKE), seed, effort: 0.0018, within: "2 s" };
+    const answer = await simulateDay({ ...tenPerSecond, ...options });
+    // Lindley's recursion gives these values.
+    assertCovers(answer, "clientLatency.p99", 155, 60);
+    assertCovers(answer, "inTimeShare", 0.97, 0.02);
+    for (const [name, { halfWidth }] of Object.entries(answer.measures)) assert.ok(halfWidth > 1e-6, name);
+  }
+});
+
+test("a backlog of abandoned requests is followed, and its losses appear wherever latencies do", async () => {
+  const answer = await simulateDay({ ...tenPerSecond, workload: burst(2, 20, SPIKE, 2), effort: 0.001 });
+  // The spike's 4,700 requests time out, and so do 600 more while its backlog of 2,300 drains at 8/s.
+  assertCovers(answer, "answeredShare", 1 - 5300 / 177_000, 0.01);
+  const losses = /\d% of the requests time out \(losses peak at 100% around 12:0\d\)/;
+  const shown = [
+    answer.summary,
+    String(answer.table()),
+    JSON.stringify(answer),
+    JSON.stringify(answer.plot()),
+  ];
+  for (const text of shown) assert.match(text, /of the requests time out/);
+  assert.match(messagesOf(answer, "losses"), losses);
+  assert.ok(answer.parts.some(({ lostShare }) => lostShare > 0.1));
+});
+
+test("a long bounded queue that fills slowly is followed, although a spike fills it at once", async () => {
+  const rates = [2, 2, 12, 12, 2, 2, 50, 2];
+  const points = [0, 3600, 3601, 5400, 5401, 7200, 7201, 7202].map((at, i) => ({ at, rate: rates[i] }));
+  const answer = await simulateDay({
+    ...{ ...tenPerSecond, effort: 0.001, workload: workload.schedule(points, { every: "12 h" }) },
+    system: balancer({ network: lan, serviceTime: 0.1, queueLimit: 200 }),
+  });
+  // A surplus of 2/s for half an hour is rejected, except for the 200 requests that fill the queue.
+  assertCovers(answer, "answeredShare", 1 - 3400 / answer.requests, 0.012);
+});
+
+function cachedDay(keys: number, cache: { readonly entries: number; readonly expires?: number }) {
+  return {
+    ...{ ...quiet, seed: 1, effort: 0.005 },
+    system: services({
+      web: { workers: 1000, steps: [{ cache }, { call: "db" }] },
+      db: { workers: 4, steps: [{ work: "20 ms" }] },
+    }),
+    workload: workload.schedule(
+      [0, 3600].map((at) => ({ at, rate: 1 })),
+      { every: "24 h", keys },
+    ),
+  };
+}
+
+test("a cache that holds all keys misses each of them once a day", async () => {
+  for (const keys of few([2000, 20_000])) {
+    const answer = await simulateDay({ ...cachedDay(keys, { entries: keys }), requests: 50 * keys });
+    assertCovers(answer, "cacheHitShare", 0.98, 0.007);
+    // The round trip to the web server takes 0.5 ms, and 2% of the requests take 20.5 ms more.
+    assertCovers(answer, "clientLatency", 0.00091, 0.0002);
+    assert.equal(answer.isFull, false);
+  }
+});
+
+test("cached entries expire at the rate of the piece that is sampled", async () => {
+  // A key is requested every 50 s, so each miss is followed by 100 s / 50 s = 2 hits.
+  const answer = await simulateDay(cachedDay(50, { entries: 50, expires: 100 }));
+  assertCovers(answer, "cacheHitShare", 2 / 3, 0.08);
+});
+
+test("a lead-in that is shorter than the lifetime of cached entries gives a warning and no bounds", async () => {
+  const answer = await simulateDay({ ...cachedDay(50, { entries: 50, expires: 600 }), before: "30 s" });
+  assert.match(
+    messagesOf(answer, "short-run"),
+    /cached entries expire after 600 s, but only 30 s were simulated/,
+  );
+  const { low, high } = answer.measures["cacheHitShare"];
+  assert.deepEqual([low, high], [0, 1]);
+});
+
+test("a small day is simulated in full, and the same seed gives the same result", async () => {
   const [one, again] = await Promise.all(
-    [1, 1].map((seed) => simulateDay({ ...quiet, seed, effort: 0.002, requests: 1e6, within: "50 ms" })),
+    [1, 1].map((seed) => simulateDay({ ...quiet, seed, requests: 2000, within: "50 ms" })),
   );
   assert.deepEqual(one, again);
-  assert.ok(Math.abs(one.requests - 1e6) < 1e-3);
-  // 12 requests per second on average: most take their 10 ms and little more.
-  assert.ok(one.measures["inTimeShare"].mean > 0.98);
-  assert.equal(one.measures["missedTime"].mean < 24 * 3600, true);
+  assert.deepEqual([Math.round(one.requests), one.isFull, one.runs], [2000, true, 10]);
+  // Requests hardly ever meet, so exp(−5) of them take longer than five mean service times.
+  assertCovers(one, "inTimeShare", 1 - Math.exp(-5), 0.02);
   assert.ok(Math.abs(one.parts.reduce((sum, { share }) => sum + share, 0) - 1) < 1e-9);
 });
 
+test("a day that starts with an idle hour keeps its clock", async () => {
+  const points = [0, 3600, 3601, 4200, 4201].map((at, i) => ({ at, rate: i === 2 || i === 3 ? 5 : 0 }));
+  const { timeline } = await simulateDay({
+    ...tenPerSecond,
+    workload: workload.schedule(points, { every: "3 h" }),
+  });
+  const busy = timeline.filter(({ clientLatency }) => clientLatency !== null).map(({ at }) => at);
+  assert.deepEqual(busy.slice(0, 5), [3600, 3720, 3840, 3960, 4080]);
+  assert.ok(busy.length <= 6);
+});
+
+test("a day bills the machine time of an autoscaled fleet, and its requests", async () => {
+  const network = networks.lan({ nodes: 11, rtt: 0 });
+  const fleet = balancer({ network, serviceTime: 0.1, autoscaler: "kubernetes", scaleFrom: 1 });
+  const answer = await simulateDay({
+    ...{ ...quiet, seed: 1, effort: 0.001, workload: burst(1, 1, [1, 3, 1]) },
+    system: withPrices(fleet, { machine: 0.1, requests: 100 }),
+  });
+  assertCovers(answer, "machineCost", 2.4, 0.3);
+  assertCovers(answer, "totalCost", 2.4 + 8.64, 1.5);
+  assert.match(answer.billed ?? "", /^Billed: the machine time of 1 of 10 autoscaled machines on average/);
+});
+
+thorough(
+  "a backlog that does not fit in memory gives a warning, and latencies get no upper bound",
+  async () => {
+    const answer = await simulateDay({
+      ...tenPerSecond,
+      workload: burst(2, 2000, [12, 12.2, 0.01]),
+      effort: 0.001,
+    });
+    assert.match(messagesOf(answer, "short-run"), /backlog exceeds 900,000 requests at 12:08/);
+    assert.equal(answer.measures["clientLatency"].high, Number.POSITIVE_INFINITY);
+  },
+);
+
 test("every piece is in one part, and the steepest rise and the highest load have their own", () => {
-  const day = new LoadSchedule(DAY.arrivals as ConstructorParameters<typeof LoadSchedule>[0]);
-  const pieces = piecesOf(day, 600);
+  const day = new LoadSchedule(DAY.arrivals as ScheduleSpec);
+  const pieces = piecesOf(DAY.arrivals as ScheduleSpec, 600);
   const parts = partsOf(pieces);
   assert.deepEqual(
     parts.map(({ name }) => name),
@@ -80,55 +237,7 @@ test("every piece is in one part, and the steepest rise and the highest load hav
   assert.ok(Math.abs(requests / day.whole - 1) < 1e-12);
 });
 
-test("estimates by hand: a ratio in two parts, a sum that follows from the load, events that were not seen", () => {
-  const parts = [
-    {
-      weight: 0.25,
-      pieces: [
-        [30, 10],
-        [50, 10],
-      ] as const,
-    },
-    {
-      weight: 0.75,
-      pieces: [
-        [8, 8],
-        [12, 12],
-      ] as const,
-    },
-  ];
-  // 0.25 · 4 + 0.75 · 1; only the first part varies: 0.25 · √(200 · 2 / 1) / 20, with one degree of freedom.
-  const { mean, halfWidth } = dayInterval(parts);
-  assert.deepEqual([mean, (halfWidth / 12.7062047).toFixed(6)], [1.75, "0.250000"]);
-  const loads = Array.from({ length: 20 }, (_, i) => i + 1);
-  const exact = daySum(
-    [{ loads, pieces: loads.slice(0, 12).map((load) => [5 + 2 * load, load] as const) }],
-    1,
-  );
-  assert.ok(Math.abs(exact.mean - 520) < 1e-9 && exact.halfWidth < 1e-6, `${exact.mean}`);
-  // None in 10 of 20 pieces: at most 3.69 events, each of which stands for two.
-  const none = daySum([{ loads, pieces: loads.slice(0, 10).map((load) => [0, load] as const) }], 1);
-  assert.deepEqual([none.mean, none.low, none.high.toFixed(2)], [0, 0, "7.38"]);
-});
-
-test("a quantile is where the parts together have the share above it", () => {
-  // Two parts of equal weight, uniform on 0 to 1 and on 0 to 2.
-  const above = (time: number) =>
-    [1, 2].map((most) => {
-      const late = 100 * Math.max(0, 1 - time / most);
-      return {
-        weight: 0.5,
-        pieces: [
-          [late, 100],
-          [late, 100],
-        ] as const,
-      };
-    });
-  const { mean, low, high } = dayQuantile(0.75, above, [0, 2]);
-  assert.ok(Math.abs(mean - 1) < 1e-4 && low <= mean && mean <= high, `${low} ${mean} ${high}`);
-});
-
-test("what is no day is refused", async () => {
+test("invalid options are rejected", async () => {
   const refuses = (given: object, message: RegExp | string) =>
     assert.rejects(simulateDay({ ...quiet, seed: 1, ...given }), { message });
   await refuses(

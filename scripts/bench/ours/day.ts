@@ -1,4 +1,4 @@
-/** A recorded day with 10^8 requests, answered from the hours that decide: with a fixed number of servers, and with an autoscaler. */
+/** A recorded day with 10^8 requests, estimated from a sample: with a fixed number of servers, and with an autoscaler. */
 import { networks } from "../../../lib/core/networks.ts";
 import { workload } from "../../../lib/input/recorded-load.ts";
 import { balancer } from "../../../lib/protocols/builders.ts";

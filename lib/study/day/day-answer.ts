@@ -1,0 +1,169 @@
+/** The result of a day: its data, a summary, tables, and a chart. */
+import type { Chart } from "../../charts/chart.ts";
+import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { seriesFigure } from "../../charts/series-figure.ts";
+import { DomainError, refuseUnknown } from "../../core/errors.ts";
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { percent } from "../diagnosis/state.ts";
+import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
+import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
+import {
+  type ColumnUnit,
+  columnUnit,
+  digits,
+  headed,
+  intervalText,
+  TextTable,
+  withTable,
+} from "../results/result-table.ts";
+import type { DayMeasure } from "./day-measures.ts";
+import { countText } from "./day-warnings.ts";
+
+/** Pieces of the day with a similar load, and their latencies. */
+export interface DayPartAnswer {
+  readonly name: string;
+  /** Fraction of the day's requests. */
+  readonly share: number;
+  readonly pieces: number;
+  /** Pieces that at least one run simulated. */
+  readonly simulated: number;
+  /** Requests per second. */
+  readonly rate: number;
+  readonly clientLatency: Interval;
+  readonly p99: number;
+  /** Fraction of the part's requests that were not answered. */
+  readonly lostShare: number;
+  /** Start of its busiest piece, in seconds from the start of the day. */
+  readonly busiestAt: number;
+}
+
+/** One simulated piece, averaged over the runs that simulated it. */
+export interface DayPoint {
+  /** Seconds from the start of the day. */
+  readonly at: number;
+  /** Mean client latency of the answered requests, in seconds. Null if there were none. */
+  readonly clientLatency: number | null;
+  readonly lostShare: number;
+}
+
+/** The data of a `DayAnswer`. Times are in seconds. */
+export interface DayData {
+  readonly requests: number;
+  readonly length: number;
+  /** Requests that were simulated, in all runs and probes. */
+  readonly simulated: number;
+  readonly pieceLength: number;
+  /** Number of independent runs. */
+  readonly runs: number;
+  /** Whether every run simulated the whole day. */
+  readonly isFull: boolean;
+  /** `clientLatency`, its quantiles such as `clientLatency.p99`, `answeredShare`, the protocol's metrics, and costs. */
+  readonly measures: Readonly<Record<string, DayMeasure>>;
+  readonly parts: readonly DayPartAnswer[];
+  readonly timeline: readonly DayPoint[];
+  /** Overloads, losses, and anything that was cut short. */
+  readonly warnings: readonly Warning[];
+  /** A sentence that says what was billed. Null for a system without prices. */
+  readonly billed: string | null;
+  readonly seed: number;
+}
+
+/** The result of `simulateDay`. `String(answer)` is its summary. */
+export interface DayAnswer extends DayData {
+  /** The main figures in one sentence, followed by the warnings. */
+  readonly summary: string;
+  /** One row per metric. The notes give the warnings and say what was billed. */
+  table(): TextTable;
+  /** Charts the mean latency over the day. */
+  plot(options?: FigureWords): Chart;
+  toJSON(): DayData & { readonly summary: string };
+}
+
+/** Times from this many seconds on are shown in hours. */
+const HOURS_FROM = 1800;
+
+/** Formats an interval whose bounds may have been dropped. */
+export function boundedText(interval: Interval, unit: ColumnUnit): string {
+  const { mean, low, high } = interval;
+  if (Number.isNaN(mean)) return "no replies";
+  if (high === Number.POSITIVE_INFINITY) {
+    const bound = low > 0 ? `at least ${digits(low / unit.factor, 3)}` : "no bounds";
+    return `${digits(mean / unit.factor, 3)} (${bound})`;
+  }
+  const text = intervalText(interval, unit);
+  if (!text.includes(" to ") || high === low) return text;
+  // Three digits cannot tell the bounds of a narrow interval apart.
+  const needed = Math.min(9, Math.max(3, 2 + Math.ceil(Math.log10(Math.abs(high) / (high - low)))));
+  const [value, from, to] = [mean, low, high].map((end) => digits(end / unit.factor, needed));
+  return `${value} (${from} to ${to})`;
+}
+
+function summaryOf({ requests, measures, warnings }: DayData): string {
+  const { clientLatency, "clientLatency.p99": p99, answeredShare, inTimeShare } = measures;
+  const time = ({ mean }: Interval): string => formatQuantity(mean, "time");
+  const lost = 1 - answeredShare.mean;
+  const findings = [
+    ...(clientLatency === undefined ? [] : [`mean latency ${time(clientLatency)}`, `p99 ${time(p99)}`]),
+    ...(inTimeShare === undefined ? [] : [`${percent(1 - inTimeShare.mean)} late or lost`]),
+    lost > 0 ? `${percent(lost)} lost` : "no losses seen",
+  ];
+  return [`${countText(requests)} requests: ${findings.join(", ")}.`, ...warningSentences(warnings, 4)].join(
+    " ",
+  );
+}
+
+function tableOf({ measures, warnings, billed }: DayData): TextTable {
+  const cells = Object.values(measures).map((measure) => {
+    const { title, dimension, mean, high } = measure;
+    const size = mean || (Number.isFinite(high) ? high : 0);
+    const isLong = dimension === "time" && size >= HOURS_FROM;
+    const unit = isLong ? { unit: "h", factor: 3600 } : columnUnit(dimension, [size]);
+    return [headed(title, unit), boundedText(measure, unit)];
+  });
+  const columns = [
+    { heading: "metric", align: "left" },
+    { heading: "whole day", align: "left" },
+  ] as const;
+  const records = Object.entries(measures).map(([name, measure]) => ({ name, ...measure }));
+  const notes = [...warningSentences(warnings, 4), ...(billed === null ? [] : [billed])];
+  return new TextTable(columns, cells, records, notes);
+}
+
+function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: FigureWords): Chart {
+  const where = "simulateDay: plot";
+  refuseUnknown(where, "option", Object.getOwnPropertyNames(options), WORD_KEYS);
+  const simulated = timeline.flatMap(({ at, clientLatency, lostShare }) => {
+    const note = lostShare > 0 ? { note: `${percent(lostShare)} lost` } : {};
+    return clientLatency === null ? [] : [{ x: at / 3600, y: clientLatency, ...note }];
+  });
+  if (simulated.length === 0)
+    throw new DomainError(`${where}: no request was answered, so there is no latency`);
+  return seriesFigure({
+    title: "Mean latency over the day",
+    note: `${runs} runs of ${isFull ? "the whole day" : "the pieces shown"}, seed ${seed}`,
+    ...options,
+    ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+    x: { name: "time of day [h]" },
+    y: { name: "client latency", dimension: "time" },
+    series: [{ simulated }],
+  });
+}
+
+/** Adds the methods to a day's data. They are not enumerable, so the result still copies and compares as plain data. */
+export function answerOf(data: DayData): DayAnswer {
+  const fields = { ...data, summary: summaryOf(data) };
+  const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(data));
+  const methods = {
+    table: () => tableOf(data),
+    plot: (options: FigureWords = {}) => plotOf(data, options),
+    toJSON: () => ({ ...fields }),
+    toString: () => fields.summary,
+    [inspect.custom]: () => shown().text,
+    [RICH_DISPLAY]: () => ({ "text/html": shown().html, "text/plain": shown().text }),
+  };
+  const answer = { ...fields, ...methods };
+  for (const key of Reflect.ownKeys(methods)) Object.defineProperty(answer, key, { enumerable: false });
+  return answer;
+}

@@ -1,0 +1,153 @@
+/** The metrics of a day. */
+import type { SystemSpec } from "../../core/system.ts";
+import type { Dimension } from "../../core/units.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import type { OwnMeasure, TalliedMeasure } from "../../simulation/own-measures.ts";
+import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { measureInfo, measureTitle } from "../estimation/measures.ts";
+import { type Bill, billOf, isAutoscaled } from "../run-cost.ts";
+import { DAY_LEVEL, type DayEstimator, type Metric } from "./day-estimates.ts";
+import type { DayRun } from "./day-run.ts";
+import type { Totals } from "./day-totals.ts";
+
+/** A metric of the whole day, with a 99% prediction interval for one full simulation of the day. */
+export interface DayMeasure extends Interval {
+  readonly title: string;
+  readonly dimension: Dimension;
+}
+
+export type DayMeasures = Record<string, DayMeasure>;
+
+export interface MeasureInput {
+  readonly estimator: DayEstimator;
+  readonly runs: readonly DayRun[];
+  readonly system: SystemSpec;
+  readonly pieceLength: number;
+  /** Requests that the schedule has in the whole day. */
+  readonly expected: number;
+  readonly within: number | null;
+}
+
+/** Directions in which latencies and losses may be biased, because runs were cut short. */
+export interface Bias {
+  readonly mayBeTooLow: boolean;
+  readonly mayBeTooHigh: boolean;
+}
+
+const QUANTILES = { p50: 0.5, p90: 0.9, p99: 0.99, "p99.9": 0.999 } as const;
+
+export const meanLatency: Metric = (totals) => totals.get("seconds") / totals.get("answered");
+
+function between(interval: Interval, low: number, high: number): Interval {
+  return { ...interval, low, high, halfWidth: (high - low) / 2 };
+}
+
+const atMost = (interval: Interval, most: number): Interval =>
+  between(interval, interval.low, Math.max(interval.mean, Math.min(most, interval.high)));
+
+/** Drops the bounds that a bias makes unreliable. */
+export const opened = (interval: Interval, bias: Bias, most = Number.POSITIVE_INFINITY): Interval =>
+  between(interval, bias.mayBeTooHigh ? 0 : interval.low, bias.mayBeTooLow ? most : interval.high);
+
+export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
+  const { estimator, system, pieceLength, within } = input;
+  const found: DayMeasures = {};
+  const title = measureTitle("clientLatency", [system.protocol]);
+  if (estimator.day.get("answered") > 0) {
+    found["clientLatency"] = { title, dimension: "time", ...opened(estimator.mean(meanLatency), bias) };
+    for (const [name, p] of Object.entries(QUANTILES))
+      found[`clientLatency.${name}`] = {
+        ...{ title: `${title}, ${name}`, dimension: "time" },
+        ...opened(estimator.quantile(p), bias),
+      };
+  }
+  const reversed = { mayBeTooLow: bias.mayBeTooHigh, mayBeTooHigh: bias.mayBeTooLow };
+  const fraction = (key: string): Interval =>
+    opened(
+      estimator.fraction((totals) => totals.get(key)),
+      reversed,
+      1,
+    );
+  found["answeredShare"] = { title: "requests answered", dimension: "one", ...fraction("answered") };
+  if (within !== null) {
+    const length = estimator.day.get("pieces") * pieceLength;
+    const missed = estimator.sum((totals) => totals.get("missedPieces") * pieceLength, pieceLength);
+    found["inTimeShare"] = { title: "requests answered in time", dimension: "one", ...fraction("inTime") };
+    found["missedTime"] = {
+      ...{ title: "time in which over 1 % are late", dimension: "time" },
+      ...opened(atMost(missed, length), bias, length),
+    };
+  }
+  // The direction of the bias is unknown for other metrics.
+  const isBiased = bias.mayBeTooLow || bias.mayBeTooHigh;
+  const either = { mayBeTooLow: isBiased, mayBeTooHigh: isBiased };
+  return { ...found, ...ownMeasures(input, either), ...costMeasures(input, either) };
+}
+
+function ownMetric(name: string, { of, isObserved }: OwnMeasure, pieceLength: number): Metric {
+  if (isObserved) return (totals) => totals.get(`observed/${name}`) / totals.get(`observations/${name}`);
+  return (totals) => of(totals.counts, totals.get("pieces") * pieceLength);
+}
+
+/** The protocol's own metrics, evaluated on the counters of the whole day. */
+function ownMeasures(
+  { estimator, runs, system, pieceLength, expected }: MeasureInput,
+  bias: Bias,
+): DayMeasures {
+  const found: DayMeasures = {};
+  for (const [name, measure] of Object.entries(protocolNamed(system.protocol).measures ?? {})) {
+    const { dimension, title } = measureInfo(name, [system.protocol]);
+    if (runs.every(({ clocks }) => name in clocks)) {
+      found[name] = {
+        title,
+        dimension,
+        ...replicationInterval(
+          runs.map(({ clocks }) => clocks[name]),
+          DAY_LEVEL,
+        ),
+      };
+      continue;
+    }
+    const metric = ownMetric(name, measure, pieceLength);
+    const value = metric(estimator.day);
+    if (!Number.isFinite(value)) continue;
+    const followsLoad = name === "machineTime" || name === "serversInUse";
+    const estimate = followsLoad ? estimator.perLoad(metric, expected) : metric;
+    const { tally, isShare } = measure.of as Partial<TalliedMeasure>;
+    // A total count is tallied per run, and not per request or per second.
+    const isTotal = isShare === false && tally?.([], 2).among === 1;
+    const interval =
+      measure.addsUp || isTotal
+        ? estimator.sum(metric, dimension === "time" ? pieceLength : 1, estimate)
+        : estimator.mean(estimate, estimator.unseenFraction * (dimension === "one" ? 1 : Math.abs(value)));
+    const isFraction = isShare ?? name.endsWith("Share");
+    const most = isFraction ? 1 : Number.POSITIVE_INFINITY;
+    found[name] = { title, dimension, ...opened(atMost(interval, most), bias, most) };
+  }
+  return found;
+}
+
+function costMeasures({ estimator, system, pieceLength, expected }: MeasureInput, bias: Bias): DayMeasures {
+  const { prices, protocol, network } = system;
+  if (prices === undefined) return {};
+  const fleet = protocolNamed(protocol).measures?.["serversInUse"];
+  const bill = (totals: Totals): Bill => {
+    const seconds = Math.round(totals.get("pieces")) * pieceLength;
+    return billOf(system, {
+      seconds,
+      serversInUse: fleet?.of(totals.counts, seconds),
+      carried: Array.from({ length: network.sites.length ** 2 }, (_, pair) => totals.get(`carried/${pair}`)),
+      requests: totals.get("requests"),
+    });
+  };
+  const unit = isAutoscaled(system) ? (prices.machineHour * pieceLength) / 3600 : 0;
+  const cost = (title: string, item: keyof Bill): DayMeasure => {
+    const metric: Metric = (totals) => bill(totals)[item];
+    const interval = estimator.sum(metric, unit, estimator.perLoad(metric, expected));
+    const isCertain = item === "machines" && unit === 0;
+    return { title, dimension: "one", ...(isCertain ? interval : opened(interval, bias)) };
+  };
+  const machineCost = cost("cost of the machines [$]", "machines");
+  if (prices.perByte === undefined && prices.request === undefined) return { machineCost };
+  return { machineCost, totalCost: cost("total cost [$]", "total") };
+}

@@ -1,0 +1,124 @@
+/** Validates the options of a day, and derives its pieces, time scales, and capacity. */
+import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
+import { LoadSchedule } from "../../core/load-schedule.ts";
+import { checkNumber } from "../../core/parameters.ts";
+import type { ScheduleSpec, SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { checkSeed } from "../../runs/seeds.ts";
+import { demandsOf } from "../diagnosis/demand.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
+import { type DayPart, type DayPiece, partsOf, piecesOf } from "./day-parts.ts";
+import type { DaySystemTask } from "./day-session.ts";
+import type { DayBottleneck } from "./day-warnings.ts";
+
+/** Options of `simulateDay`. */
+export interface DayOptions extends JobOptions {
+  readonly system: SystemSpec;
+  /** A load that changes: `workload.schedule`. */
+  readonly workload: WorkloadSpec;
+  /** Integer from 0 to 2^53 − 1. The same seed gives the same result. */
+  readonly seed: number;
+  /** Scales the schedule to this many requests. By default, it is not scaled. */
+  readonly requests?: number;
+  /** Latency target. Adds the fraction of requests that meet it, and the time in which over 1% do not. */
+  readonly within?: TimeInput;
+  /** Length of the pieces of the day. Defaults to 2 min, or more with an autoscaler. */
+  readonly piece?: TimeInput;
+  /** Unmeasured lead-in before a piece. Defaults to 30 s, or more for systems that take longer to settle. */
+  readonly before?: TimeInput;
+  /** Multiplies the number of simulated requests, which is about 6 million by default. Overloads may need more. */
+  readonly effort?: number;
+}
+
+export interface DaySetup extends Pick<DaySystemTask, "system" | "load"> {
+  readonly seed: number;
+  readonly day: LoadSchedule;
+  readonly pieces: readonly DayPiece[];
+  readonly parts: readonly DayPart[];
+  readonly within: number | null;
+  /** Requests that all runs together should simulate. */
+  readonly budget: number;
+  /** Requests after which a run stops simulating without gaps, unless it is following a backlog. */
+  readonly limit: number;
+  /** Seconds in which queues should forget their state. */
+  readonly settle: number;
+  /** Seconds simulated before a piece. */
+  readonly lead: number;
+  /** Longest lifetime of cached entries that expire during the day, in seconds; 0 if none do. */
+  readonly expiry: number;
+  readonly bottleneck: DayBottleneck | null;
+  /** Rate from which a backlog is known to grow without bound, or null. */
+  readonly overloadRate: number | null;
+}
+
+const WHERE = "simulateDay";
+const KEYS = ["system", "workload", "seed", "requests", "within", "piece", "before", "effort"] as const;
+const USUAL_BUDGET = 6e6;
+const USUAL_LIMIT = 1e7;
+/** A run simulates about this many lead-ins. */
+const USUAL_STRETCHES = 10;
+
+export function setupOf(options: DayOptions): DaySetup {
+  refuseMisplaced(WHERE, "option", options, [...KEYS, ...JOB_KEYS]);
+  checkListeners(WHERE, options);
+  const { system, workload, effort = 1 } = options;
+  const load = { ...workload, arrivals: arrivalsOf(options) };
+  if ((system.faults ?? []).length > 0)
+    throw new UsageError(`${WHERE}: system must be without faults, which would strike in every piece`);
+  const seed = checkSeed(options.seed);
+  checkNumber(WHERE, "effort", effort, { dimension: "one", above: 0, max: 1000, meaning: "effort" });
+  const limit = USUAL_LIMIT * Math.max(1, effort);
+  const day = new LoadSchedule(load.arrivals);
+  const { length, ...times } = timeScalesOf(options, day, limit);
+  const pieces = piecesOf(load.arrivals, length);
+  const within = options.within === undefined ? null : readTime("within", options.within);
+  const highestRate = Math.max(...pieces.map(({ peak }) => peak));
+  const demands = demandsOf(system, { ...workload, arrivals: { process: "poisson", rate: highestRate } });
+  const unbounded = demands.find(({ isBounded }) => isBounded !== true);
+  const [first] = demands;
+  return {
+    ...{ system, load, seed, day, pieces, parts: partsOf(pieces), within, limit, ...times },
+    budget: USUAL_BUDGET * effort,
+    bottleneck:
+      first === undefined ? null : { resource: first.resource, capacity: highestRate / first.utilization },
+    overloadRate: unbounded === undefined ? null : highestRate / unbounded.utilization,
+  };
+}
+
+/** Returns the schedule, scaled to the number of requests in the options. */
+function arrivalsOf({ workload: { arrivals }, requests }: DayOptions): ScheduleSpec {
+  if (arrivals.process !== "schedule")
+    throw new DomainError(`${WHERE}: workload must be a schedule, got ${show(arrivals.process)}`);
+  if (requests === undefined) return arrivals;
+  const rule = { dimension: "one", min: 1000, max: 1e13, meaning: "requests of the day" } as const;
+  const factor = checkNumber(WHERE, "requests", requests, rule) / new LoadSchedule(arrivals).whole;
+  const points = arrivals.points.map(([at, rate]) => [at, factor * rate] as const);
+  return { ...arrivals, points, rate: factor * arrivals.rate };
+}
+
+const readTime = (name: string, given: TimeInput): number =>
+  checkNumber(WHERE, name, parseQuantity(`${WHERE}: ${name}`, given, "time"), {
+    ...{ dimension: "time", above: 0, meaning: name },
+  });
+
+function timeScalesOf(
+  { system, piece, before }: DayOptions,
+  day: LoadSchedule,
+  limit: number,
+): Pick<DaySetup, "settle" | "lead" | "expiry"> & { readonly length: number } {
+  const { stay, adapts, cacheExpiries } = protocolNamed(system.protocol);
+  const { settings } = system;
+  const given = before === undefined ? null : readTime("before", before);
+  const settle = given ?? Math.max(30, 3 * (stay?.(settings) ?? 0));
+  const adapt = given ?? Math.max(settle, adapts?.seconds(settings) ?? 0);
+  const length = piece === undefined ? Math.max(120, adapt / 3) : readTime("piece", piece);
+  if (4 * length > day.length)
+    throw new DomainError(
+      `${WHERE}: piece must be at most a fourth of the day, ${day.length / 4} s, got ${length} s`,
+    );
+  const expiry = Math.max(0, ...(cacheExpiries?.(settings) ?? []).filter((time) => time < day.length));
+  // One lifetime replaces the entries from earlier pieces, and a second one randomizes when they expire.
+  const affordable = day.whole <= limit ? day.length : ((limit / day.whole) * day.length) / USUAL_STRETCHES;
+  return { settle, lead: given ?? adapt + Math.min(2 * expiry, affordable), expiry, length };
+}

@@ -1,0 +1,155 @@
+/** Describes a day's overloads, its losses, and whatever its runs had to cut short. */
+import type { LoadSchedule } from "../../core/load-schedule.ts";
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import { percent } from "../diagnosis/state.ts";
+import type { DayPiece } from "./day-parts.ts";
+import type { Cut, DayRun } from "./day-run.ts";
+import { type BacklogPeriod, MOST_BACKLOG, type PieceTally } from "./day-stretch.ts";
+import type { Totals } from "./day-totals.ts";
+
+/** The resource with the least capacity, as far as the description of the system tells. */
+export interface DayBottleneck {
+  readonly resource: string;
+  /** Requests per second at which it is fully used. */
+  readonly capacity: number;
+}
+
+export const countText = (value: number): string => Math.round(value).toLocaleString("en");
+
+/** Formats seconds from the start of the day as `14:30`. Hours go on past 24. */
+export function clockText(seconds: number): string {
+  const minutes = Math.round(seconds / 60);
+  return [Math.floor(minutes / 60), minutes % 60].map((part) => String(part).padStart(2, "0")).join(":");
+}
+
+function durationText(seconds: number): string {
+  if (seconds < 90) return `${Math.round(seconds)} s`;
+  return seconds < 5400 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
+}
+
+interface Period {
+  readonly from: number;
+  to: number;
+}
+
+const lengthOf = ({ from, to }: Period): number => to - from;
+const totalLength = (periods: readonly Period[]): number =>
+  periods.reduce((sum, period) => sum + lengthOf(period), 0);
+const longest = <One extends Period>(periods: readonly One[]): One =>
+  periods.reduce((best, period) => (lengthOf(period) > lengthOf(best) ? period : best));
+
+function otherPeriodsText(periods: readonly Period[]): string {
+  const others = periods.length - 1;
+  if (others === 0) return "";
+  const time = durationText(totalLength(periods) - lengthOf(longest(periods)));
+  return `, and for ${time} in ${others} other ${others === 1 ? "period" : "periods"}`;
+}
+
+/** Warns of the times at which the schedule exceeds the capacity of the bottleneck. */
+export function capacityWarnings(
+  pieces: readonly DayPiece[],
+  day: LoadSchedule,
+  bottleneck: DayBottleneck | null,
+): Warning[] {
+  if (bottleneck === null) return [];
+  const { resource, capacity } = bottleneck;
+  const periods: Period[] = [];
+  const overloaded = pieces.filter(({ peak }) => peak >= capacity);
+  for (const piece of overloaded)
+    for (let second = Math.floor(piece.from); second < piece.to; second++) {
+      if (day.at(second).rate < capacity) continue;
+      const last = periods.at(-1);
+      if (last !== undefined && last.to >= second) last.to = second + 1;
+      else periods.push({ from: second, to: second + 1 });
+    }
+  if (periods.length === 0) return [];
+  const use = percent(Math.max(...overloaded.map(({ peak }) => peak)) / capacity);
+  const main = longest(periods);
+  const when = `for ${durationText(lengthOf(main))} from ${clockText(main.from)}${otherPeriodsText(periods)}`;
+  const message = `the ${resource} is overloaded ${when}, with demand at up to ${use} of its capacity`;
+  return [{ kind: "overload", message }];
+}
+
+/** Describes the backlogs of a typical run among those that had any. */
+export function backlogWarnings(runs: readonly DayRun[], dayLength: number): Warning[] {
+  const affected = runs
+    .filter(({ backlogs }) => backlogs.length > 0)
+    .sort((a, b) => totalLength(a.backlogs) - totalLength(b.backlogs));
+  if (affected.length === 0) return [];
+  const { backlogs, cuts } = affected[affected.length >> 1];
+  const main: BacklogPeriod = longest(backlogs);
+  const flood = cuts.find(({ reason, at }) => reason === "flood" && at >= main.from && at <= main.to);
+  const end =
+    flood !== undefined
+      ? `is still growing at ${clockText(flood.at)}`
+      : main.to >= dayLength
+        ? "has not drained when the day ends"
+        : `lasts for ${durationText(lengthOf(main))}, until ${clockText(main.to)}`;
+  const size = countText(Number(main.peak.toPrecision(2)));
+  const others = backlogs.length - 1;
+  const more =
+    others === 0
+      ? ""
+      : ` (the longest of ${backlogs.length} backlogs, which last for ${durationText(totalLength(backlogs))} in total)`;
+  const some = affected.length === runs.length ? "" : `in ${affected.length} of ${runs.length} runs, `;
+  const message = `${some}a backlog of up to ${size} requests builds from ${clockText(main.from)} and ${end}${more}`;
+  return [{ kind: "overload", message }];
+}
+
+/** @param simulated every simulated piece, summed over the runs */
+export function lossWarnings(day: Totals, simulated: readonly PieceTally[], pieceLength: number): Warning[] {
+  const [requests, answered, rejected, timedOut] = ["requests", "answered", "rejected", "timedOut"].map(
+    (key) => day.get(key),
+  );
+  const warnings: Warning[] = [];
+  if (rejected + timedOut > 0) {
+    const lost = (piece: PieceTally): number =>
+      (piece.rejected + piece.timedOut) / Math.max(1, piece.requests);
+    const worst = simulated.reduce((most, piece) => (lost(piece) > lost(most) ? piece : most));
+    const causes = [
+      ...(rejected > 0 ? [`${percent(rejected / requests)} of the requests are rejected or fail`] : []),
+      ...(timedOut > 0 ? [`${percent(timedOut / requests)} of the requests time out`] : []),
+    ];
+    const peak = `losses peak at ${percent(lost(worst))} around ${clockText(worst.index * pieceLength)}`;
+    const message = `${causes.join(" and ")} (${peak}), and latencies describe only the answered requests`;
+    warnings.push({ kind: "losses", message });
+  }
+  if (simulated.some((piece) => piece.answered + piece.rejected + piece.timedOut < piece.requests)) {
+    const fraction = percent((requests - answered - rejected - timedOut) / requests);
+    warnings.push({ kind: "unfinished", message: `${fraction} of the requests never end and count as lost` });
+  }
+  return warnings;
+}
+
+const TOO_GOOD = "so latencies and losses may be higher than shown";
+
+const CUT_MESSAGES: Readonly<Record<Cut["reason"], (at: string) => string>> = {
+  flood: (at) =>
+    `the backlog exceeds ${countText(MOST_BACKLOG)} requests at ${at} and was not followed further, ${TOO_GOOD}`,
+  limit: (at) =>
+    `queues forget their state slowly, but the day was only sampled after ${at}, ${TOO_GOOD}; raise effort`,
+  "cold caches": (at) =>
+    `the caches were still filling at ${at}, after which the day was only sampled, so hit rates may be higher and latencies lower than shown; raise effort`,
+};
+
+/** Warns of each kind of cut, at its earliest time. */
+export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warning[] {
+  const cuts = runs.flatMap((run) => run.cuts).sort((a, b) => a.at - b.at);
+  const messages = Object.entries(CUT_MESSAGES).flatMap(([reason, message]) => {
+    const first = cuts.find((cut) => cut.reason === reason);
+    return first === undefined ? [] : [message(clockText(first.at))];
+  });
+  const surprises = runs.flatMap((run) => run.surprises);
+  if (messages.length === 0 && surprises.length > 0) {
+    const at = clockText(Math.min(...surprises) * pieceLength);
+    messages.push(`a sampled piece at ${at} met a backlog that was not followed, ${TOO_GOOD}; raise effort`);
+  }
+  return messages.map((message) => ({ kind: "short-run", message }));
+}
+
+export function expiryWarning(expiry: number, lead: number): Warning {
+  const [expires, simulated] = [expiry, lead].map((time) => formatQuantity(time, "time"));
+  const message = `cached entries expire after ${expires}, but only ${simulated} were simulated before each sampled piece, so hit rates and latencies are unreliable; raise effort or before`;
+  return { kind: "short-run", message };
+}
