@@ -27,6 +27,10 @@ const STYLE = join(HERE, "pages", "lab.css");
 const LEFT_OUT =
   /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|sensitivity)[\\/].+)|formula[\\/]model-slope)\.ts$/;
 
+/** Conditions of settings for the topics of which Explore shows no protocol. An emptied table has no entries. */
+const UNEXPLORED_CONDITIONS =
+  /lib[\\/]protocols[\\/]conditions[\\/](?:applications|clocks|ledger|locks|service.+|sharding|transactions)\.ts$/;
+
 /** A module of the same names, none of which can be called. */
 function emptied(source: string): string {
   const names = source.matchAll(/^export (?:async )?(?:function\*?|class|const) (\w+)/gm);
@@ -47,10 +51,11 @@ function withPreparedParts(build: PluginBuild): void {
     contents: onlyExplored(readFileSync(path, "utf8")),
     loader: "ts",
   }));
-  build.onLoad({ filter: LEFT_OUT }, ({ path }) => ({
-    contents: emptied(readFileSync(path, "utf8")),
-    loader: "js",
-  }));
+  for (const filter of [LEFT_OUT, UNEXPLORED_CONDITIONS])
+    build.onLoad({ filter }, ({ path }) => ({
+      contents: emptied(readFileSync(path, "utf8")),
+      loader: "js",
+    }));
   const definitions = EXPLORED_MODELS as unknown as AnyDefinition[];
   build.onLoad({ filter: /formula[\\/]prepared-formulas\.ts$/ }, () => ({
     contents: preparedSource(definitions, "never"),

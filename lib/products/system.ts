@@ -6,6 +6,7 @@ import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem, type Machines } from "../protocols/system.ts";
 import { etcd } from "./etcd.ts";
 import { haproxy, nginx } from "./load-balancers.ts";
+import { fromProduct } from "./origin.ts";
 import { postgres } from "./postgres.ts";
 import { type Product, simulationSettings } from "./product.ts";
 import { prometheus } from "./prometheus.ts";
@@ -38,7 +39,8 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
   delete settings["fsync"];
   const parts = { cpu: own ?? measured, disk: isUnwritten ? undefined : disk, machines, faults, leaderIn };
   const stated = Object.fromEntries(Object.entries(parts).filter(([, value]) => value !== undefined));
-  return buildSystem(protocolNamed(product.protocol), { ...settings, ...stated, network }, true);
+  const system = buildSystem(protocolNamed(product.protocol), { ...settings, ...stated, network }, true);
+  return fromProduct(system, product, words);
 }
 
 /**

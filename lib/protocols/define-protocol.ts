@@ -10,6 +10,7 @@ import {
 } from "../core/parameters.ts";
 import type { SystemSpec } from "../core/system.ts";
 import { SI_UNIT } from "../core/units.ts";
+import { type Requirement, SHARED_NAMES, type Shortfall } from "../simulation/conditions.ts";
 import { readMomentName } from "../simulation/moment-names.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import { COMMON_MEASURES } from "../simulation/own-measures.ts";
@@ -149,7 +150,7 @@ const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTi
 const KEYS = [
   ...["name", ...FUNCTIONS, ...TABLES, ...CALLED, "parameters", "defaults", "rules", "entry", "answers"],
   ...["durable", "measures", "clocks", "commits", "refuses", "scans", "asksOnce", "calls", "readsPayload"],
-  ...["mutants", "walkLength", ...TEXTS],
+  ...["mutants", "walkLength", "conditions", ...TEXTS],
 ];
 
 type AnyDefinition = ProtocolDefinition<ParameterTable, object, MessageShape, object, object>;
@@ -181,6 +182,19 @@ function checkDefinition(definition: AnyDefinition): void {
     if (definition[field] !== undefined && typeof definition[field] !== "string")
       throw new DomainError(`${name}: ${field} must be a text, got ${show(definition[field])}`);
   checkWords(definition);
+  checkConditions(definition);
+}
+
+function checkConditions({ name, parameters = {}, conditions = {} }: AnyDefinition): void {
+  refuseStray(name, "conditions", conditions, [...Object.keys(parameters), ...SHARED_NAMES]);
+  const isValid = (one: Partial<Requirement<never> & Shortfall<never>> | null): boolean =>
+    typeof one?.shortfall === "function" ||
+    (typeof one?.unless === "string" && typeof one.holds === "function");
+  for (const [key, list] of Object.entries(conditions))
+    if (!Array.isArray(list) || !list.every(isValid))
+      throw new DomainError(
+        `${name}: conditions.${key} must be a list of { unless, holds } or { shortfall }, got ${show(list)}`,
+      );
 }
 
 /** Words that a field may have. */

@@ -17,6 +17,7 @@ import {
   type SystemFacts,
 } from "../simulation/protocol.ts";
 import { checkFaults } from "../simulation/timed/faults/fault-check.ts";
+import { recordGiven } from "./given-settings.ts";
 import { byNode, type MachinesGiven, readMachines } from "./node-machines.ts";
 
 /** The machines a protocol runs on. */
@@ -73,10 +74,8 @@ export function buildSystem(
   if (leaderIn !== undefined) settings.initialLeader = firstNodeAt(where, network, leaderIn);
   const nodes = network.placement.length;
   const read = readParameters(where, protocol.parameters, settings, { text });
-  const write = disk ? meanOf(disk.fsync) : 0;
-  const regions = new Set(network.placement).size;
-  const facts: SystemFacts = { nodes, longestRtt: longestRtt(network, "nodes"), regions, write };
-  const filled = protocol.derive?.(read as ValuesOf<ParameterTable>, facts) ?? read;
+  const filled = protocol.derive?.(read as ValuesOf<ParameterTable>, factsOf(network, disk ?? null)) ?? read;
+  recordGiven(filled, { settings: read });
   protocol.check?.(filled as ValuesOf<ParameterTable>, nodes);
   const group = { network, cpu: cpu ?? FREE_CPU, disk: disk ?? null };
   const others = readMachines(protocol, own, {
@@ -91,6 +90,14 @@ export function buildSystem(
   checkFaults(protocol, struck, nodes, filled as ValuesOf<ParameterTable>);
   return { protocol: protocol.name, settings: filled, ...machines, faults: struck };
 }
+
+/** The facts that derived defaults may depend on. */
+export const factsOf = (network: NetworkSpec, disk: DiskSpec | null): SystemFacts => ({
+  nodes: network.placement.length,
+  longestRtt: longestRtt(network, "nodes"),
+  regions: new Set(network.placement).size,
+  write: disk === null ? 0 : meanOf(disk.fsync),
+});
 
 /** What a machine that its builder has made has, and how it is made. */
 const MADE: Readonly<Record<string, readonly [fields: readonly string[], example: string]>> = {

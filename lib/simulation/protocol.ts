@@ -12,6 +12,7 @@ import type { RandomStream, RandomStreams } from "../core/random.ts";
 import type { NodeId } from "../core/system.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
 import type { Capacity } from "./capacity.ts";
+import type { Conditional } from "./conditions.ts";
 import type { KeptClocks } from "./kept-clocks.ts";
 import type { Oracle } from "./oracle.ts";
 import type { CountedAt, Counts, OwnMeasure } from "./own-measures.ts";
@@ -212,6 +213,7 @@ export interface Protocol<
   Durable = object,
   Rules = unknown,
 > extends Settling<ValuesOf<Table>>,
+    Conditional<ValuesOf<Table>>,
     Capacity<ValuesOf<Table>, Node> {
   readonly name: string;
   readonly title: string;

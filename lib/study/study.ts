@@ -3,10 +3,12 @@
  *
  * A study is a value: `sweep`, `zip`, `filter` and `compareWith` give a new one and leave the old as it was.
  */
+
 import { DomainError, refuseMisplaced, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { NO_CLIENTS } from "../core/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { rejectIdleSettings } from "../protocols/idle-settings.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { type Executor, inThisThread } from "../runs/executor.ts";
 import { openPlace } from "../runs/places.ts";
@@ -337,6 +339,7 @@ export class Study<P extends PointShape = NumericPoint> {
       // First what is wrong at a point: to parameters a point that is refused looks like any other.
       const plans = await inTurns(planPoints(points, builder, settings, settings.quantiles, moments), signal);
       refuseIdleParameters(points, builder);
+      rejectIdleSettings(plans);
       return { plans, predictions: await inTurns(predictAll(plans, this.compared), signal) };
     } catch (error) {
       if (signal?.aborted) return null;

@@ -30,9 +30,10 @@ const WHERE = "day";
 
 /** Simulates a day and prints its result. */
 export async function day(terminal: Terminal, given: string, flags: DayFlags): Promise<number> {
-  const { name, set } = inProtocolWords(given, flags.set);
+  const { name, set, attribute } = inProtocolWords(given, flags.set);
   checkSettings(set);
   const input = readSimulateInput(protocolNamed(await protocolArgument(name)), set);
+  attribute(input.system);
   const progress = progressOf(terminal, flags.quiet ?? false);
   if (input.seedChosen) progress.note(`seed ${input.seed} (chosen)`);
   for (const note of input.notes) progress.note(note);

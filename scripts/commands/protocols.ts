@@ -2,6 +2,7 @@
 import { type Parameter, type ParameterTable, valuesText } from "../../lib/core/parameters.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
 import { modelIndex } from "../../lib/models/index.ts";
+import { conditionsOf } from "../../lib/protocols/conditions/index.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { momentsOfProtocol } from "../../lib/simulation/moment-names.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
@@ -101,7 +102,7 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
     ...facts.flatMap(([label, text]) => paragraph(`  ${label}`, text, 16, width)),
     "",
     "  settings",
-    ...parameterLines(protocol.parameters, width),
+    ...parameterLines(protocol.parameters, width, (name) => conditionText(protocol, name)),
     ...measureLines(protocol, width),
     "",
     `  npx protolab simulate ${argumentOf(protocol.name)} --help lists the settings of machines and load.`,
@@ -117,15 +118,26 @@ function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
   return lines.length === 0 ? [] : ["", "  its own measures", ...lines];
 }
 
-/** A table of parameters as text: name, default, rule, meaning, source. */
-export function parameterLines(table: ParameterTable, width: number): string[] {
+/** Says when a setting has no effect. Empty if it has no requirement. */
+function conditionText(protocol: AnyProtocol, name: string): string {
+  const needs = (conditionsOf(protocol)[name] ?? []).flatMap((one) => ("unless" in one ? [one.unless] : []));
+  return needs.length === 0 ? "" : `no effect unless ${needs.join(", and ")}`;
+}
+
+/** A table of parameters as text: name, default, rule, meaning, source, and a note. */
+export function parameterLines(
+  table: ParameterTable,
+  width: number,
+  noteOf: (name: string) => string = () => "",
+): string[] {
   const rows = Object.entries(table).map(([name, p]) => {
     const fallback = p.default === undefined ? "required" : settingText(p.default, p);
     return [`    ${name}`, fallback, ruleOf(p)];
   });
   const heads = columns(rows);
-  return Object.values(table).flatMap((p, i) => {
+  return Object.entries(table).flatMap(([name, p], i) => {
     const source = p.source === undefined ? "" : ` (${p.source})`;
-    return [heads[i], ...paragraph("", `${p.meaning}${source}`, 8, width)];
+    const texts = [`${p.meaning}${source}`, noteOf(name)].filter((text) => text !== "");
+    return [heads[i], ...texts.flatMap((text) => paragraph("", text, 8, width))];
   });
 }

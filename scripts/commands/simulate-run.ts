@@ -10,6 +10,7 @@ import { LatencyHistogram } from "../../lib/statistics/histogram.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "../../lib/statistics/interval.ts";
 import { sectionedQuantile } from "../../lib/statistics/quantiles.ts";
 import { floodOf, overloadText } from "../../lib/study/diagnosis/demand.ts";
+import { settingWarnings } from "../../lib/study/diagnosis/setup.ts";
 import { causes } from "../../lib/study/diagnosis/silence.ts";
 import { hasMeans } from "../../lib/study/diagnosis/state.ts";
 import { meanInterval } from "../../lib/study/estimation/estimates.ts";
@@ -230,7 +231,10 @@ export async function runDecisions(
   return {
     state,
     reason,
-    warnings: reason === null ? [] : [{ kind: "losses", message: reason }],
+    warnings: [
+      ...(reason === null ? [] : [{ kind: "losses", message: reason } as const]),
+      ...settingWarnings(system, workload),
+    ],
     bottleneck: null,
     unfinished: {},
     replications: done,

@@ -36,6 +36,7 @@ export async function simulate(terminal: Terminal, name: string, flags: Simulate
   const asked = withFewerRequests(
     readSimulateInput(protocolNamed(await protocolArgument(named.name)), named.set, flags.fault),
   );
+  named.attribute(asked.system);
   const workers = readWorkers("simulate", flags.workers);
   const { controlVariate = false } = flags;
   if (controlVariate && asked.decidesOnce)

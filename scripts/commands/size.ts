@@ -9,7 +9,7 @@ import type { Range } from "../../lib/study/sizing/candidates.ts";
 import type { SizingOptions } from "../../lib/study/sizing/smallest.ts";
 import { study } from "../../lib/study/study.ts";
 import { namesIn } from "./names-in.ts";
-import { inProtocolWords } from "./products.ts";
+import { type InProtocolWords, inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { readSettings } from "./settings.ts";
@@ -43,13 +43,13 @@ interface Sought {
 
 /** Searches and prints the answer with its reasons. */
 export async function size(terminal: Terminal, given: string, asked: SizeFlags): Promise<number> {
-  const { name, set } = inProtocolWords(given, asked.set);
+  const { name, set, attribute } = inProtocolWords(given, asked.set);
   const flags = { ...asked, set };
   const protocol = protocolNamed(await protocolArgument(name));
   if (flags.meet.length === 0)
     throw new UsageError(`${WHERE}: --meet is missing: the target, such as "clientLatency.p99 <= 100 ms"`);
   const sought = readSought(flags.find);
-  const inputAt = inputsOf(protocol, flags, sought);
+  const inputAt = inputsOf(protocol, flags, sought, attribute);
   const first = inputAt(Object.fromEntries(sought.map(({ name: key, range }) => [key, lastOf(range)])));
   const progress = progressOf(terminal, flags.quiet ?? false);
   if (first.seedChosen) progress.note(`seed ${first.seed} (chosen)`);
@@ -96,6 +96,7 @@ function inputsOf(
   protocol: AnyProtocol,
   { set, fault, machine }: SizeFlags,
   sought: readonly Sought[],
+  attribute: InProtocolWords["attribute"],
 ): (point: PointShape) => SimulateInput {
   const inputs = new Map<string, SimulateInput>();
   const price = machine === undefined ? [] : [`price=${machine}`];
@@ -103,6 +104,7 @@ function inputsOf(
     const candidate = sought.map(({ name, textOf }) => `${name}=${textOf(point[name])}`);
     const key = candidate.join(" ");
     const known = inputs.get(key) ?? readSimulateInput(protocol, [...set, ...price, ...candidate], fault);
+    if (!inputs.has(key)) attribute(known.system);
     inputs.set(key, known);
     return known;
   };

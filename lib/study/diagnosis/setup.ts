@@ -1,11 +1,32 @@
 /** Warns of parts of a system's description that the runs could not honor. */
 import type { FaultSpec } from "../../core/fault-types.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { idleSettings } from "../../protocols/idle-settings.ts";
+import { isSaturated, measuredResources } from "./resources.ts";
 import type { Runs } from "./state.ts";
 
 export function setupWarnings(runs: Runs): Warning[] {
-  return missedFaults(runs);
+  return [...settingWarnings(runs.system, runs.workload, maySaturate(runs)), ...missedFaults(runs)];
+}
+
+/**
+ * Warns of given settings that have no effect, or that a default neutralizes.
+ *
+ * @param maySaturate false if runs have shown that no resource is saturated. Some warnings need that evidence.
+ */
+export function settingWarnings(system: SystemSpec, workload: WorkloadSpec, maySaturate = true): Warning[] {
+  const messages = idleSettings(system, workload, maySaturate).map(({ message }) => message);
+  return [...new Set(messages)].map((message) => ({ kind: "no-effect", message }));
+}
+
+/** Mean utilizations rule out saturation only if the load is constant, and all runs have measured them. */
+function maySaturate(runs: Runs): boolean {
+  const { replications, workload } = runs;
+  const isConstant = ["poisson", "deterministic", "closed"].includes(workload.arrivals.process);
+  if (!isConstant || replications.length < 2 || replications.some(({ load }) => !load)) return true;
+  return measuredResources(runs).some(isSaturated);
 }
 
 /** Warns of scheduled faults that begin after the last measured request of every run. */

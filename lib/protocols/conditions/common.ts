@@ -1,0 +1,200 @@
+/** Conditions that several protocols share, and helpers to write more. */
+import { type DistributionSpec, distributionFrom, meanOf } from "../../core/distributions.ts";
+import type { FaultSpec } from "../../core/fault-types.ts";
+import { longestRtt } from "../../core/longest-rtt.ts";
+import { hasClients } from "../../core/no-clients.ts";
+import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
+import type { WorkloadSpec } from "../../core/system.ts";
+import type { Conditions, Requirement, Setup, Shortfall } from "../../simulation/conditions.ts";
+
+export type SettingsOf<P extends { readonly parameters: ParameterTable }> = ValuesOf<P["parameters"]>;
+export type ConditionsOf<P extends { readonly parameters: ParameterTable }> = Conditions<SettingsOf<P>>;
+
+/** A requirement on the other settings. */
+export const given = <Settings>(
+  unless: string,
+  holds: (settings: Settings) => boolean,
+): Requirement<Settings> => ({ unless, holds: ({ settings }) => holds(settings) });
+
+export const anyOf = <Settings>(...all: readonly Requirement<Settings>[]): Requirement<Settings> => ({
+  unless: all.map(({ unless }) => unless).join(" or "),
+  holds: (setup) => all.some((one) => one.holds(setup)),
+});
+
+/** Makes a study reject the setting. Required for every setting that was added after the last release. */
+export const rejecting = <Settings>(requirement: Requirement<Settings>): Requirement<Settings> => ({
+  ...requirement,
+  rejects: true,
+});
+
+export const hasFault = ({ system }: Setup<unknown>, test: (fault: FaultSpec) => boolean): boolean =>
+  system.faults?.some(test) ?? false;
+
+export const faults: Requirement<unknown> = {
+  unless: "a fault is injected",
+  holds: (setup) => hasFault(setup, () => true),
+};
+
+export const peers: Requirement<unknown> = {
+  unless: "there is more than one node",
+  holds: ({ nodes }) => nodes > 1,
+};
+
+export const clients: Requirement<unknown> = {
+  unless: "there are clients",
+  holds: ({ workload }) => hasClients(workload),
+};
+
+export const disk: Requirement<unknown> = {
+  unless: "the nodes have a disk (fsync)",
+  holds: ({ system }) => system.disk !== null || (system.machines?.some((one) => "disk" in one) ?? false),
+};
+
+/** Whether any role passes a test. Semantics other than transactions decide for themselves which calls read. */
+const someLoad = (workload: WorkloadSpec, test: (load: WorkloadSpec) => boolean): boolean =>
+  hasClients(workload) &&
+  ((workload.semantics ?? "transaction") !== "transaction" ||
+    (workload.roles?.map(({ load }) => load) ?? [workload]).some(test));
+
+export const reads: Requirement<unknown> = {
+  unless: "the workload has reads (readShare)",
+  holds: ({ workload }) => someLoad(workload, (load) => load.reads > 0),
+};
+
+export const writes: Requirement<unknown> = {
+  unless: "the workload has writes",
+  holds: ({ workload }) => someLoad(workload, (load) => load.reads < 1),
+};
+
+export const semantics = (name: string): Requirement<unknown> => ({
+  unless: `semantics=${name}`,
+  holds: ({ workload: { semantics: used } }) => used === name || typeof used === "object",
+});
+
+/** Whether some client is at a site, and so has a network link of its own. */
+const hasSiteClients = ({ clients: all }: WorkloadSpec): boolean =>
+  all.some(({ at }) => !/^(?:leader|node \d+)$/.test(at));
+
+const costsPerByte = ({ system }: Setup<unknown>): boolean =>
+  system.cpu.perByte > 0 || system.machines !== undefined;
+
+export const bytesCost: Requirement<unknown> = {
+  unless: "bytes cost time or money (bandwidth, cpuPerByte, diskBandwidth, or traffic)",
+  holds(setup) {
+    const { network, disk: drive, prices } = setup.system;
+    const isCharged = network.egress !== null || network.ingress !== null || prices?.perByte !== undefined;
+    const hasLinks = setup.nodes > 1 || hasSiteClients(setup.workload);
+    return (isCharged && hasLinks) || costsPerByte(setup) || (drive?.bandwidth ?? null) !== null;
+  },
+};
+
+/** This is no requirement, because several cores can reorder simultaneous events even if they take no time. */
+export const freeCpu: Shortfall<unknown> = {
+  shortfall(setup) {
+    const { receive, send, request = receive, reply = send } = setup.system.cpu;
+    const hasCost = costsPerByte(setup) || [receive, send, request, reply].some((time) => meanOf(time) > 0);
+    return hasCost ? null : "cores speeds up nothing, because messages cost no CPU time";
+  },
+};
+
+/** Whether some client may send a request to a node other than node 0. */
+export const hasClientsElsewhere = (setup: Setup<unknown>): boolean =>
+  setup.workload.retry !== undefined ||
+  faults.holds(setup) ||
+  setup.workload.clients.some(({ at }) => at !== "leader" && at !== "node 0");
+
+/**
+ * The requirement on `payload` in a protocol whose own messages do not carry it.
+ *
+ * @param serves the nodes that serve clients. Clients at other nodes are redirected over the network.
+ */
+export const clientLinks = (serves: "any node" | "node 0"): Requirement<unknown> => ({
+  unless: "clients reach the system over the network, because messages between its nodes carry no payload",
+  holds: (setup) =>
+    (costsPerByte(setup) && reads.holds(setup)) ||
+    hasSiteClients(setup.workload) ||
+    setup.workload.retry !== undefined ||
+    (serves === "node 0" ? hasClientsElsewhere(setup) : faults.holds(setup)),
+});
+
+/** Seconds of delay that are plausible in any system with clients. */
+const PLAUSIBLE_DELAY = 1;
+/** Allowance for queueing and for tails, as a multiple of a mean service time plus its standard deviation. */
+const QUEUE_MARGIN = 500;
+/** Allowance for the steps of a probe, in round trips. */
+const ROUND_TRIPS = 10;
+/** A generous size of a message without a payload. */
+const MESSAGE_BYTES = 1000;
+
+/** Seconds that a message will not exceed in practice, if nothing fails and no resource is saturated. */
+function longestDelay({ system: { network, cpu, disk: drive }, workload }: Setup<unknown>): number {
+  const scale = (spec: DistributionSpec | undefined): number => {
+    const { mean, variance } = spec === undefined ? { mean: 0, variance: 0 } : distributionFrom(spec);
+    return mean + Math.sqrt(variance);
+  };
+  const limits = [network.egress, network.ingress, drive?.bandwidth];
+  const perByte = limits.reduce<number>((sum, bits) => sum + (bits ? 8 / bits : 0), cpu.perByte);
+  const times = [cpu.receive, cpu.send, cpu.request, cpu.reply, cpu.delay, drive?.fsync].map(scale);
+  const service = times.reduce(
+    (sum, time) => sum + time,
+    (scale(workload.payload) + MESSAGE_BYTES) * perByte,
+  );
+  const jitter = network.oneWay.flat().reduce((most, link) => Math.max(most, scale(link) - meanOf(link)), 0);
+  const delay = ROUND_TRIPS * longestRtt(network, "nodes") + QUEUE_MARGIN * (service + jitter);
+  return hasClients(workload) ? Math.max(PLAUSIBLE_DELAY, delay) : delay;
+}
+
+/**
+ * The requirement of a setting that acts only after a node has been suspected or declared dead.
+ *
+ * @param slack seconds by which a message must be late for that
+ */
+export const failure = <Settings>(slack: (settings: Settings) => number): Requirement<Settings> => ({
+  unless: faults.unless,
+  holds: (setup) =>
+    faults.holds(setup) ||
+    setup.maySaturate ||
+    setup.system.machines !== undefined ||
+    slack(setup.settings) <= longestDelay(setup),
+});
+
+const replicated = anyOf<{ readonly replicas: number }>(
+  given("replicas > 1", (s) => s.replicas > 1),
+  faults,
+);
+
+/** Conditions of a protocol whose groups each keep a replicated log. */
+export const LOG_GROUPS = {
+  log: [anyOf(disk, replicated)],
+  heartbeatInterval: [replicated],
+  electionTimeoutMin: [replicated],
+  electionTimeoutMax: [replicated],
+};
+
+export const keysText = (keys: number): string =>
+  `the workload has only ${keys} ${keys === 1 ? "key" : "keys"}`;
+
+/** Describes how few of `count` partitions get requests, or returns null if there are enough keys for all. */
+export function tooFewKeys(workload: WorkloadSpec, count: number, things: string): string | null {
+  const { keys } = workload;
+  if (!hasClients(workload) || keys >= count) return null;
+  const used = keys === 1 ? "1" : `at most ${keys}`;
+  return `requests go to ${used} of ${count} ${things}, because ${keysText(keys)}; set keys`;
+}
+
+/** The shortfall of a setting that spreads keys over partitions, groups, or servers. */
+export const keysFor = <Settings>(
+  things: string,
+  count: (settings: Settings) => number,
+): Shortfall<Settings> => ({
+  shortfall: ({ settings, workload }) => tooFewKeys(workload, count(settings), things),
+});
+
+/** The shortfall of `cores` in a protocol that models its work without the CPU. */
+export const workElsewhere = <Settings>(
+  instead: string,
+  hasWork: (settings: Settings) => boolean = () => true,
+): Shortfall<Settings> => ({
+  shortfall: ({ settings }) =>
+    hasWork(settings) ? `cores applies only to sending and receiving messages, because ${instead}` : null,
+});

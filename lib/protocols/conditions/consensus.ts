@@ -1,0 +1,123 @@
+/** Conditions of the consensus protocols. */
+import { DomainError } from "../../core/errors.ts";
+import type { Requirement, Shortfall } from "../../simulation/conditions.ts";
+import type { epaxos } from "../consensus/epaxos.ts";
+import type { fastPaxos } from "../consensus/fast-paxos.ts";
+import type { flexiblePaxos } from "../consensus/flexible-paxos.ts";
+import type { mencius } from "../consensus/mencius.ts";
+import type { multiPaxos } from "../consensus/multi-paxos.ts";
+import type { pigPaxos } from "../consensus/pig-paxos.ts";
+import type { raft } from "../consensus/raft.ts";
+import { check as checkRaft } from "../consensus/raft-settings.ts";
+import type { zab } from "../consensus/zab.ts";
+import {
+  anyOf,
+  type ConditionsOf,
+  disk,
+  faults,
+  given,
+  hasFault,
+  peers,
+  reads,
+  type SettingsOf,
+  writes,
+} from "./common.ts";
+
+const batching = given<{ readonly batchMax: number }>("batchMax > 1", (s) => s.batchMax > 1);
+const peersOrFaults = anyOf(peers, faults);
+/** A lone node waits for an election timeout after a restart, or if it is not told to lead at the start. */
+const elections: Requirement<{ readonly initialLeader: number }> = {
+  unless: peersOrFaults.unless,
+  holds: (setup) => peersOrFaults.holds(setup) || setup.settings.initialLeader < 0,
+};
+const UNSAFE = "another setting or a fault would be rejected without it";
+
+const raftNeedsUnsafe: Requirement<SettingsOf<typeof raft>> = {
+  unless: UNSAFE,
+  holds(setup) {
+    if (hasFault(setup, ({ fault }) => fault === "clock")) return true;
+    try {
+      checkRaft({ ...setup.settings, unsafe: false }, setup.nodes);
+      return false;
+    } catch (error) {
+      if (error instanceof DomainError) return true;
+      throw error;
+    }
+  },
+};
+
+/** A lease is renewed even if nobody reads, so the runs can differ slightly. */
+const unusedReadPath: Shortfall<{ readonly reads: string }> = {
+  shortfall: (setup) =>
+    reads.holds(setup)
+      ? null
+      : `reads=${setup.settings.reads} serves no request, because the workload has no reads; set readShare`,
+};
+
+const raftConditions: ConditionsOf<typeof raft> = {
+  batchDelay: [batching],
+  heartbeatInterval: [elections],
+  electionTimeoutMin: [elections],
+  electionTimeoutMax: [elections],
+  preVote: [elections],
+  checkQuorum: [elections],
+  reads: [unusedReadPath],
+  clockDriftBound: [given("reads=lease", (s) => s.reads === "lease")],
+  sessions: [
+    {
+      unless: "clients retry requests (retry)",
+      // Snapshots contain the sessions.
+      holds: (setup) =>
+        setup.workload.retry !== undefined || setup.settings.snapshotAfter > 0 || faults.holds(setup),
+    },
+  ],
+  unsafe: [raftNeedsUnsafe],
+};
+
+const multiPaxosConditions: ConditionsOf<typeof multiPaxos> = {
+  batchDelay: [batching],
+  heartbeatInterval: [elections],
+  checkQuorum: [elections],
+  answerWhen: [writes],
+};
+
+const flexiblePaxosConditions: ConditionsOf<typeof flexiblePaxos> = {
+  ...multiPaxosConditions,
+  unsafe: [given(UNSAFE, (s) => s.quorum + s.prepareQuorum <= s.members)],
+};
+
+const pigPaxosConditions: ConditionsOf<typeof pigPaxos> = {
+  ...multiPaxosConditions,
+  relaySlack: [{ unless: "there are more than two nodes", holds: ({ nodes }) => nodes > 2 }],
+  relayTimeout: [peers],
+};
+
+const fastPaxosConditions: ConditionsOf<typeof fastPaxos> = {
+  unsafe: [
+    {
+      unless: UNSAFE,
+      holds: ({ settings: { quorum, fastQuorum }, nodes }) =>
+        2 * quorum <= nodes || quorum + 2 * fastQuorum <= 2 * nodes,
+    },
+  ],
+};
+
+const epaxosConditions: ConditionsOf<typeof epaxos> = { patience: [peersOrFaults] };
+
+const zabConditions: ConditionsOf<typeof zab> = { reads: [reads], heartbeatInterval: [elections] };
+
+const menciusConditions: ConditionsOf<typeof mencius> = {
+  suspectAfter: [peersOrFaults],
+  writeFirst: [anyOf(disk, faults)],
+};
+
+export const CONSENSUS = {
+  raft: raftConditions,
+  "multi-paxos": multiPaxosConditions,
+  "flexible-paxos": flexiblePaxosConditions,
+  "pig-paxos": pigPaxosConditions,
+  "fast-paxos": fastPaxosConditions,
+  epaxos: epaxosConditions,
+  zab: zabConditions,
+  mencius: menciusConditions,
+};

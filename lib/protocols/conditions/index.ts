@@ -1,0 +1,49 @@
+/** The conditions of all protocols. Those of shipped protocols are kept apart from them, so that workers do not load them. */
+import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
+import type { Conditions } from "../../simulation/conditions.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { protocolIndex } from "../index.ts";
+import { APPLICATIONS } from "./applications.ts";
+import { BALANCING } from "./balancing.ts";
+import { CLOCKS } from "./clocks.ts";
+import { bytesCost, freeCpu, peers } from "./common.ts";
+import { CONSENSUS } from "./consensus.ts";
+import { LEDGER } from "./ledger.ts";
+import { LOCKS } from "./locks.ts";
+import { MEMBERSHIP } from "./membership.ts";
+import { REPLICATION } from "./replication.ts";
+import { SERVICES } from "./services.ts";
+import { SHARDING } from "./sharding.ts";
+import { TRANSACTIONS } from "./transactions.ts";
+
+type AnyConditions = Conditions<ValuesOf<ParameterTable>>;
+
+const SHIPPED: Readonly<Record<string, object | undefined>> = {
+  ...APPLICATIONS,
+  ...BALANCING,
+  ...CLOCKS,
+  ...CONSENSUS,
+  ...LEDGER,
+  ...LOCKS,
+  ...MEMBERSHIP,
+  ...REPLICATION,
+  ...SERVICES,
+  ...SHARDING,
+  ...TRANSACTIONS,
+};
+
+const NO_WRITES = { unless: "the protocol writes to a disk, which it never does", holds: () => false };
+
+/** Returns the conditions of a protocol's settings, and of the shared settings that it may ignore. */
+export function conditionsOf(protocol: AnyProtocol): AnyConditions {
+  const { name, parameters, recordBytes, conditions } = protocol;
+  if (!protocolIndex.has(name)) return { cpuDelay: [peers], ...conditions };
+  const own = SHIPPED[name] as AnyConditions | undefined;
+  return {
+    ...("headerBytes" in parameters ? { headerBytes: [bytesCost] } : {}),
+    ...(recordBytes === undefined ? { fsync: [NO_WRITES] } : {}),
+    cpuDelay: [peers],
+    cores: [freeCpu],
+    ...own,
+  };
+}

@@ -1,0 +1,64 @@
+/** Conditions of the Byzantine protocols and the blockchains. */
+import type { hotstuff } from "../ledger/hotstuff.ts";
+import type { narwhal } from "../ledger/narwhal.ts";
+import type { proofOfStake } from "../ledger/proof-of-stake.ts";
+import type { proofOfWork } from "../ledger/proof-of-work.ts";
+import { tendermint } from "../ledger/tendermint.ts";
+import { factsOf } from "../system.ts";
+import { anyOf, bytesCost, type ConditionsOf, faults, given, peers, rejecting } from "./common.ts";
+
+/** Signatures and block checks use the CPU even if messages are free, so `cores` has no condition here. */
+const COMPUTING = { cores: [] };
+/** A lone node checks its own messages again after a restart. */
+const others = anyOf(peers, faults);
+const SIGNING = { ...COMPUTING, verifyTime: [others] };
+
+const hotstuffConditions: ConditionsOf<typeof hotstuff> = {
+  ...SIGNING,
+  batchDelay: [others],
+  noDelay: [others],
+};
+
+const narwhalConditions: ConditionsOf<typeof narwhal> = {
+  ...SIGNING,
+  noDelay: [others],
+  certificateTime: [others],
+};
+
+const tendermintConditions: ConditionsOf<typeof tendermint> = {
+  ...SIGNING,
+  resendDelay: [
+    rejecting({
+      unless: "it or its default is longer than gossipInterval",
+      holds({ settings, system }) {
+        const usual = tendermint.derive?.(
+          { ...settings, resendDelay: 0 },
+          factsOf(system.network, system.disk),
+        );
+        return Math.max(settings.resendDelay, usual?.resendDelay ?? 0) > settings.gossipInterval;
+      },
+    }),
+  ],
+};
+
+const proofOfWorkConditions: ConditionsOf<typeof proofOfWork> = {
+  ...COMPUTING,
+  blockBytes: [bytesCost],
+  attack: [given("attackerShare > 0", (s) => s.attackerShare > 0)],
+  giveUp: [given("attack=double-spend and attackerShare > 0", (s) => s.attack === "double-spend")],
+};
+
+const proofOfStakeConditions: ConditionsOf<typeof proofOfStake> = {
+  blockBytes: [bytesCost],
+  voteBytes: [bytesCost],
+};
+
+export const LEDGER = {
+  hotstuff: hotstuffConditions,
+  pbft: SIGNING,
+  tendermint: tendermintConditions,
+  narwhal: narwhalConditions,
+  mysticeti: SIGNING,
+  "proof-of-work": proofOfWorkConditions,
+  "proof-of-stake": proofOfStakeConditions,
+};

@@ -1,0 +1,22 @@
+/** Conditions of the locks. */
+import type { lockService } from "../locks/lock-service.ts";
+import type { mutex } from "../locks/mutex.ts";
+import type { redlock } from "../locks/redlock.ts";
+import { type ConditionsOf, clientLinks, given, LOG_GROUPS } from "./common.ts";
+
+const payload = [clientLinks("node 0")];
+
+const mutexConditions: ConditionsOf<typeof mutex> = {
+  branches: [given("algorithm=raymond", (s) => s.algorithm === "raymond")],
+  payload: [clientLinks("any node")],
+};
+
+const lockServiceConditions: ConditionsOf<typeof lockService> = { ...LOG_GROUPS, payload };
+
+const redlockConditions: ConditionsOf<typeof redlock> = { payload };
+
+export const LOCKS = {
+  mutex: mutexConditions,
+  "lock-service": lockServiceConditions,
+  redlock: redlockConditions,
+};

@@ -1,0 +1,99 @@
+/** Conditions of the replicated stores. */
+import type { Requirement } from "../../simulation/conditions.ts";
+import type { abd } from "../replication/abd.ts";
+import type { chain } from "../replication/chain.ts";
+import type { crdt } from "../replication/crdt.ts";
+import type { dynamoStore } from "../replication/dynamo-store.ts";
+import type { primaryBackup } from "../replication/primary-backup.ts";
+import type { quorumStore } from "../replication/quorum-store.ts";
+import type { sentinel } from "../replication/sentinel.ts";
+import {
+  bytesCost,
+  type ConditionsOf,
+  failure,
+  given,
+  hasClientsElsewhere,
+  keysFor,
+  peers,
+  reads,
+  type SettingsOf,
+  semantics,
+  workElsewhere,
+  writes,
+} from "./common.ts";
+import { DETECTOR } from "./membership.ts";
+
+/** A metric of traffic counts headers, even if they cost nothing. */
+const COUNTS_BYTES = { headerBytes: [] };
+
+const quorumStoreConditions: ConditionsOf<typeof quorumStore> = {
+  read: [reads],
+  write: [writes],
+  readRepair: [reads, writes, peers],
+  antiEntropy: [peers],
+};
+
+const dynamoStoreConditions: ConditionsOf<typeof dynamoStore> = {
+  ...quorumStoreConditions,
+  ...COUNTS_BYTES,
+  conflicts: [writes],
+  coordinator: [
+    { unless: "there are more nodes than replicas", holds: (s) => s.nodes > s.settings.replicas },
+  ],
+};
+
+const crdtConditions: ConditionsOf<typeof crdt> = {
+  counter: [semantics("counter")],
+  set: [semantics("set")],
+  gossip: [peers, writes],
+  deltas: [peers, writes],
+  ...COUNTS_BYTES,
+};
+
+const abdConditions: ConditionsOf<typeof abd> = { writeBack: [reads] };
+
+const primaryBackupConditions: ConditionsOf<typeof primaryBackup> = {
+  ...DETECTOR,
+  mode: [peers, writes],
+  acks: [given("mode=semi-synchronous", (s) => s.mode === "semi-synchronous"), writes],
+  reads: [reads, peers],
+};
+
+type Sentinel = SettingsOf<typeof sentinel>;
+
+/** Sentinels ping every second. */
+const failover = failure<Sentinel>((s) => s.downAfter - 1);
+
+const clientsAtReplicas: Requirement<Sentinel> = {
+  unless: "some clients are away from the primary (clients)",
+  holds: (setup) => hasClientsElsewhere(setup) || failover.holds(setup),
+};
+
+const sentinelConditions: ConditionsOf<typeof sentinel> = {
+  downAfter: [failover],
+  quorum: [failover],
+  failoverTimeout: [failover],
+  minReplicas: [writes],
+  maxLag: [given("minReplicas > 0", (s) => s.minReplicas > 0), writes],
+  reads: [reads, clientsAtReplicas],
+};
+
+const chainConditions: ConditionsOf<typeof chain> = {
+  chains: [keysFor("chains", (s) => s.chains)],
+  queryTime: [reads],
+  updateTime: [writes],
+  applyTime: [writes, given("replicas > 1", (s) => s.replicas > 1)],
+  volumeBytes: [bytesCost],
+  cores: [workElsewhere("each server has one worker", (s) => s.queryTime + s.updateTime + s.applyTime > 0)],
+};
+
+export const REPLICATION = {
+  "quorum-store": quorumStoreConditions,
+  "dynamo-store": dynamoStoreConditions,
+  crdt: crdtConditions,
+  abd: abdConditions,
+  "primary-backup": primaryBackupConditions,
+  sentinel: sentinelConditions,
+  chain: chainConditions,
+  craq: chainConditions,
+};

@@ -1,0 +1,217 @@
+/** Finds options inside a service graph that have no effect, such as `backoff` without `retries`. */
+import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
+import { readParameters } from "../../core/parameters.ts";
+import {
+  callsOf,
+  readServices,
+  type Service,
+  type ServiceCall,
+  type ServiceStep,
+} from "../../core/service-graph.ts";
+import type { WorkloadSpec } from "../../core/system.ts";
+import type { Setup } from "../../simulation/conditions.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import type { IdleSetting } from "../idle-settings.ts";
+import { findProtocol } from "../index.ts";
+import { keysText, tooFewKeys } from "./common.ts";
+
+type Settings = ValuesOf<ParameterTable>;
+type Given = Readonly<Record<string, unknown>>;
+type IdleOf = (protocol: AnyProtocol, setup: Setup<Settings>, given: Given | undefined) => IdleSetting[];
+
+/** An option, whether it is given and idle, and what it would need. */
+type Rule = readonly [option: string, isIdle: boolean, unless: string];
+
+const NEVER = Number.POSITIVE_INFINITY;
+const CAN_FAIL = "the call can fail (a timeout, or queue or shed at the callee)";
+
+/**
+ * Lists the idle options of all services.
+ *
+ * @param idleOf checks the settings of a store's protocol
+ */
+export function idleServiceOptions(
+  setup: Setup<Settings>,
+  given: Given | undefined,
+  idleOf: IdleOf,
+): IdleSetting[] {
+  const services = readServices("services", String(setup.settings.services));
+  // `derive` replaces a store's settings by the filled-in ones.
+  const stated = given?.services ? readServices("services", String(given.services)) : undefined;
+  const graph = new Graph(services);
+  return services.flatMap((service, index) => [
+    ...broken(service.name, serviceRules(service)),
+    ...service.steps.flatMap((step, at) =>
+      idleInStep(`${service.name}.steps[${at}]`, step, service, graph, setup.workload),
+    ),
+    ...idleInStore(service, stated?.[index].store?.settings, setup, idleOf),
+  ]);
+}
+
+/** Answers questions about what can happen to a call. */
+class Graph {
+  readonly services: readonly Service[];
+  private readonly failing = new Map<Service, boolean>();
+  private readonly expiring = new Map<Service, boolean>();
+
+  constructor(services: readonly Service[]) {
+    this.services = services;
+  }
+
+  /** Whether an attempt of a call has a time limit, its own or an inherited one. */
+  expires(call: ServiceCall, caller: Service): boolean {
+    return call.timeout < NEVER || (call.deadline && this.getsDeadlines(caller));
+  }
+
+  /** Whether an attempt of a call can fail. Without a time limit, a lost message makes it wait forever. */
+  canFail(call: ServiceCall, caller: Service): boolean {
+    return this.expires(call, caller) || this.canReject(this.services[call.to]);
+  }
+
+  private getsDeadlines(service: Service): boolean {
+    return cached(this.expiring, service, () =>
+      this.services.some((caller) =>
+        callsOf(caller).some(
+          (call) => this.services[call.to] === service && call.deadline && this.expires(call, caller),
+        ),
+      ),
+    );
+  }
+
+  private canReject(service: Service): boolean {
+    return cached(
+      this.failing,
+      service,
+      () =>
+        service.store !== null ||
+        service.queue < NEVER ||
+        service.shed < NEVER ||
+        service.steps.some(
+          (step) =>
+            step.kind === "calls" && step.calls.some((call) => !call.optional && this.canFail(call, service)),
+        ),
+    );
+  }
+}
+
+function cached(cache: Map<Service, boolean>, service: Service, compute: () => boolean): boolean {
+  const value = cache.get(service) ?? compute();
+  cache.set(service, value);
+  return value;
+}
+
+const broken = (path: string, rules: readonly Rule[]): IdleSetting[] =>
+  rules
+    .filter(([, isIdle]) => isIdle)
+    .map(([option, , unless]) => exact(`${path}.${option}`, `has no effect unless ${unless}`));
+
+const exact = (name: string, text: string): IdleSetting => ({
+  name,
+  message: `${name} ${text}`,
+  isExact: true,
+  rejects: false,
+});
+
+const shortfall = (name: string, text: string | null): IdleSetting[] =>
+  text === null ? [] : [{ name, message: `with ${name}, ${text}`, isExact: false, rejects: false }];
+
+function serviceRules({ async: isAsync, steps, store }: Service): Rule[] {
+  const waits = steps.some(({ kind }) => kind === "calls");
+  return [["async", isAsync && store === null && !waits, "the service waits for a call"]];
+}
+
+function idleInStep(
+  path: string,
+  step: ServiceStep,
+  service: Service,
+  graph: Graph,
+  workload: WorkloadSpec,
+): IdleSetting[] {
+  if (step.kind === "cache") {
+    const oneKey = `nearly every request is a hit, because ${keysText(1)}; set keys`;
+    // A short expiry causes misses even with one key.
+    return shortfall(`${path}.cache`, workload.keys === 1 && step.expires === NEVER ? oneKey : null);
+  }
+  if (step.kind !== "calls") return [];
+  return step.calls.flatMap((call, at) => {
+    const place = step.calls.length === 1 ? path : `${path}.calls[${at}]`;
+    const { name, servers } = graph.services[call.to];
+    return [
+      ...broken(place, callRules(call, service, graph)),
+      ...shortfall(`${place}.byKey`, call.byKey ? tooFewKeys(workload, servers, `servers of ${name}`) : null),
+      ...shortfall(`${place}.hedge`, hedgeShortfall(call, graph.services[call.to])),
+    ];
+  });
+}
+
+/** Even a hedge that is never sent sets a timer, which can shift other events slightly. */
+function hedgeShortfall(
+  { hedge, timeout, pool, byKey }: ServiceCall,
+  { name, servers }: Service,
+): string | null {
+  if (hedge === NEVER) return null;
+  if (hedge > timeout) return "no second copy is sent, because the timeout is shorter";
+  if (pool === 1) return "no second copy is sent, because the pool has one connection";
+  if (servers === 1) return `both copies go to the same server, because ${name} has one server`;
+  return byKey ? "both copies go to the same server, because only one has the key (byKey)" : null;
+}
+
+function callRules(call: ServiceCall, caller: Service, graph: Graph): Rule[] {
+  const callee = graph.services[call.to];
+  const isSafe = !graph.canFail(call, caller);
+  const neverRetries = call.retries === 0 || isSafe;
+  const retrying = call.retries === 0 ? "retries > 0" : CAN_FAIL;
+  // A blocking worker has one attempt of this call open at a time, and a hedge needs a second connection.
+  const mostOpen = caller.async ? NEVER : caller.workers * (call.hedge < NEVER ? 2 : 1);
+  return [
+    ["retries", call.retries > 0 && isSafe, CAN_FAIL],
+    ["backoff", call.backoff > 0 && neverRetries, retrying],
+    ["budget", call.budget < NEVER && neverRetries, retrying],
+    ["breaker", call.breakAfter < NEVER && isSafe, CAN_FAIL],
+    ["optional", call.optional && isSafe, CAN_FAIL],
+    [
+      "deadline",
+      call.deadline && !graph.expires(call, caller),
+      "the call has a timeout or inherits a deadline",
+    ],
+    [
+      "pool",
+      call.pool < NEVER && call.pool >= mostOpen,
+      `it is below ${mostOpen}, the most calls that ${caller.name}'s workers can have open`,
+    ],
+    ["byKey", call.byKey && callee.servers === 1, `${callee.name} has several servers`],
+    ["reads", call.reads !== null && callee.store === null, `${callee.name} is a store`],
+  ];
+}
+
+function idleInStore(
+  { name, store, servers }: Service,
+  stated: Given | undefined,
+  setup: Setup<Settings>,
+  idleOf: IdleOf,
+): IdleSetting[] {
+  const protocol = store === null ? undefined : findProtocol(store.protocol);
+  if (store === null || protocol === undefined || stated === undefined) return [];
+  const path = `${name}.settings.`;
+  const isKnown = (key: string): boolean => Object.hasOwn(protocol.parameters, key);
+  const known = Object.fromEntries(Object.entries(stated).filter(([key]) => isKnown(key)));
+  // Calls may read, write, and be repeated at any node of the store, whatever the clients do.
+  const { roles: _, ...load } = setup.workload;
+  const workload = { ...load, reads: 0.5, retry: 1 };
+  const inner = {
+    ...setup,
+    settings: store.settings as Settings,
+    nodes: servers,
+    workload,
+    maySaturate: true,
+  };
+  const idle = idleOf(protocol, inner, readParameters(protocol.name, protocol.parameters, known));
+  return [
+    ...Object.keys(stated)
+      .filter((key) => !isKnown(key))
+      .map((key) => exact(path + key, `has no effect, because ${protocol.name} has no such setting`)),
+    ...idle
+      .filter((one) => isKnown(one.name) && one.isExact)
+      .map((one) => ({ ...one, name: path + one.name, message: path + one.message })),
+  ];
+}

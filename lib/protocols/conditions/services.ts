@@ -1,0 +1,72 @@
+/** Conditions of service graphs, LLM serving, and monitoring. `service-options.ts` checks the options inside a graph. */
+import { readServices, type Service } from "../../core/service-graph.ts";
+import type { Requirement } from "../../simulation/conditions.ts";
+import type { llmServing } from "../services/llm-serving.ts";
+import type { monitoring } from "../services/monitoring.ts";
+import type { serviceNetwork } from "../services/services.ts";
+import { anyOf, type ConditionsOf, clientLinks, given, workElsewhere } from "./common.ts";
+
+const someService = (
+  unless: string,
+  test: (service: Service) => boolean,
+): Requirement<{ readonly services: string }> =>
+  given(unless, ({ services }) => readServices("services", services).some(test));
+
+const store = someService("a service is a store", (service) => service.store !== null);
+
+const servicesConditions: ConditionsOf<typeof serviceNetwork> = {
+  balancing: [
+    someService("a service has several servers", (service) => service.store === null && service.servers > 1),
+    {
+      unless: "the nodes are in several regions",
+      holds: ({ settings, system }) =>
+        settings.balancing !== "nearest" || new Set(system.network.placement).size > 1,
+    },
+  ],
+  cores: [workElsewhere("work steps occupy workers, not cores")],
+  fsync: [store],
+  payload: [anyOf(store, clientLinks("node 0"))],
+};
+
+const prefixes = given<{ readonly prefixes: number }>("prefixes > 0", (s) => s.prefixes > 0);
+const drawn = given<{ readonly requests: readonly unknown[] }>(
+  "requests is empty",
+  (s) => s.requests.length === 0,
+);
+
+const llmServingConditions: ConditionsOf<typeof llmServing> = {
+  routing: [
+    // A random choice shifts the random numbers of the requests, even with one server.
+    given("there are several servers", (s) => s.servers > 1 || s.routing === "random"),
+    {
+      shortfall: ({ settings }) =>
+        settings.routing === "prefix" && settings.prefixes === 0
+          ? "routing=prefix finds no shared prefix, because prefixes is 0; set prefixes and prefixTokens"
+          : null,
+    },
+  ],
+  prompt: [drawn],
+  answer: [drawn],
+  prefixes: [
+    {
+      shortfall: ({ settings }) =>
+        settings.prefixTokens === 0 && settings.questions === 0
+          ? "prefixes share no tokens, because prefixTokens is 0; set prefixTokens"
+          : null,
+    },
+  ],
+  prefixTokens: [prefixes],
+  questions: [prefixes],
+  cores: [workElsewhere("steps occupy a GPU, not cores")],
+  payload: [clientLinks("node 0")],
+};
+
+const monitoringConditions: ConditionsOf<typeof monitoring> = {
+  peerWait: [given("managers > 1", (s) => s.managers > 1)],
+};
+
+export const SERVICES = {
+  services: servicesConditions,
+  "llm-serving": llmServingConditions,
+  monitoring: monitoringConditions,
+};

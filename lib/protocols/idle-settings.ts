@@ -1,0 +1,160 @@
+/** Finds the settings that the user gave and that have no effect on a system, or much less than they appear to. */
+import { meanOf } from "../core/distributions.ts";
+import { DomainError } from "../core/errors.ts";
+import { hasClients } from "../core/no-clients.ts";
+import { type ParameterTable, readParameters, type ValuesOf } from "../core/parameters.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/system.ts";
+import type { Condition, Setup, SharedName } from "../simulation/conditions.ts";
+import type { AnyProtocol } from "../simulation/protocol.ts";
+import { conditionsOf } from "./conditions/index.ts";
+import { idleServiceOptions } from "./conditions/service-options.ts";
+import { givenOf, type ProductChange } from "./given-settings.ts";
+import { protocolNamed } from "./index.ts";
+import { factsOf } from "./system.ts";
+
+type Settings = ValuesOf<ParameterTable>;
+
+export interface IdleSetting {
+  /** The name under which the user gave it. An option of a service has its path: `web.steps[0].retries`. */
+  readonly name: string;
+  /** "raft: clockDriftBound has no effect unless reads=lease". */
+  readonly message: string;
+  /** True if the runs are the same as with the default. False for a shortfall. */
+  readonly isExact: boolean;
+  readonly rejects: boolean;
+}
+
+/** The payload that the command line uses by default, in bytes. */
+const USUAL_PAYLOAD = 1024;
+
+/** Whether each shared setting differs from its default. */
+const IS_GIVEN: Readonly<Record<SharedName, (setup: Setup<Settings>) => boolean>> = {
+  cores: ({ system }) => system.cpu.cores > 1,
+  cpuPerByte: ({ system }) => system.cpu.perByte > 0,
+  cpuDelay: ({ system }) => system.cpu.delay !== undefined,
+  fsync: ({ system }) => system.disk !== null,
+  payload: ({ workload }) => ![0, USUAL_PAYLOAD].includes(meanOf(workload.payload)),
+};
+
+/**
+ * Lists the idle settings of a system under a workload.
+ *
+ * @param maySaturate false if runs have shown that no resource is saturated
+ */
+export function idleSettings(system: SystemSpec, workload: WorkloadSpec, maySaturate = true): IdleSetting[] {
+  const protocol = protocolNamed(system.protocol);
+  const { settings: given, product } = givenOf(system) ?? {};
+  const nodes = system.network.placement.length;
+  const setup = {
+    settings: system.settings,
+    nodes,
+    system,
+    workload,
+    maySaturate: maySaturate && hasClients(workload),
+  };
+  const own = [
+    ...idleOf(protocol, setup, given).filter(({ name }) => !product?.preset.includes(name)),
+    ...(protocol.name === "services" ? idleServiceOptions(setup, given, idleOf) : []),
+    ...(product?.changed.flatMap((change) => idleChange(protocol, setup, change)) ?? []),
+  ];
+  return own.map((idle) => ({ ...idle, message: `${product?.name ?? protocol.name}: ${idle.message}` }));
+}
+
+/**
+ * Rejects a setting that must not be idle, if it is idle in every case. A sweep may need it at only some points.
+ *
+ * @throws DomainError
+ */
+export function rejectIdleSettings(
+  cases: Iterable<{ readonly system: SystemSpec; readonly workload: WorkloadSpec }>,
+): void {
+  let common: IdleSetting[] | undefined;
+  for (const { system, workload } of cases) {
+    const here = idleSettings(system, workload).filter(({ rejects }) => rejects);
+    common = common?.filter(({ name }) => here.some((idle) => idle.name === name)) ?? here;
+    if (common.length === 0) return;
+  }
+  if (common !== undefined) throw new DomainError(`${common[0].message}; leave it out`);
+}
+
+/** Checks the conditions of a protocol's settings. The messages lack the protocol's name. */
+function idleOf(
+  protocol: AnyProtocol,
+  setup: Setup<Settings>,
+  given: Readonly<Record<string, unknown>> | undefined,
+): IdleSetting[] {
+  return Object.entries(conditionsOf(protocol)).flatMap(([name, conditions = []]) => {
+    const parameter = protocol.parameters[name];
+    const value = (given ?? setup.settings)[name];
+    const isStated =
+      parameter === undefined ? IS_GIVEN[name as SharedName](setup) : !isDefault(protocol, name, value);
+    const idle = isStated ? firstFailure(name, conditions, setup) : undefined;
+    if (idle === undefined) return [];
+    // Whoever asks for five groups expects five, even if five is also the derived default.
+    if (parameter === undefined || (given !== undefined && !idle.isExact)) return [idle];
+    return isSame(value, derivedDefault(protocol, name, setup, given)) ? [] : [idle];
+  });
+}
+
+function firstFailure(
+  name: string,
+  conditions: readonly Condition<Settings>[],
+  setup: Setup<Settings>,
+): IdleSetting | undefined {
+  for (const condition of conditions) {
+    if ("shortfall" in condition) {
+      const message = condition.shortfall(setup);
+      if (message !== null) return { name, message, isExact: false, rejects: false };
+    } else if (!condition.holds(setup)) {
+      const message = `${name} has no effect unless ${condition.unless}`;
+      return { name, message, isExact: true, rejects: condition.rejects ?? false };
+    }
+  }
+  return undefined;
+}
+
+const isSame = (a: unknown, b: unknown): boolean => canonicalJson(a) === canonicalJson(b);
+
+/** The value of a setting that was left out, before `derive`. Undefined if the setting is required. */
+function tableDefault({ name: where, parameters }: AnyProtocol, name: string): unknown {
+  const parameter = parameters[name];
+  if (parameter.default === undefined) return undefined;
+  return readParameters(where, { [name]: parameter }, {})[name];
+}
+
+/** A required setting counts as a default, because the user cannot leave it out. */
+function isDefault(protocol: AnyProtocol, name: string, value: unknown): boolean {
+  const fallback = tableDefault(protocol, name);
+  return fallback === undefined || isSame(value, fallback);
+}
+
+/** The value that a setting would have in this system if the user had left it out. */
+function derivedDefault(
+  protocol: AnyProtocol,
+  name: string,
+  { system, settings, nodes }: Setup<Settings>,
+  given: Readonly<Record<string, unknown>> | undefined,
+): unknown {
+  const without = { ...(given ?? settings), [name]: tableDefault(protocol, name) } as Settings;
+  try {
+    return (protocol.derive?.(without, { ...factsOf(system.network, system.disk), nodes }) ?? without)[name];
+  } catch (error) {
+    // The other settings do not allow the default, so the user had to give this value.
+    if (error instanceof DomainError) return (given ?? settings)[name];
+    throw error;
+  }
+}
+
+/** A product's setting is idle if all the settings that it changes are. */
+function idleChange(
+  protocol: AnyProtocol,
+  setup: Setup<Settings>,
+  { name, changes, reason }: ProductChange,
+): IdleSetting[] {
+  if (reason !== undefined) return [{ name, message: `${name} ${reason}`, isExact: true, rejects: false }];
+  const conditions = conditionsOf(protocol);
+  const label = `${name} (simulated as ${changes.join(" and ")})`;
+  const failures = changes.map((changed) => firstFailure(label, conditions[changed] ?? [], setup));
+  const [first] = failures;
+  return first !== undefined && failures.every((failure) => failure?.isExact) ? [{ ...first, name }] : [];
+}
