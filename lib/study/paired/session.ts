@@ -2,6 +2,7 @@
 
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { inLanes } from "../../runs/lanes.ts";
@@ -218,5 +219,7 @@ function plansOf(
     system: (point: PointShape) => from.systemAt(point),
     workload: (point: PointShape) => from.workloadAt(point),
   };
-  return atOnce(planPoints(points, builder, settings, settings.quantiles, momentsAmong(references)));
+  const plans = atOnce(planPoints(points, builder, settings, settings.quantiles, momentsAmong(references)));
+  rejectIdleSettings(plans);
+  return plans;
 }

@@ -143,11 +143,17 @@ const plainAnswer = ({ model, title, value, note, ignores }: FormulaAnswer): For
   ignores,
 });
 
-const warningsOf = (trials: readonly Trial[]): Warning[] =>
-  mergeWarnings(
-    trials.map(({ scenario, warnings }) => ({ label: scenario.text, warnings })),
+function warningsOf(trials: readonly Trial[]): Warning[] {
+  const isEverywhere = ({ message }: Warning): boolean =>
+    trials.every(({ warnings }) => warnings.some((one) => one.message === message));
+  // A setting that matters only during a failure is not idle in a search that includes one.
+  const relevant = ({ scenario, warnings }: Trial): readonly Warning[] =>
+    warnings.filter((one) => one.kind !== "no-effect" || scenario.down.length > 0 || isEverywhere(one));
+  return mergeWarnings(
+    trials.map((trial) => ({ label: trial.scenario.text, warnings: relevant(trial) })),
     "while",
   );
+}
 
 function triedOf(trial: Trial): TriedCandidate {
   const { point, scenario, isMet, doubt, state, operations, lost, bottleneck, judgements } = trial;

@@ -5,10 +5,12 @@
  * The formula of the system says where to begin; simulation decides, and only near the boundary. Every candidate is simulated
  * on the same random numbers, and no longer than it takes to say on which side of the targets it lies.
  */
+
 import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
-import { canonicalJson } from "../../core/system.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/system.ts";
 import type { Dimension } from "../../core/units.ts";
+import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { openPlace } from "../../runs/places.ts";
 import { checkSeed } from "../../runs/seeds.ts";
@@ -84,7 +86,9 @@ export async function findSmallest(
   const { count, others } = parted(where, all);
   const questions = others.map((fixed) => questionOf(where, from, count, fixed, options));
   refuseIdle(where, from, all);
-  const [{ points, requirements, confidence }] = questions;
+  const [{ points, requirements, confidence, failures }] = questions;
+  // A failure can give a setting an effect. The result then warns of those that still have none.
+  if (failures.length === 0) rejectIdleSettings(casesOf(from, questions));
   if (questions.length > 1 && machineCost(from.systemAt(points[0])) === null)
     throw new UsageError(
       `${where}: price is missing: the cheapest of several needs to know what a machine costs`,
@@ -213,4 +217,14 @@ function refuseIdle(where: string, from: SizingSource, all: readonly Candidates[
       `${where}: ${name} must have an effect, got the same system and load for ${String(first[name])} and ${String(last[name])}`,
     );
   }
+}
+
+/** Builds the first and the last candidate of each question, on demand. */
+function* casesOf(
+  from: SizingSource,
+  questions: readonly Question[],
+): Generator<{ system: SystemSpec; workload: WorkloadSpec }> {
+  for (const { points } of questions)
+    for (const point of [points[0], points[points.length - 1]])
+      yield { system: from.systemAt(point), workload: from.workloadAt(point) };
 }
