@@ -1,0 +1,298 @@
+/** What the tests of all settings must be told about each protocol and product. */
+
+type Table<Value> = Readonly<Record<string, Value | undefined>>;
+
+/** The nodes and the seconds that a system needs for a failure and its recovery, if they are not 5 and 2. */
+export const SCALES: Table<
+  readonly [nodes: number, seconds: number, set?: Readonly<Record<string, string>>]
+> = {
+  paxos: [5, 600],
+  hotstuff: [4, 2],
+  pbft: [4, 2],
+  tendermint: [4, 12],
+  narwhal: [4, 4],
+  mysticeti: [4, 2],
+  services: [4, 2],
+  "llm-serving": [3, 8],
+  monitoring: [5, 40000],
+  "block-store": [7, 3000, { blocks: "5" }],
+  log: [6, 30],
+  "job-scheduler": [5, 4],
+  sentinel: [6, 120],
+  saga: [3, 4],
+  "lock-service": [5, 8],
+  redlock: [6, 8],
+  gossip: [12, 20],
+  "rumour-mongering": [12, 20],
+  "failure-detector": [3, 40],
+  "clock-sync": [5, 200],
+  "causal-messages": [3, 1],
+  swim: [8, 40],
+  "proof-of-work": [12, 60000],
+  "proof-of-stake": [8, 1600],
+  etcd: [3, 8],
+  zookeeper: [3, 40],
+  haproxy: [4, 40],
+};
+
+const PAXOS = { batchDelay: "batchMax=4" };
+const DETECTOR = {
+  margin: "detector=nfd-e",
+  sampleWindow: "detector=nfd-e",
+  threshold: "detector=phi-accrual",
+  minDeviation: "detector=phi-accrual",
+};
+const LATE_NODE = "depth=4; depth=10; isolation node=3 at=0.2s lasts=1.5s way=out";
+const TWO_FAILOVERS = "crash node=leader at=10s lasts=10s every=25s";
+const SERVED = "serviceTime=1 ms";
+const RETRIES = "tryTimeout=2 ms; retries=2";
+const CHECKS = "checkInterval=50 ms; tryTimeout=20 ms";
+const SCALING = "scaleInterval=0.1 s; serviceTime=40 ms";
+const KUBERNETES = `${SCALING}; autoscaler=kubernetes`;
+const MOVE = "command node=0 command=resize argument=2 at=0.2s";
+const STORE = "clients=every node; rate=0.01 1/s; payload=5 MB; readShare=0.5; keys=8; timeout=500 s";
+const SLOW_CLIENT = "hold=0.1 s; keys=1; lease=0.3 s; writeDelay=0.4 s";
+
+/**
+ * What a setting needs to show an effect: other settings, faults, and values of its own, separated by semicolons. Most
+ * settings need no entry, because values and scenarios are generated.
+ */
+export const HINTS: Table<Table<string>> = {
+  raft: {
+    ...PAXOS,
+    clockDriftBound: "reads=lease; clockDriftBound=0.9",
+    sessions: "retry=2 ms; keys=1; rtt=3 ms; rate=1000 1/s",
+  },
+  "multi-paxos": PAXOS,
+  "flexible-paxos": PAXOS,
+  "pig-paxos": PAXOS,
+  tendermint: {
+    resendDelay: "resendDelay=1 s; loss probability=0.15",
+    timeoutStep:
+      "nodes=7; proposeTimeout=0.5 s; commitWait=0.1 s; crash node=1 at=0.1s; crash node=2 at=0.1s",
+  },
+  narwhal: { depth: LATE_NODE },
+  mysticeti: { depth: LATE_NODE },
+  station: {
+    discipline: SERVED,
+    servers: SERVED,
+    places: SERVED,
+    serviceScv: SERVED,
+    readTime: SERVED,
+    onward: SERVED,
+    headerBytes: `${SERVED}; onward=0.5`,
+  },
+  balancer: {
+    fastServers: "fastSpeed=2; fastServers=1; fastServers=2",
+    fastSpeed: "fastServers=1; fastSpeed=2; fastSpeed=3",
+    reportInterval: "information=reported",
+    countOwn: "information=reported; reportInterval=0.1 s",
+    decay: "policy=peak-ewma; decay=1 ms",
+    plannedRate: "policy=static-split; fastServers=1; fastSpeed=4; plannedRate=50 1/s; plannedRate=3000 1/s",
+    controlInterval: "policy=controller; controlInterval=10 ms",
+    cancel: "hedgeDelay=1 ms",
+    retries: "tryTimeout=2 ms",
+    retryBudget: `${RETRIES}; retryBudget=0.01`,
+    backoff: RETRIES,
+    backoffJitter: `${RETRIES}; backoff=5 ms`,
+    abort: "tryTimeout=2 ms",
+    reconnects: "crash node=1 at=0.2s lasts=0.5s killed=true",
+    redispatch: "reconnects=2; crash node=1 at=0.2s lasts=0.5s killed=true",
+    ejectAfter: "tryTimeout=2 ms",
+    ejectFor: "tryTimeout=2 ms; ejectAfter=1",
+    checkFall: CHECKS,
+    checkRise: CHECKS,
+    slowStart: CHECKS,
+    coldTime: "coldFactor=3; coldTime=0.01 s; coldTime=1 s",
+    coldFactor: "coldTime=1 s; coldFactor=2; coldFactor=3",
+    scaleTarget: SCALING,
+    scaleTolerance: `${SCALING}; scaleTolerance=5`,
+    scaleWindow: `${KUBERNETES}; metricAge=0.1 s; scaleWindow=0.1 s`,
+    metricAge: `${KUBERNETES}; scaleWindow=0.1 s; metricAge=0.1 s`,
+    scaleDelay: `${SCALING}; scaleFrom=1`,
+    scaleFrom: SCALING,
+  },
+  services: { services: 'services={"web":{"servers":2,"steps":[{"work":"1 ms"}]}}' },
+  "llm-serving": {
+    prompt: "prompt=100",
+    answer: "answer=20",
+    requests: 'requests=[{"prompt":100,"answer":10}]',
+    prefixTokens: "prefixes=2; prefixTokens=500",
+    questions: "prefixes=2",
+  },
+  monitoring: {
+    peerWait: "managers=2; nodes=6; crash node=2 at=1000s",
+    betweenProblems: "betweenProblems=20 min",
+    problemLength: "problemLength=2 min",
+  },
+  "block-store": {
+    clientRate: `${STORE}; clientRate=1 Mbit/s`,
+    patience: `${STORE}; loss probability=0.1`,
+  },
+  log: {
+    minInSync: "lagLimit=1 s; minInSync=3",
+    fetchBytes: "rtt=10 ms; fetchBytes=1 B",
+    batchSize: "linger=20 ms; batchSize=2000 B",
+    rebalance: "partitions=4; consumers=2; consumerSession=5 s; crash node=5 at=3s",
+  },
+  "job-scheduler": {
+    stages: 'stages=[{"tasks":3,"duration":"5 ms"}]',
+    slowWorkers: "slowWorkers=0.9",
+    slowFactor: "slowTasks=0.3",
+    secondAttempts: "lookEvery=5 ms",
+    doneShare: "lookEvery=5 ms",
+    slowerThan: "lookEvery=5 ms",
+  },
+  "sharded-store": {
+    keySpace: "keySpace=16",
+    slots: "placement=ring",
+    valueBytes: `${MOVE}; valueBytes=100 kB`,
+    chunkBytes: `${MOVE}; chunkBytes=1024 B`,
+    copyWindow: `${MOVE}; chunkBytes=1024 B`,
+    copyRate: `${MOVE}; chunkBytes=1024 B`,
+    moves: MOVE,
+    copyRetry: `${MOVE}; loss probability=0.3`,
+    imbalance: "planInterval=0.2 s; imbalance=3",
+    frontCache: "frontKeys=2",
+    frontTime: "frontKeys=2",
+  },
+  crdt: { counter: "semantics=counter", set: "semantics=set" },
+  "primary-backup": {
+    ...DETECTOR,
+    sampleWindow:
+      "detector=phi-accrual; minDeviation=0.1 ms; failoverTimeout=60 ms; rtt=10 ms; sampleWindow=3",
+    acks: "mode=semi-synchronous",
+    clockDriftBound: "clockDriftBound=0.6",
+  },
+  sentinel: {
+    failoverTimeout: `downAfter=3 s; failoverTimeout=1 s; ${TWO_FAILOVERS}`,
+    maxLag: "minReplicas=2",
+  },
+  "atomic-commit": { toleratedFaults: "variant=paxos" },
+  "transaction-store": { lockTimeout: "deadlocks=lock-timeout" },
+  mutex: { branches: "algorithm=raymond" },
+  "lock-service": { fencing: SLOW_CLIENT, lockDelay: SLOW_CLIENT },
+  redlock: {
+    fencing: "hold=0.1 s; keys=1; ttl=0.3 s; writeDelay=0.4 s",
+    clockDrift: "ttl=0.3 s; rtt=50 ms; clockDrift=0.8",
+  },
+  "failure-detector": DETECTOR,
+  "clock-sync": { method: "servers=3" },
+  "causal-messages": { tick: "tick=50 ms" },
+  swim: { confirmations: "suspicionMaxMultiplier=6", gossipNodes: "gossipInterval=0.2 s" },
+  "proof-of-work": {
+    miners: "miners=[3,1]",
+    attack: "attackerShare=0.3",
+    giveUp: "attackerShare=0.3; attack=double-spend",
+  },
+  etcd: { "heartbeat-interval": "heartbeat-interval=20", "election-timeout": "election-timeout=300" },
+  haproxy: {
+    inter: "inter=500",
+    fall: "fall=1",
+    rise: "rise=6",
+    redispatch: "crash node=1 at=4s lasts=10s killed=true",
+    abortonclose: "tryTimeout=2 ms",
+  },
+  prometheus: {
+    scrape_interval: "scrape_interval=15 s",
+    scrape_timeout: "scrape_timeout=0.1 ms",
+    evaluation_interval: "evaluation_interval=15 s",
+    for: "for=2 min",
+    group_wait: "group_wait=5 s",
+    group_interval: "group_interval=1 min",
+    repeat_interval: "repeat_interval=5 min",
+  },
+  "redis-sentinel": {
+    "down-after-milliseconds": "down-after-milliseconds=10000",
+    "failover-timeout": `down-after-milliseconds=3000; failover-timeout=1000; ${TWO_FAILOVERS}`,
+    "min-replicas-to-write": "min-replicas-to-write=2",
+    "min-replicas-max-lag": "min-replicas-to-write=2; min-replicas-max-lag=2",
+  },
+  zookeeper: { tickTime: "tickTime=20", syncLimit: "syncLimit=2" },
+};
+
+/** Settings that never change a timed run, with the reason. */
+export const PERMISSIONS: Table<string> = { unsafe: "it only allows other settings and faults" };
+
+/** Settings whose effect needs something that only the library can express. `idle-settings.test.ts` shows it. */
+export const LIBRARY_ONLY: Table<string> = { "sharded-store": "scanTime", nats: "sync_interval" };
+
+const ELECTION = "electionTimeoutMin electionTimeoutMax";
+
+/**
+ * Settings that the default scenario does not reach, by reason. A warning would be wrong, because a run without faults can
+ * reach them too, through jitter or a long queue.
+ */
+export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
+  "a timeout that did not expire, or what happens after one": {
+    raft: `${ELECTION} tick checkQuorum`,
+    "multi-paxos": `${ELECTION} keep`,
+    "flexible-paxos": `${ELECTION} keep`,
+    "pig-paxos": `${ELECTION} keep relayTimeout`,
+    "fast-paxos": ELECTION,
+    paxos: "retryDelay",
+    epaxos: "patience",
+    zab: `${ELECTION} electionWait`,
+    mencius: "suspectAfter revokeAhead",
+    hotstuff: "viewTimeout",
+    pbft: "viewTimeout",
+    tendermint: "proposeTimeout voteTimeout timeoutStep gossipInterval resendDelay",
+    mysticeti: "leaderTimeout",
+    log: "minInSync lagLimit resend",
+    "job-scheduler": "deadAfter",
+    "sharded-store": "askRetry",
+    "multi-raft": `${ELECTION} patience`,
+    "dynamo-store": "sloppy patience handoff",
+    abd: "patience",
+    "primary-backup": "quorum failoverTimeout detector clockDriftBound",
+    sentinel: "minReplicas",
+    chain: "volumeBytes lease clockDriftBound",
+    craq: "volumeBytes lease clockDriftBound",
+    "two-phase-commit": "patience",
+    "atomic-commit": "cooperative patience",
+    "transaction-store": "transactionTimeout",
+    percolator: "lockLife transactionTimeout",
+    calvin: "patience",
+    spanner: `${ELECTION} leaderLease transactionTimeout patience`,
+    "lock-service": "fencing lease lockDelay drift patience",
+    redlock: "fencing ttl clockDrift askTimeout patience",
+    "failure-detector": "detector detectionTimeout",
+    "commit-wait": ELECTION,
+    etcd: "election-timeout",
+    prometheus: "scrape_timeout",
+    "redis-sentinel": "min-replicas-to-write",
+    zookeeper: "syncLimit",
+  },
+  "a limit that was not reached": {
+    raft: "snapshotAfter",
+    pbft: "batchLimit",
+    narwhal: "headerSize proposesAgain depth",
+    mysticeti: "depth",
+    log: "batchSize fetchBytes",
+  },
+  "an interval that is longer than the run": {
+    log: "commitInterval heartbeatInterval",
+    "job-scheduler": "secondAttempts doneShare slowerThan",
+    spanner: "pollInterval",
+    "clock-sync": "pollInterval",
+    "commit-wait": "pollInterval",
+    etcd: "heartbeat-interval",
+    haproxy: "inter",
+  },
+  "a rule for conflicts, aborts, or reordered messages, of which there were none": {
+    "multi-paxos": "answerWhen",
+    "flexible-paxos": "answerWhen",
+    "pig-paxos": "answerWhen",
+    "atomic-commit": "variant",
+    "transaction-store": "deadlocks restartDelay",
+    percolator: "restartDelay",
+    spanner: "writeLocks restartDelay",
+    "lock-service": "wakes",
+    redlock: "retryDelay",
+    "proof-of-work": "rule tieSwitch",
+  },
+  "choices that coincide here, because delays are constant or timestamps have the same size": {
+    "clock-sync": "method",
+    "causal-messages": "clock",
+  },
+};

@@ -1,0 +1,105 @@
+/** Runs a small seeded simulation from command-line settings, and reduces it to a fingerprint of its numbers. */
+import { createHash } from "node:crypto";
+import { DomainError, LimitError, UsageError } from "../../lib/core/errors.ts";
+import { hasClients } from "../../lib/core/no-clients.ts";
+import { type IdleSetting, idleSettings } from "../../lib/protocols/idle-settings.ts";
+import { protocolNamed } from "../../lib/protocols/index.ts";
+import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
+import { inProtocolWords } from "../commands/products.ts";
+import { readSimulateInput, type SimulateInput } from "../commands/simulate-input.ts";
+
+export interface Scenario {
+  /** A protocol or a product. */
+  readonly name: string;
+  readonly set: Readonly<Record<string, string>>;
+  readonly faults: readonly string[];
+  /** Length of a run without clients. A run with clients may take three times as long. */
+  readonly seconds: number;
+}
+
+export interface Trial {
+  /** Equal for two runs exactly if all their numbers are. A violated invariant counts as a result. */
+  readonly fingerprint: string;
+  readonly idle: readonly IdleSetting[];
+}
+
+const OPERATIONS = 80;
+const MOST_EVENTS = 3e5;
+
+export const withSettings = (scenario: Scenario, set: Scenario["set"]): Scenario => ({
+  ...scenario,
+  set: { ...scenario.set, ...set },
+});
+
+/** The arguments of `protolab simulate` for a scenario, for failure messages. */
+export const commandOf = ({ name, set, faults }: Scenario): string =>
+  [
+    name,
+    ...Object.entries(set).map(([key, text]) => `'${key}=${text}'`),
+    ...faults.map((f) => `--fault '${f}'`),
+  ].join(" ");
+
+/** Returns null if the settings are rejected. */
+export function inputOf({ name, set, faults }: Scenario): SimulateInput | null {
+  try {
+    const named = inProtocolWords(
+      name,
+      Object.entries(set).map(([key, text]) => `${key}=${text}`),
+    );
+    const input = readSimulateInput(protocolNamed(named.name), named.set, faults);
+    named.attribute(input.system);
+    return input;
+  } catch (error) {
+    if (error instanceof DomainError || error instanceof UsageError) return null;
+    throw error;
+  }
+}
+
+const trials = new Map<string, Trial | null>();
+
+/** Returns null if the settings are rejected, or if the run takes too many events. */
+export function trialOf(scenario: Scenario): Trial | null {
+  const key = JSON.stringify(scenario);
+  if (!trials.has(key)) trials.set(key, simulate(scenario));
+  return trials.get(key) ?? null;
+}
+
+function simulate(scenario: Scenario): Trial | null {
+  const input = inputOf(scenario);
+  if (input === null) return null;
+  const { protocol, system, workload, decidesOnce } = input;
+  const isLoaded = hasClients(workload);
+  try {
+    const run = simulateRun(protocol, system, isLoaded ? workload : null, {
+      seed: 1,
+      operations: decidesOnce ? 8 : OPERATIONS,
+      history: "keep",
+      maxSeconds: (isLoaded ? 3 : 1) * scenario.seconds,
+      maxEvents: MOST_EVENTS,
+    });
+    const maySaturate = run.load?.resources.some(({ utilization }) => utilization > 0.9) ?? true;
+    return { fingerprint: fingerprintOf(run), idle: idleSettings(system, workload, maySaturate) };
+  } catch (error) {
+    if (error instanceof LimitError || error instanceof UsageError) return null;
+    if (!(error instanceof DomainError)) throw error;
+    return /invariant/.test(error.message)
+      ? { fingerprint: "violation", idle: idleSettings(system, workload) }
+      : null;
+  }
+}
+
+/** Rounds to 9 digits, because the order of additions may change the last ones. */
+function fingerprintOf(run: RunResult): string {
+  const { history, messages, utilisation, own, diskWrites, operations, throughput } = run;
+  const requests = history.map(({ invoked, completed, outcome, value }) => [
+    invoked,
+    completed,
+    outcome,
+    value,
+  ]);
+  const numbers = [requests, messages.sentByKind, utilisation, own, diskWrites, operations, throughput];
+  const text = JSON.stringify(numbers, (_, value) =>
+    typeof value === "number" ? value.toPrecision(9) : value,
+  );
+  return createHash("sha256").update(text).digest("hex");
+}
