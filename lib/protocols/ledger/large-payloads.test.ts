@@ -54,6 +54,14 @@ test("mysticeti sends each block once", () => {
   assert.equal(serveAll(mysticeti(machines(7, 100e6)), load, 700).messages.sentByKind["blocks"], 0);
 });
 
+test("mysticeti orders a block that takes longer to send than 50 usual rounds", () => {
+  serveAll(
+    mysticeti(machines(7, 20e6, ms(30))),
+    workload.deterministic(0.08, { payload: "2 MB", timeout: 60 }),
+    3,
+  );
+});
+
 test("narwhal resends no batch while its links are 84% busy", () => {
   const load = workload.poisson(140, { payload: "100 kB", clients: everyNode(4), timeout: 10 });
   const run = serveAll(narwhal(machines(4, 100e6)), load, 1400, 0, 2);

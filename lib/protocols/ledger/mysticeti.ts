@@ -11,7 +11,9 @@
  * Rounds continue while there is nothing to order. A silent leader costs `leaderTimeout` in each of its rounds, a killed one does not: its
  * connections close. A lying node sends several blocks in a round or none, each to some nodes, and answers no request for blocks.
  */
+
 import { DomainError } from "../../core/errors.ts";
+import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { amongLiars, Ledger, sign } from "./ledger.ts";
@@ -56,12 +58,24 @@ function reclaim({ own, graph, ledger, unsent }: Replica): void {
       if (ledger.waiting.has(operation.id)) unsent.push(operation);
 }
 
+/**
+ * Returns the shortest time between two blocks. While transfers are slow, `depth` rounds must outlast them. Otherwise, a block
+ * would be forgotten before it arrives, and its transactions would be sent again without end.
+ */
+function paceOf(context: Ctx): number {
+  const { roundDelay, depth } = context.settings;
+  if (roundDelay === 0) return 0;
+  const kept = depth * roundDelay;
+  return roundDelay * (adaptiveTimeout(kept, context) / kept);
+}
+
 /** Sends the next block once a round has a quorum and its leaders, and this node's last block is on its disk. */
 function propose(node: Replica, context: Ctx): void {
   const { graph, last } = node;
   if (last !== null && (graph.top < last.ref.round || graph.lacks(last.ref))) return;
   if (awaitsLeader(node, context) || !node.isRested) return;
-  const { blockLimit, roundDelay } = context.settings;
+  const { blockLimit } = context.settings;
+  const roundDelay = paceOf(context);
   reclaim(node);
   const block = newBlock(graph, graph.parents(), node.unsent.splice(0, blockLimit), context);
   node.last = block;
