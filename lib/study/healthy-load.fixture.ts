@@ -77,6 +77,8 @@ const NEEDS: Readonly<Record<string, Needs>> = {
   crdt: { load: { keys: 1 }, longestTransfer: ms(8), cpuBound: true },
   "clock-sync": { cpuBound: true, local: true },
   station: { cpuBound: true, local: true },
+  // A producer has at most five batches in flight.
+  log: { serial: {} },
   // Task slots do not count as CPUs.
   "job-scheduler": { serial: {} },
   // A GPU looks fully busy with one request, so only a closed loop finds its capacity.
@@ -191,12 +193,11 @@ function resourceLimits(configuration: Configuration, latency: number, isSerial:
   const options = { seed, operations, maxSeconds: (2 * operations) / rate };
   const run = measure(systemOf(configuration, SPEED_UP), workload.poisson(rate, load), options);
   const { egress, ingress, disk, cpu } = run.utilisation;
-  const cpuLimit: Limit = { bottleneck: "CPU", rate: run.throughput / Math.max(...cpu) };
-  if (NEEDS[configuration.protocol]?.cpuBound) return [cpuLimit];
+  const link = NEEDS[configuration.protocol]?.cpuBound ? 0 : Math.max(...egress, ...ingress);
   return [
-    { bottleneck: "link", rate: run.throughput / (SPEED_UP * Math.max(...egress, ...ingress)) },
+    { bottleneck: "link", rate: run.throughput / (SPEED_UP * link) },
     { bottleneck: "disk", rate: run.throughput / (SPEED_UP * Math.max(0, ...disk)) },
-    cpuLimit,
+    { bottleneck: "CPU", rate: run.throughput / Math.max(...cpu) },
   ];
 }
 
