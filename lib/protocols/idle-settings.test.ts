@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../cases.fixture.ts";
 import { popularity } from "../core/key-popularity.ts";
 import { cpu, disk } from "../core/machines.ts";
 import { networks } from "../core/networks.ts";
@@ -7,6 +8,7 @@ import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { workload } from "../core/workloads.ts";
 import { products } from "../products/system.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { simulateDay } from "../study/day/simulate-day.ts";
 import { study } from "../study/study.ts";
 import { defineProtocol } from "./define-protocol.ts";
 import { idleSettings } from "./idle-settings.ts";
@@ -160,7 +162,7 @@ test("defineProtocol rejects malformed conditions", () => {
   );
 });
 
-test("sizing warns of a setting for failures only if no scenario has one", async () => {
+thorough("sizing warns of a setting for failures only if no scenario has one", async () => {
   const pool = study<{ servers: number }>({
     system: ({ servers }) => build("balancer", { checkInterval: "2 s", checkFall: 1 }, servers + 1),
     workload: LOAD,
@@ -172,4 +174,17 @@ test("sizing warns of a setting for failures only if no scenario has one", async
   };
   assert.deepEqual(await idleWith([]), ["balancer: checkFall has no effect unless a fault is injected"]);
   assert.deepEqual(await idleWith(["1 server"]), []);
+});
+
+test("a day warns of idle settings", async () => {
+  const points = [
+    { at: 0, rate: 0.001 },
+    { at: "12 h", rate: 0.003 },
+  ];
+  const { warnings } = await simulateDay({
+    system: build("balancer", { reconnects: 2 }, 3),
+    workload: workload.schedule(points, { every: "24 h" }),
+    ...{ seed: 1, workers: 1, progress: false },
+  });
+  assert.match(warnings.at(-1)?.message ?? "", /^balancer: reconnects has no effect/);
 });

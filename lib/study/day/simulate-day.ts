@@ -4,9 +4,13 @@
  * Probes first find the rates at which the system carries state from one piece of the day to the next. Several
  * independent runs then simulate those pieces without gaps, and sample the others. Small days are simulated in full.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import { randomStreams } from "../../core/random.ts";
+import type { Warning } from "../../core/warning.ts";
+import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
+import { settingWarnings } from "../diagnosis/setup.ts";
 import { runJob } from "../job.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
 import { answerOf, type DayAnswer, type DayPartAnswer, type DayPoint } from "./day-answer.ts";
@@ -45,6 +49,7 @@ const MOST_ATTEMPTS = 3;
  */
 export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   const setup = setupOf(options);
+  rejectIdleSettings([options]);
   const probed = await probe(setup, options);
   const surprises: DayPiece[] = [];
   let simulated = probed.simulated;
@@ -59,7 +64,7 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
     const found = runs.flatMap((run) => run.surprises);
     const isCut = runs.some(({ cuts }) => cuts.length > 0);
     if (found.length === 0 || isCut || attempt === MOST_ATTEMPTS)
-      return resultOf(setup, plan, runs, simulated);
+      return resultOf(setup, plan, runs, simulated, settingWarnings(options.system, options.workload));
     surprises.push(...found.map((index) => setup.pieces[index]));
   }
 }
@@ -107,7 +112,13 @@ function taskOf(setup: DaySetup, { lead, normalBacklog }: Probed, plan: DayPlan)
   };
 }
 
-function resultOf(setup: DaySetup, plan: DayPlan, runs: readonly DayRun[], simulated: number): DayAnswer {
+function resultOf(
+  setup: DaySetup,
+  plan: DayPlan,
+  runs: readonly DayRun[],
+  simulated: number,
+  idle: readonly Warning[],
+): DayAnswer {
   const { system, day, pieces, within, expiry, lead, bottleneck, seed } = setup;
   const pieceLength = pieces[0].to;
   const tallies = runs.flatMap(({ followed, sampled }) => [...followed, ...sampled]);
@@ -158,6 +169,7 @@ function resultOf(setup: DaySetup, plan: DayPlan, runs: readonly DayRun[], simul
       ...lossWarnings(estimator.day, byPiece, pieceLength),
       ...cutWarnings(runs, pieceLength),
       ...(missesExpiry ? [expiryWarning(expiry, lead)] : []),
+      ...idle,
     ],
     billed: billingSentence(system, measures["serversInUse"]?.mean),
     seed,
