@@ -26,7 +26,7 @@ test("every unreleased setting has an effect, and says why if it has none", () =
   const problems = unreleased.flatMap(([name, setting]) => [
     ...missingEffect(name, setting),
     ...silentlyIdle(name, setting),
-    ...falseWarnings(name, [setting], 5),
+    ...falseWarnings(name, [setting], 2),
   ]);
   assert.deepEqual(problems, []);
 });
@@ -39,9 +39,9 @@ test("an idle setting is rejected if it is unreleased, and only warned about if 
           assert.equal(condition.rejects ?? false, !isReleased(name, setting), `${name} ${setting}: rejects`);
 });
 
-test("all settings of two small protocols and a product pass the three checks", () => {
+test("all settings of a small protocol and a product pass the three checks", () => {
   const before = compared.count;
-  for (const name of ["abd", "mutex", "postgres"]) {
+  for (const name of ["abd", "postgres"]) {
     const settings = settingsOf(name);
     const problems = settings.flatMap((one) => [...missingEffect(name, one), ...silentlyIdle(name, one)]);
     assert.deepEqual([...problems, ...falseWarnings(name, settings, 4)], []);

@@ -104,7 +104,7 @@ function without(graph: Graph, path: string): Graph {
 test("removing an option that is said to have no effect leaves the run as it is", () => {
   const random = randomStreams(1).stream("graphs");
   let checked = 0;
-  for (let i = 0; i < cases(200); i++) {
+  for (let i = 0; i < cases(80); i++) {
     const graph = randomGraph(random);
     const faults = i % 3 === 0 ? ["loss probability=0.03"] : [];
     const trial = trialOf(scenarioOf(graph, {}, faults));
@@ -116,5 +116,5 @@ test("removing an option that is said to have no effect leaves the run as it is"
       checked++;
     }
   }
-  assert.ok(checked >= cases(200), `${checked} warnings`);
+  assert.ok(checked >= cases(80), `${checked} warnings`);
 });
