@@ -101,7 +101,11 @@ test("Tusk and Bullshark order a batch after rounds of order statistics", () => 
   const rtt = map.map(([x, y], i) =>
     map.map(([u, v], j) => (i === j ? 0.001 : Math.hypot(x - u, y - v) / 1000)),
   );
-  for (const rule of ["bullshark", "tusk"] as const)
+  // Tolerance: 5%, or 10% for Tusk, whose leaders take turns in a random order.
+  for (const [rule, within] of [
+    ["bullshark", 0.05],
+    ["tusk", 0.1],
+  ] as const)
     for (const headerSize of [0, 1e6]) {
       const place = Object.fromEntries(sites.map((site) => [site, 1]));
       const system = narwhal({
@@ -115,7 +119,7 @@ test("Tusk and Bullshark order a batch after rounds of order statistics", () => 
         ...{ seed: 1, warmUp: 500, operations: 6000 },
       });
       const given = certifiedRounds.fromSystem?.(system, asked) as never;
-      near(own["orderTime"], certifiedRounds(given).orderTime, 0.05);
+      near(own["orderTime"], certifiedRounds(given).orderTime, within);
     }
 });
 

@@ -21,8 +21,8 @@ function check(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
 function mayAdvance(node: Replica, context: Ctx): boolean {
   const { round, dag } = node;
   if (context.settings.rule === "tusk" || round === 0) return true;
-  if (round % 2 === 0) return dag.header(round, leaderOf(round, context)) !== undefined;
-  const leader = node.sawLeader ? dag.header(round - 1, leaderOf(round - 1, context)) : undefined;
+  if (round % 2 === 0) return dag.header(round, leaderOf(round, node)) !== undefined;
+  const leader = node.sawLeader ? dag.header(round - 1, leaderOf(round - 1, node)) : undefined;
   return leader === undefined || isSettled(node, leader, context);
 }
 
@@ -50,7 +50,7 @@ export function propose(node: Replica, context: Ctx): void {
   const header = headerOn(node, links, node.ready, context);
   node.ready = [];
   const { round } = node;
-  node.sawLeader = round > 0 && round % 2 === 0 && hasBit(links, leaderOf(round, context));
+  node.sawLeader = round > 0 && round % 2 === 0 && hasBit(links, leaderOf(round, node));
   node.round = header.round;
   node.counts.rounds++;
   node.own.set(header.round, header);

@@ -9,8 +9,9 @@ export const someNodes = ({ self, nodes, random }: Ctx): NodeId[] =>
   Array.from({ length: nodes }, (_, node) => node).filter((node) => node !== self && random.integer(2) === 0);
 
 /** A quorum of these certificates without the leader's, if there are enough. */
-function withoutLeader({ round }: Replica, links: Bits, context: Ctx): Bits {
-  const leader = round > 0 && round % 2 === 0 ? leaderOf(round, context) : -1;
+function withoutLeader(replica: Replica, links: Bits, context: Ctx): Bits {
+  const { round } = replica;
+  const leader = round > 0 && round % 2 === 0 ? leaderOf(round, replica) : -1;
   const fewer = noBits(context.nodes);
   let count = 0;
   for (let node = 0; node < context.nodes; node++)

@@ -70,7 +70,7 @@ export function keepFor(stored: Pick<Replica, "batches" | "executed">, last: Com
 function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
   const leaders = [last];
   for (let round = last.round - 2; round > Math.max(node.leader, node.dag.floor); round -= 2) {
-    const earlier = node.dag.header(round, leaderOf(round, context));
+    const earlier = node.dag.header(round, leaderOf(round, node));
     if (earlier !== undefined && context.rules.comesFirst(node.dag.isLinked(leaders[0], earlier)))
       leaders.unshift(earlier);
   }
@@ -114,7 +114,7 @@ function commit(node: Replica, leader: Header, context: Ctx): void {
 export function decide(node: Replica, round: number, context: Ctx): void {
   const at = round - (context.settings.rule === "tusk" ? 3 : 1);
   if (at < 2 || at % 2 !== 0 || at <= node.leader) return;
-  const leader = node.dag.header(at, leaderOf(at, context));
+  const leader = node.dag.header(at, leaderOf(at, node));
   if (leader === undefined || !context.rules.commits(node.dag.support(leader), context.nodes)) return;
   for (const next of withEarlier(node, leader, context)) commit(node, next, context);
   execute(node, context);

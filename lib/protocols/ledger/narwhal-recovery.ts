@@ -6,7 +6,15 @@ import { byzantineQuorum, execute, Ledger } from "./ledger.ts";
 import { addBit, type Batch, Dag, type Header, hasBit } from "./narwhal-dag.ts";
 import { askParents, onCertificate, reconsider } from "./narwhal-headers.ts";
 import { keepFor, note, noteState, proposeAgain, save } from "./narwhal-order.ts";
-import type { Adopted, Ctx, Disk, Message, NarwhalRecord, Replica } from "./narwhal-state.ts";
+import {
+  type Adopted,
+  type Ctx,
+  type Disk,
+  leaderOrder,
+  type Message,
+  type NarwhalRecord,
+  type Replica,
+} from "./narwhal-state.ts";
 
 type Asked = Extract<Message, { kind: "ask" }>;
 
@@ -167,6 +175,7 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
     ledger,
     ...{ dag, own, done, leader: done.round, ordered: done.ordered, queue: [] },
     votes: new Certificates<Header>(byzantineQuorum(nodes), rules.voterOf),
+    leaders: leaderOrder(context),
     round: Math.max(dag.top, ...own.keys()),
     ...{ isLate: false, sawLeader: false, before: -1 },
     ...{ ready: [], spreading: new Map(), batches: new Set(disk?.batches), wanted: new Set() },

@@ -2,6 +2,7 @@
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
+import { lotsOf } from "../lots.ts";
 import type { Certificate, Certificates, Vote } from "../parts/certificates.ts";
 import { DIGEST, faultsBorne, type Ledger, SIGNED, signatureSettings } from "./ledger.ts";
 import { type Batch, type Bits, countBits, type Dag, type Header } from "./narwhal-dag.ts";
@@ -135,6 +136,8 @@ export interface Replica {
   readonly ledger: Ledger;
   readonly dag: Dag;
   readonly votes: Certificates<Header>;
+  /** All nodes, in the order in which they lead. */
+  readonly leaders: readonly NodeId[];
   /** The round whose certificates the next header refers to: the last in which this node proposed, or a later one. */
   round: number;
   /** Whether the last header has been out for longer than a node may wait, and whether it referred to a leader. */
@@ -190,8 +193,21 @@ export const narwhalRules: NarwhalRules = {
 
 export type Ctx = Context<Settings, Message, NarwhalRules>;
 
-/** Returns the leader of an even round. Tusk's code also uses round robin (`consensus/src/lib.rs`), unlike its paper. */
-export const leaderOf = (round: number, context: Ctx): NodeId => (round / 2) % context.nodes;
+/**
+ * Returns the nodes in the order in which they lead. Tusk's code has no common coin: it takes turns in the order of the public
+ * keys (`consensus/src/lib.rs`). That order is random, but the same at all nodes throughout a run.
+ */
+export function leaderOrder(context: Ctx): readonly NodeId[] {
+  const order = Array.from({ length: context.nodes }, (_, node) => node);
+  if (context.settings.rule !== "tusk") return order;
+  const random = lotsOf(context, 0);
+  const keys = order.map(() => random.uniform());
+  return order.sort((a, b) => keys[a] - keys[b]);
+}
+
+/** Returns the leader of an even round. */
+export const leaderOf = (round: number, { leaders }: Replica): NodeId =>
+  leaders[(round / 2) % leaders.length];
 
 /** What the time of a batch in a header is measured by. */
 export const markOf = ({ id }: Header, batch: number): number => 1024 * id + batch;
