@@ -32,7 +32,7 @@ function tryAgain(node: RedlockNode, visit: Visit, ctx: Ctx): void {
   visit.grants.clear();
   visit.refusals.clear();
   toMasters("acquire", visit, ctx);
-  ctx.setTimer("attempt", ctx.settings.askTimeout);
+  ctx.setTimer("attempt", ctx.settings.askTimeout, "adaptive");
 }
 
 /** No majority, or too late: whatever was granted is given back, and the next try comes at random, lest the same clients meet again. */
