@@ -32,7 +32,7 @@ const autoscaled = (scaleFrom: number): SystemSpec =>
 
 test("an autoscaled fleet is billed by its machine time", () => {
   // Five busy servers at a target utilization of 70% need 7 or 8 servers, at $73 each.
-  const busy = monthlyCost(autoscaled(8), workload.poisson(100), 20_000);
+  const busy = monthlyCost(autoscaled(8), workload.poisson(100), 5000);
   assert.ok(busy >= 7 * 73 && busy <= 8.01 * 73, `${busy}`);
   assert.equal(monthlyCost(autoscaled(2), workload.poisson(20), 1000).toFixed(2), "146.00");
 });

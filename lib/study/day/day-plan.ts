@@ -35,6 +35,8 @@ const [LEAST_RUNS, MOST_RUNS] = [4, 10];
 export const LEAST_BUDGET = 3e6;
 /** This many requests take a fraction of a second, so they are spent on more runs at any effort. */
 const NEGLIGIBLE = 1e5;
+/** A day gets fewer than the usual runs if these would simulate more than this many requests. */
+const COSTLY = 1.3e7;
 const BUSIEST_PIECES = 2;
 /** An autoscaled fleet may fall behind if the rate exceeds the mean of the lead-in by this factor. */
 const SURGE = 1.3;
@@ -69,7 +71,7 @@ export function planDay(input: PlanInput): DayPlan {
   const strata = stratify(groups, difficultyOf(input, required), Math.min(windows, MOST_STRATA));
   const cost = requiredCost + strata.length * windowCost;
   const runsFor = (requests: number): number =>
-    clamp(Math.floor(Math.max(budget, 2 * limit) / requests), LEAST_RUNS, USUAL_RUNS);
+    clamp(Math.floor(Math.max(budget, COSTLY) / requests), LEAST_RUNS, USUAL_RUNS);
   if (cost >= NEARLY_ALL * day.whole && day.whole <= limit) return full(runsFor(day.whole));
   return {
     runs: clamp(Math.floor(Math.max(budget, NEGLIGIBLE) / cost), runsFor(cost), MOST_RUNS),

@@ -24,6 +24,7 @@ export function clockText(seconds: number): string {
 }
 
 function durationText(seconds: number): string {
+  if (seconds < 10) return "a few seconds";
   if (seconds < 90) return `${Math.round(seconds)} s`;
   return seconds < 5400 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
 }

@@ -73,9 +73,9 @@ const lan = networks.lan({ nodes: 2, rtt: 0 });
 const tenPerSecond = { ...quiet, seed: 1, system: balancer({ network: lan, serviceTime: 0.1 }) };
 const SPIKE = [12, 12 + 3.9 / 60, 0.1 / 60];
 
-test("the mean latency of a calm day agrees with the M/M/1 formula, without warnings", async () => {
+thorough("the mean latency of a calm day agrees with the M/M/1 formula, without warnings", async () => {
   const exact = exactMean();
-  for (const seed of few([1, 2, 3, 4, 5])) {
+  for (const seed of [1, 2, 3, 4, 5]) {
     const answer = await simulateDay({ ...quiet, seed, effort: 0.01 });
     assertCovers(answer, "clientLatency", exact, 0.2 * exact);
     assert.deepEqual([answer.warnings, answer.isFull], [[], false]);
@@ -98,7 +98,7 @@ test("a two-hour overload is followed until its backlog has drained", async () =
 });
 
 test("a four-minute spike is simulated with every seed, and no interval claims certainty", async () => {
-  for (const seed of few([1, 2, 3, 4, 5, 6], 2)) {
+  for (const seed of few([1, 2, 3, 4, 5, 6])) {
     const options = { workload: burst(2, 20, SPIKE), seed, effort: 0.0018, within: "2 s" };
     const answer = await simulateDay({ ...tenPerSecond, ...options });
     // Lindley's recursion gives these values.
@@ -179,7 +179,7 @@ test("a small day is simulated in full, and the same seed gives the same result"
   const [one, again] = await Promise.all(
     [1, 1].map((seed) => simulateDay({ ...quiet, seed, requests: 2000, within: "50 ms" })),
   );
-  assert.deepEqual(one, again);
+  assert.deepEqual([one, one.warnings], [again, []]);
   assert.deepEqual([Math.round(one.requests), one.isFull, one.runs], [2000, true, 10]);
   // Requests hardly ever meet, so exp(−5) of them take longer than five mean service times.
   assertCovers(one, "inTimeShare", 1 - Math.exp(-5), 0.02);
