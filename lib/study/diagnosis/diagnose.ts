@@ -22,6 +22,7 @@ import {
   type MeasuredResource,
   measuredResources,
   neverRests,
+  undecidedResource,
 } from "./resources.ts";
 import { setupWarnings } from "./setup.ts";
 import { endsOf, silenceOf } from "./silence.ts";
@@ -167,6 +168,8 @@ function loadState(
       : unsettled(`the fraction of lost requests drifts by ${percent(losses)}`, losses < 0)) ??
     latency.fewIndependent(runs) ??
     metrics.unsettledMetric(runs) ??
+    nearCapacity(runs, resources) ??
+    latency.suspectedGrowth(runs) ??
     (runs.canLengthen ? tooShort(runs, resources) : null)
   );
 }
@@ -183,6 +186,21 @@ function metricState(
   );
   if (growth === null) return null;
   return resources.some(isSaturated) || !runs.canLengthen ? overload(growth) : unsettled(growth);
+}
+
+/** A clear overload is reported elsewhere, and a resource that drops requests has a backlog that cannot grow. */
+function nearCapacity(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
+  const { requests, answers } = countRequests(runs.replications);
+  if (requests - answers > NOTABLE_LOSS * requests) return null;
+  const found = undecidedResource(
+    runs,
+    resources.filter((one) => !isOverloaded(one, runs.level)),
+  );
+  if (found === undefined) return null;
+  const busy = percent(found.utilization.mean);
+  return unsettled(
+    `the ${found.resource} is ${busy} busy, and the runs are too short to show whether it keeps up`,
+  );
 }
 
 /** Whether a busy resource has a bounded queue. Growth then ends once that queue is full. */

@@ -22,6 +22,9 @@ const FEW_TIMEOUTS = 0.02;
  * about 1/√n seconds per second. Growth beyond `EDGE`/√n indicates overload.
  */
 const EDGE = 1.4;
+/** Growth beyond `CRITICAL`/√n, in this fraction of the runs, leaves it open. */
+const CRITICAL = 0.5;
+const NEARLY_ALL = 0.8;
 /** Requests that each of several parallel queues needs before its growth means anything. They all start empty. */
 const LEAST_PER_QUEUE = 200;
 /**
@@ -70,6 +73,25 @@ export function growingLatency(runs: Runs): string | null {
   const perQueue = Math.max(...runs.replications.map(({ ok }) => ok)) / queues;
   if ((queues > 1 && perQueue < LEAST_PER_QUEUE) || slope.low <= EDGE / Math.sqrt(perQueue)) return null;
   return `latency grows by ${formatQuantity(slope.mean, "time")} in a second of load (${spanText(slope.low, slope.high, "time")})`;
+}
+
+/**
+ * Checks for latency that rises in nearly all runs as fast as at 100% utilization, even if the rise is not
+ * significant. Failing to prove an overload does not show that there is none.
+ */
+export function suspectedGrowth(runs: Runs): Steadiness | null {
+  const {
+    replications,
+    workload: { arrivals },
+  } = runs;
+  if (arrivals.process === "closed") return null;
+  const slopes = replications.map((run) => (growthOf(run) * rateOf(arrivals, run)) / (run.ok / 2));
+  const rising = slopes.filter((slope) => slope > 0).length;
+  if (rising < NEARLY_ALL * slopes.length || meanOf(slopes) <= CRITICAL / Math.sqrt(runs.operations))
+    return null;
+  return unsettled(
+    `latency rises in ${rising} of ${slopes.length} runs, which are too short to show whether it levels off`,
+  );
 }
 
 /**

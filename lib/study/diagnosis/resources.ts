@@ -20,6 +20,12 @@ export interface MeasuredResource {
 
 /** A resource that is busy for this fraction of the time has no spare capacity that a run could show. */
 const SATURATED = 0.98;
+/** Below this utilization, fluctuations cannot make a resource the cause of an overload. */
+const BUSY = 0.9;
+/** Least utilization of a resource that may be full. Short runs give wide intervals, and polling leaves small gaps. */
+const POSSIBLY_FULL = { mean: 0.8, high: 0.97 };
+/** A backlog of this many times √n requests is too long for a run of n requests. */
+const CRITICAL_BACKLOG = 0.25;
 /**
  * Growth over the second half of a run, relative to the backlog at its middle, that indicates overload. A backlog
  * that grows linearly from the start reaches 0.71 with the default warm-up, and 0.33 with one as long as the run.
@@ -75,6 +81,25 @@ export function grows(backlogs: readonly Backlog[], level: number, least = OVERL
 export const isOverloaded = (resource: MeasuredResource, level: number): boolean =>
   isSaturated(resource) && grows(resource.backlogs, level);
 
+/**
+ * Finds a resource that is so close to its capacity that the runs cannot tell on which side it lies. At exactly 100%,
+ * the backlog after n requests is of the order of √n requests. A backlog of that size has not shown its limit.
+ */
+export function undecidedResource(
+  runs: Runs,
+  resources: readonly MeasuredResource[],
+): MeasuredResource | undefined {
+  const { system, workload, warmUp, operations } = runs;
+  const { arrivals } = workload;
+  if (arrivals.process === "closed") return undefined;
+  return resources.find(({ resource, utilization, backlogs, isSoftware }) => {
+    if (utilization.mean < POSSIBLY_FULL.mean || utilization.high < POSSIBLY_FULL.high) return false;
+    const isCounted = isSoftware || (system.cpu.cores > 1 && resource.startsWith("CPU"));
+    const requests = Moments.of(backlogs.map(([, , end]) => end)).mean * (isCounted ? 1 : arrivals.rate);
+    return requests >= CRITICAL_BACKLOG * Math.sqrt(warmUp + operations);
+  });
+}
+
 export const backlogText = ({ resource }: MeasuredResource): string =>
   `the ${resource} is saturated, and its backlog keeps growing`;
 
@@ -83,7 +108,6 @@ export function causeText(busiest: MeasuredResource | undefined): string {
   if (busiest === undefined) return "";
   const { resource, utilization } = busiest;
   const busy = `the ${resource}, ${percent(utilization.mean)} busy`;
-  // Below this, fluctuations cannot make a resource the cause.
-  if (utilization.mean >= 0.9) return `; the bottleneck is ${busy}`;
+  if (utilization.mean >= BUSY) return `; the bottleneck is ${busy}`;
   return `; the busiest resource is ${busy}, so the limit lies in the protocol, such as a lock or a window`;
 }
