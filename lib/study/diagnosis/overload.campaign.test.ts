@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mean } from "simple-statistics";
+import { LimitError } from "../../core/errors.ts";
 import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { OK } from "../../simulation/timed/history.ts";
@@ -14,6 +15,7 @@ import {
   studyAt,
   systemOf,
 } from "../healthy-load.fixture.ts";
+import { LEAST_OPERATIONS } from "../plan.ts";
 import type { StudyRow } from "../results/row.ts";
 
 const SEEDS = 4;
@@ -28,18 +30,23 @@ const isReported = ({ warnings }: StudyRow): boolean =>
 function isSustained(configuration: Configuration, rate: number, { operations: short }: StudyRow): boolean {
   const operations = 8 * short;
   const latencies: number[] = [];
-  simulateRun(
-    protocolNamed(configuration.protocol),
-    systemOf(configuration),
-    workload.poisson(rate, configuration.load),
-    {
-      seed: 1,
-      operations,
-      maxSeconds: (1.5 * operations) / rate,
-      history: "off",
-      completion: (_commit, latency, _isRead, outcome) => outcome === OK && latencies.push(latency),
-    },
-  );
+  try {
+    simulateRun(
+      protocolNamed(configuration.protocol),
+      systemOf(configuration),
+      workload.poisson(rate, configuration.load),
+      {
+        seed: 1,
+        operations,
+        maxSeconds: (1.5 * operations) / rate,
+        history: "off",
+        completion: (_commit, latency, _isRead, outcome) => outcome === OK && latencies.push(latency),
+      },
+    );
+  } catch (error) {
+    if (error instanceof LimitError) return false;
+    throw error;
+  }
   const quarter = (at: number): number =>
     mean(latencies.slice((at * operations) / 4, ((at + 1) * operations) / 4));
   return latencies.length >= 0.99 * operations && quarter(3) < 1.5 * quarter(1);
@@ -66,7 +73,12 @@ for (const protocol of SERVING)
           );
           break;
         }
-        assert.ok(isSustained(configuration, fraction * capacity.rate, row), `${at}: ${where}`);
+        if (isSustained(configuration, fraction * capacity.rate, row)) continue;
+        // A metastable collapse can take longer than these short runs. Runs of the default length must then show it.
+        const usual = await studyAt(configuration, capacity, fraction, LEAST_OPERATIONS);
+        t.diagnostic(`seed ${seed}: collapses only in longer runs`);
+        assert.ok(isReported(usual) || usual.state === "limit", `${at}: ${where}`);
+        break;
       }
     }
   });
