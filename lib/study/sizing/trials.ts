@@ -73,6 +73,7 @@ type Measured = Omit<Trial, "point" | "scenario" | "added">;
 
 /** The outlook on more load is not part of the result, so it may be less certain. */
 const OUTLOOK_ERROR = 0.2;
+const OUTLOOK_EFFORT = 1 / 8;
 /** Doubt in a verdict from runs that missed rare events, reached a limit, or never settled. */
 const UNSURE = 0.5;
 const FIRST_LOOK = 8;
@@ -90,9 +91,10 @@ export async function runTrial(
 ): Promise<Trial> {
   const limits = context.requirements.flatMap(({ dimension, limit }) => (dimension === "time" ? limit : []));
   const staged = stage(scenario, from.systemAt(point), from.workloadAt(point), Math.max(0, ...limits));
-  const error = scenario.load === 1 ? context.error : OUTLOOK_ERROR;
+  const outlook = { ...context, error: OUTLOOK_ERROR, effort: context.effort * OUTLOOK_EFFORT };
   const measured =
-    overloaded(staged) ?? (await simulated(point, staged, scenario.within, { ...context, error }));
+    overloaded(staged) ??
+    (await simulated(point, staged, scenario.within, scenario.load === 1 ? context : outlook));
   return { point, scenario, added: staged.added, ...measured };
 }
 
