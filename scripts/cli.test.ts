@@ -218,7 +218,7 @@ test("simulate: measures with unit, mean, interval, quantiles and sample size; a
   const text = (await run(...words, `seed=${result.seed}`)).out;
   assert.match(text, /commit latency \[ms\] +11\.\d+ ± 0\.\d+ +11\.\d+ ms \(/);
   assert.match(text, /quorum +3 +\(default\)/);
-  assert.match(text, /all 20 self-checks passed\nleader: 0\nterm: 1\ncommitted: /);
+  assert.match(text, /all 25 self-checks passed\nleader: 0\nterm: 1\ncommitted: /);
   const chosen = await run(...words);
   assert.match(chosen.err, /^seed \d+ \(chosen\)\n/);
 });

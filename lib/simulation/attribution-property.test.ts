@@ -77,7 +77,9 @@ function randomSystem(random: RandomStream, protocol: AnyProtocol): SystemSpec {
     const chosen = Object.entries(protocol.parameters).filter(() => random.integer(4) === 0);
     const settings = Object.fromEntries(chosen.map(([name, rule]) => [name, value(random, rule)]));
     try {
-      return buildSystem(protocol, { ...randomMachines(random), ...settings });
+      const system = buildSystem(protocol, { ...randomMachines(random), ...settings });
+      // A block store with an erasure code serves no clients.
+      if ((system.settings.rebuiltFrom ?? 1) === 1) return system;
     } catch (error) {
       assert.ok(error instanceof DomainError, String(error));
     }

@@ -74,7 +74,7 @@ test("overload ends, is called unstable and claims no mean; the model's unstable
   }
   assert.equal(
     over.reason,
-    "the servers are 100 % busy: the queue grows without end (they are given 120 % of what they can do)",
+    "demand on the CPU of node 0 is 120% of its capacity, so the backlog grows without bound",
   );
   assert.ok((over.transient?.clientLatency.mean ?? 0) > 0.1);
 });

@@ -92,7 +92,7 @@ test("a chart says itself which share of the requests its latencies are of", asy
       warmUp: { rule: "fixed", operations: 0 },
     });
   const text = JSON.stringify(result.plot({ x: "rate", title: false, note: false }));
-  assert.match(text, /answered requests only/);
+  assert.match(text.replaceAll("<br>", " "), /latencies are those of the others/);
   assert.match(text, /(79|8\d)(\.\d+)? % had no answer/);
   // No request without an answer meets a target.
   const [knee] = result.knee({ mean: "1 s" });

@@ -220,8 +220,8 @@ function range(values: readonly number[]): string {
 
 /** Notes below a table; a chart has no room for how a file was read. */
 const tableNotes = (result: StudyResult): string[] => [
-  ...warningSentences(warningsOf(result)),
   ...notesOf(result),
+  ...warningSentences(warningsOf(result)),
   ...networkNotes(result.rows).map((note) => `network's file: ${note}`),
   ...measuredNotes(result.rows),
 ];
