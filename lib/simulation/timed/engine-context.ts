@@ -24,6 +24,8 @@ const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slo
 /** The engine as handlers use it. */
 export abstract class EngineContext extends EngineBase implements Context<Settings, MessageShape> {
   protected readonly transfers = new TransferDelays(this.nodes, this.timers.names.length);
+  /** Number of times that an adaptive timer was due and was postponed. */
+  postponedTimeouts = 0;
 
   readonly oracle = createOracle({
     time: () => this.now,
@@ -152,7 +154,9 @@ export abstract class EngineContext extends EngineBase implements Context<Settin
     const due = this.timers.due(timer, this.now);
     if (due !== this.now) return due;
     const deadline = this.transfers.deadlineOf(timer, this.timers.nodeOf(timer), due);
-    if (deadline > due) this.timers.set(timer, deadline);
+    if (deadline <= due) return deadline;
+    this.timers.set(timer, deadline);
+    this.postponedTimeouts++;
     return deadline;
   }
 

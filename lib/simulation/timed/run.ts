@@ -158,6 +158,8 @@ export interface RunResult {
   readonly trace: SpaceTime | null;
   /** Measured operations whose deciding path had left the tracer's memory. */
   readonly untraced: number;
+  /** Number of times that a timeout was due and was extended, because large messages were in transit. */
+  readonly postponedTimeouts: number;
 }
 
 /**
@@ -370,5 +372,6 @@ function resultOf(
       history === null ? [] : [...history.rows(), ...(history.keeps ? (clients?.openRows() ?? []) : [])],
     faults: engine instanceof FaultEngine ? engine.log : { spans: [], marks: [], leaders: [] },
     untraced: tracer?.lost ?? 0,
+    postponedTimeouts: engine.postponedTimeouts,
   };
 }

@@ -220,3 +220,13 @@ test("a comparison and a sensitivity analysis state the losses beside the latenc
   for (const text of [moved, moved.table(), drawnText(moved.plot()), JSON.stringify(moved)])
     assert.match(String(text), REJECTED);
 });
+
+test("a result says when it depends on timeouts that were extended for large messages", async () => {
+  // A 5 MB entry takes 400 ms per follower, which is longer than the election timeout.
+  const slow = raft(lan(3, { bandwidth: "100 Mbit/s" }));
+  const few = { operations: 20, warmUp: { rule: "fixed", operations: 2 } } as const;
+  const warned = async (payload: string): Promise<string> =>
+    warningsOf(await rowOf(slow, workload.deterministic(0.3, { payload, timeout: 60 }), few), "assumption");
+  assert.match(await warned("5 MB"), /^timeouts were extended while large messages were in transit/);
+  assert.equal(await warned("1 kB"), "");
+});

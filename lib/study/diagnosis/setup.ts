@@ -8,7 +8,11 @@ import { isSaturated, measuredResources } from "./resources.ts";
 import type { Runs } from "./state.ts";
 
 export function setupWarnings(runs: Runs): Warning[] {
-  return [...settingWarnings(runs.system, runs.workload, maySaturate(runs)), ...missedFaults(runs)];
+  return [
+    ...settingWarnings(runs.system, runs.workload, maySaturate(runs)),
+    ...missedFaults(runs),
+    ...extendedTimeouts(runs),
+  ];
 }
 
 /**
@@ -39,4 +43,12 @@ function missedFaults({ system: { faults = [] }, replications }: Runs): Warning[
   const [at, last] = [startOf(late), end].map((time) => formatQuantity(time, "time", 3));
   const message = `the ${late.fault} fault at ${at} has no effect, because the runs end after ${last}; measure more operations`;
   return [{ kind: "no-effect", message }];
+}
+
+/** Warns if a timeout would have expired at its configured length. */
+function extendedTimeouts({ replications }: Runs): Warning[] {
+  if (!replications.some(({ postponedTimeouts = 0 }) => postponedTimeouts > 0)) return [];
+  const message =
+    "timeouts were extended while large messages were in transit; real software with fixed timeouts may time out here";
+  return [{ kind: "assumption", message }];
 }

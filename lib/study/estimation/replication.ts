@@ -260,6 +260,7 @@ function runReplication(task: ReplicationTask, seed: number): Replication {
     eighths: recorder.inOrder.parts(8),
     load: run.load,
     unfinished: run.unfinished,
+    postponedTimeouts: run.postponedTimeouts,
     seconds: run.seconds,
     cut: asked && ok + failed + unknown < task.operations,
     ok,

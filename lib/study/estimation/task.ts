@@ -46,12 +46,14 @@ export interface Replication {
   readonly halves: readonly [number, number] | null;
   /** The same of eight equal parts; null for fewer than 8, absent from journals older than it. */
   readonly eighths?: readonly number[] | null;
-  /** Backlogs and the use of resources. This and the next three fields are absent from older journals. */
+  /** Backlogs and the use of resources. This and the next four fields are absent from older journals. */
   readonly load?: LoadProfile | null;
   /** Means of the four quarters of each observed metric that has enough values, in order of completion. */
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
   /** Measurements that had begun and not ended, by observed metric. */
   readonly unfinished?: Readonly<Record<string, number>>;
+  /** Number of times that a timeout was extended, because large messages were in transit. */
+  readonly postponedTimeouts?: number;
   /** Virtual duration of the run. */
   readonly seconds?: number;
   /** Whether it was cut before all measured operations had ended. */
