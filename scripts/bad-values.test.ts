@@ -246,7 +246,7 @@ test("a load that cannot be carried", async () => {
     [state, reason],
     [
       "unstable",
-      "the mean wait is infinite: the processor's time to receive a message, pareto(minimum 200 us, shape 1.5), has an infinite variance",
+      "the mean wait is infinite: the CPU time to receive a message, pareto(minimum 200 us, shape 1.5), has an infinite variance",
     ],
   );
 });

@@ -9,7 +9,7 @@ export interface EstimatePoint {
   readonly y: number;
   readonly low?: number;
   readonly high?: number;
-  /** More about the point, for the pointer on it: `90 % had no answer`. */
+  /** More about the point, for the pointer on it: `90% got no reply`. */
   readonly note?: string;
 }
 

@@ -110,7 +110,7 @@ function regionRates(
   const known = [...new Set(table.map((row) => `${row.cloud}/${row.from}`))];
   for (const site of sites) {
     if (regionOf[site] === undefined)
-      throw new UsageError(`${WHERE}: traffic must name the region of every place; ${show(site)} is missing`);
+      throw new UsageError(`${WHERE}: traffic must name the region of every site; ${show(site)} is missing`);
     if (!known.includes(regionOf[site])) throw unknownName(WHERE, "region", regionOf[site], known);
   }
   return (fromSite, toSite) => {

@@ -70,21 +70,21 @@ export function unservedShare(
   return (unanswered + (isOutage ? refused : 0)) / requests;
 }
 
-const percent = (share: number): string => `${Number((100 * share).toPrecision(3))} %`;
+const percent = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
 
-/** The shares that a latency says nothing of, in words: `90.4 % had no answer, 2 % were refused`; empty where there were none. */
+/** Lists the lost fractions, as in `90.4% got no reply and 2% were rejected`. Empty if nothing was lost. */
 export function sharesText({ requests, refused, unanswered }: RequestCounts): string {
   return [
-    ...(unanswered > 0 ? [`${percent(unanswered / requests)} had no answer`] : []),
-    ...(refused > 0 ? [`${percent(refused / requests)} were refused`] : []),
-  ].join(", ");
+    ...(unanswered > 0 ? [`${percent(unanswered / requests)} got no reply`] : []),
+    ...(refused > 0 ? [`${percent(refused / requests)} were rejected`] : []),
+  ].join(" and ");
 }
 
 /** Describes lost requests. */
 export const lossMessage = (counts: RequestCounts): string =>
-  `of the requests ${sharesText(counts)}${LOSS_ENDING}`;
+  `${sharesText(counts).replace("%", "% of the requests")}${LOSS_ENDING}`;
 
-const LOSS_ENDING = "; latencies are those of the others";
+const LOSS_ENDING = ", so latencies describe only the successful requests";
 
 /** Whether a message comes from `lossMessage`. A text that states the lost fraction itself can skip it. */
 export const isRequestLoss = (message: string): boolean => message.endsWith(LOSS_ENDING);

@@ -92,8 +92,8 @@ test("a chart says itself which share of the requests its latencies are of", asy
       warmUp: { rule: "fixed", operations: 0 },
     });
   const text = JSON.stringify(result.plot({ x: "rate", title: false, note: false }));
-  assert.match(text.replaceAll("<br>", " "), /latencies are those of the others/);
-  assert.match(text, /(79|8\d)(\.\d+)? % had no answer/);
+  assert.match(text.replaceAll("<br>", " "), /latencies describe only the successful requests/);
+  assert.match(text, /(79|8\d)(\.\d+)?% got no reply/);
   // No request without an answer meets a target.
   const [knee] = result.knee({ mean: "1 s" });
   assert.equal(knee.simulated.meets, null);

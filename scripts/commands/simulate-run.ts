@@ -274,7 +274,7 @@ function stateOf(
   system: SimulateInput["system"],
 ): Pick<SimulateOutcome, "state" | "reason"> {
   if (!isDecided)
-    return { state: "no answers", reason: ["no operation ended ok", ...causes(system)].join("; ") };
+    return { state: "no answers", reason: ["no request succeeded", ...causes(system)].join("; ") };
   if (requests.answers === requests.requests) return { state: "decided", reason: null };
   return { state: "partly answered", reason: lossMessage(requests) };
 }

@@ -38,7 +38,7 @@ export function accuracyHeadline(): string {
   return (
     `Simulations agree with ${agree} of ${counted} published measurements of real systems, at a median tolerance of ` +
     `${percent(tolerance)}. A trivial baseline, one constant per table and metric, agrees with ${constant}. ` +
-    `Of the ${agree}, ${tally(notBlind.flat()).agree} are from tables whose model, data, or tolerance was not fixed in advance. ` +
+    `Only ${agree - tally(notBlind.flat()).agree} of the ${agree} are from tables whose model, data, and tolerance were all fixed in advance. ` +
     `Another ${excluded} table rows were excluded because of their results. ` +
     `Simulations also agree with ${own.agree} of ${own.counted} of Protolab's own measurements.`
   );
@@ -54,9 +54,9 @@ export function reproducedTotals(): string {
   const { fitted, repeated } = tally(cases());
   return [
     accuracyHeadline(),
-    table(["comparison", ">agree", ">differ", ">undecided", ">constant agrees", ">median tolerance"], rows),
+    table(["comparison", ">agree", ">differ", ">undecided", ">baseline agrees", ">median tolerance"], rows),
     `The table leaves out ${fitted} fitted and ${repeated} repeated numbers. In its first row, simulations agree with ` +
-      `${hard.agree} of the ${hard.counted} measurements that the constant misses.`,
+      `${hard.agree} of the ${hard.counted} measurements that the baseline misses.`,
   ].join("\n\n");
 }
 
@@ -84,12 +84,12 @@ export function measuredTables(names = /./): string {
         caveatsOf(all),
       ];
     });
-  return table(["table", ">simulation", ">constant", ">model", ">fitted", ">repeated", "caveats"], rows);
+  return table(["table", ">simulation", ">baseline", ">model", ">fitted", ">repeated", "caveats"], rows);
 }
 
 /** Explains the caveats, and lists every table with its score. */
 export function reproducedTables(): string {
-  const legend = Object.entries(CAVEAT_KINDS).map(([kind, meaning]) => `*${kind}* (${meaning})`);
+  const legend = Object.entries(CAVEAT_KINDS).map(([kind, meaning]) => `- *${kind}:* ${meaning}.`);
   const listed = (kind: Evidence["kind"]): string =>
     byTable(cases().filter(({ evidence }) => evidence === kind))
       .map((all) => {
@@ -101,7 +101,8 @@ export function reproducedTables(): string {
     (name) => evidenceOf(publishedTable(name)).kind !== "input" && !cases().some((one) => one.table === name),
   );
   return [
-    `Each table's file in \`data/published\` names its source. The caveats are ${legend.slice(0, -1).join(", ")}, and ${legend.at(-1)}.`,
+    `Each table's file in \`data/published\` names its source and its caveats:`,
+    legend.join("\n"),
     measuredTables(),
     `**Others' formulas and simulators:** ${listed("theory")}.`,
     `**Computed or recalled by Protolab:** ${listed("computed")}.`,
@@ -144,7 +145,8 @@ export function reproducedMisses(): string {
     const off = (row: ClassifiedCase): number => Math.abs(row.ours / row.published - 1);
     const worst = group.reduce((a, b) => (off(b) > off(a) ? b : a));
     const farthest = `${worst.case}, ${worst.measure}: reference ${digits(worst.published)}, here ${digits(worst.ours)}`;
-    return [`\`${worst.table}\``, `${group.length}`, plain(farthest), plain(worst.note ?? "")];
+    const note = (worst.note ?? "").replace("where it differs: ", "");
+    return [`\`${worst.table}\``, `${group.length}`, plain(farthest), plain(note)];
   });
   return table(["table", ">cases", "the farthest", "why"], rows);
 }

@@ -10,7 +10,7 @@ import { clientLatency } from "./client-latency.ts";
 /** Bytes of a value that TCP sends in one packet. */
 const PACKET = 1400;
 const LARGE =
-  "where it differs: a value of several packets took 1 to 2 ms longer than one of a single packet; not explained, since all fit into TCP's first window";
+  "not explained: measured writes that span several packets took 1 to 2 ms longer than single-packet writes, although they fit in TCP's initial congestion window";
 
 const TAIL =
   "where it differs: the slowest writes depend on pauses of the software, which a single cost cannot separate by load; those of ZooKeeper's writes are not simulated";

@@ -20,7 +20,7 @@ type End = Start;
 /** Lists the times up to `until` at which a slot that never runs out of tasks may start one, in order. */
 function startsOf(slow: number, factor: number, until: number): Start[] {
   const starts = new Map<number, number>();
-  // The probability of each number of slow tasks among those that the slot has done.
+  // Maps k to the probability that k of the slot's first `done` tasks were slow.
   let row = new Map([[0, 1]]);
   for (let done = 0; row.size > 0; done++) {
     const next = new Map<number, number>();

@@ -22,7 +22,7 @@ export const stageTime = defineModel({
   assumes: [
     "tasks take equally long, except for slow attempts, which are independent of one another",
     "a second attempt starts once no task is waiting, however few tasks are done, and finds a free slot",
-    "slots end independently: mostly within 10% of the simulation, but up to a third too low with few waves and a slowFactor of 20",
+    "the last tasks of the slots end independently. The predicted time is usually within 10% of the simulation, but up to a third too low with few tasks per slot and a slowFactor of 20",
   ],
   ignores: ["cpu", "egress bandwidth", "ingress bandwidth"],
   inputs: {

@@ -138,8 +138,7 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
     const note = lostShare > 0 ? { note: `${percent(lostShare)} lost` } : {};
     return clientLatency === null ? [] : [{ x: at / 3600, y: clientLatency, ...note }];
   });
-  if (simulated.length === 0)
-    throw new DomainError(`${where}: no request was answered, so there is no latency`);
+  if (simulated.length === 0) throw new DomainError(`${where}: no request succeeded, so there is no latency`);
   return seriesFigure({
     title: "Mean latency over the day",
     note: `${runs} runs of ${isFull ? "the whole day" : "the pieces shown"}, seed ${seed}`,

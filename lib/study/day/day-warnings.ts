@@ -113,7 +113,7 @@ export function lossWarnings(day: Totals, simulated: readonly PieceTally[], piec
       ...(timedOut > 0 ? [`${percent(timedOut / requests)} of the requests time out`] : []),
     ];
     const peak = `losses peak at ${percent(lost(worst))} around ${clockText(worst.index * pieceLength)}`;
-    const message = `${causes.join(" and ")} (${peak}), and latencies describe only the answered requests`;
+    const message = `${causes.join(" and ")} (${peak}), and latencies describe only the successful requests`;
     warnings.push({ kind: "losses", message });
   }
   if (simulated.some((piece) => piece.answered + piece.rejected + piece.timedOut < piece.requests)) {
@@ -129,9 +129,9 @@ const CUT_MESSAGES: Readonly<Record<Cut["reason"], (at: string) => string>> = {
   flood: (at) =>
     `the backlog exceeds ${countText(MOST_BACKLOG)} requests at ${at} and was not followed further, ${TOO_GOOD}`,
   limit: (at) =>
-    `queues forget their state slowly, but the day was only sampled after ${at}, ${TOO_GOOD}; raise effort`,
+    `queues forget their state slowly, but the day was only sampled after ${at}, ${TOO_GOOD}; increase "effort"`,
   "cold caches": (at) =>
-    `the caches were still filling at ${at}, after which the day was only sampled, so hit rates may be higher and latencies lower than shown; raise effort`,
+    `the caches were still filling at ${at}, after which the day was only sampled, so hit rates may be higher and latencies lower than shown; increase "effort"`,
 };
 
 /** Warns of each kind of cut, at its earliest time. */
@@ -144,13 +144,15 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
   const surprises = runs.flatMap((run) => run.surprises);
   if (messages.length === 0 && surprises.length > 0) {
     const at = clockText(Math.min(...surprises) * pieceLength);
-    messages.push(`a sampled piece at ${at} met a backlog that was not followed, ${TOO_GOOD}; raise effort`);
+    messages.push(
+      `a sampled piece at ${at} met a backlog that was not followed, ${TOO_GOOD}; increase "effort"`,
+    );
   }
   return messages.map((message) => ({ kind: "short-run", message }));
 }
 
 export function expiryWarning(expiry: number, lead: number): Warning {
   const [expires, simulated] = [expiry, lead].map((time) => formatQuantity(time, "time"));
-  const message = `cached entries expire after ${expires}, but only ${simulated} were simulated before each sampled piece, so hit rates and latencies are unreliable; raise effort or before`;
+  const message = `cached entries expire after ${expires}, but only ${simulated} were simulated before each sampled piece, so hit rates and latencies are unreliable; increase "effort" or the lead-in, "before"`;
   return { kind: "short-run", message };
 }

@@ -191,7 +191,7 @@ test("a run fails its audit if a resource does more work than it can", () => {
 /** M/M/1/1 at 75% load rejects 0.75 / 1.75 = 43% of the requests. */
 const bounded = (places: number): SystemSpec => station({ ...lan(1), serviceTime: "10 ms", places });
 const drawnText = (figure: Figure): string => staticSvg(figure).replace(/(?:<[^>]*>|\s)+/g, " ");
-const REJECTED = /4[234][\d.]* % were refused/;
+const REJECTED = /4[234][\d.]*% (of the requests )?were rejected/;
 
 test("a study shows its warnings in the table, the chart, and the JSON", async () => {
   const result = await study({ system: ({ places }) => bounded(places), workload: workload.poisson(75) })

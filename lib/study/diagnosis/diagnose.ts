@@ -230,7 +230,7 @@ function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadines
 function noAnswers(runs: Runs, silent: number, busiest: MeasuredResource | undefined): Steadiness {
   const ends = endsOf(runs.replications[silent], runs.workload);
   const cause = busiest !== undefined && isSaturated(busiest) ? causeText(busiest) : "";
-  const reason = `no operation ended ok in a half of replication ${silent}${ends && ` (${ends})`}${cause}`;
+  const reason = `no request succeeded in one half of run ${silent}${ends && ` (${ends})`}${cause}`;
   return { state: "no answers", reason };
 }
 

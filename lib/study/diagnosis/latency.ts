@@ -45,7 +45,10 @@ const over = ({ replications, level }: Runs, of: (run: Replication) => number): 
 
 const meanOf = (values: readonly number[]): number => Moments.of(values).mean;
 
-/** Mean latency of each eighth of a run. If an eighth has no successful request, completion order is used. */
+/**
+ * Returns the mean latency of each eighth of a run, in arrival order. Uses completion order if the run was cut short or
+ * an eighth has no successful request. Returns null if neither order was recorded.
+ */
 function eighthsOf({ load, cut, eighths }: Replication): readonly number[] | null {
   return load && !cut && load.byArrival.lost.every((lost) => lost < 1)
     ? load.byArrival.latency
@@ -72,7 +75,7 @@ export function growingLatency(runs: Runs): string | null {
   const queues = queuesOf(runs.system);
   const perQueue = Math.max(...runs.replications.map(({ ok }) => ok)) / queues;
   if ((queues > 1 && perQueue < LEAST_PER_QUEUE) || slope.low <= EDGE / Math.sqrt(perQueue)) return null;
-  return `latency grows by ${formatQuantity(slope.mean, "time")} in a second of load (${spanText(slope.low, slope.high, "time")})`;
+  return `latency grows by ${formatQuantity(slope.mean, "time")} per second (${spanText(slope.low, slope.high, "time")})`;
 }
 
 /**
@@ -110,7 +113,7 @@ export function growingThroughFaults(runs: Runs): string | null {
   const slope = meanOf(steps.map(({ mean }) => mean));
   const least = EDGE / Math.sqrt(Math.max(...runs.replications.map(({ ok }) => ok / 2)));
   if (slope <= least || steps.some(({ low, mean }) => low <= 0 || mean < EVEN_STEPS * slope)) return null;
-  return `latency grows by ${formatQuantity(slope, "time")} in a second of load, through faults and between them`;
+  return `latency grows by ${formatQuantity(slope, "time")} per second, through faults and between them`;
 }
 
 /** Describes runs that hit their time limit after serving less than half of the load, or returns null. */
@@ -120,14 +123,14 @@ export function starvation(runs: Runs): string | null {
   const served = over(runs, ({ scalars }) => scalars.throughput);
   if (served.high >= arrivals.rate / 2) return null;
   const [rate, offered] = [served.mean, arrivals.rate].map((value) => Number(value.toPrecision(4)));
-  return `${rate} operations a second are answered of ${offered} that arrive`;
+  return `only ${rate}/s of the offered ${offered}/s are served`;
 }
 
 /** Describes the timeouts if there are clearly more than a few, or returns null. */
 export function manyTimeouts(runs: Runs): string | null {
   const { mean, low, high } = over(runs, (run) => run.unknown / Math.max(1, requestsIn(run)));
   if (low <= FEW_TIMEOUTS) return null;
-  return `${percent(mean)} of the operations got no answer in time (${percent(low)} to ${percent(Math.min(1, high))})`;
+  return `${percent(mean)} of the requests timed out (confidence interval ${percent(low)} to ${percent(Math.min(1, high))})`;
 }
 
 /** Change in the fraction of lost requests from the first half to the second. Returns 0 if it may be noise. */
@@ -152,7 +155,7 @@ export function infiniteWait({
   for (const step of ["receive", "send"] as const) {
     const time = distributionFrom(cpu[step]);
     if (time.variance === Number.POSITIVE_INFINITY)
-      return `the mean wait is infinite: the processor's time to ${step} a message, ${time.describe("time")}, has an infinite variance`;
+      return `the mean wait is infinite: the CPU time to ${step} a message, ${time.describe("time")}, has an infinite variance`;
   }
   return null;
 }
@@ -166,7 +169,7 @@ export function cutShort({ replications, system: { faults = [] } }: Runs): Stead
   if (cut === 0) return null;
   return {
     state: "unsettled",
-    reason: `in ${cut} of ${replications.length} replications some operations had not ended in twice the time that all took to arrive; measure more operations`,
+    reason: `in ${cut} of ${replications.length} runs, some requests were still in flight long after the last one had arrived; measure more operations`,
   };
 }
 
@@ -194,7 +197,8 @@ export function fewIndependent({ replications, precision, canLengthen }: Runs): 
   const effective = (meanOf(samples.map(({ m2, count }) => m2 / count)) + means.variance) / means.variance;
   if (means.standardDeviation <= precision * means.mean) return null;
   if (effective >= (canLengthen ? GOOD_EFFECTIVE : LEAST_EFFECTIVE)) return null;
-  return unsettled(`a replication is worth only ${Number(effective.toPrecision(2))} independent operations`);
+  const size = Number(effective.toPrecision(2));
+  return unsettled(`latencies are so correlated that a run has an effective sample size of only ${size}`);
 }
 
 /** Describes a warm-up that ends before the first requests do, so that measuring starts while the system fills. */

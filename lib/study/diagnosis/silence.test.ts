@@ -30,7 +30,7 @@ test("a system that serves nobody has no answers, and says why", async () => {
     const run = { seed: 1, operations: 100, workers: 1, progress: false, quantiles: [0.5] } as const;
     const [row] = (await study({ system, workload: load }).run(run)).rows;
     assert.equal(row.state, "no answers");
-    assert.match(row.reason ?? "", /^no operation ended ok in replication 0 \(.*\); /);
+    assert.match(row.reason ?? "", /^no request succeeded in run 0 \(.*\); /);
     assert.ok(row.reason?.endsWith(why), `${row.reason}`);
     assert.equal(row.measures.clientLatency, null);
   }

@@ -27,7 +27,7 @@ export function silenceOf(
   const ends = endsOf(replications[silent], workload);
   return {
     state: "no answers",
-    reason: [`no operation ended ok in replication ${silent} (${ends})`, ...causes(system)].join("; "),
+    reason: [`no request succeeded in run ${silent} (${ends})`, ...causes(system)].join("; "),
   };
 }
 
@@ -36,8 +36,8 @@ export function endsOf({ ok, failed, unknown }: Replication, { timeout }: Worklo
   const patience =
     timeout === null ? "in time" : `within the clients' timeout of ${formatQuantity(timeout, "time")}`;
   return [
-    ...(unknown > 0 ? [`${unknown} got no answer ${patience}`] : []),
-    ...(failed > 0 ? [`${failed} were refused`] : []),
+    ...(unknown > 0 ? [`${unknown} got no reply ${patience}`] : []),
+    ...(failed > 0 ? [`${failed} were rejected`] : []),
     ...(ok + unknown + failed === 0 ? ["none ended at all"] : []),
   ].join(", ");
 }

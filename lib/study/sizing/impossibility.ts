@@ -30,7 +30,7 @@ export function impossibility({ from, points, requirements }: Question): string 
     const longer = service.survival(limit);
     if (longer <= (1 - p) * INFEASIBILITY_MARGIN) continue;
     const share = Number((100 * longer).toPrecision(2));
-    return `${share} % of the requests take longer than ${formatQuantity(limit, "time")} to serve, without any waiting, so that no number of machines meets ${reference.measure}.${reference.statistic}`;
+    return `${share}% of the requests take longer than ${formatQuantity(limit, "time")} even without queueing, so no number of machines meets the target for ${reference.measure}.${reference.statistic}`;
   }
   return null;
 }

@@ -144,15 +144,15 @@ export function doubtText({ sought, confidence }: Facts, deciding: readonly Tria
 export function formulaText({ sought, needs }: Facts, formula: FormulaAnswer | null): string[] {
   if (formula === null) return [];
   const { model, value, note, ignores } = formula;
-  if (value === null) return [`The formula (${model}) has no answer: ${note}.`];
+  if (value === null) return [`The model (${model}) has no result: ${note}.`];
   const when = needs.length > 1 ? " while nothing is down" : "";
   const without = ignores.length === 0 ? "" : `; it ignores ${ignores.join(", ")}`;
-  return [`The formula (${model}) says ${shortText(sought, value)}${when}${without}.`];
+  return [`The model (${model}) says ${shortText(sought, value)}${when}${without}.`];
 }
 
 export function growthText({ sought, points, index, withMoreLoad }: Facts): string[] {
   if (withMoreLoad === null || index === null) return [];
-  const share = `${Math.round(100 * (withMoreLoad.load - 1))} % more load`;
+  const share = `${Math.round(100 * (withMoreLoad.load - 1))}% more load`;
   if (withMoreLoad.index !== null && withMoreLoad.index <= index)
     return [`That is enough for ${share}, too.`];
   const value = points[withMoreLoad.index ?? points.length - 1][sought.name];

@@ -46,7 +46,7 @@ test("finds as many servers as Erlang's formula, for means and for percentiles",
   assert.equal(mean.confidence, 0.95);
   assert.match(
     String(mean),
-    /^\d servers\. \d are not enough \(mean [\d.]+ to [\d.]+ ms\)\..* With 10 % more load you need \d\.$/,
+    /^\d servers\. \d are not enough \(mean [\d.]+ to [\d.]+ ms\)\..* With 10% more load you need \d\.$/,
   );
 });
 
@@ -60,10 +60,7 @@ test("the same seed gives the same answer on any number of workers", async () =>
 test("a target that no number meets, and one that the lowest meets", async () => {
   const never = await sized(200, "clientLatency.p99 <= 10 ms");
   assert.equal(never.answer, null);
-  assert.match(
-    never.headline,
-    /^No: 37 % of the requests take longer than 10 ms to serve, without any waiting/,
-  );
+  assert.match(never.headline, /^No: 37% of the requests take longer than 10 ms even without queueing/);
   assert.deepEqual(never.tried, [], "known without a simulation");
   const tooMany = await sized(20_000, "clientLatency <= 11 ms");
   assert.match(tooMany.headline, /^No: even 60 servers do not meet clientLatency <= 11 ms\.$/);
