@@ -77,6 +77,18 @@ export function rejectIdleSettings(
   if (common !== undefined) throw new DomainError(`${common[0].message}; leave it out`);
 }
 
+/** Lists the protocol's settings whose values differ from those that they would have if left out. */
+export function changedSettings(system: SystemSpec): string[] {
+  const protocol = protocolNamed(system.protocol);
+  const { settings } = system;
+  const given = givenOf(system)?.settings;
+  const setup = { system, settings, nodes: system.network.placement.length };
+  return Object.keys(protocol.parameters).filter((name) => {
+    const value = (given ?? settings)[name];
+    return !isDefault(protocol, name, value) && !isSame(value, derivedDefault(protocol, name, setup, given));
+  });
+}
+
 /** Checks the conditions of a protocol's settings. The messages lack the protocol's name. */
 function idleOf(
   protocol: AnyProtocol,
@@ -132,7 +144,7 @@ function isDefault(protocol: AnyProtocol, name: string, value: unknown): boolean
 function derivedDefault(
   protocol: AnyProtocol,
   name: string,
-  { system, settings, nodes }: Setup<Settings>,
+  { system, settings, nodes }: Pick<Setup<Settings>, "system" | "settings" | "nodes">,
   given: Readonly<Record<string, unknown>> | undefined,
 ): unknown {
   const without = { ...(given ?? settings), [name]: tableDefault(protocol, name) } as Settings;

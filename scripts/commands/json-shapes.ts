@@ -36,7 +36,7 @@ const MEASURES = `{ MEASURE: { ${INTERVAL}, ${QUANTILES} } }`;
 const ROW =
   `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, ` +
   "warmUp, precisionReached, ended: { ok, failed, unknown }, requests, answers, refused, unanswered, " +
-  "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, notRepresented: [] }], " +
+  "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, notRepresented: [], ignoredSettings?: [] }], " +
   "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], " +
   `attribution: { parts: { PART: { ${INTERVAL} } }, model: { MODEL: { PART } }, untraced, sumError }, judged, seen: [], ` +
   "system: {…}, workload: {…} }";

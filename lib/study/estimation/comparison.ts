@@ -14,6 +14,7 @@ import type { PointPlan } from "../plan.ts";
 import type { PointShape } from "../points.ts";
 import { isIncomplete } from "../requests.ts";
 import { type Estimates, pickEstimate } from "./estimates.ts";
+import { ignoredSettings } from "./ignored-settings.ts";
 import {
   GENERAL_NAMES,
   LATENCY_NAMES,
@@ -75,7 +76,15 @@ export interface Prediction {
   readonly inapplicable: string | null;
   /** Features that the system uses and the model leaves out. */
   readonly notRepresented: readonly Feature[];
+  /** Protocol settings that were changed and that the model does not read. Absent if there are none. */
+  readonly ignoredSettings?: readonly string[];
 }
+
+/** Lists everything about a system that a prediction leaves out. */
+export const ignoredBy = (prediction: Prediction | undefined): string[] => [
+  ...(prediction?.notRepresented ?? []),
+  ...(prediction?.ignoredSettings ?? []),
+];
 
 /** One measure at one point against one model. */
 export interface Comparison {
@@ -182,16 +191,27 @@ export function predict(
   try {
     const inputs = inputsOf(spec, plan);
     const answer = model.evaluate(inputs as never);
-    if (!answer.stable) return { ...nothing, unstable: answer.reason };
+    const unread = ignoredSettings(system, workload, (watched) =>
+      inputsOf(spec, { ...plan, system: watched }),
+    );
+    const known =
+      unread.length === 0 || hasOwnInputs(spec, plan) ? nothing : { ...nothing, ignoredSettings: unread };
+    if (!answer.stable) return { ...known, unstable: answer.reason };
     const { outputs } = answer;
     // Some things are left out only where processors are busy.
     const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
-    return { ...nothing, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
+    return { ...known, outputs, notRepresented: unrepresented(model, system, workload, busiest) };
   } catch (error) {
     if (error instanceof DomainError) return { ...nothing, inapplicable: error.message };
     throw thrownAt(`inputs of ${model.id}`, point, error);
   }
 }
+
+/** Whether the user states the model's inputs. They may then account for a setting without reading it. */
+const hasOwnInputs = (
+  { inputs }: CompareSpec,
+  plan: Pick<PointPlan, "point" | "system" | "workload">,
+): boolean => (inputs?.(plan.point, plan.system, plan.workload) ?? null) !== null;
 
 /** Refuses a model that applies to none of the points. */
 export function refuseInapplicable(predictions: readonly Prediction[]): void {

@@ -3,11 +3,13 @@
  *
  * The same columns, under the same names, go into CSV and Parquet; `columns.json` says what each one is.
  */
+
 import { DomainError, show } from "../../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import type { Comparison, Prediction } from "../estimation/comparison.ts";
+import { ignoredBy } from "../estimation/comparison.ts";
 import {
   GENERAL_NAMES,
   LATENCIES,
@@ -296,7 +298,7 @@ function comparisonColumns(result: StudyResult, rows: readonly StudyRow[]): Data
       text(
         "notRepresented",
         `what the system uses and ${model.id} leaves out`,
-        (prediction) => prediction.notRepresented.join(", ") || null,
+        (prediction) => ignoredBy(prediction).join(", ") || null,
       ),
     ];
   });

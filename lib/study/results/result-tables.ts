@@ -12,6 +12,7 @@ import type { Tolerance } from "../../statistics/verdict.ts";
 import { hasMeans } from "../diagnosis/state.ts";
 import { warningSentences } from "../diagnosis/warning-text.ts";
 import type { Comparison } from "../estimation/comparison.ts";
+import { ignoredBy } from "../estimation/comparison.ts";
 import { pickEstimate } from "../estimation/estimates.ts";
 import {
   isCountedShare,
@@ -247,7 +248,7 @@ export function notesOf(result: StudyResult, shown?: string): string[] {
     const { model, tolerance, map } = spec;
     if (shown !== undefined && shown !== model.id) continue;
     const missing = new Set(
-      rows.flatMap((row) => row.predictions.find((p) => p.model === model.id)?.notRepresented ?? []),
+      rows.flatMap((row) => ignoredBy(row.predictions.find((p) => p.model === model.id))),
     );
     const own = map
       .filter((entry) => entry.tolerance !== tolerance)
@@ -317,7 +318,9 @@ export function comparisonTable(result: StudyResult): TextTable {
     {
       heading: "not represented",
       align: "left",
-      cells: lines.map(({ comparison }) => comparison.notRepresented.join(", ")),
+      cells: lines.map(({ row, comparison }) =>
+        ignoredBy(row.predictions.find(({ model }) => model === comparison.model)).join(", "),
+      ),
     },
   ];
   const records = lines.map(({ row, comparison }, i) => ({

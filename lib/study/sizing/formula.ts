@@ -25,6 +25,8 @@ export interface FormulaAnswer {
 /** A formula with the outputs that predict the targets. */
 interface Reader {
   readonly spec: CompareSpec;
+  /** The same comparison before the quantile of a target was set. */
+  readonly stated: CompareSpec;
   /** One for each target. */
   readonly outputs: readonly string[];
   /** Whether each is the target's own measure, and not the mean in place of a quantile. */
@@ -63,7 +65,7 @@ function readerOf(
   const outputs = known.map(({ name }) => name);
   const levels = [...new Set(known.flatMap(({ probability }) => probability ?? []))];
   const isExact = known.every((output) => output.isExact) && levels.length <= 1;
-  return { spec: levels.length === 0 ? spec : atLevel(spec, levels[0]), outputs, isExact };
+  return { spec: levels.length === 0 ? spec : atLevel(spec, levels[0]), stated: spec, outputs, isExact };
 }
 
 /** The same formula, asked for another quantile than by default. */
@@ -154,11 +156,13 @@ export async function askFormula(
     return answer === true;
   });
   const at = points[index ?? points.length - 1];
+  const plan = { point: at, system: from.systemAt(at), workload: from.workloadAt(at) };
+  const unread = index === null ? [] : (predict(reader.stated, plan).ignoredSettings ?? []);
   const known = { model: model.id, title: model.title, index, isExact: reader.isExact };
   return {
     ...known,
     value: index === null ? null : at[name],
     note: index === null ? (refusal ?? "no value meets the targets") : null,
-    ignores: unrepresented(model, from.systemAt(at), from.workloadAt(at)),
+    ignores: [...unrepresented(model, plan.system, plan.workload), ...unread],
   };
 }

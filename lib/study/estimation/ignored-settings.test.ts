@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { networks } from "../../core/networks.ts";
+import { workload } from "../../core/workloads.ts";
+import { balancedLatency } from "../../models/balancing/balanced-latency.ts";
+import { balancer } from "../../protocols/builders.ts";
+import { study } from "../study.ts";
+
+const QUICK = { seed: 1, workers: 1, progress: false } as const;
+const network = (servers: number) => networks.lan({ nodes: servers + 1, rtt: 0 });
+const SETTINGS = { policy: "weighted-round-robin", serviceTime: "10 ms", workers: 2 } as const;
+const FAST = { ...SETTINGS, fastServers: 1, fastSpeed: 4 } as const;
+
+test("a comparison lists the changed settings that its model never reads", async () => {
+  const result = await study({
+    system: ({ fast }) => balancer({ network: network(3), ...(fast > 0 ? FAST : SETTINGS) }),
+    workload: workload.poisson(100),
+  })
+    .sweep({ fast: [0, 1] })
+    .compareWith(balancedLatency, { tolerance: 0.1 })
+    .run({ ...QUICK, operations: 300, maxReplications: 5 });
+  assert.deepEqual(
+    result.rows.map(({ predictions }) => predictions[0].ignoredSettings),
+    [undefined, ["fastServers", "fastSpeed"]],
+  );
+  assert.match(String(result.table()), /ignores fastServers, fastSpeed/);
+});
+
+test("sizing lists them beside the model's estimate", async () => {
+  const { formula } = await study({
+    system: ({ servers }) => balancer({ network: network(servers), ...FAST }),
+    workload: workload.poisson(100),
+  }).smallest({ servers: [2, 3] }, { ...QUICK, meet: ["clientLatency <= 100 ms"] });
+  assert.deepEqual(formula?.ignores, ["fastServers", "fastSpeed"]);
+});
