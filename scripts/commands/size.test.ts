@@ -211,3 +211,12 @@ thorough("a deadline is judged by time, not by a number of requests", async () =
     );
   }
 });
+
+thorough("an added retry does not turn a failover into a retry storm", async () => {
+  // A majority needs 5 nodes. The leader's link is then 4 × 0.8 ms × 220/s = 70% busy.
+  const { answer, scenarios } = await size(
+    "raft | payload=100kB | rate=220/s | --find nodes=4:5 | --meet clientLatency <= 20 ms | --survive 2 nodes",
+  );
+  assert.deepEqual(answer, { nodes: 5 });
+  assert.deepEqual(scenarios[1].added, ["client retries after 1 s", "a client timeout of 2 s"]);
+});

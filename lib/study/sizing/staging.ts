@@ -108,7 +108,15 @@ function failingOver(
       : stranded.some(({ colocated, target }) => colocated < 0 && peerOf(system, target, down) !== null);
   if (mustRetry && (stated.reads === 1 || !isAskedOnce(protocol, system.settings))) {
     const retry = Math.min(seconds, (stated.timeout ?? Number.POSITIVE_INFINITY) / 2);
-    return { workload: { ...stated, retry }, added: [`client retries after ${timeText(retry)}`] };
+    const retries = `client retries after ${timeText(retry)}`;
+    if (stated.timeout !== null) return { workload: { ...stated, retry }, added: [retries] };
+    // Unlimited retries could turn the backlog of the failover into a retry storm that the user never described.
+    const timeout = 2 * retry;
+    const workload = {
+      ...inEveryRole(stated, (one) => ({ ...one, timeout: one.timeout ?? timeout })),
+      retry,
+    };
+    return { workload, added: [retries, `a client timeout of ${timeText(timeout)}`] };
   }
   const added = new Set<string>();
   const workload = inEveryRole(stated, (one) => {
