@@ -42,6 +42,11 @@ export interface ResourceState {
   readonly busy?: number;
   /** True if it serves larger batches under more load, so that being always busy does not mean overload. */
   readonly batches?: boolean;
+  /**
+   * Number of layers of resources that a job may wait for while it holds this one. Defaults to 0. Of several
+   * saturated resources, the one with the fewest layers is the bottleneck, because it blocks the others.
+   */
+  readonly layers?: number;
 }
 
 export interface Capacity<Settings, Node> {

@@ -14,3 +14,7 @@ test("an interval in words still covers, in one unit where both ends have it", (
   for (const [low, high, text] of cases) assert.equal(spanText(low, high, "time"), text);
   assert.equal(spanText(0.00012, 0.00034, "one"), "0.0001 to 0.0004");
 });
+
+test("an interval that is only as wide as rounding errors is one number", () => {
+  assert.equal(spanText(99.99999999999997, 100.00000000000001, "one"), "100");
+});

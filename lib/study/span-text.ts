@@ -1,6 +1,9 @@
 /** An interval as people say it: `12 to 15 ms`. */
 import { type Dimension, formatQuantity } from "../core/units.ts";
 
+/** Relative width below which an interval shows only rounding errors. */
+const ROUNDING = 1e-11;
+
 /**
  * Both ends of an interval, rounded outwards to the digits that its width carries, so that it still covers:
  * 0.01234 to 0.01482 s becomes `12 to 15 ms`.
@@ -9,7 +12,7 @@ import { type Dimension, formatQuantity } from "../core/units.ts";
  */
 export function spanText(low: number, high: number, dimension: Dimension): string {
   const step = 10 ** Math.floor(Math.log10((high - low) / 2));
-  if (!(step > 0)) return formatQuantity(low, dimension);
+  if (!(step > ROUNDING * Math.abs(low))) return formatQuantity(low, dimension);
   const rounded = (value: number, round: (x: number) => number): string => {
     // A value that is a whole number of steps stays as it is, whatever its last binary digit.
     const steps = round(Number((value / step).toPrecision(12)));

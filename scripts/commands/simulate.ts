@@ -161,7 +161,8 @@ function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] 
     ...(input.decidesOnce ? [] : utilisationLines(first)),
     `messages ${operations === 0 ? "" : "per operation "}by kind, first run: ${kindText(first)}`,
     `all ${audits} self-checks passed`,
-    ...outcomeLines(first.outcome),
+    // The diagnosis of all runs replaces the bottleneck that a protocol names for the first run.
+    ...outcomeLines(first.outcome).filter((line) => !line.startsWith("bottleneck:")),
   ];
 }
 

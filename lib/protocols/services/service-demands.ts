@@ -103,6 +103,19 @@ export function servicesStay(services: readonly Service[]): number {
   return ofService(0);
 }
 
+/** Length of the longest chain of calls that a service waits for. */
+export function callDepth(services: readonly Service[], start: number): number {
+  const depthOf: (index: number) => number = memoized((index) =>
+    Math.max(
+      0,
+      ...services[index].steps.flatMap((step) =>
+        step.kind === "calls" ? step.calls.map(({ to }) => 1 + depthOf(to)) : [],
+      ),
+    ),
+  );
+  return depthOf(start);
+}
+
 function memoized<T>(compute: (index: number) => T): (index: number) => T {
   const known = new Map<number, T>();
   return (index) => {

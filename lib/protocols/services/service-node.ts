@@ -4,6 +4,7 @@
  * A request needs a worker to start. With `async`, it releases the worker during calls, and queues for one again before
  * its next `work` step. New and resumed requests share one FIFO queue.
  */
+
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { callsOf, type Service, type ServiceStep } from "../../core/service-graph.ts";
 import type { ResourceState } from "../../simulation/capacity.ts";
@@ -12,6 +13,7 @@ import { Fifo } from "../balancing/fifo.ts";
 import type { Part } from "../parts/part.ts";
 import { KeyCache } from "./key-cache.ts";
 import { type CallUnderWay, NO_ANSWER, ServiceCalls } from "./service-calls.ts";
+import { callDepth } from "./service-demands.ts";
 import type { CallMessage, ServicesContext } from "./services.ts";
 import { StoreDoor } from "./store-door.ts";
 import { addSpent, KINDS, type Spent, Task } from "./task.ts";
@@ -92,8 +94,10 @@ export class ServiceNode {
       .map((call) => ({
         name: `connection pool to ${this.services[call.to].name}`,
         ...this.calls.poolOf(call, now),
+        layers: 2 * callDepth(this.services, call.to) + 1,
       }));
-    return [{ name: "worker pool", waiting: this.queue.length, busy }, ...pools];
+    const layers = this.service.async ? 0 : 2 * callDepth(this.services, this.services.indexOf(this.service));
+    return [{ name: "worker pool", waiting: this.queue.length, busy, layers }, ...pools];
   }
 
   /** A request comes, from a client or another service; `patience` is −1 where its caller's is not known. */

@@ -259,7 +259,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
       ...{ dimension: "one", title: "workers taken, busiest server" },
       meaning: "share of the time in which the workers of the busiest server are taken",
       of: (nodes, seconds) =>
-        nodes.reduce((most, { heldSeconds }) => Math.max(most, heldSeconds ?? 0), 0) / seconds,
+        Math.min(1, nodes.reduce((most, { heldSeconds }) => Math.max(most, heldSeconds ?? 0), 0) / seconds),
     },
     attemptsPerCall: {
       ...{ dimension: "one", title: "attempts per call", meaning: "attempts sent per call of a service" },

@@ -32,6 +32,15 @@ function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, numb
   }
 }
 
+/** Describes the workers of a service, or its connection pool if that is as busy and has calls waiting. */
+function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): string {
+  for (const node of nodes.filter(({ service, now }) => service.name === name && now > 0))
+    for (const { name: pool, busy = 0, waiting } of node.resources(node.now).slice(1))
+      if (waiting > 0 && busy / node.now >= AS_BUSY * workers)
+        return `${name}, ${pool} ${percent(busy / node.now)} taken`;
+  return `${name}, workers ${percent(workers)} taken`;
+}
+
 /** Shares of the response time by service and kind, and the bottleneck. */
 export function timeByService(
   nodes: readonly ServiceNode[],
@@ -50,6 +59,6 @@ export function timeByService(
   const name = bottleneck(services, busy);
   return {
     ...Object.fromEntries(shares),
-    bottleneck: `${name}, workers ${percent(busy.get(name) ?? 0)} taken`,
+    bottleneck: limitOf(name, nodes, busy.get(name) ?? 0),
   };
 }

@@ -34,6 +34,8 @@ export interface ResourceUse {
   readonly utilization: number;
   readonly backlog: Backlog;
   readonly batches: boolean;
+  /** See `ResourceState`. */
+  readonly layers?: number;
 }
 
 /** The measured requests in eight equal parts, in the order in which they were sent. */
@@ -85,7 +87,7 @@ export function profileOf(
   for (const [index, reading] of middle.readings.entries()) {
     const [start, later, end] = [atFirst(reading, index), atLate(reading, index), atLast(reading, index)];
     if (later === undefined || end === undefined || (end.busy === 0 && end.waiting === 0)) continue;
-    const { name, node, batches = false } = reading;
+    const { name, node, batches = false, layers = 0 } = reading;
     const role = roleOf(node);
     const key = `${name}/${role}`;
     const early = reading.busy - (start?.busy ?? 0);
@@ -93,7 +95,7 @@ export function profileOf(
     const seconds = last.time - middle.time;
     const utilization = seconds > 0 ? Math.min(1, Math.max(0, (end.busy - reading.busy) / seconds)) : 0;
     const backlog = [reading.waiting, later.waiting, end.waiting] as const;
-    busiest.set(key, { early, use: { name, role, node, utilization, backlog, batches } });
+    busiest.set(key, { early, use: { name, role, node, utilization, backlog, batches, layers } });
   }
   const resources = [...busiest.values()].map(({ use }) => use).sort((a, b) => b.utilization - a.utilization);
   const open = Object.keys(last.open).map((name) => [

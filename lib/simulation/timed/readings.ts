@@ -54,8 +54,7 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     const worked = workBusy[node] - ahead(workFree[node]);
     const own = protocol.resources?.(states[node], time);
     if (own === undefined) add(node, "worker", worked, 0);
-    for (const { name, busy = worked, waiting, batches = false } of own ?? [])
-      readings.push({ node, name, busy, waiting, batches });
+    for (const resource of own ?? []) readings.push({ ...resource, node, busy: resource.busy ?? worked });
   }
   return readings;
 }

@@ -197,7 +197,7 @@ test("a study shows its warnings in the table, the chart, and the JSON", async (
   const result = await study({ system: ({ places }) => bounded(places), workload: workload.poisson(75) })
     .sweep({ places: [1, 40] })
     .run({ ...FIVE, ...SHORT });
-  assert.match(result.warnings[0].message, /^at places 1, of the requests /);
+  assert.match(result.warnings[0].message, /^at places 1, 43% of the requests were rejected/);
   const texts = [result.table(), drawnText(result.plot({ x: "places" })), JSON.stringify(result)];
   for (const text of texts) assert.match(String(text), REJECTED);
 });

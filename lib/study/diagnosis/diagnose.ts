@@ -7,21 +7,25 @@ import { changes } from "../../core/features.ts";
 import { hasClients } from "../../core/no-clients.ts";
 import type { Warning, WarningKind } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import type { Replication } from "../estimation/task.ts";
 import { LEAST_STEADY } from "../options.ts";
 import { countRequests, isIncomplete, isPermanent, lossMessage, unservedShare } from "../requests.ts";
 import { hardwareWarnings } from "../run-cost.ts";
 import { demandsOf, overloadText, provenOverload } from "./demand.ts";
+import { staysFaulty } from "./lasting-faults.ts";
 import * as latency from "./latency.ts";
 import * as metrics from "./metrics.ts";
 import {
   backlogText,
   causeText,
   grows,
+  isBusy,
   isOverloaded,
   isSaturated,
   type MeasuredResource,
   measuredResources,
   neverRests,
+  rootCause,
   undecidedResource,
 } from "./resources.ts";
 import { setupWarnings } from "./setup.ts";
@@ -87,15 +91,19 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const resources = measuredResources(runs);
   const overloaded = resources.filter((resource) => isOverloaded(resource, runs.level));
   const busiest = overloaded[0] ?? resources[0];
-  const proven = provenOverload(runs.system, runs.workload);
+  const proven = provenOverload(runs.system, runs.workload, staysFaulty(runs) ? "end" : "whole run");
   const steadiness = stateOf(runs, resources, busiest, proven && overloadText(proven), limit);
-  const measured = busiest && { resource: busiest.resource, utilization: busiest.utilization, demand: null };
+  const cause = busiest && rootCause(busiest, resources);
+  // An overload beside idle resources has a cause that the runs do not measure.
+  const isKnown =
+    cause !== undefined && (steadiness.state !== "unstable" || proven !== null || isBusy(cause));
+  const measured = isKnown
+    ? { resource: cause.resource, utilization: cause.utilization, demand: null }
+    : null;
   const utilization = measured?.utilization ?? null;
   return {
     ...steadiness,
-    bottleneck: proven
-      ? { resource: proven.resource, utilization, demand: proven.utilization }
-      : (measured ?? null),
+    bottleneck: proven ? { resource: proven.resource, utilization, demand: proven.utilization } : measured,
     isAtCapacity: resources.some(neverRests),
     unfinished: metrics.unfinishedOf(runs),
     warnings: [
@@ -137,26 +145,31 @@ function loadState(
   resources: readonly MeasuredResource[],
   busiest: MeasuredResource | undefined,
 ): Steadiness | null {
+  const cause = busiest && rootCause(busiest, resources);
   const overload = (symptom: string | null): Steadiness | null =>
-    symptom === null ? null : unstable(`${symptom}${causeText(busiest)}`);
+    symptom === null ? null : unstable(`${symptom}${causeText(cause)}`);
   const silent = runs.replications.findIndex(({ halves }) => halves === null);
-  if (silent >= 0) return overload(latency.starvation(runs)) ?? noAnswers(runs, silent, busiest);
+  if (silent >= 0)
+    return overload(latency.starvation(runs)) ?? collapse(runs) ?? noAnswers(runs, silent, cause);
   const isFull = resources.some(isSaturated);
-  if (!isStationary(runs))
-    return overload(
+  const isBacklogged = busiest !== undefined && isOverloaded(busiest, runs.level);
+  if (!isStationary(runs)) {
+    const growth =
       latency.starvation(runs) ??
-        (isFull ? latency.manyTimeouts(runs) : null) ??
-        latency.growingThroughFaults(runs),
-    );
+      (isFull ? latency.manyTimeouts(runs) : null) ??
+      latency.growingThroughFaults(runs);
+    if (growth !== null || !staysFaulty(runs)) return overload(growth);
+    // The system never recovers from these faults, so it must sustain the load as it is.
+    return isBacklogged ? overload(latency.risingLatency(runs)) : nearCapacity(runs, resources);
+  }
   const infinite = latency.infiniteWait(runs);
   if (infinite !== null) return unstable(infinite);
   const losses = latency.lossDrift(runs);
-  const isBacklogged = busiest !== undefined && isOverloaded(busiest, runs.level);
   // Timeouts cap latency, so an overload shows as timeouts at a saturated resource, or as ever more timeouts.
   const isSwamped = isBacklogged || losses > 0 || (isFull && !isCapped(runs));
   const growth = (isSwamped ? latency.manyTimeouts(runs) : null) ?? latency.growingLatency(runs);
   if (growth !== null && runs.canLengthen && isCapped(runs)) return unsettled(growth);
-  const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest) : null;
+  const backlog = isBacklogged && busiest.isSoftware ? backlogText(busiest, cause) : null;
   return (
     overload(growth ?? latency.starvation(runs)) ??
     metricState(runs, resources, overload) ??
@@ -225,6 +238,18 @@ function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadines
       ? null
       : `the ${filling.resource} is saturated, and its backlog may still be growing`);
   return cause === null ? null : unsettled(cause);
+}
+
+/** Checks for runs that stopped serving requests at a saturated resource, while other runs kept serving them. */
+function collapse(runs: Runs): Steadiness | null {
+  const silent = runs.replications.filter(({ halves }) => halves === null);
+  const [{ length: some }, { length: all }] = [silent, runs.replications];
+  const isSwamped = ({ load }: Replication): boolean => (load?.resources[0]?.utilization ?? 0) >= NEARLY_FULL;
+  if (some === all || !silent.every(isSwamped)) return null;
+  const [busiest] = measuredResources({ ...runs, replications: silent });
+  return unstable(
+    `${some} of ${all} runs collapsed, and no request succeeded in one half of them${causeText(busiest)}`,
+  );
 }
 
 function noAnswers(runs: Runs, silent: number, busiest: MeasuredResource | undefined): Steadiness {

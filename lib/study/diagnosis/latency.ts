@@ -97,6 +97,15 @@ export function suspectedGrowth(runs: Runs): Steadiness | null {
   );
 }
 
+/** Describes latency that rises from the third quarter of the runs to the fourth, or returns null. */
+export function risingLatency(runs: Runs): string | null {
+  const rise = over(runs, (run) => {
+    const means = eighthsOf(run);
+    return means === null ? 0 : meanOf(means.slice(6)) - meanOf(means.slice(4, 6));
+  });
+  return rise.low > 0 ? "latency keeps growing after a fault that does not end" : null;
+}
+
 /**
  * Describes growth that no passing fault explains, or returns null. Latency must rise evenly through the second half.
  * The backlog of a single fault drains afterward, and a recurring fault adds the same to every eighth.

@@ -12,6 +12,8 @@ export interface MeasuredResource {
   readonly resource: string;
   readonly utilization: Interval;
   readonly batches: boolean;
+  /** Layers of other resources that its jobs may wait for. */
+  readonly layers: number;
   /** True if the protocol manages it, false for a CPU, link, or disk. */
   readonly isSoftware: boolean;
   /** One for each run. */
@@ -22,6 +24,8 @@ export interface MeasuredResource {
 const SATURATED = 0.98;
 /** Below this utilization, fluctuations cannot make a resource the cause of an overload. */
 const BUSY = 0.9;
+/** Difference in utilization below which two resources count as equally busy. */
+const TIE = 0.05;
 /** Least utilization of a resource that may be full. Short runs give wide intervals, and polling leaves small gaps. */
 const POSSIBLY_FULL = { mean: 0.8, high: 0.97 };
 /** A backlog of this many times √n requests is too long for a run of n requests. */
@@ -31,6 +35,8 @@ const CRITICAL_BACKLOG = 0.25;
  * that grows linearly from the start reaches 0.71 with the default warm-up, and 0.33 with one as long as the run.
  */
 const OVERLOAD_GROWTH = 0.25;
+/** Fraction of the runs in which a slowly growing backlog may be empty at one of the samples. */
+const FEW_EMPTIED = 0.1;
 
 /** Returns the resources that most runs list among their busiest, the busiest first. */
 export function measuredResources({ replications, level }: Runs): MeasuredResource[] {
@@ -43,7 +49,7 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
   return [...groups.values()]
     .filter(({ length }) => length >= Math.max(2, replications.length / 2))
     .map((uses): MeasuredResource => {
-      const [{ name, role, node, batches }] = uses;
+      const [{ name, role, node, batches, layers = 0 }] = uses;
       const where = uses.every((use) => use.node === node) ? nodeText(node, role) : busiestText(role);
       const fractions = uses.map(({ utilization }) => utilization);
       const backlogs = uses.map(({ backlog }) => backlog);
@@ -51,6 +57,7 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
         resource: `${name} of ${where}`,
         utilization: meanInterval(fractions, level, 1),
         batches,
+        layers,
         isSoftware: !MACHINE_RESOURCES.includes(name),
         backlogs,
       };
@@ -59,6 +66,20 @@ export function measuredResources({ replications, level }: Runs): MeasuredResour
 }
 
 const busiestText = (role: string | null): string => `the busiest ${role === null ? "" : `${role} `}node`;
+
+/** Returns the busy resource that blocks the jobs of a given one, or that resource itself if nothing does. */
+export function rootCause(
+  resource: MeasuredResource,
+  resources: readonly MeasuredResource[],
+): MeasuredResource {
+  const hasQueue = ({ backlogs }: MeasuredResource): boolean => backlogs.some((one) => Math.max(...one) > 0);
+  return resources
+    .filter((one) => one.utilization.mean >= Math.max(BUSY, resource.utilization.mean - TIE) && hasQueue(one))
+    .reduce((root, one) => (one.layers < root.layers ? one : root), resource);
+}
+
+/** Whether a resource is busy enough to explain an overload. */
+export const isBusy = ({ utilization }: MeasuredResource): boolean => utilization.mean >= BUSY;
 
 export const isSaturated = ({ utilization }: MeasuredResource): boolean => utilization.mean >= SATURATED;
 
@@ -75,7 +96,8 @@ export function grows(backlogs: readonly Backlog[], level: number, least = OVERL
     level,
   );
   const isEven = Math.min(late - middle, end - late) > growth.mean / 6;
-  return isEven && growth.low > least * middle && backlogs.every((one) => Math.min(...one) > 0);
+  const emptied = backlogs.filter((one) => Math.min(...one) <= 0).length;
+  return isEven && growth.low > least * middle && emptied <= FEW_EMPTIED * backlogs.length;
 }
 
 export const isOverloaded = (resource: MeasuredResource, level: number): boolean =>
@@ -100,14 +122,14 @@ export function undecidedResource(
   });
 }
 
-export const backlogText = ({ resource }: MeasuredResource): string =>
-  `the ${resource} is saturated, and its backlog keeps growing`;
+export const backlogText = (queue: MeasuredResource, cause = queue): string =>
+  `the ${queue.resource} is saturated, and its backlog keeps growing${cause === queue ? "" : causeText(cause)}`;
 
 /** Names the cause of an overload, as a clause to append to the symptom. */
 export function causeText(busiest: MeasuredResource | undefined): string {
   if (busiest === undefined) return "";
   const { resource, utilization } = busiest;
   const busy = `the ${resource}, ${percent(utilization.mean)} busy`;
-  if (utilization.mean >= BUSY) return `; the bottleneck is ${busy}`;
+  if (isBusy(busiest)) return `; the bottleneck is ${busy}`;
   return `; the busiest resource is ${busy}, so the limit lies in the protocol, such as a lock or a window`;
 }

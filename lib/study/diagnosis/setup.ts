@@ -1,9 +1,9 @@
 /** Warns of parts of a system's description that the runs could not honor. */
-import type { FaultSpec } from "../../core/fault-types.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
+import { lateFaults, startOf } from "./lasting-faults.ts";
 import { isSaturated, measuredResources } from "./resources.ts";
 import type { Runs } from "./state.ts";
 
@@ -11,6 +11,7 @@ export function setupWarnings(runs: Runs): Warning[] {
   return [
     ...settingWarnings(runs.system, runs.workload, maySaturate(runs)),
     ...missedFaults(runs),
+    ...lateFaults(runs),
     ...extendedTimeouts(runs),
   ];
 }
@@ -37,7 +38,6 @@ function maySaturate(runs: Runs): boolean {
 function missedFaults({ system: { faults = [] }, replications }: Runs): Warning[] {
   if (replications.length === 0 || replications.some(({ load }) => !load)) return [];
   const end = Math.max(...replications.map(({ seconds = Number.POSITIVE_INFINITY }) => seconds));
-  const startOf = ({ when }: FaultSpec): number => (when.times === "scheduled" ? when.at : 0);
   const late = faults.find((fault) => startOf(fault) > end);
   if (late === undefined) return [];
   const [at, last] = [startOf(late), end].map((time) => formatQuantity(time, "time", 3));
