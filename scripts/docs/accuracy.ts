@@ -101,6 +101,8 @@ export function reproducedTables(): string {
     (name) => evidenceOf(publishedTable(name)).kind !== "input" && !cases().some((one) => one.table === name),
   );
   return [
+    "A score of 3/4 means that 3 of 4 reference values agree with the simulation, the constant baseline, or the analytical model. " +
+      "The columns *fitted* and *repeated* count values that are left out of the scores, because inputs were fitted to them or they are already counted.",
     `Each table's file in \`data/published\` names its source and its caveats:`,
     legend.join("\n"),
     measuredTables(),

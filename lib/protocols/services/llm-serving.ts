@@ -62,7 +62,7 @@ const parameters = {
   ),
   mostRunning: {
     ...countSetting(
-      "requests that a server runs together (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
+      "maximum requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
       256,
       1,
     ),
@@ -70,7 +70,7 @@ const parameters = {
   },
   stepTokens: {
     ...countSetting(
-      "tokens that a step reads at most (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
+      "maximum tokens processed per step (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
       2048,
       1,
     ),

@@ -16,7 +16,7 @@ interface Visit {
 
 const isSet = Number.isFinite;
 const rejects = ({ queue, shed }: Service): boolean => isSet(queue) || isSet(shed);
-/** Whether the service may never start working on some of these calls. */
+/** Whether a deadline, an open circuit breaker, or a timeout in the pool can drop a call before it is served. */
 const mayBeDropped = ({ deadline, breakAfter, pool, timeout }: ServiceCall): boolean =>
   deadline || isSet(breakAfter) || (isSet(pool) && isSet(timeout));
 

@@ -74,7 +74,7 @@ export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
     const missed = estimator.sum((totals) => totals.get("missedPieces") * pieceLength, pieceLength);
     found["inTimeShare"] = { title: "requests answered in time", dimension: "one", ...fraction("inTime") };
     found["missedTime"] = {
-      ...{ title: "time in which over 1% are late or lost", dimension: "time" },
+      ...{ title: "time with over 1% of requests late or lost", dimension: "time" },
       ...opened(atMost(missed, length), bias, length),
     };
   }

@@ -1,7 +1,7 @@
 /**
- * Finds the highest rate at which a system forgets its state quickly.
+ * Finds the highest rate at which a system reaches a steady state within the lead-in.
  *
- * A piece of a day can be simulated on its own only if the system forgets how it started during the lead-in. A probe
+ * A piece of a day can be simulated on its own only if the system reaches a steady state during the lead-in. A probe
  * offers a constant rate and estimates the relaxation time of the backlog N as 2 var(N) / E[(ΔN)²] polls. For an M/M/1
  * queue, that is serviceTime / (1 − ρ)². It is unbounded under overload.
  */
@@ -19,7 +19,7 @@ import {
 
 export interface ProbeTask extends DaySystemTask {
   readonly pieces: readonly DayPiece[];
-  /** Seconds in which queues should forget their state. */
+  /** Seconds that queues are given to reach a steady state. */
   readonly settle: number;
   /** Seconds simulated before a piece. It exceeds `settle` with an autoscaler or with caches that expire. */
   readonly lead: number;
@@ -83,9 +83,9 @@ class Prober {
   }
 
   /**
-   * Returns the normal backlog at a rate, or null if the system does not forget its state within `factor` lead-ins.
+   * Returns the normal backlog at a rate, or null if the system does not settle within `factor` lead-ins.
    *
-   * A bounded queue forgets quickly far above its capacity, where it is always full, and most slowly at its capacity.
+   * A bounded queue settles quickly far above its capacity, where it is always full, and most slowly at its capacity.
    * A rate above the capacity is therefore safe only if the capacity itself is.
    */
   probe(rate: number, factor: number): number | null {

@@ -77,7 +77,7 @@ class DayRunner {
     }
   }
 
-  /** Samples the piece at a position from 0 to 1 among those of a stratum that were not followed. */
+  /** Simulates one of a stratum's remaining pieces. `position`, from 0 to 1, selects it. */
   sample(stratum: readonly number[], position: number): Tally & { readonly weight: number } {
     const { pieces, lead } = this.task;
     const left = stratum.filter((index) => !this.done.has(index));

@@ -41,7 +41,7 @@ export interface DaySetup extends Pick<DaySystemTask, "system" | "load"> {
   readonly budget: number;
   /** Requests after which a run stops simulating without gaps, unless it is following a backlog. */
   readonly limit: number;
-  /** Seconds in which queues should forget their state. */
+  /** Seconds that queues are given to reach a steady state. */
   readonly settle: number;
   /** Seconds simulated before a piece. */
   readonly lead: number;

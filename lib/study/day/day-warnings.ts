@@ -127,11 +127,11 @@ const TOO_GOOD = "so latencies and losses may be higher than shown";
 
 const CUT_MESSAGES: Readonly<Record<Cut["reason"], (at: string) => string>> = {
   flood: (at) =>
-    `the backlog exceeds ${countText(MOST_BACKLOG)} requests at ${at} and was not followed further, ${TOO_GOOD}`,
+    `the backlog exceeds ${countText(MOST_BACKLOG)} requests at ${at} and was not simulated until it drained, ${TOO_GOOD}`,
   limit: (at) =>
-    `queues forget their state slowly, but the day was only sampled after ${at}, ${TOO_GOOD}; increase "effort"`,
+    `continuous simulation stopped at ${at}, while the load was too high for short samples to capture queue buildup, ${TOO_GOOD}; increase "effort"`,
   "cold caches": (at) =>
-    `the caches were still filling at ${at}, after which the day was only sampled, so hit rates may be higher and latencies lower than shown; increase "effort"`,
+    `continuous simulation stopped at ${at}, while the caches were still filling, so hit rates may be higher and latencies lower than shown; increase "effort"`,
 };
 
 /** Warns of each kind of cut, at its earliest time. */
@@ -145,7 +145,7 @@ export function cutWarnings(runs: readonly DayRun[], pieceLength: number): Warni
   if (messages.length === 0 && surprises.length > 0) {
     const at = clockText(Math.min(...surprises) * pieceLength);
     messages.push(
-      `a sampled piece at ${at} met a backlog that was not followed, ${TOO_GOOD}; increase "effort"`,
+      `the sample at ${at} had a backlog that was not simulated in full, ${TOO_GOOD}; increase "effort"`,
     );
   }
   return messages.map((message) => ({ kind: "short-run", message }));

@@ -248,14 +248,14 @@ function collapse(runs: Runs): Steadiness | null {
   if (some === all || !silent.every(isSwamped)) return null;
   const [busiest] = measuredResources({ ...runs, replications: silent });
   return unstable(
-    `${some} of ${all} runs collapsed, and no request succeeded in one half of them${causeText(busiest)}`,
+    `${some} of ${all} runs collapsed, with fewer than 2 successful requests each${causeText(busiest)}`,
   );
 }
 
 function noAnswers(runs: Runs, silent: number, busiest: MeasuredResource | undefined): Steadiness {
   const ends = endsOf(runs.replications[silent], runs.workload);
   const cause = busiest !== undefined && isSaturated(busiest) ? causeText(busiest) : "";
-  const reason = `no request succeeded in one half of run ${silent}${ends && ` (${ends})`}${cause}`;
+  const reason = `fewer than 2 requests succeeded in run ${silent}${ends && ` (${ends})`}${cause}`;
   return { state: "no answers", reason };
 }
 

@@ -22,8 +22,9 @@ const FEW_TIMEOUTS = 0.02;
  * about 1/√n seconds per second. Growth beyond `EDGE`/√n indicates overload.
  */
 const EDGE = 1.4;
-/** Growth beyond `CRITICAL`/√n, in this fraction of the runs, leaves it open. */
+/** Mean growth beyond `CRITICAL`/√n makes a point `unsettled` if latency rises in nearly all runs. */
 const CRITICAL = 0.5;
+/** Smallest fraction of the runs that counts as nearly all. */
 const NEARLY_ALL = 0.8;
 /** Requests that each of several parallel queues needs before its growth means anything. They all start empty. */
 const LEAST_PER_QUEUE = 200;
@@ -33,7 +34,7 @@ const LEAST_PER_QUEUE = 200;
  */
 const LEAST_EFFECTIVE = 10;
 const GOOD_EFFECTIVE = 100;
-/** Fraction of the precision below which even the strict test ignores drift. */
+/** Latency drift tolerated with parallel queues if runs can be lengthened, as a fraction of the precision. */
 const NEGLIGIBLE_DRIFT = 0.1;
 /** Under sustained overload, each step of the latency is at least this fraction of the mean step. */
 const EVEN_STEPS = 1 / 3;

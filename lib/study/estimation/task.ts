@@ -48,7 +48,10 @@ export interface Replication {
   readonly eighths?: readonly number[] | null;
   /** Backlogs and the use of resources. This and the next four fields are absent from older journals. */
   readonly load?: LoadProfile | null;
-  /** Means of the four quarters of each observed metric that has enough values, in order of completion. */
+  /**
+   * For each observed metric, the means of its values split into four equal parts, in order of completion.
+   * Omits metrics with fewer than 40 values.
+   */
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
   /** Measurements that had begun and not ended, by observed metric. */
   readonly unfinished?: Readonly<Record<string, number>>;
