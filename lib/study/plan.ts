@@ -13,6 +13,7 @@ import { protocolNamed } from "../protocols/index.ts";
 import { requireCalls } from "../protocols/require-calls.ts";
 import { checkMoment } from "../simulation/moment-names.ts";
 import { momentsOf } from "./estimation/measures.ts";
+import { coveringFaults } from "./fault-cycles.ts";
 import { IdleError } from "./idle-machines.ts";
 import { LEAST_STEADY, MOST_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import { pointText } from "./own-function.ts";
@@ -230,6 +231,8 @@ export function defaultLengths(
   operations = Math.max(operations, caches.cycle, scaling);
   for (const p of quantiles) operations = Math.max(operations, 5 / Math.min(p, 1 - p) - 1e-9);
   warmUp = Math.max(warmUp, Math.min(operations, WARM_UP_A_QUEUE * queuesOf(system)));
+  if (arrivals.process !== "closed")
+    ({ warmUp, operations } = coveringFaults({ warmUp, operations }, system, arrivals.rate));
   return { warmUp: Math.ceil(warmUp), operations: Math.ceil(operations) };
 }
 

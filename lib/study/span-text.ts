@@ -2,7 +2,7 @@
 import { type Dimension, formatQuantity } from "../core/units.ts";
 
 /** Relative width below which an interval shows only rounding errors. */
-const ROUNDING = 1e-11;
+const ROUNDING = 1e-7;
 
 /**
  * Both ends of an interval, rounded outwards to the digits that its width carries, so that it still covers:

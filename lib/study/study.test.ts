@@ -74,7 +74,7 @@ test("overload ends, is called unstable and claims no mean; the model's unstable
   }
   assert.equal(
     over.reason,
-    "demand on the CPU of node 0 is 120% of its capacity, so the backlog grows without bound",
+    "demand on the CPU of node 0 is at least 120% of its capacity, so the backlog grows without bound",
   );
   assert.ok((over.transient?.clientLatency.mean ?? 0) > 0.1);
 });

@@ -1,10 +1,12 @@
 /** `protolab simulate NAME --set key=value`: one protocol, on stated machines, under a stated load. */
+
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
 import { readPlace } from "../../lib/runs/place-name.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
+import { mayLimit } from "../../lib/study/diagnosis/resources.ts";
 import { warningSentences } from "../../lib/study/diagnosis/warning-text.ts";
 import { GENERAL_NAMES, isCountedShare } from "../../lib/study/estimation/measures.ts";
 import { isRequestLoss } from "../../lib/study/requests.ts";
@@ -251,8 +253,12 @@ function spanText(interval: Interval, dimension: Dimension): string {
 
 function bottleneckLines({ bottleneck }: SimulateOutcome): string[] {
   if (!bottleneck?.utilization) return [];
-  const { low, high } = bottleneck.utilization;
-  return [`bottleneck: ${bottleneck.resource}, ${percentSpan(low, high)} busy`];
+  const { utilization } = bottleneck;
+  const { low, high } = utilization;
+  // Locks are not measured, so a mostly idle resource may not be the limit.
+  return [
+    `${mayLimit({ utilization }) ? "bottleneck" : "busiest resource"}: ${bottleneck.resource}, ${percentSpan(low, high)} busy`,
+  ];
 }
 
 /** More nodes than this are told together. */

@@ -160,7 +160,7 @@ test("a saturated balancer is named without simulating", async () => {
     "balancer | rate=60000/s | serviceTime=10ms | workers=8 | --find servers=150:151 | --meet clientLatency.p99 <= 100 ms",
   );
   assert.equal(found.answer, null);
-  assert.match(said(found), /demand on the CPU of node 0 \(dispatcher\) is 120% of its capacity/);
+  assert.match(said(found), /demand on the CPU of node 0 \(dispatcher\) is at least 120% of its capacity/);
   assert.deepEqual(new Set(found.tried.map(({ operations }) => operations)), new Set([0]));
 });
 
@@ -185,7 +185,7 @@ thorough("an overloaded consumer is not enough", async () => {
     "log | --find consumers=1:6 | --meet untilConsumed.p99 <= 2 s | partitions=12 | keys=10000 | nodes=9 | work=0.4ms | rate=3000/s",
   );
   assert.deepEqual(found.answer, { consumers: 2 });
-  assert.match(said(found), /demand on the busiest consumer is 120% of its capacity/);
+  assert.match(said(found), /demand on the busiest consumer is at least 120% of its capacity/);
 });
 
 thorough("the printed interval is the one that decided", async () => {

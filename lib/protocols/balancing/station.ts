@@ -213,13 +213,15 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     readResponseTime: {
       dimension: "time",
       title: "response time of reads",
-      meaning: "mean time of a read at the station, waiting included",
+      meaning:
+        "mean time of a read in the station's queue and service; it excludes the wait for a paused node or its CPU",
       of: perOther("readSeconds", "reads"),
     },
     writeResponseTime: {
       dimension: "time",
       title: "response time of writes",
-      meaning: "mean time of a write at the station, waiting included",
+      meaning:
+        "mean time of a write in the station's queue and service; it excludes the wait for a paused node or its CPU",
       of: perOther("writeSeconds", "writes"),
     },
     busyServers: {

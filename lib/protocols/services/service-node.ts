@@ -24,7 +24,17 @@ const [WAITING, WORK, POOL, RETRIES, NETWORK] = KINDS.keys();
 /** The ticket of a request that a client has sent. */
 export const OF_CLIENT = -1;
 
-const COUNTS = { asked: 0, answered: 0, failed: 0, refused: 0, expired: 0, hits: 0, misses: 0 };
+const COUNTS = {
+  asked: 0,
+  messages: 0,
+  lostMessages: 0,
+  answered: 0,
+  failed: 0,
+  refused: 0,
+  expired: 0,
+  hits: 0,
+  misses: 0,
+};
 
 export class ServiceNode {
   readonly service: Service;
@@ -109,6 +119,7 @@ export class ServiceNode {
   ): void {
     const now = context.localTime();
     this.counts.asked++;
+    if (ticket === NO_ANSWER && !isPassedOn) this.counts.messages++;
     const deadline = patience < 0 ? Number.POSITIVE_INFINITY : now + patience;
     const task = new Task(caller, ticket, now, deadline, operation, site);
     if (this.door !== null) {
@@ -278,7 +289,10 @@ export class ServiceNode {
 
   private send(task: Task, isOk: boolean, context: ServicesContext): void {
     const { operation, ticket } = task;
-    if (ticket === NO_ANSWER) return;
+    if (ticket === NO_ANSWER) {
+      if (!isOk) this.counts.lostMessages++;
+      return;
+    }
     const spent = isOk ? task.spent(this.index, context.localTime()) : null;
     if (ticket !== OF_CLIENT) {
       context.send(task.caller, { kind: "returned", ticket, spent });

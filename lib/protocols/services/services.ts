@@ -273,6 +273,13 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
       },
       of: partOf("late", "attempts"),
     },
+    lostMessageShare: {
+      dimension: "one",
+      title: "queued messages lost",
+      meaning: "fraction of the messages from queue steps that their service rejected or failed to process",
+      isLoss: true,
+      of: partOf("lostMessages", "messages"),
+    },
     cacheHitShare: {
       ...{ dimension: "one", title: "cache hits", meaning: "share of the requests that a cache answered" },
       of: (nodes) => sum(nodes, "hits") / (sum(nodes, "hits") + sum(nodes, "misses")),

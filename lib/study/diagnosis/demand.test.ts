@@ -130,7 +130,10 @@ test("a study reports it, and no latency", async () => {
   const [{ state, reason, measures }] = result.rows;
   assert.deepEqual(
     [state, reason],
-    ["unstable", "demand on the server pool is 100% of its capacity, so the backlog grows without bound"],
+    [
+      "unstable",
+      "demand on the server pool is at least 100% of its capacity, so the backlog grows without bound",
+    ],
   );
   assert.equal(measures.clientLatency, null);
 });
@@ -146,5 +149,5 @@ test("a thousand times more than can be served is known without a run", async ()
     progress: false,
   });
   assert.deepEqual([rows[0].state, rows[0].replications], ["unstable", 0]);
-  assert.match(rows[0].reason ?? "", /is 1000000% of its capacity/);
+  assert.match(rows[0].reason ?? "", /is at least 1000000% of its capacity/);
 });

@@ -51,7 +51,7 @@ export function provenOverload(system: SystemSpec, workload: WorkloadSpec, durin
 }
 
 export const overloadText = ({ resource, utilization }: Demand): string =>
-  `demand on the ${resource} is ${percent(utilization)} of its capacity, so the backlog grows without bound`;
+  `demand on the ${resource} is at least ${percent(utilization)} of its capacity, so the backlog grows without bound`;
 
 /** Returns the resource that is so overloaded that a run would measure nothing, or null. */
 export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | null {

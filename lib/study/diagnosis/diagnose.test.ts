@@ -110,7 +110,7 @@ test("an overload without a saturated resource is blamed on the protocol", async
     workload.poisson(3000),
   );
   assert.equal(state, "unstable");
-  assert.match(reason ?? "", /so the limit lies in the protocol/);
+  assert.match(reason ?? "", /so the limit probably lies in the protocol/);
 });
 
 const SLOW = services({ api: { workers: 2000, steps: [{ work: "1 s" }] } });

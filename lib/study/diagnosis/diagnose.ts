@@ -19,10 +19,10 @@ import {
   backlogText,
   causeText,
   grows,
-  isBusy,
   isOverloaded,
   isSaturated,
   type MeasuredResource,
+  mayLimit,
   measuredResources,
   neverRests,
   rootCause,
@@ -96,7 +96,7 @@ export function diagnose(runs: Runs, limit: string | null = null): Diagnosis {
   const cause = busiest && rootCause(busiest, resources);
   // An overload beside idle resources has a cause that the runs do not measure.
   const isKnown =
-    cause !== undefined && (steadiness.state !== "unstable" || proven !== null || isBusy(cause));
+    cause !== undefined && (steadiness.state !== "unstable" || proven !== null || mayLimit(cause));
   const measured = isKnown
     ? { resource: cause.resource, utilization: cause.utilization, demand: null }
     : null;
@@ -201,10 +201,12 @@ function metricState(
   return resources.some(isSaturated) || !runs.canLengthen ? overload(growth) : unsettled(growth);
 }
 
+const losesWork = (runs: Runs): boolean => metrics.lostWorkWarnings(runs).length > 0;
+
 /** A clear overload is reported elsewhere, and a resource that drops requests has a backlog that cannot grow. */
 function nearCapacity(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
   const { requests, answers } = countRequests(runs.replications);
-  if (requests - answers > NOTABLE_LOSS * requests) return null;
+  if (requests - answers > NOTABLE_LOSS * requests || losesWork(runs)) return null;
   const found = undecidedResource(
     runs,
     resources.filter((one) => !isOverloaded(one, runs.level)),
@@ -224,7 +226,10 @@ const isCapped = ({ system, workload }: Runs): boolean =>
 function tooShort(runs: Runs, resources: readonly MeasuredResource[]): Steadiness | null {
   const { requests, answers } = countRequests(runs.replications);
   // Under random arrivals, a worker that never rests has a growing backlog unless something drops requests.
-  const mustRest = ["poisson", "on-off"].includes(runs.workload.arrivals.process) && answers === requests;
+  const mustRest =
+    ["poisson", "on-off"].includes(runs.workload.arrivals.process) &&
+    answers === requests &&
+    !losesWork(runs);
   const filling = resources.find(
     (one) =>
       !isOverloaded(one, runs.level) &&

@@ -24,6 +24,7 @@ export interface MeasuredResource {
 const SATURATED = 0.98;
 /** Below this utilization, fluctuations cannot make a resource the cause of an overload. */
 const BUSY = 0.9;
+const HALF_BUSY = 0.5;
 /** Difference in utilization below which two resources count as equally busy. */
 const TIE = 0.05;
 /** Least utilization of a resource that may be full. Short runs give wide intervals, and polling leaves small gaps. */
@@ -78,8 +79,9 @@ export function rootCause(
     .reduce((root, one) => (one.layers < root.layers ? one : root), resource);
 }
 
-/** Whether a resource is busy enough to explain an overload. */
-export const isBusy = ({ utilization }: MeasuredResource): boolean => utilization.mean >= BUSY;
+/** Whether a resource is busy enough to limit a protocol that leaves it idle between rounds. */
+export const mayLimit = ({ utilization }: Pick<MeasuredResource, "utilization">): boolean =>
+  utilization.mean >= HALF_BUSY;
 
 export const isSaturated = ({ utilization }: MeasuredResource): boolean => utilization.mean >= SATURATED;
 
@@ -130,6 +132,7 @@ export function causeText(busiest: MeasuredResource | undefined): string {
   if (busiest === undefined) return "";
   const { resource, utilization } = busiest;
   const busy = `the ${resource}, ${percent(utilization.mean)} busy`;
-  if (isBusy(busiest)) return `; the bottleneck is ${busy}`;
-  return `; the busiest resource is ${busy}, so the limit lies in the protocol, such as a lock or a window`;
+  if (utilization.mean >= BUSY) return `; the bottleneck is ${busy}`;
+  if (mayLimit(busiest)) return `; the busiest resource is ${busy}`;
+  return `; the busiest resource is ${busy}, so the limit probably lies in the protocol, such as a lock or a window`;
 }

@@ -134,6 +134,8 @@ export function doubtText({ sought, confidence }: Facts, deciding: readonly Tria
       const start = `${shortText(sought, value)} ${does} the target${whileText(trial)}`;
       if (state === "unsettled" || state === "limit")
         return `${start} in runs that never reached a steady state, so the verdict is uncertain.`;
+      if (trial.warnings.some(({ kind }) => kind === "short-run"))
+        return `${start} in runs that were too short, so the verdict is uncertain.`;
       const how = isWhole
         ? " so narrowly that the simulation cannot be sure"
         : ", but the rare slow services, writes, or faults that matter hardly occurred";

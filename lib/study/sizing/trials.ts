@@ -184,11 +184,12 @@ async function measure(plan: PointPlan, settings: RunSettings, context: TrialCon
     },
     looked: () => {},
     isSettled(soFar, hasSeenRare) {
-      const { state, isImproving = false } = soFar.diagnosis;
+      const { state, isImproving = false, isAtCapacity } = soFar.diagnosis;
       if (failureOf(soFar.diagnosis) !== null && state !== "unsettled") return true;
       const { isMet, doubt } = combined(judgeAll(soFar));
-      // Runs that are too short look better than the steady state, unless they are still improving.
-      if (state === "unsettled" && (isMet || isImproving) && soFar.canLengthen) return false;
+      // Short runs look better than the steady state, unless they are still draining a backlog, such as that of a crash.
+      const mayRecover = isImproving || (isAtCapacity && plan.warmUpUntil !== undefined);
+      if (state === "unsettled" && (isMet || mayRecover) && soFar.canLengthen) return false;
       // Rare events that are still to come cannot repair a missed target.
       isWhole = hasSeenRare || !isMet;
       return isWhole && doubt < error / MOST_LOOKS;
@@ -205,7 +206,9 @@ function summaryOf(
   const { state, bottleneck, warnings, isImproving = false } = diagnosis;
   const failure = failureOf(diagnosis);
   const { isMet, doubt } = failure === null ? combined(judgements) : { isMet: false, doubt: 0 };
-  const isUnsure = !isWhole || state === "limit" || (state === "unsettled" && (isMet || isImproving));
+  const isShort = hasMeans(state) && warnings.some(({ kind }) => kind === "short-run");
+  const isUnsure =
+    !isWhole || isShort || state === "limit" || (state === "unsettled" && (isMet || isImproving));
   const average = (name: string): number => {
     const values = replications.map(({ own }) => own[name] ?? Number.NaN).filter(Number.isFinite);
     return values.length === 0 ? Number.NaN : Moments.of(values).mean;

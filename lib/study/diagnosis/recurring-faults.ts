@@ -1,0 +1,61 @@
+/** Detects runs that contain a recurring fault more or less often than the long run does. */
+import { changes } from "../../core/features.ts";
+import { formatQuantity } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
+import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
+import { momentsAmong } from "../estimation/measures.ts";
+import { type FaultCycle, faultCycles, secondsFor } from "../fault-cycles.ts";
+import { LEAST_STEADY } from "../options.ts";
+import { percent, type Runs } from "./state.ts";
+
+/** Relative error in the time under a scheduled fault that deserves a warning. */
+const NOTABLE = 0.15;
+/** Random faults that all runs together must be expected to contain. */
+const LEAST_FAULTS = 10;
+
+const timeText = (seconds: number): string => formatQuantity(seconds, "time", 2);
+const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
+
+export function unrepresentedFaults(runs: Runs): Warning[] {
+  const { system, workload, measures, operations, replications } = runs;
+  const loads = replications.flatMap(({ load }) => load ?? []);
+  if (loads.length === 0 || operations < LEAST_STEADY || changes(workload)) return [];
+  if (momentsAmong(measures).length > 0) return [];
+  const seconds = sum(loads.map(({ from, to }) => to - from)) / loads.length;
+  return faultCycles(system).flatMap((cycle): Warning[] => {
+    const cause =
+      cycle.first === null ? tooRare(cycle, seconds, loads.length) : misweighted(cycle, cycle.first, loads);
+    if (cause === null) return [];
+    const needed = Number(((secondsFor(cycle) * operations) / seconds).toPrecision(2));
+    const advice = `measure ${cycle.first === null ? "at least" : "a multiple of"} ${needed} operations`;
+    return [
+      { kind: "short-run", message: `${cause}, so the results do not hold in the long run; ${advice}` },
+    ];
+  });
+}
+
+function tooRare(cycle: FaultCycle, seconds: number, runs: number): string | null {
+  const { name, period, lasts, sources, isMemoryless } = cycle;
+  const isEnough = isMemoryless
+    ? seconds >= 5 * lasts && (runs * seconds * sources) / period >= LEAST_FAULTS
+    : seconds >= secondsFor(cycle) / 2;
+  if (isEnough) return null;
+  return `each run measures ${timeText(seconds)}, but the ${name} fault recurs about every ${timeText(period)} and lasts about ${timeText(lasts)}`;
+}
+
+function misweighted(
+  { name, period, lasts }: FaultCycle,
+  first: number,
+  loads: readonly LoadProfile[],
+): string | null {
+  const faultyUntil = (time: number): number => {
+    const since = Math.max(0, time - first);
+    return Math.floor(since / period) * lasts + Math.min(lasts, since % period);
+  };
+  const measured =
+    sum(loads.map(({ from, to }) => faultyUntil(to) - faultyUntil(from))) /
+    sum(loads.map(({ from, to }) => to - from));
+  const expected = lasts / period;
+  if (!(Math.abs(measured - expected) > NOTABLE * expected)) return null;
+  return `the ${name} fault covers ${percent(measured)} of the measured time instead of ${percent(expected)}`;
+}

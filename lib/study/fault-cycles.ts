@@ -1,0 +1,83 @@
+/** Faults that recur forever are part of the steady state, so a run must contain them in their long-run proportion. */
+import { meanOf } from "../core/distributions.ts";
+import type { FaultSpec } from "../core/fault-types.ts";
+import type { SystemSpec } from "../core/system.ts";
+import { isPermanent } from "./requests.ts";
+
+/** The timing of a recurring fault. Times are in seconds, and are means for a random fault. */
+export interface FaultCycle {
+  readonly name: string;
+  /** Time from one start to the next. */
+  readonly period: number;
+  readonly lasts: number;
+  /** Time of the first start. Null for a random fault. */
+  readonly first: number | null;
+  /** Number of nodes that fail independently. */
+  readonly sources: number;
+  /** True if the time to failure is exponential, so that a new node fails as often as an old one. */
+  readonly isMemoryless: boolean;
+}
+
+interface Lengths {
+  readonly warmUp: number;
+  readonly operations: number;
+}
+
+/** The longest default run for recurring faults, in requests. */
+const MOST_REQUESTS = 200_000;
+/** With this many periods in a run, an incomplete one hardly matters. */
+const MANY_PERIODS = 20;
+
+export function faultCycles({ faults = [], network }: SystemSpec): FaultCycle[] {
+  return faults.flatMap((fault) => cycleOf(fault, network.placement.length) ?? []);
+}
+
+function cycleOf(fault: FaultSpec, nodes: number): FaultCycle | null {
+  const { fault: name, when } = fault;
+  if (when.until !== null) return null;
+  if (when.times === "scheduled") {
+    const { every: period, lasts, at: first } = when;
+    if (period === null || lasts === null) return null;
+    return { name, period, lasts, first, sources: 1, isMemoryless: false };
+  }
+  const lasts = meanOf(when.mttr);
+  const sources = "node" in fault && fault.node === "each" ? (fault.nodes?.length ?? nodes) : 1;
+  const isMemoryless = when.mttf.distribution === "exponential";
+  return { name, period: meanOf(when.mttf) + lasts, lasts, first: null, sources, isMemoryless };
+}
+
+/** Seconds that a run must measure to represent a fault. A run starts with every node up, which must not matter. */
+export const secondsFor = ({ period, lasts, first, sources, isMemoryless }: FaultCycle): number =>
+  first !== null ? period : Math.max(10 * lasts, isMemoryless ? (2 * period) / sources : 3 * period);
+
+/**
+ * Lengthens runs so that they represent the recurring faults. Scheduled faults get a whole number of periods. Returns
+ * the given lengths if that would take too long; the diagnosis then warns.
+ *
+ * @param rate requests per second
+ */
+export function coveringFaults(lengths: Lengths, system: SystemSpec, rate: number): Lengths {
+  const cycles = faultCycles(system);
+  if (cycles.length === 0) return lengths;
+  // A longer warm-up would swallow faults that happen only once.
+  const allRecur = cycles.length === system.faults?.filter((fault) => !isPermanent(fault)).length;
+  const start = allRecur ? Math.max(...cycles.map(({ first, lasts }) => first ?? 2 * lasts)) : 0;
+  let warmUp = Math.max(lengths.warmUp, rate * start);
+  let operations = Math.max(lengths.operations, ...cycles.map((cycle) => rate * secondsFor(cycle)));
+  const [slowest] = cycles.filter(({ first }) => first !== null).sort((a, b) => b.period - a.period);
+  const period = rate * (slowest?.period ?? 0);
+  if (operations < MANY_PERIODS * period) {
+    operations = Math.ceil(operations / period) * period;
+    if (allRecur) warmUp = rate * quietTimeAfter(warmUp / rate, slowest);
+  }
+  return Math.max(warmUp, operations) <= MOST_REQUESTS ? { warmUp, operations } : lengths;
+}
+
+/**
+ * Returns the next time that lies three quarters of the way from the end of a scheduled fault to its next start. Runs
+ * are counted in requests, so their ends vary in time and would otherwise cut through the fault or its backlog.
+ */
+function quietTimeAfter(time: number, { first, period, lasts }: FaultCycle): number {
+  const quiet = (first ?? 0) - (period - lasts) / 4;
+  return quiet + Math.ceil((time - quiet) / period) * period;
+}
