@@ -49,7 +49,7 @@ export const stageTime = defineModel({
       tex: "L",
       arguments: ["one", "one", "one", "one", "one"],
       result: "one",
-      meaning: "mean end of the last task in task lengths: the latest of the slots, each a renewal process",
+      meaning: "mean time until the last slot finishes, in task lengths; each slot is a renewal process",
       compute: stageEnd,
     },
   },

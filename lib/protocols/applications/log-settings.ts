@@ -78,7 +78,7 @@ export const parameters = {
     choices: ["eager", "cooperative"],
     default: "eager",
     meaning:
-      "eager: each consumer stops until all have rejoined, up to one heartbeat interval and one poll; cooperative: only partitions that move stop",
+      "eager: every consumer stops until all have rejoined, which can take a heartbeat interval plus a poll; cooperative: only reassigned partitions pause",
     source: "Kafka, KIP-429",
   },
   heartbeatInterval: {

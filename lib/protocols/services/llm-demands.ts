@@ -3,7 +3,7 @@ import { meanOf } from "../../core/distributions.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import type { LlmSettings } from "./llm-serving.ts";
 
-/** Lengths this far below the memory are practically never truncated. */
+/** Requests are practically never truncated if their mean length is at most this fraction of the KV cache. */
 const FITS = 0.1;
 
 /**

@@ -138,8 +138,8 @@ export function doubtText({ sought, confidence }: Facts, deciding: readonly Tria
         return `${start} in runs that were too short, so the verdict is uncertain.`;
       const how = isWhole
         ? " so narrowly that the simulation cannot be sure"
-        : ", but the rare slow services, writes, or faults that matter hardly occurred";
-      return `${start}${how}; a larger effort decides it.`;
+        : ", but the runs had too few rare events, such as long service times, slow writes, or faults";
+      return `${start}${how}; a larger effort may decide it.`;
     });
 }
 
