@@ -1,5 +1,5 @@
 /** A consumer of the replicated log: it fetches batches, processes them poll by poll, and commits its offsets. */
-import { type Ctx, controllerOf, type LogNode, type Message, type Reader, recordsIn } from "./log-state.ts";
+import { type Ctx, controllerOf, type LogNode, type Message, type Reader } from "./log-state.ts";
 
 /** Handles the coordinator's list of the partitions that this consumer owns. */
 export function onShares(node: LogNode, message: Message<"shares">, ctx: Ctx): void {
@@ -86,12 +86,12 @@ export function onPolled(
   for (const [index, { batch }] of entries.entries()) {
     const more = batch.operations.length * recordsPerRequest;
     if (index > first && records + more > pollRecords) {
-      node.queue.push({ reader, end: from + index, entries: entries.slice(first, index) });
+      node.queue.push({ reader, end: from + index, entries: entries.slice(first, index), left: [] });
       [first, records] = [index, 0];
     }
     records += more;
   }
-  node.queue.push({ reader, end: reader.position, entries: entries.slice(first) });
+  node.queue.push({ reader, end: reader.position, entries: entries.slice(first), left: [] });
   if (wasIdle) work(node, ctx);
 }
 
@@ -105,17 +105,30 @@ function work(node: LogNode, ctx: Ctx): void {
     reader.isBuffering = false;
     poll(node, reader, false, ctx);
   }
-  ctx.work("worked", ctx.settings.work * recordsIn(entries, ctx.settings), entries);
+  queue[0].left = entries.flatMap(({ batch }) => batch.operations.map(({ id }) => id)).reverse();
+  workOnNext(queue[0], ctx);
 }
 
+/** Works on the records of the poll's next request. */
+function workOnNext({ entries, left }: LogNode["queue"][number], ctx: Ctx): void {
+  const { work, recordsPerRequest } = ctx.settings;
+  ctx.work("worked", left.length === 0 ? 0 : work * recordsPerRequest, entries);
+}
+
+/** Finishes the records of one request, and the poll if they were its last. */
 export function worked(node: LogNode, ctx: Ctx): void {
-  const job = node.queue.shift();
+  const [job] = node.queue;
   if (job === undefined) return;
+  for (const id of job.left.splice(ctx.settings.work > 0 ? -1 : 0)) ctx.ended?.("untilConsumed", id);
+  if (job.left.length > 0) {
+    workOnNext(job, ctx);
+    return;
+  }
+  node.queue.shift();
   for (const { batch } of job.entries) {
     const records = batch.operations.length * ctx.settings.recordsPerRequest;
     node.counts.consumed += records;
     if (!node.audit.consumed(batch)) node.counts.repeated += records;
-    for (const { id } of batch.operations) ctx.ended?.("untilConsumed", id);
   }
   job.reader.done = job.end;
   if (node.deferredShares !== null) applyShares(node, node.deferredShares, ctx);

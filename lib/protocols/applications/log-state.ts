@@ -252,7 +252,13 @@ export interface LogNode {
   readonly outboxes: Outbox[];
   readonly readers: Map<number, Reader>;
   /** Buffered polls, each with the offset at which it ends. The first is being processed. */
-  readonly queue: { readonly reader: Reader; readonly end: number; readonly entries: readonly Entry[] }[];
+  readonly queue: {
+    readonly reader: Reader;
+    readonly end: number;
+    readonly entries: readonly Entry[];
+    /** Ids of the requests that the running poll has yet to work on, the next one last. */
+    left: number[];
+  }[];
   sharesSerial: number;
   /** A rebalance that waits for the end of the current poll. */
   deferredShares: Message<"shares"> | null;

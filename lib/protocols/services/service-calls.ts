@@ -1,9 +1,11 @@
 /** The outgoing calls of one server: connection pools, timeouts, deadlines, retries, and hedges. */
+
 import type { ServiceCall } from "../../core/service-graph.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import { Pauses } from "../balancing/pauses.ts";
 import { CircuitBreaker } from "./circuit-breaker.ts";
+import { NO_ANSWER } from "./message-ledger.ts";
 import { type Callee, ServerPicker } from "./server-picker.ts";
 import type { ServicesContext } from "./services.ts";
 import type { Spent, Task } from "./task.ts";
@@ -83,9 +85,6 @@ function changeOpen(site: Site, change: number, now: number): void {
   site.since = now;
   site.open += change;
 }
-
-/** The ticket of a message that needs no reply. */
-export const NO_ANSWER = -2;
 
 export const CALL_COUNTS = { calls: 0, attempts: 0, gaveUp: 0, late: 0, brokenOff: 0 };
 

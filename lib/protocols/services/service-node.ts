@@ -12,7 +12,8 @@ import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import type { Part } from "../parts/part.ts";
 import { KeyCache } from "./key-cache.ts";
-import { type CallUnderWay, NO_ANSWER, ServiceCalls } from "./service-calls.ts";
+import { MessageLedger, NO_ANSWER } from "./message-ledger.ts";
+import { type CallUnderWay, ServiceCalls } from "./service-calls.ts";
 import { callDepth } from "./service-demands.ts";
 import type { CallMessage, ServicesContext } from "./services.ts";
 import { StoreDoor } from "./store-door.ts";
@@ -24,17 +25,7 @@ const [WAITING, WORK, POOL, RETRIES, NETWORK] = KINDS.keys();
 /** The ticket of a request that a client has sent. */
 export const OF_CLIENT = -1;
 
-const COUNTS = {
-  asked: 0,
-  messages: 0,
-  lostMessages: 0,
-  answered: 0,
-  failed: 0,
-  refused: 0,
-  expired: 0,
-  hits: 0,
-  misses: 0,
-};
+const COUNTS = { asked: 0, answered: 0, failed: 0, refused: 0, expired: 0, hits: 0, misses: 0 };
 
 export class ServiceNode {
   readonly service: Service;
@@ -47,6 +38,8 @@ export class ServiceNode {
   readonly calls: ServiceCalls;
   /** Seconds by service and kind of all requests that the clients' side has answered. */
   readonly spent: number[];
+  /** Shared by all nodes of a run. Absent if the driver has no oracle. */
+  readonly ledger: MessageLedger | undefined;
   readonly queue = new Fifo<Task>();
   /** Requests that hold a worker. */
   taken = 0;
@@ -65,6 +58,9 @@ export class ServiceNode {
     context: ServicesContext,
     parts: readonly Part[] = [],
   ) {
+    const { oracle } = context;
+    this.ledger = oracle?.shared(() => new MessageLedger(oracle));
+    this.ledger?.boot(context.self);
     this.parts = parts;
     this.door = parts.length === 0 ? null : new StoreDoor(parts[0], services);
     this.services = services;
@@ -119,7 +115,7 @@ export class ServiceNode {
   ): void {
     const now = context.localTime();
     this.counts.asked++;
-    if (ticket === NO_ANSWER && !isPassedOn) this.counts.messages++;
+    if (ticket === NO_ANSWER) this.ledger?.arrive(context.self);
     const deadline = patience < 0 ? Number.POSITIVE_INFINITY : now + patience;
     const task = new Task(caller, ticket, now, deadline, operation, site);
     if (this.door !== null) {
@@ -141,6 +137,7 @@ export class ServiceNode {
 
   /** Another node of the store answers: it gets the call as it came. */
   passOn({ caller, ticket, operation, site, deadline }: Task, to: NodeId, context: ServicesContext): void {
+    if (ticket === NO_ANSWER) this.ledger?.leave(context.self, false);
     const left = deadline - context.localTime();
     const patience = left < Number.POSITIVE_INFINITY ? Math.max(0, left) : -1;
     context.send(to, { kind: "passedOn", caller, call: { ticket, operation, site, patience } });
@@ -236,7 +233,10 @@ export class ServiceNode {
       return true;
     }
     if (step.kind === "queue") {
-      for (const call of step.calls) this.calls.leave(task, call, context);
+      for (const call of step.calls) {
+        this.ledger?.send();
+        this.calls.leave(task, call, context);
+      }
       return false;
     }
     if (step.kind === "calls") {
@@ -290,7 +290,7 @@ export class ServiceNode {
   private send(task: Task, isOk: boolean, context: ServicesContext): void {
     const { operation, ticket } = task;
     if (ticket === NO_ANSWER) {
-      if (!isOk) this.counts.lostMessages++;
+      this.ledger?.leave(context.self, isOk);
       return;
     }
     const spent = isOk ? task.spent(this.index, context.localTime()) : null;

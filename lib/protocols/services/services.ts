@@ -231,7 +231,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     `${service.name}, ${taken} in hand, ${queue.length} waiting, ${calls.length} calls under way`,
   counts: (node, at) =>
     node.service === CLIENTS
-      ? byKind(node.spent)
+      ? { ...byKind(node.spent), ...node.ledger?.counts() }
       : {
           ...node.counts,
           ...node.calls.counts,
@@ -276,7 +276,8 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     lostMessageShare: {
       dimension: "one",
       title: "queued messages lost",
-      meaning: "fraction of the messages from queue steps that their service rejected or failed to process",
+      meaning:
+        "fraction of the messages from queue steps that were rejected, failed, or were lost in a crash or on the network",
       isLoss: true,
       of: partOf("lostMessages", "messages"),
     },

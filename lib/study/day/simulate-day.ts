@@ -10,6 +10,7 @@ import { randomStreams } from "../../core/random.ts";
 import type { Warning } from "../../core/warning.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
+import { lostWorkOf } from "../diagnosis/metrics.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
 import { runJob } from "../job.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
@@ -167,6 +168,7 @@ function resultOf(
       ...capacityWarnings(pieces, day, bottleneck),
       ...backlogWarnings(runs, day.length),
       ...lossWarnings(estimator.day, byPiece, pieceLength),
+      ...lostWorkOf(system, (name) => measures[name]?.mean ?? 0),
       ...cutWarnings(runs, pieceLength),
       ...(missesExpiry ? [expiryWarning(expiry, lead)] : []),
       ...idle,

@@ -1,5 +1,6 @@
 /** Checks the metrics that a protocol observes itself, such as consumer lag, for growth and for unfinished work. */
 import { hasClients } from "../../core/no-clients.ts";
+import type { SystemSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -12,12 +13,14 @@ import { percent, type Runs, type Steadiness, unsettled } from "./state.ts";
 
 /** Rise from the second to the last quarter that indicates overload. Linear growth gives at least 0.36. */
 const OVERLOAD_RISE = 0.2;
+/** Unfinished measurements in each run that can indicate a growing backlog even if none has finished. */
+const MANY_PENDING = 100;
 /** A mean above this fraction of the run's duration is biased, because the longest values never finish. */
 const LONG_VALUE = 0.2;
 /** Fraction of unfinished measurements, beyond those normally in progress, that deserves a warning. */
 const NOTABLE = 0.01;
 
-const metricsOf = ({ system }: Runs): [string, OwnMeasure][] =>
+const metricsOf = ({ system }: Pick<Runs, "system">): [string, OwnMeasure][] =>
   Object.entries(protocolNamed(system.protocol).measures ?? {});
 
 const observedOf = (runs: Runs): [string, OwnMeasure][] =>
@@ -26,8 +29,11 @@ const observedOf = (runs: Runs): [string, OwnMeasure][] =>
 const isAsked = ({ measures }: Runs, name: string): boolean =>
   measures.some(({ measure }) => measure === name);
 
-const average = ({ replications }: Runs, of: (run: Replication) => number): number =>
-  Moments.of(replications.map(of)).mean;
+/** Averages over the runs that have a value. NaN if none has. */
+function average({ replications }: Runs, of: (run: Replication) => number): number {
+  const values = replications.map(of).filter(Number.isFinite);
+  return values.length === 0 ? Number.NaN : Moments.of(values).mean;
+}
 
 /** Means of the four quarters of a metric in each run. Null if a run has too few values. */
 function quartersOf({ replications }: Runs, name: string): (readonly number[])[] | null {
@@ -43,9 +49,13 @@ function quartersOf({ replications }: Runs, name: string): (readonly number[])[]
 export function growingMetric(runs: Runs, isSaturated = false): string | null {
   for (const [name, { title, dimension }] of observedOf(runs)) {
     const quarters = quartersOf(runs, name);
-    if (quarters === null) continue;
-    const values = quarters.map(([, second, third, last]) => [second, third, last] as const);
     const open = runs.replications.flatMap(({ load }) => (load?.open[name] ? [load.open[name]] : []));
+    if (quarters === null) {
+      const isMany = open.every(([, , end]) => end >= MANY_PENDING);
+      if (isMany && grows(open, runs.level)) return `ever more measurements of the ${title} are unfinished`;
+      continue;
+    }
+    const values = quarters.map(([, second, third, last]) => [second, third, last] as const);
     // Timed measurements must pile up too. A metric that reports its values directly has none pending.
     const pilesUp = open.every(([, , end]) => end === 0) || grows(open, runs.level, 0);
     const rise = replicationInterval(
@@ -120,9 +130,13 @@ export function unfinishedWarnings(runs: Runs, isSteady: boolean): Warning[] {
 }
 
 /** Warns of work that was lost after clients saw it succeed. */
-export function lostWorkWarnings(runs: Runs): Warning[] {
-  return metricsOf(runs).flatMap(([name, { isLoss, title, dimension, of }]): Warning[] => {
-    const mean = isLoss ? average(runs, (run) => run.own[name] || 0) : 0;
+export const lostWorkWarnings = (runs: Runs): Warning[] =>
+  lostWorkOf(runs.system, (name) => average(runs, (run) => run.own[name] || 0));
+
+/** @param meanOf returns the mean of a metric per run */
+export function lostWorkOf(system: SystemSpec, meanOf: (name: string) => number): Warning[] {
+  return metricsOf({ system }).flatMap(([name, { isLoss, title, dimension, of }]): Warning[] => {
+    const mean = isLoss ? meanOf(name) : 0;
     if (!(mean > 0)) return [];
     const amount =
       "isShare" in of && of.isShare ? percent(mean) : `${formatQuantity(mean, dimension)} per run`;

@@ -1,0 +1,59 @@
+/** Counts the messages of `queue` steps that will never be processed. It serves only the metric `lostMessageShare`. */
+import type { NodeId } from "../../core/system.ts";
+import type { Oracle } from "../../simulation/oracle.ts";
+
+/** The ticket of a message that gets no reply. */
+export const NO_ANSWER = -2;
+
+interface Traveling {
+  readonly kind: string;
+  readonly ticket?: number;
+  readonly call?: { readonly ticket: number };
+}
+
+export class MessageLedger {
+  private sent = 0;
+  private processed = 0;
+  private lost = 0;
+  /** Messages that wait or run at each server. */
+  private readonly held = new Map<NodeId, number>();
+  private readonly oracle: Oracle;
+
+  constructor(oracle: Oracle) {
+    this.oracle = oracle;
+  }
+
+  send(): void {
+    this.sent++;
+  }
+
+  /** Records that a server starts empty. */
+  boot(node: NodeId): void {
+    this.held.delete(node);
+  }
+
+  arrive(node: NodeId): void {
+    this.held.set(node, (this.held.get(node) ?? 0) + 1);
+  }
+
+  /** Records that a message leaves a server, because it was processed, rejected, or forwarded. */
+  leave(node: NodeId, isProcessed: boolean): void {
+    this.held.set(node, (this.held.get(node) ?? 0) - 1);
+    if (isProcessed) this.processed++;
+  }
+
+  /** A message is lost if it was not processed, and is neither in flight nor at a live server. */
+  counts(): { readonly messages: number; readonly lostMessages: number } {
+    const { oracle, sent } = this;
+    if (sent > 0) {
+      const isQueued = ({ kind, ticket, call }: Traveling): boolean =>
+        (kind === "call" && ticket === NO_ANSWER) || (kind === "passedOn" && call?.ticket === NO_ANSWER);
+      let pending = oracle.inFlight().filter(isQueued).length;
+      for (const [node, held] of this.held)
+        if (["running", "paused"].includes(oracle.status(node))) pending += held;
+      // A duplicated message is processed twice, which must not make up for a lost one.
+      this.lost = Math.max(this.lost, sent - this.processed - pending);
+    }
+    return { messages: sent, lostMessages: this.lost };
+  }
+}
