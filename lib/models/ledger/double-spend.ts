@@ -67,6 +67,8 @@ export const doubleSpend = defineModel({
   fromSystem({ protocol, settings }) {
     if (protocol !== "proof-of-work")
       throw new DomainError(`doubleSpend: protocol must be proof-of-work, got ${show(protocol)}`);
+    if (settings.attack !== "double-spend")
+      throw new DomainError(`doubleSpend: attack must be double-spend, got ${show(settings.attack)}`);
     return {
       attackerShare: Number(settings.attackerShare),
       confirmations: Number(settings.confirmations),

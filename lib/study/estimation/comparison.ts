@@ -192,7 +192,7 @@ export function predict(
     const inputs = inputsOf(spec, plan);
     const answer = model.evaluate(inputs as never);
     const unread = ignoredSettings(system, workload, (watched) =>
-      inputsOf(spec, { ...plan, system: watched }),
+      model.evaluate(inputsOf(spec, { ...plan, system: watched }) as never),
     );
     const known =
       unread.length === 0 || hasOwnInputs(spec, plan) ? nothing : { ...nothing, ignoredSettings: unread };

@@ -6,14 +6,14 @@ import { changedSettings, idleSettings } from "../../protocols/idle-settings.ts"
 const FEATURE_SETTINGS = ["headerBytes", "batchMax", "batchDelay", "pipeline", "heartbeatInterval"];
 
 /**
- * Lists the changed settings that affect the simulation but cannot affect a model's inputs.
+ * Lists the changed settings that affect the simulation but that a model never reads.
  *
- * @param readInputs reads the model's inputs from a system
+ * @param evaluate evaluates the model for a system
  */
 export function ignoredSettings(
   system: SystemSpec,
   workload: WorkloadSpec,
-  readInputs: (system: SystemSpec) => unknown,
+  evaluate: (system: SystemSpec) => unknown,
 ): string[] {
   const unread = new Set(changedSettings(system).filter((name) => !FEATURE_SETTINGS.includes(name)));
   if (unread.size === 0) return [];
@@ -23,7 +23,7 @@ export function ignoredSettings(
       return Reflect.get(target, name);
     },
   });
-  readInputs({ ...system, settings });
+  evaluate({ ...system, settings });
   for (const { name, isExact } of idleSettings(system, workload)) if (isExact) unread.delete(name);
   return [...unread];
 }
