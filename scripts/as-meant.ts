@@ -4,7 +4,7 @@
  */
 import type { Command } from "commander";
 import { nearest, UsageError } from "../lib/core/errors.ts";
-import { SHARED_KEYS } from "./commands/simulate-settings.ts";
+import { SHARED_KEYS } from "../lib/scenario/names.ts";
 
 /** Options after which a command takes its settings as `key=value`. */
 const FOR_SETTINGS = ["--set", "--parameter"];

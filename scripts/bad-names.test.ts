@@ -20,8 +20,8 @@ import {
 } from "../lib/index.ts";
 import { modelIndex } from "../lib/models/index.ts";
 import { protocolIndex } from "../lib/protocols/index.ts";
+import { SHARED_KEYS } from "../lib/scenario/names.ts";
 import { type Case, group, load, model, refused, seedRule, set, simulate } from "./bad-input.fixture.ts";
-import { SHARED_KEYS } from "./commands/simulate-settings.ts";
 
 const WRITE = { id: 0, client: 1, kind: "write", key: 3, value: 7, invoked: 0, completed: 1, outcome: "ok" };
 const raftKeys = Object.keys(protocolNamed("raft").parameters);

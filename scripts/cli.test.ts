@@ -6,10 +6,10 @@ import { dirname, join, relative, resolve } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { protocolIndex } from "../lib/protocols/index.ts";
+import { SHARED_KEYS } from "../lib/scenario/names.ts";
 import { runCli } from "./cli.ts";
 import { endOf, startCommand, writeStudy } from "./command.fixture.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
-import { SHARED_KEYS } from "./commands/simulate-settings.ts";
 import { holdJson } from "./json-shapes.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab cli ä "));
@@ -98,7 +98,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "scripts/commands/json-shapes.ts",
     "scripts/commands/shared-options.ts",
     "scripts/commands/simulate-commands.ts",
-    "scripts/commands/simulate-settings.ts",
+    "lib/scenario/names.ts",
     "scripts/commands/sweep-commands.ts",
     "scripts/commands/terminal.ts",
   ]);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readSimulateInput } from "../../scripts/commands/simulate-input.ts";
+import { readSimulateInput } from "../scenario/input.ts";
 import { drawFrom } from "../core/data-settings.ts";
 import { networks } from "../core/networks.ts";
 import { workload } from "../core/workloads.ts";

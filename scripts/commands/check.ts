@@ -10,6 +10,7 @@ import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed, mutantsOf } from "../../lib/protocols/mutants.ts";
 import { requireCalls } from "../../lib/protocols/require-calls.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import {
   fallen,
   type MutantRow,
@@ -22,7 +23,6 @@ import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { readSettings } from "./settings.ts";
 import { readOn, readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns } from "./text-table.ts";

@@ -2,6 +2,9 @@
 import { UsageError } from "../../lib/core/errors.ts";
 import { parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
+import { readSimulateInput } from "../../lib/scenario/input.ts";
+import { RUN_SETTINGS } from "../../lib/scenario/names.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import { boundedText } from "../../lib/study/day/day-answer.ts";
 import { clockText, countText } from "../../lib/study/day/day-warnings.ts";
 import { type DayAnswer, type DayPartAnswer, simulateDay } from "../../lib/study/day/simulate-day.ts";
@@ -9,11 +12,8 @@ import { columnUnit, headed } from "../../lib/study/results/result-table.ts";
 import { inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { readSettings } from "./settings.ts";
 import type { RunFlags } from "./shared-options.ts";
 import { readWorkers } from "./simulate.ts";
-import { readSimulateInput } from "./simulate-input.ts";
-import { RUN_SETTINGS } from "./simulate-settings.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, significant } from "./text-table.ts";
 

@@ -2,12 +2,12 @@
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { canonicalJson } from "../../lib/core/system.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { compareDesigns } from "../../lib/study/paired/designs.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
 import { readWorkers } from "./simulate.ts";
-import type { SimulateInput } from "./simulate-input.ts";
 import type { Terminal } from "./terminal.ts";
 import { readVaried, replaced, runOf } from "./varied-input.ts";
 

@@ -7,11 +7,12 @@ import { logspace, parseQuantity } from "../../lib/core/units.ts";
 import type { AnyModel, ModelInput, NumberInput } from "../../lib/formula/model.ts";
 import { measuredLatency } from "../../lib/input/latency-file.ts";
 import { modelNamed } from "../../lib/models/index.ts";
+import { isFile } from "../../lib/scenario/setting-reader.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { valueText } from "../../lib/scenario/value-text.ts";
 import { equationLines, limitLines } from "./models.ts";
-import { isFile } from "./setting-reader.ts";
-import { readSettings } from "./settings.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns, significant, valueText } from "./text-table.ts";
+import { columns, significant } from "./text-table.ts";
 
 /** More rows than this are for a study, not for a screen. */
 const MAX_ROWS = 100_000;

@@ -5,9 +5,9 @@ import { DataError, DomainError, UsageError } from "../../lib/core/errors.ts";
 import { readSheet } from "../../lib/input/json-sheet.ts";
 import { publishFile, readNotebook } from "../../lib/notebook/notebook-file.ts";
 import { injectParameters, type ParameterValue } from "../../lib/notebook/notebook-parameters.ts";
+import { readSettings, type Settings } from "../../lib/scenario/setting-texts.ts";
 import type { CellValue } from "../../lib/study/results/columns.ts";
 import { csvText } from "../../lib/study/results/table-files.ts";
-import { readSettings, type Settings } from "./settings.ts";
 import { columns } from "./text-table.ts";
 
 /** One row of the table: its parameters, and where it stands. */

@@ -7,8 +7,8 @@ import { readConfiguration } from "../../lib/products/configuration.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { fromProduct } from "../../lib/products/origin.ts";
 import { type Product, simulationSettings } from "../../lib/products/product.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import { type Listing, tell } from "./listing.ts";
-import { readSettings } from "./settings.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, paragraph } from "./text-table.ts";
 

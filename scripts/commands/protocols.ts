@@ -4,12 +4,13 @@ import { SI_UNIT } from "../../lib/core/units.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { conditionsOf } from "../../lib/protocols/conditions/index.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
+import { settingText } from "../../lib/scenario/value-text.ts";
 import { momentsOfProtocol } from "../../lib/simulation/moment-names.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
 import { type Listing, tell } from "./listing.ts";
 import { argumentOf, protocolArgument } from "./protocol-argument.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns, paragraph, settingText } from "./text-table.ts";
+import { columns, paragraph } from "./text-table.ts";
 
 /** Lists all protocols or those about a word, or tells everything about one. */
 export async function protocols(

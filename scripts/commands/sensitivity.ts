@@ -2,17 +2,17 @@
 import { refuseUnknown, show, UsageError } from "../../lib/core/errors.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
+import { SHARED_KEYS } from "../../lib/scenario/names.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import type { PointShape } from "../../lib/study/points.ts";
 import { dimensionOf, type UncertainRange } from "../../lib/study/sensitivity/ranges.ts";
 import { study } from "../../lib/study/study.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { readSettings } from "./settings.ts";
 import type { RunFlags } from "./shared-options.ts";
 import { readWorkers } from "./simulate.ts";
-import type { SimulateInput } from "./simulate-input.ts";
-import { SHARED_KEYS } from "./simulate-settings.ts";
 import type { Terminal } from "./terminal.ts";
 import { readVaried, replaced, runOf } from "./varied-input.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { distributionFrom } from "../../lib/core/distributions.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
-import { readSimulateInput, type SimulateInput } from "./simulate-input.ts";
+import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-settings-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

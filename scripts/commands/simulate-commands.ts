@@ -1,4 +1,6 @@
 /** The commands that answer one question about one system: how fast it is, and how many machines it needs. */
+
+import { settingsHelp } from "../../lib/scenario/names.ts";
 import type { DayFlags } from "./day.ts";
 import {
   type Add,
@@ -11,7 +13,6 @@ import {
   WORKERS_OPTION,
 } from "./shared-options.ts";
 import type { SimulateFlags } from "./simulate.ts";
-import { settingsHelp } from "./simulate-settings.ts";
 import type { SizeFlags } from "./size.ts";
 
 export function addSimulation(add: Add, choose: Choose): void {

@@ -4,6 +4,7 @@ import { UsageError } from "../../lib/core/errors.ts";
 import { hasClients } from "../../lib/core/no-clients.ts";
 import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
 import { replicationSeed } from "../../lib/runs/seeds.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { OK } from "../../lib/simulation/timed/history.ts";
 import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
 import { LatencyHistogram } from "../../lib/statistics/histogram.ts";
@@ -34,7 +35,6 @@ import {
 import type { StudyRow } from "../../lib/study/results/row.ts";
 import { study } from "../../lib/study/study.ts";
 import type { Progress } from "./progress.ts";
-import type { SimulateInput } from "./simulate-input.ts";
 
 /** A measure with its interval; SI units. */
 export interface ShownMeasure {

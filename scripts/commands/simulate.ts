@@ -2,23 +2,24 @@
 
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import type { SystemSpec } from "../../lib/core/system.ts";
 import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
 import { readPlace } from "../../lib/runs/place-name.ts";
+import { withoutIdleDefaults } from "../../lib/scenario/idle-defaults.ts";
+import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
 import { mayLimit } from "../../lib/study/diagnosis/resources.ts";
 import { warningSentences } from "../../lib/study/diagnosis/warning-text.ts";
 import { GENERAL_NAMES, isCountedShare } from "../../lib/study/estimation/measures.ts";
 import { isRequestLoss } from "../../lib/study/requests.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../lib/study/results/result-table.ts";
+import { billingSentence } from "../../lib/study/run-cost.ts";
 import { percentSpan } from "../../lib/study/span-text.ts";
-import { withoutIdleDefaults } from "./idle-defaults.ts";
 import { inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { withFewerRequests } from "./rare-requests.ts";
-import { readSimulateInput, type SimulateInput } from "./simulate-input.ts";
-import { billingOf } from "./simulate-prices.ts";
 import { runDecisions, runSteady, type ShownMeasure, type SimulateOutcome } from "./simulate-run.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, significant } from "./text-table.ts";
@@ -70,6 +71,11 @@ export function readWorkers(where: string, text: string | undefined): number | u
   if (text === undefined) return undefined;
   const rule = { dimension: "one", integer: true, min: 1, max: 256, meaning: "threads" } as const;
   return readParameter(where, "workers", text, rule, true) as number;
+}
+
+/** The sentence that says what was billed, or null for a system without prices. */
+function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): string | null {
+  return billingSentence(system, measures.find(({ name }) => name === "serversInUse")?.estimate.mean);
 }
 
 // ---- JSON ---------------------------------------------------------------------------------------------------------

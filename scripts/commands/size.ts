@@ -2,20 +2,20 @@
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
+import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import { namesIn } from "../../lib/scenario/names-in.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
 import type { PointShape, PointValue } from "../../lib/study/points.ts";
 import type { SizingAnswer } from "../../lib/study/sizing/answer.ts";
 import type { Range } from "../../lib/study/sizing/candidates.ts";
 import type { SizingOptions } from "../../lib/study/sizing/smallest.ts";
 import { study } from "../../lib/study/study.ts";
-import { namesIn } from "./names-in.ts";
 import { type InProtocolWords, inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { readSettings } from "./settings.ts";
 import type { RunFlags } from "./shared-options.ts";
 import { readWorkers } from "./simulate.ts";
-import { readSimulateInput, type SimulateInput } from "./simulate-input.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface SizeFlags extends RunFlags {

@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import { readSeed } from "../../lib/scenario/input.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
 import { readPart } from "../../lib/study/part.ts";
 import { journalOf, layParts } from "../../lib/study/results/parts-folder.ts";
@@ -10,7 +11,6 @@ import { checkOutputFolder } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { runStudy, type StudyRun } from "./run-study.ts";
 import { readOn, readWorkers } from "./simulate.ts";
-import { readSeed } from "./simulate-input.ts";
 import { SLURM, slurmRun, sweepOnSlurm } from "./sweep-on-slurm.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,8 +1,8 @@
 /** Systems of a command that simulates one protocol with several settings: what is shared, and what differs. */
 import { UsageError } from "../../lib/core/errors.ts";
+import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import { readSettings } from "./settings.ts";
-import { readSimulateInput, type SimulateInput } from "./simulate-input.ts";
 
 /** The shared settings with some of them replaced, as `key=value` texts. */
 export function replaced(shared: readonly string[], changes: readonly string[]): string[] {

@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
+import { settingText } from "../../lib/scenario/value-text.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import { settingText } from "../commands/text-table.ts";
 
 const INDEX = "lib/protocols/index.ts";
 const BUILDERS = "lib/protocols/builders.ts";

@@ -2,14 +2,9 @@
 import { type Parameter, valuesText } from "../../lib/core/parameters.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
+import { LOAD_SETTINGS, MACHINE_SETTINGS, RUN_SETTINGS, type SettingHelp } from "../../lib/scenario/names.ts";
+import { settingText } from "../../lib/scenario/value-text.ts";
 import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import {
-  LOAD_SETTINGS,
-  MACHINE_SETTINGS,
-  RUN_SETTINGS,
-  type SettingHelp,
-} from "../commands/simulate-settings.ts";
-import { settingText } from "../commands/text-table.ts";
 import { code, plain, table } from "./markdown.ts";
 
 /** Every protocol in a line, with a link to its settings. */

@@ -38,6 +38,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
     ],
     ...["runs", "input", "campaign"],
   ],
+  scenario: ["core", "simulation", "protocols", "products", "input", "study"],
   evidence: ["core", "simulation", "protocols", "products", "models", "statistics", "runs", "input", "study"],
   notebook: ["core", "formula", "runs", "input", "study", "charts"],
   lab: [

@@ -8,12 +8,12 @@ import type { Command } from "commander";
 import type { Parameter } from "../../lib/core/parameters.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
+import { KINDS, TIMES } from "../../lib/scenario/fault-text.ts";
+import { defaultOf, SHARED_KEYS } from "../../lib/scenario/names.ts";
 import { usualOf } from "../../lib/simulation/usual-settings.ts";
 import { buildProgram, runCli } from "../cli.ts";
-import { KINDS, TIMES } from "../commands/fault-text.ts";
 import { JSON_SHAPES, readShape, type Shape } from "../commands/json-shapes.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
-import { defaultOf, SHARED_KEYS } from "../commands/simulate-settings.ts";
 
 const withDefault = (value: unknown): string =>
   value === undefined || (Array.isArray(value) && value.length === 0) ? "" : `, default ${String(value)}`;

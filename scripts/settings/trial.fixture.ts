@@ -4,9 +4,9 @@ import { DomainError, LimitError, UsageError } from "../../lib/core/errors.ts";
 import { hasClients } from "../../lib/core/no-clients.ts";
 import { type IdleSetting, idleSettings } from "../../lib/protocols/idle-settings.ts";
 import { protocolNamed } from "../../lib/protocols/index.ts";
+import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
 import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
 import { inProtocolWords } from "../commands/products.ts";
-import { readSimulateInput, type SimulateInput } from "../commands/simulate-input.ts";
 
 export interface Scenario {
   /** A protocol or a product. */

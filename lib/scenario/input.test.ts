@@ -1,8 +1,8 @@
 /** A protocol's default run length applies only to the kind of run that it was meant for. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { protocolNamed } from "../../lib/protocols/index.ts";
-import { readSimulateInput } from "./simulate-input.ts";
+import { protocolNamed } from "../protocols/index.ts";
+import { readSimulateInput } from "./input.ts";
 
 const read = (name: string, ...settings: string[]) => readSimulateInput(protocolNamed(name), settings);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { protocolNamed } from "../../lib/protocols/index.ts";
-import { readSimulateInput } from "./simulate-input.ts";
+import { protocolNamed } from "../protocols/index.ts";
+import { readSimulateInput } from "./input.ts";
 
 const nodesOf = (protocol: string, ...texts: string[]): number =>
   readSimulateInput(protocolNamed(protocol), texts).system.network.placement.length;

@@ -1,6 +1,6 @@
 /** Defaults of the command line that change nothing in a system: a bandwidth where a single node sends nothing. */
-import { IdleError, type IdlePart } from "../../lib/study/idle-machines.ts";
-import type { SimulateInput } from "./simulate-input.ts";
+import { IdleError, type IdlePart } from "../study/idle-machines.ts";
+import type { SimulateInput } from "./input.ts";
 
 /** The settings from which each part comes, and how they read without it. */
 const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; readonly without: string }>> = {

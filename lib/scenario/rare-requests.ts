@@ -1,10 +1,10 @@
 /** Loads so low that a run is nearly all heartbeats: fewer requests say as much, because none of them waits for another. */
-import { UsageError } from "../../lib/core/errors.ts";
-import { changes } from "../../lib/core/features.ts";
-import { hasClients } from "../../lib/core/no-clients.ts";
-import { formatQuantity } from "../../lib/core/units.ts";
-import { simulateRun } from "../../lib/simulation/timed/run.ts";
-import type { SimulateInput } from "./simulate-input.ts";
+import { UsageError } from "../core/errors.ts";
+import { changes } from "../core/features.ts";
+import { hasClients } from "../core/no-clients.ts";
+import { formatQuantity } from "../core/units.ts";
+import { simulateRun } from "../simulation/timed/run.ts";
+import type { SimulateInput } from "./input.ts";
 
 /** Events of all replications together that take some ten seconds. */
 const MOST_EVENTS = 5e7;

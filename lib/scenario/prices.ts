@@ -1,10 +1,8 @@
 /** Reads what machines and traffic cost. */
-import type { SystemSpec } from "../../lib/core/system.ts";
-import { withPrices } from "../../lib/study/prices.ts";
-import { billingSentence } from "../../lib/study/run-cost.ts";
+import type { SystemSpec } from "../core/system.ts";
+import { withPrices } from "../study/prices.ts";
 import type { SettingReader } from "./setting-reader.ts";
-import { readSettings } from "./settings.ts";
-import type { ShownMeasure } from "./simulate-run.ts";
+import { readSettings } from "./setting-texts.ts";
 
 const isNumber = (text: string): boolean => /^\s*[\d.]+\s*$/.test(text);
 
@@ -22,11 +20,6 @@ export function readPrices(reader: SettingReader, system: SystemSpec): SystemSpe
       ? {}
       : { traffic: isNumber(traffic) ? Number(traffic) : regionsOf(reader.where, traffic) }),
   });
-}
-
-/** The sentence that says what was billed, or null for a system without prices. */
-export function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): string | null {
-  return billingSentence(system, measures.find(({ name }) => name === "serversInUse")?.estimate.mean);
 }
 
 /** `Frankfurt=aws/eu-central-1,Tokyo=aws/ap-northeast-1`. */

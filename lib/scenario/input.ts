@@ -1,26 +1,26 @@
 /** From the settings of a command line to a system, its load and how to run it. */
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
-import { isData } from "../../lib/core/data-settings.ts";
-import { DomainError, refuseUnknown, show, UsageError } from "../../lib/core/errors.ts";
-import { hasClients } from "../../lib/core/no-clients.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
-import type { SystemSpec, WorkloadSpec } from "../../lib/core/system.ts";
-import { readFileText } from "../../lib/input/file-text.ts";
-import { projectFile } from "../../lib/input/project-file.ts";
-import { buildSystem } from "../../lib/protocols/system.ts";
-import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import { usualOf } from "../../lib/simulation/usual-settings.ts";
-import { MOST_OPERATIONS, type WarmUp } from "../../lib/study/options.ts";
+import { isData } from "../core/data-settings.ts";
+import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { hasClients } from "../core/no-clients.ts";
+import { readParameter } from "../core/parameters.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
+import { readFileText } from "../input/file-text.ts";
+import { projectFile } from "../input/project-file.ts";
+import { buildSystem } from "../protocols/system.ts";
+import type { AnyProtocol } from "../simulation/protocol.ts";
+import { usualOf } from "../simulation/usual-settings.ts";
+import { MOST_OPERATIONS, type WarmUp } from "../study/options.ts";
 import { readFaults } from "./fault-text.ts";
+import { readLoad } from "./load.ts";
+import { readCpu, readDisk, readNetwork, readOwnMachines } from "./machines.ts";
+import { SHARED_KEYS, type SharedKey } from "./names.ts";
+import { nodesFor } from "./nodes.ts";
+import { readPrices } from "./prices.ts";
 import { SettingReader, type UsedSetting } from "./setting-reader.ts";
-import { readSettings, type Settings, without } from "./settings.ts";
-import { readLoad } from "./simulate-load.ts";
-import { readCpu, readDisk, readNetwork, readOwnMachines } from "./simulate-machines.ts";
-import { nodesFor } from "./simulate-nodes.ts";
-import { readPrices } from "./simulate-prices.ts";
-import { SHARED_KEYS, type SharedKey } from "./simulate-settings.ts";
-import { settingText } from "./text-table.ts";
+import { readSettings, type Settings, without } from "./setting-texts.ts";
+import { settingText } from "./value-text.ts";
 
 /** How long and how often. */
 interface Run {

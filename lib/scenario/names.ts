@@ -4,7 +4,7 @@
  * Text only: the command line prints it in `--help` before anything else is loaded.
  */
 
-import type { SharedSetting, UsualSettings } from "../../lib/simulation/usual-settings.ts";
+import type { SharedSetting, UsualSettings } from "../simulation/usual-settings.ts";
 
 /** One setting as the help shows it. */
 export interface SettingHelp {

@@ -1,7 +1,7 @@
 /** Faults of a command line: `--fault "crash node=leader at=1s lasts=500ms"`. */
-import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../../lib/core/errors.ts";
-import type { FaultSpec } from "../../lib/core/fault-types.ts";
-import { fault, type NodesGiven } from "../../lib/core/faults.ts";
+import { DomainError, refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
+import type { FaultSpec } from "../core/fault-types.ts";
+import { fault, type NodesGiven } from "../core/faults.ts";
 
 type Words = Readonly<Record<string, string>>;
 

@@ -1,14 +1,14 @@
 /** Reads the settings of one simulation, with a protocol's defaults, and remembers which were used. */
 import { existsSync } from "node:fs";
-import { type Distribution, toDistribution } from "../../lib/core/distributions.ts";
-import { DomainError, show, UsageError } from "../../lib/core/errors.ts";
-import { type NumberParameter, readParameter } from "../../lib/core/parameters.ts";
-import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
-import { measuredLatency } from "../../lib/input/latency-file.ts";
-import { projectFile } from "../../lib/input/project-file.ts";
-import type { UsualSettings } from "../../lib/simulation/usual-settings.ts";
-import type { Settings } from "./settings.ts";
-import { defaultOf, type SharedKey } from "./simulate-settings.ts";
+import { type Distribution, toDistribution } from "../core/distributions.ts";
+import { DomainError, show, UsageError } from "../core/errors.ts";
+import { type NumberParameter, readParameter } from "../core/parameters.ts";
+import { type Dimension, SI_UNIT } from "../core/units.ts";
+import { measuredLatency } from "../input/latency-file.ts";
+import { projectFile } from "../input/project-file.ts";
+import type { UsualSettings } from "../simulation/usual-settings.ts";
+import { defaultOf, type SharedKey } from "./names.ts";
+import type { Settings } from "./setting-texts.ts";
 
 /** One setting as it was used. */
 export interface UsedSetting {
