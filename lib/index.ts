@@ -255,6 +255,8 @@ export { placements } from "./protocols/sharding/placements.ts";
 export { buildSystem, type Machines, type SystemBuilder, systemBuilder } from "./protocols/system.ts";
 export { WorkerError } from "./runs/executor.ts";
 export { closeWorkers } from "./runs/threads.ts";
+// Scenarios
+export { type ScenarioSettings, type ScenarioSystem, scenario } from "./scenario/scenario.ts";
 export { defineSemantics, semanticsIndex, semanticsOf } from "./semantics/index.ts";
 export type { Asker, Call, CallRule, Plain, Semantics, SemanticsDefinition } from "./semantics/semantics.ts";
 export { StateMachine } from "./semantics/state-machine.ts";
@@ -327,6 +329,8 @@ export {
   quantileLabel,
   quantileOfLabel,
 } from "./study/estimation/measures.ts";
+// Studies
+export type { IdlePart } from "./study/idle-machines.ts";
 export type { JobOptions, JobProgress } from "./study/job-options.ts";
 export type { RunOptions, RunSettings, WarmUp } from "./study/options.ts";
 export type { DesignComparison } from "./study/paired/design-answer.ts";
@@ -338,6 +342,7 @@ export {
 } from "./study/paired/designs.ts";
 export type { DifferenceOptions } from "./study/paired/session.ts";
 export type { Axes, NumericPoint, PointShape, PointValue } from "./study/points.ts";
+export type { StudyPresets } from "./study/presets.ts";
 export {
   type PriceOptions,
   type RentedMachine,
@@ -373,7 +378,6 @@ export type { Range } from "./study/sizing/candidates.ts";
 export type { FormulaAnswer } from "./study/sizing/formula.ts";
 export type { Targets } from "./study/sizing/requirements.ts";
 export type { Price, SizingOptions } from "./study/sizing/smallest.ts";
-// Studies
 export {
   type AvailabilityOptions,
   AvailabilityResult,

@@ -14,7 +14,9 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
   const command = program.commands.find((known) => known.name() === words[0]);
   if (command === undefined) return [...words];
   const options = new Map(command.options.map((option) => [option.long ?? option.flags, option]));
-  const forSettings = FOR_SETTINGS.find((name) => options.has(name));
+  // Without --over, sweep runs a study file, which takes no settings.
+  const takesSettings = words[0] !== "sweep" || words.some((word) => word.startsWith("--over"));
+  const forSettings = takesSettings ? FOR_SETTINGS.find((name) => options.has(name)) : undefined;
   const meant = [words[0]];
   for (let i = 1; i < words.length; i++) {
     const word = words[i];

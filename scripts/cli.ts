@@ -16,6 +16,7 @@ import { describeError } from "./commands/describe-error.ts";
 import { jsonHelp } from "./commands/json-shapes.ts";
 import type { LabFlags } from "./commands/lab.ts";
 import type { McpFlags } from "./commands/mcp.ts";
+import type { ModelFlags } from "./commands/model.ts";
 import type { PolicyFlags } from "./commands/policies.ts";
 import {
   type Action,
@@ -84,6 +85,8 @@ function report(error: unknown, terminal: Terminal): number {
 const EXIT_CODES =
   "Exit codes: 0 success; 1 a wrong value or file, or a failed run or check; 2 an unknown name or\noption, or a wrong call; 130 and 143 after Ctrl-C and SIGTERM.";
 
+const FOR_MAINTAINERS = ["policies", "coverage", "bench"];
+
 /** The tree of commands. Parsing a command line calls `choose` with what to run. */
 export function buildProgram(terminal: Terminal, choose: Choose): Command {
   const program = new Command("protolab")
@@ -99,6 +102,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
     program
       .command(name)
       .description(summary)
+      .helpGroup(FOR_MAINTAINERS.includes(name.split(" ")[0]) ? "Commands for maintainers:" : "Commands:")
       .helpOption("--help", "print this help")
       .addHelpText("after", `${jsonHelp(name.split(" ")[0])}\nExample:\n  npx protolab ${example}`);
   addCatalogue(add, choose);
@@ -162,7 +166,10 @@ function addCatalogue(add: Add, choose: Choose): void {
   const model = 'model mm1 --set arrivalRate="800 1/s" --set serviceTime="1 ms"';
   add("model <name> [settings...]", "evaluate a closed-form model", model)
     .option("--set <key=value>", "an input; may be repeated; values take units", collect, [])
-    .option("--grid <key=from:to:count[log]>", "evaluate over a range; may be repeated", collect, [])
+    .option("--over <key=values>", "an input to sweep, written as for sweep; may be repeated", collect, [])
+    .option("--grid <key=from:to:count[log]>", "the same as --over, by a count of values", collect, [])
+    .option("--out <file>", "with --over: draw a chart there, as .svg, .png, .pdf, or .html")
+    .option("--plot <output>", "with --out: the output to draw (default: the first)")
     .option(...JSON_OPTION)
     .action((name: string, more: readonly string[], options: ModelFlags) =>
       choose(async (t) =>
@@ -180,12 +187,6 @@ function addCatalogue(add: Add, choose: Choose): void {
         (await import("./commands/fit.ts")).fit(t, law, [file, ...others], options.json ?? false),
       ),
     );
-}
-
-interface ModelFlags {
-  readonly set: readonly string[];
-  readonly grid: readonly string[];
-  readonly json?: boolean;
 }
 
 function addLab(add: Add, choose: Choose): void {

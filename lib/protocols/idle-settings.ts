@@ -81,9 +81,10 @@ export function rejectIdleSettings(
 export function changedSettings(system: SystemSpec): string[] {
   const protocol = protocolNamed(system.protocol);
   const { settings } = system;
-  const given = givenOf(system)?.settings;
+  const { settings: given, product } = givenOf(system) ?? {};
   const setup = { system, settings, nodes: system.network.placement.length };
   return Object.keys(protocol.parameters).filter((name) => {
+    if (product?.preset.includes(name)) return product.changed.some(({ changes }) => changes.includes(name));
     const value = (given ?? settings)[name];
     return !isDefault(protocol, name, value) && !isSame(value, derivedDefault(protocol, name, setup, given));
   });

@@ -10,6 +10,12 @@ const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; re
   payload: { keys: ["payload"], without: "0 B" },
 };
 
+/** Lists the parts of the machines that keep their defaults, given the names of the stated settings. */
+export const defaultParts = (stated: readonly string[]): IdlePart[] =>
+  (Object.keys(SETTINGS) as IdlePart[]).filter(
+    (part) => !SETTINGS[part].keys.some((key) => stated.includes(key)),
+  );
+
 /**
  * Runs as asked. What proves to change nothing is refused if the user has set it; if it is a default, it is left out and the run starts again.
  */

@@ -11,7 +11,7 @@ import { projectFile } from "../input/project-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { usualOf } from "../simulation/usual-settings.ts";
-import { MOST_OPERATIONS, type WarmUp } from "../study/options.ts";
+import { MOST_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
 import { readFaults } from "./fault-text.ts";
 import { readLoad } from "./load.ts";
 import { readCpu, readDisk, readNetwork, readOwnMachines } from "./machines.ts";
@@ -64,8 +64,8 @@ export function readSimulateInput(
   protocol: AnyProtocol,
   texts: readonly string[],
   faults: readonly string[] = [],
+  where = "simulate",
 ): SimulateInput {
-  const where = "simulate";
   const settings = readSettings(where, "--set", texts);
   if (settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
     throw new UsageError(
@@ -98,6 +98,22 @@ export function readSimulateInput(
   const used = [...ownSettings(protocol, system, own), ...reader.used].sort((a, b) => place(a) - place(b));
   const notes = [...(network.notes ?? []).map((note) => `rttMatrix: ${note}`), ...reader.notes];
   return { protocol, system, workload, ...run, decidesOnce, used, notes };
+}
+
+/** Returns the options of a study that the settings state. It leaves out a seed that was only chosen. */
+export function runOptionsOf(run: Run): Partial<RunOptions> {
+  const { seed, seedChosen, replications, precision, operations, warmUp, measure, horizon } = run;
+  const options = {
+    seed: seedChosen ? null : seed,
+    minReplications: replications,
+    maxReplications: replications,
+    precision,
+    operations,
+    warmUp,
+    measure,
+    horizon,
+  };
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null));
 }
 
 /** Lists and tables, and texts that are JSON, may be in a file, whose text then takes the place of its name. */

@@ -4,6 +4,7 @@
  * Text only: the command line prints it in `--help` before anything else is loaded.
  */
 
+import type { Dimension } from "../core/units.ts";
 import type { SharedSetting, UsualSettings } from "../simulation/usual-settings.ts";
 
 /** One setting as the help shows it. */
@@ -136,6 +137,38 @@ const SHARED: Readonly<Record<SharedSetting, SettingHelp>> = {
 
 /** All settings that every protocol has. */
 export const SHARED_KEYS = Object.keys(SHARED) as readonly SharedKey[];
+
+const OF_DIMENSION: Readonly<Partial<Record<Dimension, readonly SharedKey[]>>> = {
+  time: [
+    "rtt",
+    "within",
+    "cpuReceive",
+    "cpuSend",
+    "cpuRequest",
+    "cpuReply",
+    "cpuDelay",
+    "requestDelay",
+    "fsync",
+    "on",
+    "off",
+    "every",
+    "think",
+    "timeout",
+    "retry",
+    "horizon",
+  ],
+  bandwidth: ["bandwidth", "egress", "ingress", "diskBandwidth"],
+  timePerByte: ["cpuPerByte"],
+  rate: ["rate"],
+  size: ["payload"],
+};
+
+/** The dimension of each shared setting that has a unit. */
+export const SHARED_DIMENSIONS: Readonly<Partial<Record<string, Dimension>>> = Object.fromEntries(
+  Object.entries(OF_DIMENSION).flatMap(([dimension, keys]) =>
+    keys.map((key) => [key, dimension as Dimension]),
+  ),
+);
 
 /** The default of a setting, as text; a protocol's own go first. */
 export function defaultOf(key: SharedKey, usual: UsualSettings = {}): string | undefined {

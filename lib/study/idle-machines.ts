@@ -31,8 +31,10 @@ export class IdleMachines {
   private readonly plans: readonly PointPlan[];
   private readonly usedAt = new Map<IdlePart, Promise<boolean>>();
 
-  constructor(plans: readonly PointPlan[]) {
+  /** @param allowed parts that may be idle, because the user did not state them */
+  constructor(plans: readonly PointPlan[], allowed: readonly IdlePart[] = []) {
     this.plans = plans;
+    for (const part of allowed) this.usedAt.set(part, Promise.resolve(true));
   }
 
   /** @param tryOut a short run of another point; null when it ended early */

@@ -27,7 +27,7 @@ export interface GridFactor {
 /** More points than this are refused: see `maxPoints`. */
 export const MAX_POINTS = 1_000_000;
 
-const NAME = /^[A-Za-z][A-Za-z0-9_]*$/;
+const NAME = /^[A-Za-z][\w-]*$/;
 /** Names that columns of a result have. */
 const TAKEN = ["point", "state", "reason", "replications", "operations", "ok", "failed", "unknown", "warmUp"];
 

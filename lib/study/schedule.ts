@@ -9,7 +9,7 @@ import type { CompareSpec, Prediction } from "./estimation/comparison.ts";
 import type { MeasureReference } from "./estimation/measures.ts";
 import { type RunContext, runPoint } from "./estimation/point-run.ts";
 import type { Pilot, Replication, ReplicationTask } from "./estimation/task.ts";
-import { IdleMachines } from "./idle-machines.ts";
+import { IdleMachines, type IdlePart } from "./idle-machines.ts";
 import type { RunOptions, RunSettings } from "./options.ts";
 import { costOf, type PointPlan } from "./plan.ts";
 import { ProgressMeter, progressListener } from "./progress.ts";
@@ -24,6 +24,8 @@ export interface Schedule {
   readonly compared: readonly CompareSpec[];
   /** One list a plan, one prediction a model. */
   readonly predictions: readonly (readonly Prediction[])[];
+  /** Parts of the machines that may be idle. */
+  readonly defaultMachines?: readonly IdlePart[];
   readonly executor: Executor;
   /** Code of the protocols that are users' own, by name. */
   readonly codes: ReadonlyMap<string, ProtocolCode>;
@@ -67,7 +69,7 @@ export async function runPlans(plans: readonly PointPlan[], schedule: Schedule):
     codes: schedule.codes,
     work: schedule.work,
     signal: stop.signal,
-    idle: new IdleMachines(plans),
+    idle: new IdleMachines(plans, schedule.defaultMachines),
     finished: (_plan, operations, replications) => {
       meter.finished(operations, replications);
       listener.update(meter.report());

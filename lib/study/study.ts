@@ -27,6 +27,7 @@ import {
 import { type MeasureReference, momentsAmong, refuseForeign } from "./estimation/measures.ts";
 import { longReplications, replications } from "./estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
+import type { IdlePart } from "./idle-machines.ts";
 import { readJournal, readOn } from "./job-options.ts";
 import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "./options.ts";
 import { askedAt, requireSpec } from "./own-function.ts";
@@ -48,6 +49,7 @@ import {
   type PointShape,
   zipFactor,
 } from "./points.ts";
+import type { StudyPresets } from "./presets.ts";
 import { StudyResult } from "./results/result.ts";
 import { runPlans } from "./schedule.ts";
 import type { SensitivityAnswer } from "./sensitivity/answer.ts";
@@ -56,6 +58,7 @@ import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
 import type { SizingAnswer } from "./sizing/answer.ts";
 import type { Range } from "./sizing/candidates.ts";
 import type { SizingOptions } from "./sizing/smallest.ts";
+import { LONG_STUDY, leastOperations, ROUGH_SPEED, refuseLargeGrid } from "./study-size.ts";
 
 /** What is studied. `P` is the type of a point: numbers by name unless the functions say otherwise. */
 export interface StudyDefinition<P extends PointShape> {
@@ -72,6 +75,8 @@ export interface StudyDefinition<P extends PointShape> {
   readonly title?: string;
   /** Units of swept parameters whose names do not tell: `{ wait: "time" }`. */
   readonly units?: Readonly<Record<string, Dimension>>;
+  /** Defaults that come with the description. `scenario` sets them. */
+  readonly presets?: StudyPresets;
 }
 
 /** Runs replications, some at a time. */
@@ -93,6 +98,8 @@ interface Parts {
   readonly factors: readonly GridFactor[];
   readonly filters: readonly ((point: PointShape) => boolean)[];
   readonly compared: readonly CompareSpec[];
+  /** Parts of the machines that may be idle. Absent until the presets have been applied. */
+  readonly defaultMachines?: readonly IdlePart[];
 }
 
 /**
@@ -106,12 +113,12 @@ export class Study<P extends PointShape = NumericPoint> {
   private readonly definition: StudyDefinition<P>;
   private readonly parts: Parts;
 
-  constructor(definition: StudyDefinition<P>, parts: Parts = { factors: [], filters: [], compared: [] }) {
-    const { name = "study", title = name, units = {} } = definition;
+  constructor(definition: StudyDefinition<P>, parts?: Parts) {
+    const { name = "study", title = name, units = {}, presets } = definition;
     for (const [parameter, unit] of Object.entries(units))
       refuseUnknown("study", `unit of ${parameter}`, [String(unit)], Object.keys(SI_UNIT));
     this.definition = definition;
-    this.parts = parts;
+    this.parts = parts ?? { factors: gridFactors(presets?.axes ?? {}), filters: [], compared: [] };
     this.name = name;
     this.title = title;
   }
@@ -221,6 +228,24 @@ export class Study<P extends PointShape = NumericPoint> {
     given: Executor | ((chosen: Executor) => Executor) | null,
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
+    const { presets } = this.definition;
+    if (presets !== undefined && this.parts.defaultMachines === undefined) {
+      refuseLargeGrid(this.parts.factors, readRunOptions({ ...options, seed: 0 }));
+      const { run, compared, machines } = presets.at(this.points());
+      const preset = this.with({
+        defaultMachines: machines,
+        ...(this.compared.length === 0 ? { compared } : {}),
+      });
+      return preset.runWith({ ...run, ...options }, given, onPlanned);
+    }
+    return this.runAsStated(options, given, onPlanned);
+  }
+
+  private async runAsStated(
+    options: RunOptions,
+    given: Executor | ((chosen: Executor) => Executor) | null,
+    onPlanned: (plans: readonly PointPlan[]) => void,
+  ): Promise<StudyResult<P>> {
     const started = new Date();
     const settings = readRunOptions(options);
     const journal = readJournal("study", options);
@@ -268,6 +293,7 @@ export class Study<P extends PointShape = NumericPoint> {
         measures: facts.measures,
         compared: this.compared,
         predictions,
+        defaultMachines: this.parts.defaultMachines ?? [],
         executor,
         codes,
         work: operations >= LONG_STUDY * executor.workers ? longReplications : replications,
@@ -372,7 +398,7 @@ function* predictAll(
   return all;
 }
 
-const KEYS = ["system", "workload", "name", "title", "units"];
+const KEYS = ["system", "workload", "name", "title", "units", "presets"];
 
 /**
  * Defines a study.
@@ -395,25 +421,4 @@ export function study<P extends PointShape = NumericPoint>(definition: StudyDefi
   if (name !== undefined && !/^[A-Za-z0-9][\w. -]*$/.test(name))
     throw new DomainError(`study: name must be letters, digits, spaces, dots and dashes, got ${show(name)}`);
   return new Study(definition);
-}
-
-/** Operations a second that one thread simulates, roughly: for estimates before anything is known. */
-const ROUGH_SPEED = 300_000;
-
-function refuseLargeGrid(factors: readonly GridFactor[], settings: RunSettings): void {
-  const size = gridSize(factors);
-  if (size <= settings.maxPoints) return;
-  const operations = size * settings.minReplications * ((settings.operations ?? 5000) + 1000);
-  const hours = operations / ROUGH_SPEED / 3600;
-  throw new DomainError(
-    `study: grid must be <= ${settings.maxPoints} points, got ${size} (about ${Number(hours.toPrecision(2))} hours of one thread; maxPoints: ${size} allows it)`,
-  );
-}
-
-/** Operations of one thread from which its code is compiled for long runs. */
-const LONG_STUDY = 3e6;
-
-/** Operations that a study simulates in any case. */
-function leastOperations(plans: readonly PointPlan[], { minReplications }: RunSettings): number {
-  return plans.reduce((sum, plan) => sum + (plan.operations + (plan.warmUp ?? 0)) * minReplications, 0);
 }

@@ -1,4 +1,5 @@
 /** `protolab check [PROTOCOL…]`: protocols, and known bugs of theirs, under walks and fault schedules. */
+
 import { availableParallelism } from "node:os";
 import { type CampaignResult, campaignSystem, reportWalk, runsFor95 } from "../../lib/campaign/campaign.ts";
 import { type CampaignTask, runCampaigns } from "../../lib/campaign/run-campaigns.ts";
@@ -11,6 +12,7 @@ import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed, mutantsOf } from "../../lib/protocols/mutants.ts";
 import { requireCalls } from "../../lib/protocols/require-calls.ts";
 import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { protocolOf, protocolTexts } from "../../lib/scenario/systems.ts";
 import {
   fallen,
   type MutantRow,
@@ -56,11 +58,17 @@ const whole = (name: string, text: string, min: number): number => {
 export async function check(
   terminal: Terminal,
   names: readonly string[],
-  flags: CheckFlags,
+  stated: CheckFlags,
 ): Promise<number> {
   const given = await Promise.all(names.map(protocolArgument));
-  const protocols = given.length === 0 ? [...protocolIndex.keys()].filter(recovers) : given;
-  for (const name of protocols) protocolNamed(name);
+  const product = given.find((name) => protocolOf(name).name !== name);
+  if (product !== undefined && given.length > 1)
+    throw new UsageError(`check: ${product} has its own settings and must be checked alone`);
+  const flags = product === undefined ? stated : { ...stated, set: protocolTexts(product, stated.set) };
+  const protocols =
+    given.length === 0
+      ? [...protocolIndex.keys()].filter(recovers)
+      : given.map((name) => protocolOf(name).name);
   if (flags.diagram !== undefined && flags.seed === undefined && flags.schedule === undefined)
     throw new UsageError("check: diagram needs --seed, whose walk it draws");
   checkOutputFile(flags.diagram);

@@ -1,15 +1,14 @@
 /** `protolab day NAME --set schedule=FILE`: latencies, losses, and costs of a whole day. */
+
 import { UsageError } from "../../lib/core/errors.ts";
 import { parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
-import { readSimulateInput } from "../../lib/scenario/input.ts";
 import { RUN_SETTINGS } from "../../lib/scenario/names.ts";
 import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { readSystem } from "../../lib/scenario/systems.ts";
 import { boundedText } from "../../lib/study/day/day-answer.ts";
 import { clockText, countText } from "../../lib/study/day/day-warnings.ts";
 import { type DayAnswer, type DayPartAnswer, simulateDay } from "../../lib/study/day/simulate-day.ts";
 import { columnUnit, headed } from "../../lib/study/results/result-table.ts";
-import { inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
@@ -30,10 +29,8 @@ const WHERE = "day";
 
 /** Simulates a day and prints its result. */
 export async function day(terminal: Terminal, given: string, flags: DayFlags): Promise<number> {
-  const { name, set, attribute } = inProtocolWords(given, flags.set);
-  checkSettings(set);
-  const input = readSimulateInput(protocolNamed(await protocolArgument(name)), set);
-  attribute(input.system);
+  checkSettings(flags.set);
+  const input = readSystem(WHERE, await protocolArgument(given), flags.set);
   const progress = progressOf(terminal, flags.quiet ?? false);
   if (input.seedChosen) progress.note(`seed ${input.seed} (chosen)`);
   for (const note of input.notes) progress.note(note);

@@ -1,7 +1,6 @@
 /** `protolab difference NAME --design KEY=VALUE --design KEY=VALUE`: which design is faster, and by how much. */
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { canonicalJson } from "../../lib/core/system.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { compareDesigns } from "../../lib/study/paired/designs.ts";
 import { progressOf } from "./progress.ts";
@@ -66,6 +65,6 @@ async function readDesign(
 ): Promise<SimulateInput> {
   const words = text.trim().split(/\s+/);
   const isNamed = words[0] !== "" && !words[0].includes("=");
-  const protocol = protocolNamed(await protocolArgument(isNamed ? words[0] : name));
-  return readVaried(WHERE, protocol, replaced(set, isNamed ? words.slice(1) : words), fault);
+  const system = await protocolArgument(isNamed ? words[0] : name);
+  return readVaried(WHERE, system, replaced(set, isNamed ? words.slice(1) : words), fault);
 }

@@ -26,9 +26,14 @@ const PROTOCOL =
   "parameters: [{ name, kind, unit, default, domain, meaning, source }], models: [], messages: [], always: [], sometimes: [], moments: [], " +
   "measures: [{ name, unit, title, meaning }] }";
 
+const COMPARED =
+  "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, notRepresented: [], ignoredSettings?: [] }], " +
+  "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], ";
+
 const SIMULATED =
   `{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, ${DIAGNOSIS}, replications, ` +
   `operations, warmUp, precisionReached, requests, answers, refused, unanswered, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
+  COMPARED +
   "utilisation: { unit, cpu: [], egress: [], ingress: [], disk: [] }, messages: { unit, perOperation, byKind: { KIND } }, " +
   "audits: { checked, hold, laws: [] }, seen: [], outcome: { NAME } }";
 
@@ -36,8 +41,7 @@ const MEASURES = `{ MEASURE: { ${INTERVAL}, ${QUANTILES} } }`;
 const ROW =
   `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, ` +
   "warmUp, precisionReached, ended: { ok, failed, unknown }, requests, answers, refused, unanswered, " +
-  "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, notRepresented: [], ignoredSettings?: [] }], " +
-  "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], " +
+  COMPARED +
   `attribution: { parts: { PART: { ${INTERVAL} } }, model: { MODEL: { PART } }, untraced, sumError }, judged, seen: [], ` +
   "system: {…}, workload: {…} }";
 

@@ -7,26 +7,35 @@ import { logspace, parseQuantity } from "../../lib/core/units.ts";
 import type { AnyModel, ModelInput, NumberInput } from "../../lib/formula/model.ts";
 import { measuredLatency } from "../../lib/input/latency-file.ts";
 import { modelNamed } from "../../lib/models/index.ts";
+import { readAxis } from "../../lib/scenario/axis-text.ts";
 import { isFile } from "../../lib/scenario/setting-reader.ts";
 import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import { valueText } from "../../lib/scenario/value-text.ts";
+import type { ModelRow } from "./model-chart.ts";
 import { equationLines, limitLines } from "./models.ts";
+import { checkOutputFile } from "./output-place.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, significant } from "./text-table.ts";
 
 /** More rows than this are for a study, not for a screen. */
 const MAX_ROWS = 100_000;
 
+export interface ModelFlags {
+  readonly set: readonly string[];
+  readonly grid: readonly string[];
+  readonly over?: readonly string[];
+  readonly out?: string;
+  readonly plot?: string;
+  readonly json?: boolean;
+}
+
 /** Evaluates a model and prints its outputs. */
-export async function model(
-  terminal: Terminal,
-  name: string,
-  options: { readonly set: readonly string[]; readonly grid: readonly string[]; readonly json?: boolean },
-): Promise<number> {
+export async function model(terminal: Terminal, name: string, options: ModelFlags): Promise<number> {
   const chosen = modelNamed(name);
   const where = chosen.id;
   const texts = readSettings(where, "--set", options.set);
-  const ranges = readSettings(where, "--grid", options.grid);
+  const lists = readSettings(where, "--over", options.over ?? []);
+  const ranges = readSettings(where, "--grid", [...options.grid, ...(options.over ?? [])]);
   refuseUnknown(
     where,
     "parameter",
@@ -37,9 +46,23 @@ export async function model(
   if (twice !== undefined) throw new UsageError(`${where}: ${twice} must be set or a grid, got both`);
   const given: Record<string, unknown> = {};
   for (const [key, text] of Object.entries(texts)) given[key] = readInput(where, key, text, chosen.inputs);
-  const axes = Object.entries(ranges).map(([key, text]) => readRange(where, key, text, chosen.inputs[key]));
-  if (axes.length === 0) printPoint(terminal, chosen, given, options.json ?? false);
-  else printGrid(terminal, chosen, given, axes, options.json ?? false);
+  const axes = Object.entries(ranges).map(([key, text]) =>
+    (Object.hasOwn(lists, key) ? readList : readRange)(where, key, text, chosen.inputs[key]),
+  );
+  const { out, plot, json = false } = options;
+  if (out !== undefined && axes.length === 0)
+    throw new UsageError(`${where}: --out needs --over, an input to draw the chart over`);
+  if (plot !== undefined && out === undefined)
+    throw new UsageError(`${where}: --plot needs --out, the file of the chart`);
+  checkOutputFile(out);
+  if (axes.length === 0) {
+    printPoint(terminal, chosen, given, json);
+    return 0;
+  }
+  const rows = gridOf(chosen, given, axes);
+  const file = out && (await (await import("./model-chart.ts")).modelChart(chosen, rows, plot).save(out));
+  printGrid(terminal, chosen, rows, json);
+  if (file && !json) terminal.out(`\n${file}\n`);
   return 0;
 }
 
@@ -132,6 +155,20 @@ function readRange(where: string, key: string, text: string, input: ModelInput):
   return { key, values };
 }
 
+/** Reads the values after `--over`, which are written as for `sweep`. */
+function readList(where: string, key: string, text: string, input: ModelInput): Axis {
+  if (input.kind === "choice" || input.kind === "structured")
+    throw new UsageError(`${where}: --over ${key} must be a number, got a ${input.kind} input`);
+  const rule = input as NumberInput;
+  const values = readAxis(`${where}: --over ${key}`, text, rule.dimension, rule.integer === true);
+  return {
+    key,
+    values: values.map(
+      (value) => readParameter(where, key, value, rule, typeof value === "string") as number,
+    ),
+  };
+}
+
 function shownInputs(
   chosen: AnyModel,
   given: Readonly<Record<string, unknown>>,
@@ -212,19 +249,20 @@ function inputText(value: unknown, unit: string): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-function printGrid(
-  terminal: Terminal,
+function gridOf(
   chosen: AnyModel,
   given: Readonly<Record<string, unknown>>,
   axes: readonly Axis[],
-  json: boolean,
-): void {
+): ModelRow[] {
   const size = axes.reduce((product, axis) => product * axis.values.length, 1);
   if (size > MAX_ROWS) throw new DomainError(`${chosen.id}: grid must be <= ${MAX_ROWS} points, got ${size}`);
   let points: Record<string, number>[] = [{}];
   for (const { key, values } of axes)
     points = points.flatMap((point) => values.map((value) => ({ ...point, [key]: value })));
-  const rows = points.map((point) => ({ point, answer: chosen.evaluate({ ...given, ...point }) }));
+  return points.map((point) => ({ point, answer: chosen.evaluate({ ...given, ...point }) }));
+}
+
+function printGrid(terminal: Terminal, chosen: AnyModel, rows: readonly ModelRow[], json: boolean): void {
   const names = Object.keys(chosen.outputs);
   const units = {
     ...Object.fromEntries(unitsOf(chosen, "input")),
@@ -239,7 +277,7 @@ function printGrid(
     terminal.out(`${JSON.stringify({ model: chosen.id, units, rows: list }, null, 2)}\n`);
     return;
   }
-  const keys = axes.map((axis) => axis.key);
+  const keys = Object.keys(rows[0].point);
   const head = [...keys, ...names];
   const body = rows.map(({ point, answer }) => [
     ...keys.map((key) => quantityText(point[key], units[key])),

@@ -1,13 +1,8 @@
 /** `protolab products [NAME]`: products that people run, their settings, and how well they were predicted; and their names elsewhere. */
 import { unknownName } from "../../lib/core/errors.ts";
-import type { SystemSpec } from "../../lib/core/system.ts";
-import { readFileText } from "../../lib/input/file-text.ts";
 import type { Calibration } from "../../lib/products/calibration.ts";
-import { readConfiguration } from "../../lib/products/configuration.ts";
 import { productIndex } from "../../lib/products/index.ts";
-import { fromProduct } from "../../lib/products/origin.ts";
-import { type Product, simulationSettings } from "../../lib/products/product.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import type { Product } from "../../lib/products/product.ts";
 import { type Listing, tell } from "./listing.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, paragraph } from "./text-table.ts";
@@ -35,27 +30,6 @@ export async function products(
   };
   await tell(terminal, listing, name, options);
   return 0;
-}
-
-export interface InProtocolWords {
-  readonly name: string;
-  readonly set: readonly string[];
-  /** Call it with each system that is built from `set`, so that warnings use the product's names. */
-  readonly attribute: (system: SystemSpec) => void;
-}
-
-/** What a command line calls a system, in the words of the protocol: `haproxy` with `balance=leastconn` is a balancer. */
-export function inProtocolWords(name: string, set: readonly string[]): InProtocolWords {
-  const product = productIndex.get(name);
-  if (product === undefined) return { name, set, attribute: () => {} };
-  const { config, ...given } = readSettings(name, "--set", set) as Record<string, string>;
-  const read = config === undefined ? {} : readConfiguration(product, readFileText(config), config);
-  const settings = simulationSettings(product, { ...read, ...given });
-  return {
-    name: product.protocol,
-    set: Object.entries(settings).map(([key, text]) => `${key}=${text}`),
-    attribute: (system) => fromProduct(system, product, { ...read, ...given }),
-  };
 }
 
 function productJson({

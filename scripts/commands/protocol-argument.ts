@@ -2,12 +2,13 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/core/errors.ts";
+import { productIndex } from "../../lib/products/index.ts";
 import type { OwnSystemBuilder } from "../../lib/protocols/define-protocol.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
 import { registerProtocol } from "../../lib/protocols/registry.ts";
 import { loadUserModule } from "../../lib/study/study-file.ts";
 
-const files = new Map<string, string>();
+const files = new Map<string, { readonly file: string; readonly name: string }>();
 const allowedFiles = new AsyncLocalStorage<readonly string[]>();
 
 /** Runs `action` so that it can import only the protocol files in `paths`. */
@@ -29,7 +30,7 @@ const isBuilder = (value: unknown): value is OwnSystemBuilder => {
  */
 export async function protocolArgument(text: string): Promise<string> {
   if (!isPath(text)) {
-    const file = findProtocol(text) === undefined && `./${text}.ts`;
+    const file = findProtocol(text) === undefined && !productIndex.has(text) && `./${text}.ts`;
     if (file && existsSync(file))
       throw new UsageError(`protocols: unknown protocol "${text}"; the file of that name is ${file}`);
     return text;
@@ -49,9 +50,13 @@ export async function protocolArgument(text: string): Promise<string> {
   }
   // The file may import another copy of this package than the one that runs.
   registerProtocol(chosen);
-  files.set(chosen.protocol.name, text);
+  const name = Object.keys(module).find((key) => module[key] === chosen) ?? "default";
+  files.set(chosen.protocol.name, { file: text, name });
   return chosen.protocol.name;
 }
 
 /** How a command line names a protocol: `raft`, `./my-store.ts`. */
-export const argumentOf = (protocol: string): string => files.get(protocol) ?? protocol;
+export const argumentOf = (protocol: string): string => files.get(protocol)?.file ?? protocol;
+
+/** The file that defines one of the user's protocols, and the name of its export. */
+export const sourceOf = (protocol: string): ReturnType<typeof files.get> => files.get(protocol);

@@ -92,7 +92,9 @@ async function resultOf(
 /** A refusal of what a file states, with the file. */
 function inFile(file: string, error: unknown): unknown {
   const Kind = [DomainError, UsageError].find((kind) => error instanceof kind);
-  return Kind === undefined ? error : new Kind(`${file}: ${(error as Error).message}`, { cause: error });
+  return Kind === undefined
+    ? error
+    : new Kind(`${file}: ${(error as Error).message.replace(/^scenario: /, "")}`, { cause: error });
 }
 
 /** Files that were written, and what is to be said of those that were not. */

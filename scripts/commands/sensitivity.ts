@@ -1,10 +1,10 @@
 /** `protolab sensitivity NAME --vary rate="±20 %"`: which parameter matters most. */
+
 import { refuseUnknown, show, UsageError } from "../../lib/core/errors.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
-import { SHARED_KEYS } from "../../lib/scenario/names.ts";
 import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { protocolOf, settingNames } from "../../lib/scenario/systems.ts";
 import type { PointShape } from "../../lib/study/points.ts";
 import { dimensionOf, type UncertainRange } from "../../lib/study/sensitivity/ranges.ts";
 import { study } from "../../lib/study/study.ts";
@@ -34,15 +34,13 @@ export async function sensitivity(
   name: string,
   flags: SensitivityFlags,
 ): Promise<number> {
-  const protocol = protocolNamed(await protocolArgument(name));
+  const system = await protocolArgument(name);
+  const protocol = protocolOf(system);
   const ranges = readVary(flags.vary);
   const names = Object.keys(ranges);
-  refuseUnknown(`${WHERE} ${protocol.name}`, "setting", names, [
-    ...Object.keys(protocol.parameters),
-    ...SHARED_KEYS,
-  ]);
+  refuseUnknown(`${WHERE} ${system}`, "setting", names, settingNames(system));
   checkOutputFile(flags.out);
-  const base = readVaried(WHERE, protocol, flags.set, flags.fault);
+  const base = readVaried(WHERE, system, flags.set, flags.fault);
   const progress = progressOf(terminal, flags.quiet ?? false);
   if (base.seedChosen) progress.note(`seed ${base.seed} (chosen)`);
   for (const note of base.notes) progress.note(note);
@@ -56,7 +54,7 @@ export async function sensitivity(
   const inputAt = (point: PointShape): SimulateInput => {
     const texts = names.map((key) => `${key}=${String(point[key])}${unitOf(key)}`);
     const id = texts.join();
-    const known = inputs.get(id) ?? readVaried(WHERE, protocol, replaced(flags.set, texts), flags.fault);
+    const known = inputs.get(id) ?? readVaried(WHERE, system, replaced(flags.set, texts), flags.fault);
     inputs.set(id, known);
     return known;
   };

@@ -1,10 +1,12 @@
 /** Runs what `simulate` was asked for: a steady state through a study, or independent decisions one after the other. */
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { UsageError } from "../../lib/core/errors.ts";
 import { hasClients } from "../../lib/core/no-clients.ts";
 import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
 import { replicationSeed } from "../../lib/runs/seeds.ts";
-import type { SimulateInput } from "../../lib/scenario/input.ts";
+import { runOptionsOf, type SimulateInput } from "../../lib/scenario/input.ts";
+import { ownModels } from "../../lib/scenario/own-models.ts";
 import { OK } from "../../lib/simulation/timed/history.ts";
 import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
 import { LatencyHistogram } from "../../lib/statistics/histogram.ts";
@@ -47,7 +49,8 @@ export interface ShownMeasure {
 }
 
 /** What a simulation came to. */
-export interface SimulateOutcome extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished"> {
+export interface SimulateOutcome
+  extends Pick<StudyRow, "warnings" | "bottleneck" | "unfinished" | "predictions" | "comparisons"> {
   /** `steady`, or why there is no mean to claim; `decided` for runs that end. */
   readonly state: string;
   readonly reason: string | null;
@@ -83,8 +86,7 @@ export async function runSteady(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<SimulateOutcome | null> {
-  const { system, workload, seed, replications, precision, operations, warmUp, protocol } = input;
-  const { measure, horizon } = input;
+  const { system, workload, seed, replications, protocol, horizon } = input;
   const options: RunOptions = {
     seed,
     signal,
@@ -95,13 +97,8 @@ export async function runSteady(
       progress.update(done / Math.max(1, total), text);
     },
     ...(workers === undefined ? {} : { workers }),
-    ...(replications === null ? {} : { minReplications: replications, maxReplications: replications }),
-    ...(precision === null ? {} : { precision }),
     ...(controlVariate ? { controlVariate } : {}),
-    ...(operations === null ? {} : { operations }),
-    ...(warmUp === null ? {} : { warmUp }),
-    ...(measure === null ? {} : { measure }),
-    ...(horizon === null ? {} : { horizon }),
+    ...runOptionsOf(input),
   };
   const { progress: _, ...stated } = options;
   const asked = hasClients(workload);
@@ -110,7 +107,11 @@ export async function runSteady(
     throw new UsageError(
       `simulate ${protocol.name}: rate must be one that can be served: ${overloadText(flood)}`,
     );
-  const result = await study({ system, ...(asked ? { workload } : {}), name: protocol.name }).run(stated);
+  const compared = asked ? ownModels([{ point: {}, system, workload }]) : [];
+  const presets = { axes: {}, at: () => ({ run: {}, compared, machines: [] }) };
+  const result = await study({ system, ...(asked ? { workload } : {}), name: protocol.name, presets }).run(
+    stated,
+  );
   progress.end();
   const [row] = result.rows;
   if (row === undefined) return null;
@@ -131,6 +132,8 @@ export async function runSteady(
     warnings: row.warnings,
     bottleneck: row.bottleneck,
     unfinished: row.unfinished,
+    predictions: row.predictions,
+    comparisons: row.comparisons,
     replications: row.replications,
     operations: row.operations,
     warmUp: row.warmUp,
@@ -237,6 +240,8 @@ export async function runDecisions(
     ],
     bottleneck: null,
     unfinished: {},
+    predictions: [],
+    comparisons: [],
     replications: done,
     operations,
     warmUp,

@@ -4,11 +4,11 @@ import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import type { SystemSpec } from "../../lib/core/system.ts";
 import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
 import { readPlace } from "../../lib/runs/place-name.ts";
 import { withoutIdleDefaults } from "../../lib/scenario/idle-defaults.ts";
-import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
+import { readSystem } from "../../lib/scenario/systems.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
 import { mayLimit } from "../../lib/study/diagnosis/resources.ts";
 import { warningSentences } from "../../lib/study/diagnosis/warning-text.ts";
@@ -17,9 +17,9 @@ import { isRequestLoss } from "../../lib/study/requests.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../lib/study/results/result-table.ts";
 import { billingSentence } from "../../lib/study/run-cost.ts";
 import { percentSpan } from "../../lib/study/span-text.ts";
-import { inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
+import { modelLines } from "./simulate-model.ts";
 import { runDecisions, runSteady, type ShownMeasure, type SimulateOutcome } from "./simulate-run.ts";
 import type { Terminal } from "./terminal.ts";
 import { columns, significant } from "./text-table.ts";
@@ -35,11 +35,9 @@ export interface SimulateFlags {
 
 /** Simulates and prints measures with intervals, counts, audits, and the protocol's own outcome at the end. */
 export async function simulate(terminal: Terminal, name: string, flags: SimulateFlags): Promise<number> {
-  const named = inProtocolWords(name, flags.set);
   const asked = withFewerRequests(
-    readSimulateInput(protocolNamed(await protocolArgument(named.name)), named.set, flags.fault),
+    readSystem("simulate", await protocolArgument(name), flags.set, flags.fault),
   );
-  named.attribute(asked.system);
   const workers = readWorkers("simulate", flags.workers);
   const { controlVariate = false } = flags;
   if (controlVariate && asked.decidesOnce)
@@ -103,6 +101,8 @@ function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
     ...outcome.requests,
     measures: Object.fromEntries(measures.map((measure) => [measure.name, measureJson(measure)])),
     ...(unadjusted === undefined ? {} : { unadjusted }),
+    predictions: outcome.predictions,
+    comparisons: outcome.comparisons,
     ...(billed === null ? {} : { billed }),
     utilisation: { unit: "1", ...first.utilisation },
     messages: {
@@ -164,6 +164,7 @@ function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] 
     ...measureLines(outcome.measures, protocol.name, isUnstable),
     ...unadjustedLines(outcome),
     ...(billed === null ? [] : [billed]),
+    ...modelLines(outcome),
     "",
     ...bottleneckLines(outcome),
     ...(input.decidesOnce ? [] : utilisationLines(first)),

@@ -1,17 +1,16 @@
 /** `protolab size NAME --find servers=1:200 --meet "clientLatency.p99 <= 100 ms"`: how many are needed. */
+
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
-import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { namesIn } from "../../lib/scenario/names-in.ts";
 import { readSettings } from "../../lib/scenario/setting-texts.ts";
-import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
+import { protocolOf, readSystem } from "../../lib/scenario/systems.ts";
 import type { PointShape, PointValue } from "../../lib/study/points.ts";
 import type { SizingAnswer } from "../../lib/study/sizing/answer.ts";
 import type { Range } from "../../lib/study/sizing/candidates.ts";
 import type { SizingOptions } from "../../lib/study/sizing/smallest.ts";
 import { study } from "../../lib/study/study.ts";
-import { type InProtocolWords, inProtocolWords } from "./products.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
@@ -42,14 +41,13 @@ interface Sought {
 }
 
 /** Searches and prints the answer with its reasons. */
-export async function size(terminal: Terminal, given: string, asked: SizeFlags): Promise<number> {
-  const { name, set, attribute } = inProtocolWords(given, asked.set);
-  const flags = { ...asked, set };
-  const protocol = protocolNamed(await protocolArgument(name));
+export async function size(terminal: Terminal, given: string, flags: SizeFlags): Promise<number> {
+  const name = await protocolArgument(given);
+  const protocol = protocolOf(name);
   if (flags.meet.length === 0)
     throw new UsageError(`${WHERE}: --meet is missing: the target, such as "clientLatency.p99 <= 100 ms"`);
   const sought = readSought(flags.find);
-  const inputAt = inputsOf(protocol, flags, sought, attribute);
+  const inputAt = inputsOf(name, flags, sought);
   const first = inputAt(Object.fromEntries(sought.map(({ name: key, range }) => [key, lastOf(range)])));
   const progress = progressOf(terminal, flags.quiet ?? false);
   if (first.seedChosen) progress.note(`seed ${first.seed} (chosen)`);
@@ -93,18 +91,16 @@ function optional({ workers, confidence, effort, during, highest }: SizeFlags): 
 
 /** The system and load of each candidate, read once. */
 function inputsOf(
-  protocol: AnyProtocol,
+  system: string,
   { set, fault, machine }: SizeFlags,
   sought: readonly Sought[],
-  attribute: InProtocolWords["attribute"],
 ): (point: PointShape) => SimulateInput {
   const inputs = new Map<string, SimulateInput>();
   const price = machine === undefined ? [] : [`price=${machine}`];
   return (point) => {
     const candidate = sought.map(({ name, textOf }) => `${name}=${textOf(point[name])}`);
     const key = candidate.join(" ");
-    const known = inputs.get(key) ?? readSimulateInput(protocol, [...set, ...price, ...candidate], fault);
-    if (!inputs.has(key)) attribute(known.system);
+    const known = inputs.get(key) ?? readSystem(WHERE, system, [...set, ...price, ...candidate], fault);
     inputs.set(key, known);
     return known;
   };

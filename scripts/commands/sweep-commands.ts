@@ -4,6 +4,7 @@ import {
   type Add,
   type Choose,
   CONTROL_VARIATE_OPTION,
+  collect,
   JSON_OPTION,
   QUIET_OPTION,
   type RunFlags,
@@ -19,8 +20,25 @@ your machines reach it, and use rediss:// across networks that others share.`;
 
 /** Adds `sweep`, `collect` and `worker`. */
 export function addSweeps(add: Add, choose: Choose): void {
-  const sweep = "sweep my-study.ts --seed 7 --out report/my-study";
-  add("sweep <file>", "run the study that a TypeScript file exports", sweep)
+  add(
+    "sweep <file> [settings...]",
+    "sweep systems (raft,etcd,./mine.ts) over settings and compare each with its model, or run the study that a file exports",
+    'sweep raft --over nodes=3,5,7 --over "rate=log(100/s,20000/s,6)" --seed 7 --out report/raft',
+  )
+    .option(
+      "--over <key=values>",
+      "a setting to sweep; may be repeated: 3,5,7 or 2:10:2 or log(FROM,TO,COUNT) or lin(FROM,TO,COUNT)",
+      collect,
+      [],
+    )
+    .option(
+      "--set <key=value>",
+      "with --over: a fixed setting, as for simulate; may be repeated",
+      collect,
+      [],
+    )
+    .option("--fault <what>", "with --over: a fault, as for simulate; may be repeated", collect, [])
+    .option("--print-script", "with --over: print the sweep as a TypeScript file, and exit")
     .option("--seed <number>", "whole number from 0 to 2^53 - 1 (default: chosen and printed)")
     .option("--precision <share>", "half-width of every interval relative to its mean (default: 0.05)")
     .option(...CONTROL_VARIATE_OPTION)
@@ -40,8 +58,10 @@ export function addSweeps(add: Add, choose: Choose): void {
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
-    .action((file: string, options: RunFlags & Omit<SweepFlags, keyof RunFlags>) =>
-      choose(async (t) => (await import("./sweep.ts")).sweep(t, file, options)),
+    .action((file: string, more: readonly string[], options: RunFlags & Omit<SweepFlags, keyof RunFlags>) =>
+      choose(async (t) =>
+        (await import("./sweep.ts")).sweep(t, file, { ...options, set: [...(options.set ?? []), ...more] }),
+      ),
     );
   add(
     "collect <folder>",

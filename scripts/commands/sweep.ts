@@ -1,20 +1,27 @@
-/** `protolab sweep FILE.ts`: the study that a file exports, or a part of it, from the shell. */
+/** `protolab sweep`: runs a sweep of named systems, or the study that a file exports, whole or in parts. */
+
 import { randomInt } from "node:crypto";
+import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import { productIndex } from "../../lib/products/index.ts";
+import { findProtocol } from "../../lib/protocols/index.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
+import { studyOf } from "../../lib/scenario/sweep-plan.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
 import { readPart } from "../../lib/study/part.ts";
 import { journalOf, layParts } from "../../lib/study/results/parts-folder.ts";
-import { loadStudyFile } from "../../lib/study/study-file.ts";
+import { loadStudyFile, type StudyFile } from "../../lib/study/study-file.ts";
 import { checkOutputFolder } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { runStudy, type StudyRun } from "./run-study.ts";
 import { readOn, readWorkers } from "./simulate.ts";
+import { fileForParts, type NamedSweepFlags, readSweep, scriptIn } from "./sweep-by-name.ts";
 import { SLURM, slurmRun, sweepOnSlurm } from "./sweep-on-slurm.ts";
 import type { Terminal } from "./terminal.ts";
 
-export interface SweepFlags {
+export interface SweepFlags extends NamedSweepFlags {
+  readonly printScript?: boolean;
   readonly seed?: string;
   readonly precision?: string;
   readonly controlVariate?: true;
@@ -58,8 +65,48 @@ function readFlags(flags: SweepFlags): Stated {
   };
 }
 
-/** Runs a study file, prints its table and writes its files. After Ctrl-C the finished points are kept. */
-export async function sweep(terminal: Terminal, file: string, flags: SweepFlags): Promise<number> {
+/** Runs a sweep, prints its table, and writes its files. After Ctrl-C, the finished points are kept. */
+export async function sweep(terminal: Terminal, target: string, flags: SweepFlags): Promise<number> {
+  if ((flags.over ?? []).length === 0) {
+    checkStudyFile(target, flags);
+    return sweepStudy(terminal, target, flags, () => loadStudyFile(target));
+  }
+  const plan = await readSweep(target, flags);
+  if (flags.printScript) {
+    terminal.out(scriptIn(".", plan));
+    return 0;
+  }
+  const { seed } = plan.settings;
+  if (seed !== undefined && flags.seed !== undefined)
+    throw new UsageError("sweep: seed must be set once, got it twice");
+  const given = seed === undefined ? flags : { ...flags, seed };
+  const { out, on, part } = flags;
+  checkOutputFolder(out);
+  const file =
+    out !== undefined && (on === SLURM || part !== undefined) ? await fileForParts(out, plan) : "sweep";
+  return sweepStudy(terminal, file, given, async () => ({ study: studyOf(plan), run: {} }));
+}
+
+/** Without `--over`, the target must be a study file, which has its own settings. */
+function checkStudyFile(target: string, { set = [], fault = [], printScript }: SweepFlags): void {
+  const [first] = target.split(",");
+  if (!existsSync(target) && (findProtocol(first) !== undefined || productIndex.has(first)))
+    throw new UsageError(
+      `sweep: --over is missing: a setting of ${target} and its values, such as rate=500/s,1000/s`,
+    );
+  if (set.length > 0 || fault.length > 0 || printScript)
+    throw new UsageError(
+      "sweep: settings, --fault, and --print-script need a system and --over; a study file has its own settings",
+    );
+}
+
+/** @param file names the study in errors. Parts and Slurm load the study from it. */
+async function sweepStudy(
+  terminal: Terminal,
+  file: string,
+  flags: SweepFlags,
+  load: () => Promise<Pick<StudyFile, "study" | "run">>,
+): Promise<number> {
   const stated = readFlags(flags);
   const progress = progressOf(terminal, flags.quiet ?? false);
   const { out, json, journal } = flags;
@@ -77,7 +124,7 @@ export async function sweep(terminal: Terminal, file: string, flags: SweepFlags)
     return 0;
   }
   const { endingAtOnce = (work) => work() } = terminal;
-  const { study, run } = await endingAtOnce(() => loadStudyFile(file));
+  const { study, run } = await endingAtOnce(load);
   const seed = stated.seed ?? run.seed;
   const apart = (["part", "journal"] as const).find((name) => flags[name] !== undefined);
   if (apart !== undefined && seed === undefined) throw needsSeed(apart);

@@ -1,8 +1,9 @@
 /** Systems of a command that simulates one protocol with several settings: what is shared, and what differs. */
+
 import { UsageError } from "../../lib/core/errors.ts";
-import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
 import { readSettings } from "../../lib/scenario/setting-texts.ts";
-import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
+import { readSystem } from "../../lib/scenario/systems.ts";
 
 /** The shared settings with some of them replaced, as `key=value` texts. */
 export function replaced(shared: readonly string[], changes: readonly string[]): string[] {
@@ -16,19 +17,18 @@ const IDLE = ["runs", "replications", "warmUp", "horizon"] as const;
 /** Reads the settings of one of the systems. */
 export function readVaried(
   where: string,
-  protocol: AnyProtocol,
+  name: string,
   texts: readonly string[],
   faults: readonly string[] = [],
 ): SimulateInput {
-  const input = readSimulateInput(protocol, texts, faults);
+  const input = readSystem(where, name, texts, faults);
   const given = readSettings(where, "--set", texts);
-  const idle = IDLE.find((name) => Object.hasOwn(given, name));
+  const idle = IDLE.find((key) => Object.hasOwn(given, key));
   if (idle !== undefined)
     throw new UsageError(
       `${where}: ${idle} has no effect here; precision says how exact differences must be`,
     );
-  if (input.decidesOnce)
-    throw new UsageError(`${where}: ${protocol.name} decides once and has no steady state`);
+  if (input.decidesOnce) throw new UsageError(`${where}: ${name} decides once and has no steady state`);
   return input;
 }
 

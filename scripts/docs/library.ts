@@ -6,6 +6,7 @@ import { code, plain, table } from "./markdown.ts";
 
 /** Rooms of the library in the order of the manual, and what they hold. */
 const ROOMS: Readonly<Record<string, string>> = {
+  scenario: "Systems by name",
   protocols: "Protocols",
   study: "Studies",
   runs: "Workers",

@@ -3,10 +3,9 @@ import { createHash } from "node:crypto";
 import { DomainError, LimitError, UsageError } from "../../lib/core/errors.ts";
 import { hasClients } from "../../lib/core/no-clients.ts";
 import { type IdleSetting, idleSettings } from "../../lib/protocols/idle-settings.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
-import { readSimulateInput, type SimulateInput } from "../../lib/scenario/input.ts";
+import type { SimulateInput } from "../../lib/scenario/input.ts";
+import { readSystem } from "../../lib/scenario/systems.ts";
 import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
-import { inProtocolWords } from "../commands/products.ts";
 
 export interface Scenario {
   /** A protocol or a product. */
@@ -42,13 +41,8 @@ export const commandOf = ({ name, set, faults }: Scenario): string =>
 /** Returns null if the settings are rejected. */
 export function inputOf({ name, set, faults }: Scenario): SimulateInput | null {
   try {
-    const named = inProtocolWords(
-      name,
-      Object.entries(set).map(([key, text]) => `${key}=${text}`),
-    );
-    const input = readSimulateInput(protocolNamed(named.name), named.set, faults);
-    named.attribute(input.system);
-    return input;
+    const texts = Object.entries(set).map(([key, text]) => `${key}=${text}`);
+    return readSystem("simulate", name, texts, faults);
   } catch (error) {
     if (error instanceof DomainError || error instanceof UsageError) return null;
     throw error;

@@ -63,6 +63,8 @@ export interface CompareSpec {
   readonly tolerance: Tolerance;
   readonly map: readonly ({ readonly reference: MeasureReference } & Predicted)[];
   readonly inputs: ((point: PointShape, system: SystemSpec, workload: WorkloadSpec) => object) | null;
+  /** The only protocols with which the model is compared. Absent if there is no such limit. */
+  readonly protocols?: readonly string[];
 }
 
 /** What a model says about one point. */
@@ -188,6 +190,12 @@ export function predict(
   const { point, system, workload } = plan;
   const notRepresented = unrepresented(model, system, workload);
   const nothing = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };
+  if (spec.protocols?.includes(system.protocol) === false)
+    return {
+      ...nothing,
+      notRepresented: [],
+      inapplicable: `${model.id} is not the model of ${system.protocol}`,
+    };
   try {
     const inputs = inputsOf(spec, plan);
     const answer = model.evaluate(inputs as never);

@@ -177,14 +177,30 @@ function measureColumns(
     ),
   };
   const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
-  const modelColumns = compared.flatMap((model) => {
-    const list = rows.map((row) => found(row, model));
-    return [
-      { heading: model, cells: list.map((c) => predictionText(c, unit)) },
-      { heading: "error", cells: list.map((c) => (c?.error == null ? NOTHING : signedPercent(c.error))) },
-      { heading: "verdict", align: "left" as const, cells: list.map((c) => c?.verdict ?? "does not apply") },
-    ];
-  });
+  const columnsOf = (heading: string, list: readonly (Comparison | undefined)[], none: string): Column[] => [
+    { heading, cells: list.map((c) => predictionText(c, unit)) },
+    { heading: "error", cells: list.map((c) => (c?.error == null ? NOTHING : signedPercent(c.error))) },
+    { heading: "verdict", align: "left", cells: list.map((c) => c?.verdict ?? none) },
+  ];
+  const applying = rows.map((row) => row.comparisons.filter((c) => c.measure === text && c.verdict !== null));
+  // If every row has its own model, they share one set of columns.
+  const modelColumns: Column[] =
+    compared.length > 1 && applying.every(({ length }) => length <= 1)
+      ? [
+          { heading: "model", align: "left", cells: applying.map(([c]) => c?.model ?? NOTHING) },
+          ...columnsOf(
+            "predicted",
+            applying.map(([c]) => c),
+            "no model",
+          ),
+        ]
+      : compared.flatMap((model) =>
+          columnsOf(
+            model,
+            rows.map((row) => found(row, model)),
+            "does not apply",
+          ),
+        );
   return [simulatedColumn, ...(withShares ? shareColumns(rows) : []), ...modelColumns];
 }
 

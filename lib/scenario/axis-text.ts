@@ -1,0 +1,62 @@
+/** Reads the values of one swept setting from text: `3,5,7`, `2:10:2`, `log(100/s,20000/s,8)`, or `lin(0,1,5)`. */
+import { DomainError, show, UsageError } from "../core/errors.ts";
+import { type Dimension, parseQuantity } from "../core/units.ts";
+import type { PointValue } from "../study/points.ts";
+
+const MOST_VALUES = 10_000;
+/** Significant digits of the values between the ends of a spaced range, so that tables stay readable. */
+const DIGITS = 4;
+
+/**
+ * Returns numbers in SI units if all values are quantities, and texts otherwise.
+ *
+ * @param where names the setting, for errors
+ * @param isWhole whether spaced values are rounded to whole numbers
+ */
+export function readAxis(where: string, text: string, dimension: Dimension, isWhole: boolean): PointValue[] {
+  const quantity = (part: string): number => parseQuantity(where, part, dimension);
+  const isQuantity = (part: string): boolean => {
+    try {
+      return Number.isFinite(quantity(part));
+    } catch {
+      return false;
+    }
+  };
+  const [, spacing, inside] = /^(log|lin)\((.*)\)$/.exec(text) ?? [];
+  if (inside !== undefined) {
+    const parts = itemsOf(inside);
+    if (parts.length !== 3)
+      throw new UsageError(`${where} must be ${spacing}(FROM,TO,COUNT), got ${show(text)}`);
+    const values = spaced(where, spacing === "log", parts.slice(0, 2).map(quantity), Number(parts[2]));
+    return [...new Set(isWhole ? values.map(Math.round) : values)];
+  }
+  const ends = text.split(":").map((end) => end.trim());
+  if (ends.length > 1 && ends.every(isQuantity)) return stepped(where, text, ends.map(quantity), dimension);
+  const items = itemsOf(text);
+  if (items.includes("")) throw new UsageError(`${where} must list values, such as 3,5,7, got ${show(text)}`);
+  return items.every(isQuantity) ? items.map(quantity) : items;
+}
+
+/** Splits at semicolons if there are any, and otherwise at the commas outside parentheses. */
+const itemsOf = (text: string): string[] =>
+  text.split(text.includes(";") ? ";" : /,(?![^(]*\))/).map((item) => item.trim());
+
+function spaced(where: string, isLog: boolean, [from, to]: readonly number[], count: number): number[] {
+  if (!Number.isInteger(count) || count < 2 || count > MOST_VALUES)
+    throw new DomainError(`${where} must have a count from 2 to ${MOST_VALUES}, got ${count}`);
+  if (isLog && !(from > 0 && to > 0))
+    throw new DomainError(`${where} must have ends > 0 for log, got ${from} and ${to}`);
+  const at = (fraction: number): number =>
+    isLog ? from * (to / from) ** fraction : from + fraction * (to - from);
+  const exact = Array.from({ length: count - 2 }, (_, i) => at((i + 1) / (count - 1)));
+  const rounded = [from, ...exact.map((value) => Number(value.toPrecision(DIGITS))), to];
+  return new Set(rounded).size === count ? rounded : [from, ...exact, to];
+}
+
+function stepped(where: string, text: string, ends: readonly number[], dimension: Dimension): number[] {
+  const [from, to, step = dimension === "one" ? 1 : 0] = ends;
+  const count = Math.floor((to - from) / step + 1e-9) + 1;
+  if (ends.length > 3 || !(step > 0 && count >= 2 && count <= MOST_VALUES))
+    throw new UsageError(`${where} must be FROM:TO:STEP with 2 to ${MOST_VALUES} values, got ${show(text)}`);
+  return Array.from({ length: count }, (_, i) => Number((from + i * step).toPrecision(12)));
+}

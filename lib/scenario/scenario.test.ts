@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { rttPlusFsync } from "../models/consensus/rtt-plus-fsync.ts";
+import { productIndex } from "../products/index.ts";
+import { protocolIndex } from "../protocols/index.ts";
+import { study } from "../study/study.ts";
+import { scenario } from "./scenario.ts";
+import { readSystem } from "./systems.ts";
+
+const QUICK = { seed: 1, workers: 1, progress: false, operations: 300, maxReplications: 5 } as const;
+
+test("every protocol and product has the same description as on the command line", () => {
+  for (const name of [...protocolIndex.keys(), ...productIndex.keys()]) {
+    const { system, workload, decidesOnce } = readSystem("simulate", name, [
+      "rtt=2ms",
+      "bandwidth=100Mbit/s",
+    ]);
+    const described = study(scenario(name, { rtt: 0.002 }));
+    const point = { bandwidth: 1e8 };
+    if (decidesOnce) assert.throws(() => described.systemAt(point), /decides once/);
+    else assert.deepEqual([described.systemAt(point), described.workloadAt(point)], [system, workload], name);
+  }
+});
+
+test("each system is compared with its own model, and with no other", async () => {
+  const result = await study(scenario(["raft", "zab", "etcd", "station"], { rate: 200, warmUp: 50 })).run(
+    QUICK,
+  );
+  assert.deepEqual(
+    result.rows.map(({ comparisons }) =>
+      comparisons
+        .filter(({ measure, verdict }) => measure === "commitLatency" && verdict !== null)
+        .map(({ model, verdict }) => `${model} ${verdict}`),
+    ),
+    [["leaderCommitLatency agrees"], ["zabCommitLatency agrees"], ["leaderCommitLatency agrees"], []],
+  );
+  assert.match(String(result.table()), /^system .* model +predicted +error +verdict/);
+});
+
+test("a study's own model and options replace those of the scenario", async () => {
+  const described = study(scenario("raft", { warmUp: 20, operations: 100 }));
+  const [row] = (await described.compareWith(rttPlusFsync, { tolerance: 0.2 }).run(QUICK)).rows;
+  assert.deepEqual(
+    [row.warmUp, row.operations, row.predictions.map(({ model }) => model)],
+    [20, 300, ["rttPlusFsync"]],
+  );
+});
+
+test("a default bandwidth may be idle, but a stated one may not", async () => {
+  await assert.rejects(
+    study(scenario("station", { bandwidth: 1e9 })).run(QUICK),
+    /bandwidth 1 Gbit\/s changes nothing/,
+  );
+  assert.equal((await study(scenario("station")).run(QUICK)).rows.length, 1);
+});
+
+test("a product's own setting can be swept, in the units of its manual", () => {
+  const described = study(scenario("etcd")).sweep({ "heartbeat-interval": [50, 100] });
+  const intervals = described.points().map((point) => described.systemAt(point).settings.heartbeatInterval);
+  assert.deepEqual(intervals, [0.05, 0.1]);
+});
+
+test("bad arguments are rejected before anything runs", async () => {
+  assert.throws(() => scenario("raft", { node: 5 }), /unknown setting "node".*did you mean nodes/);
+  assert.throws(
+    () => scenario("raft", { nodes: [3, 5] } as never),
+    /nodes must be a number, a text, or a boolean/,
+  );
+  assert.throws(() => scenario("raft", {}, [{ fault: "crash" }] as never), /faults must be like/);
+  await assert.rejects(
+    study(scenario("raft"))
+      .sweep({ precision: [0.1, 0.2] })
+      .run(QUICK),
+    /cannot be swept/,
+  );
+});

@@ -1,0 +1,62 @@
+/** Reads any named system, whether a protocol or a product, from settings given as text. */
+import { readFileText } from "../input/file-text.ts";
+import { readConfiguration } from "../products/configuration.ts";
+import { productIndex } from "../products/index.ts";
+import { fromProduct } from "../products/origin.ts";
+import { type Assignments, type Product, simulationSettings } from "../products/product.ts";
+import { protocolNamed } from "../protocols/index.ts";
+import type { AnyProtocol } from "../simulation/protocol.ts";
+import { readSimulateInput, type SimulateInput } from "./input.ts";
+import { SHARED_KEYS } from "./names.ts";
+import { readSettings } from "./setting-texts.ts";
+
+/** Returns the protocol that simulates a protocol or product. */
+export const protocolOf = (name: string): AnyProtocol =>
+  protocolNamed(productIndex.get(name)?.protocol ?? name);
+
+/** Lists the names of all settings that a protocol or product accepts. */
+export function settingNames(name: string): string[] {
+  const product = productIndex.get(name);
+  const own = product === undefined ? [] : [...Object.keys(product.settings), "config"];
+  return [...own, ...Object.keys(protocolOf(name).parameters), ...SHARED_KEYS];
+}
+
+/**
+ * Builds the system, the workload, and the run options that `key=value` texts describe.
+ *
+ * @param where the caller's name, for errors
+ * @throws UsageError for unknown names, and for settings given twice or without effect; DomainError for values
+ */
+export function readSystem(
+  where: string,
+  name: string,
+  texts: readonly string[],
+  faults: readonly string[] = [],
+): SimulateInput {
+  const product = productIndex.get(name);
+  if (product === undefined) return readSimulateInput(protocolNamed(name), texts, faults, where);
+  const given = productSettings(product, texts);
+  const translated = Object.entries(simulationSettings(product, given)).map((pair) => pair.join("="));
+  const input = readSimulateInput(protocolOf(name), translated, faults, where);
+  fromProduct(input.system, product, given);
+  return input;
+}
+
+/** Reads a product's settings, including those in the file that `config` names. */
+function productSettings(product: Product, texts: readonly string[]): Assignments {
+  const { config, ...stated } = readSettings(product.name, "--set", texts) as Record<string, string>;
+  const fromFile = config === undefined ? {} : readConfiguration(product, readFileText(config), config);
+  return { ...fromFile, ...stated };
+}
+
+/** Translates `key=value` texts for the protocol alone. It drops the costs that a product adds to the machines. */
+export function protocolTexts(name: string, texts: readonly string[]): readonly string[] {
+  const product = productIndex.get(name);
+  if (product === undefined) return texts;
+  const given = productSettings(product, texts);
+  const isStated = (key: string): boolean =>
+    Object.hasOwn(given, key) && !Object.hasOwn(product.settings, key);
+  return Object.entries(simulationSettings(product, given))
+    .filter(([key]) => Object.hasOwn(protocolOf(name).parameters, key) || isStated(key))
+    .map((pair) => pair.join("="));
+}

@@ -1,0 +1,45 @@
+/** Draws one output of a model over the inputs that were swept. */
+import type { Chart } from "../../lib/charts/chart.ts";
+import { seriesFigure } from "../../lib/charts/series-figure.ts";
+import type { ModelPoint } from "../../lib/charts/series-input.ts";
+import { unknownName } from "../../lib/core/errors.ts";
+import type { Dimension } from "../../lib/core/units.ts";
+import type { AnyModel } from "../../lib/formula/model.ts";
+import { valueText } from "../../lib/scenario/value-text.ts";
+
+export interface ModelRow {
+  readonly point: Readonly<Record<string, number>>;
+  readonly answer: ReturnType<AnyModel["evaluate"]>;
+}
+
+const dimensionOf = (quantity: object): Dimension =>
+  "dimension" in quantity && typeof quantity.dimension === "string"
+    ? (quantity.dimension as Dimension)
+    : "one";
+
+/**
+ * Puts the input with the most values on the x axis, and draws a line for each combination of the others.
+ *
+ * @param output defaults to the model's first output
+ */
+export function modelChart(model: AnyModel, rows: readonly ModelRow[], output?: string): Chart {
+  const outputs = Object.keys(model.outputs);
+  const y = output ?? outputs[0];
+  if (!outputs.includes(y)) throw unknownName(model.id, "output", y, outputs);
+  const count = (key: string): number => new Set(rows.map(({ point }) => point[key])).size;
+  const [x, ...others] = Object.keys(rows[0].point).sort((a, b) => count(b) - count(a));
+  const lines = new Map<string, ModelPoint[]>();
+  for (const { point, answer } of rows) {
+    const name = others.map((key) => valueText(point[key], dimensionOf(model.inputs[key]))).join(", ");
+    const at = answer.stable ? { y: answer.outputs[y] } : { unstable: answer.reason };
+    lines.set(name, lines.get(name) ?? []);
+    lines.get(name)?.push({ x: point[x], ...at });
+  }
+  return seriesFigure({
+    title: model.title,
+    x: { name: x, dimension: dimensionOf(model.inputs[x]) },
+    y: { name: y, dimension: dimensionOf(model.outputs[y]) },
+    series: [...lines].map(([series, points]) => ({ series, model: points })),
+    ...(others.length === 0 ? {} : { seriesName: others.join(", ") }),
+  });
+}

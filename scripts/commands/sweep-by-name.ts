@@ -1,0 +1,44 @@
+/** Turns `sweep raft,epaxos --over nodes=3,5` into a study, or into a file that exports it. */
+import { dirname, relative, resolve } from "node:path";
+import { writeAtomic } from "../../lib/charts/atomic-file.ts";
+import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { readAxes, type SweepPlan, scriptOf } from "../../lib/scenario/sweep-plan.ts";
+import { inParts } from "../../lib/study/results/parts-folder.ts";
+import { protocolArgument, sourceOf } from "./protocol-argument.ts";
+
+const WHERE = "sweep";
+
+export interface NamedSweepFlags {
+  readonly over?: readonly string[];
+  readonly set?: readonly string[];
+  readonly fault?: readonly string[];
+}
+
+/** Reads a sweep of the systems in a comma-separated list. It loads those that are files. */
+export async function readSweep(
+  list: string,
+  { over = [], set = [], fault = [] }: NamedSweepFlags,
+): Promise<SweepPlan> {
+  const systems: string[] = [];
+  for (const text of list.split(",")) systems.push(await protocolArgument(text.trim()));
+  const fixed = { systems, settings: readSettings(WHERE, "--set", set), faults: fault };
+  return { ...fixed, axes: readAxes(WHERE, fixed, readSettings(WHERE, "--over", over)) };
+}
+
+/** Returns the sweep as a TypeScript module for a folder. */
+export function scriptIn(folder: string, plan: SweepPlan): string {
+  const imports = plan.systems.flatMap((system) => {
+    const source = sourceOf(system);
+    if (source === undefined) return [];
+    const path = relative(resolve(folder), resolve(source.file)).replaceAll("\\", "/");
+    return [[system, { path: path.startsWith("../") ? path : `./${path}`, name: source.name }] as const];
+  });
+  return scriptOf(plan, new Map(imports));
+}
+
+/** Writes the sweep as a study file for the parts that share an output folder, and returns its path. */
+export async function fileForParts(folder: string, plan: SweepPlan): Promise<string> {
+  const file = inParts(folder, "sweep.ts");
+  await writeAtomic(file, scriptIn(dirname(file), plan));
+  return file;
+}
