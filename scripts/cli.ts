@@ -212,6 +212,7 @@ function addAssistants(add: Add, choose: Choose): void {
   )
     .option("--folder <folder>", "let the assistant save answers in this folder (default: it writes nothing)")
     .option("--allow <file>", "let the assistant run the protocol in this file; may be repeated", collect, [])
+    .option("--time-limit <time>", "stop a tool call after this time (default: 5 min)")
     .option("--print-config", "print the assistant's configuration, with absolute paths, and exit")
     .action((options: McpFlags) => choose(async (t) => (await import("./commands/mcp.ts")).mcp(t, options)));
 }

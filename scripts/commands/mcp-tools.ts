@@ -1,42 +1,70 @@
 /** Defines the MCP tools. Each tool turns its arguments into one command line. */
-import { type Argument, type Arguments, argumentOfKind } from "./mcp-gate.ts";
+import { productIndex } from "../../lib/products/index.ts";
+import { simulationSettings } from "../../lib/products/product.ts";
+import { protocolNamed } from "../../lib/protocols/index.ts";
+import type { Arguments } from "./mcp-gate.ts";
+import { type Argument, argumentOfKind, type Signature } from "./mcp-schema.ts";
 
-export interface Tool {
+export interface Tool extends Signature {
   readonly description: string;
-  readonly properties: Readonly<Record<string, Argument>>;
-  readonly required?: readonly string[];
   /** Builds the words after `protolab` from arguments that have passed the gate. */
   words(given: Arguments): readonly string[];
 }
 
 const text = argumentOfKind("text");
+const textOrNumber = argumentOfKind("textOrNumber");
 const texts = argumentOfKind("texts");
 const values = argumentOfKind("values");
 const topic = argumentOfKind("topic");
 const designs = argumentOfKind("designs");
 
-const SYSTEM: Argument = { kind: "system", description: "a system's name, as list_systems gives it: raft" };
+const SYSTEM: Argument = {
+  kind: "system",
+  description: `a system's name, as list_systems gives it: raft; or a product: ${[...productIndex.keys()].join(", ")}`,
+};
 const SETTINGS = values('settings by name, with units: {"nodes": 5, "rtt": "10 ms", "rate": "2000/s"}');
+const FAULTS = texts(
+  'faults to inject: ["crash node=leader at=5s lasts=2s"]; one that loses requests needs the setting timeout',
+);
 
 const pairs = (given: unknown, flag: string): string[] =>
   Object.entries((given ?? {}) as Arguments).flatMap(([name, value]) => [flag, `${name}=${value}`]);
 const listed = (given: unknown, flag: string): string[] =>
   ((given ?? []) as readonly string[]).flatMap((value) => [flag, value]);
-/** Adds a default seed, so that the returned command repeats the numbers. */
-const set = ({ settings }: Arguments): string[] => pairs({ seed: 1, ...(settings as Arguments) }, "--set");
+/** Builds the faults and settings. Adds a default seed, so that the returned command repeats the numbers. */
+const scenario = ({ faults, settings }: Arguments): string[] => [
+  ...listed(faults, "--fault"),
+  ...pairs({ seed: 1, ...(settings as Arguments) }, "--set"),
+];
+const describe = (name: string): string[] => [productIndex.has(name) ? "products" : "protocols", name];
+
+/** Builds a `check` command. A product is checked as its protocol, without its machine and load settings. */
+function check(system: string, given: Arguments): string[] {
+  const product = productIndex.get(system);
+  if (product === undefined)
+    return ["check", system, "--walks", "20000", "--schedules", "100", ...pairs(given, "--set")];
+  const { parameters } = protocolNamed(product.protocol);
+  const asText = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, String(value)]));
+  // Keep the caller's other settings, so that `check` rejects the unknown ones.
+  const settings = Object.entries(simulationSettings(product, asText)).filter(
+    ([key]) =>
+      Object.hasOwn(parameters, key) || (Object.hasOwn(given, key) && !Object.hasOwn(product.settings, key)),
+  );
+  return check(product.protocol, Object.fromEntries(settings));
+}
 
 export const TOOLS: Readonly<Record<string, Tool>> = {
   list_systems: {
     description: "Lists the distributed systems that can be simulated, all or those about a topic.",
     properties: { about: topic("a topic: consensus, lock, load balancer") },
-    words: ({ about }) => ["protocols", ...(about === undefined ? [] : [String(about)])],
+    words: ({ about }) => (about === undefined ? ["protocols"] : describe(String(about))),
   },
   describe_system: {
     description:
       "Describes a system: source, guarantees, assumptions, what it leaves out, and all settings with defaults.",
     properties: { system: SYSTEM },
     required: ["system"],
-    words: (given) => ["protocols", String(given["system"])],
+    words: (given) => describe(String(given["system"])),
   },
   list_formulas: {
     description:
@@ -56,9 +84,9 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   simulate: {
     description:
       "Simulates a system message by message: latencies and throughput with 95% intervals, and the formula next to them.",
-    properties: { system: SYSTEM, settings: SETTINGS },
+    properties: { system: SYSTEM, settings: SETTINGS, faults: FAULTS },
     required: ["system"],
-    words: (given) => ["simulate", String(given["system"]), ...set(given)],
+    words: (given) => ["simulate", String(given["system"]), ...scenario(given)],
   },
   size: {
     description:
@@ -68,8 +96,9 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       find: texts('what to find, with its range: ["servers=1:200"]'),
       meet: texts('targets: ["clientLatency.p99 <= 100 ms"]'),
       survive: texts('failures to survive: ["1 server"]'),
-      machine: text("a rented machine, for the cost: aws/c7g.large@eu-central-1"),
+      machine: textOrNumber("a rented machine, for the cost: aws/c7g.large@eu-central-1"),
       settings: SETTINGS,
+      faults: FAULTS,
     },
     required: ["system", "find", "meet"],
     words: (given) => [
@@ -81,7 +110,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       ],
       ...listed(given["survive"], "--survive"),
       ...(given["machine"] === undefined ? [] : ["--machine", String(given["machine"])]),
-      ...set(given),
+      ...scenario(given),
     ],
   },
   compare: {
@@ -91,13 +120,14 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       system: SYSTEM,
       designs: designs('["policy=random", "policy=d-choices"]'),
       settings: SETTINGS,
+      faults: FAULTS,
     },
     required: ["system", "designs"],
     words: (given) => [
       "difference",
       String(given["system"]),
       ...listed(given["designs"], "--design"),
-      ...set(given),
+      ...scenario(given),
     ],
   },
   what_matters_most: {
@@ -106,13 +136,14 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       system: SYSTEM,
       vary: values('ranges: {"rate": "±20%", "rtt": "±20%"}'),
       settings: SETTINGS,
+      faults: FAULTS,
     },
     required: ["system", "vary"],
     words: (given) => [
       "sensitivity",
       String(given["system"]),
       ...pairs(given["vary"], "--vary"),
-      ...set(given),
+      ...scenario(given),
     ],
   },
   check: {
@@ -120,9 +151,6 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       "Searches random orders of messages, losses and crashes for violations of a protocol's guarantees.",
     properties: { system: SYSTEM, settings: values("settings by name") },
     required: ["system"],
-    words: (given) => [
-      ...["check", String(given["system"]), "--walks", "20000", "--schedules", "100"],
-      ...pairs(given["settings"], "--set"),
-    ],
+    words: ({ system, settings = {} }) => check(String(system), settings as Arguments),
   },
 };

@@ -1,5 +1,7 @@
 /** Tests the MCP server through the SDK's client. */
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import {
   cpSync,
   existsSync,
@@ -12,25 +14,37 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { after, before, type TestContext, test } from "node:test";
+import { createInterface } from "node:readline";
+import { after, before, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { Client } from "@modelcontextprotocol/sdk/client/index.js";
-import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
-import { InMemoryTransport } from "@modelcontextprotocol/sdk/inMemory.js";
+import { Client, InMemoryTransport } from "@modelcontextprotocol/client";
+import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
+import { thorough } from "../../lib/cases.fixture.ts";
 import { runCli } from "../cli.ts";
 import { mcpServer } from "./mcp.ts";
+import { PROGRAM } from "./program-path.ts";
 import { protocolArgument, withOnlyFiles } from "./protocol-argument.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
 const client = new Client({ name: "test", version: "1" });
-const stop = new AbortController();
+
+/** The part of a test's context that registers cleanup. */
+interface Cleanup {
+  after(cleanUp: () => unknown): void;
+}
+/** Cleanup for `thorough` tests, which get no context. */
+const cleanUps: (() => unknown)[] = [];
 
 before(async () => {
   const [mine, theirs] = InMemoryTransport.createLinkedPair();
-  await mcpServer(stop.signal).connect(theirs);
+  await mcpServer().connect(theirs);
   await client.connect(mine);
 });
-after(() => client.close());
+after(async () => {
+  await client.close();
+  for (const cleanUp of cleanUps.reverse()) await cleanUp();
+});
 
 async function ask(
   name: string,
@@ -51,7 +65,7 @@ test("every tool has a description, and says which arguments it needs", async ()
   }
 });
 
-test("five questions of an assistant", async () => {
+test("an assistant lists, describes, evaluates, and simulates", async () => {
   assert.match((await ask("list_systems", { about: "lock" })).text, /^redlock /m);
   assert.match((await ask("describe_system", { system: "raft" })).text, /electionTimeout/);
   const inputs = { arrivalRate: "800 1/s", serviceTime: "1 ms" };
@@ -63,8 +77,15 @@ test("five questions of an assistant", async () => {
     simulated.text,
     /\nRepeat: node .*protolab\.mjs'? simulate raft --set seed=1 --set nodes=3 --set 'rtt=10 ms'/,
   );
+});
+
+thorough("an assistant sizes a protocol, sizes a product with a fault, and checks a product", async () => {
   const need = { find: ["servers=1:3"], meet: ["clientLatency <= 20 ms"], settings: { rate: "1500/s" } };
   assert.match((await ask("size", { system: "balancer", ...need })).text, /^\d servers\./);
+  const faults = ["slow-node node=1 factor=2 at=1s"];
+  const { text } = await ask("size", { system: "haproxy", ...need, faults, machine: 0.1 });
+  assert.match(text, /^No: even 3 servers.*after a fault.*--machine 0.1 --fault 'slow-node/s);
+  assert.match((await ask("check", { system: "etcd" })).text, / 0 violations.*check raft .*preVote=true/s);
 });
 
 test("a wrong question gets one clear sentence, and no file is run as a program", async () => {
@@ -78,7 +99,76 @@ test("a wrong question gets one clear sentence, and no file is run as a program"
   await refused("simulate", { system: "raft", settings: { nodes: "many" } }, /nodes/);
   await refused("simulate", { system: "raft", sets: {} }, /unknown argument "sets"/);
   await refused("evaluate_formula", { formula: "mm1" }, /inputs must be given/);
-  await refused("fly", {}, /unknown tool "fly"/);
+});
+
+test("an unknown tool is JSON-RPC error -32602", async () => {
+  for (const name of ["fly", "constructor"]) await assert.rejects(ask(name, {}), { code: -32602 });
+});
+
+async function assertRejected(name: string, given: Record<string, unknown>, message: RegExp): Promise<void> {
+  const { text, isError } = await ask(name, given);
+  assert.match(text, message);
+  assert.ok(isError && text.length < 400, text);
+}
+
+test("an argument of the wrong type is rejected with its name and the expected type", async () => {
+  const size = { system: "balancer", find: ["servers=1:9"], meet: ["clientLatency <= 2 ms"] };
+  await assertRejected("size", { ...size, find: "servers=1:9" }, /find must be an array of strings, got "/);
+  await assertRejected("size", { ...size, meet: [2] }, /meet\[0\] must be a string, got 2/);
+  await assertRejected("size", { ...size, system: 5 }, /system must be a string, got 5/);
+  await assertRejected("size", { ...size, settings: "nodes=5" }, /settings must be an object/);
+  const settings = { nodes: { count: 5 } };
+  await assertRejected("size", { ...size, settings }, /settings\.nodes must be a string, number, or boolean/);
+  assert.equal((await ask("list_systems", { about: null })).isError, false);
+});
+
+test("strings, lists, and objects have length limits", async () => {
+  const long = "x".repeat(1001);
+  const system = "raft";
+  await assertRejected("list_systems", { about: long }, /about must have at most 1000 characters, got 1001/);
+  await assertRejected("list_systems", { [long]: 1 }, /a name in arguments must have at most 200 characters/);
+  await assertRejected("compare", { system, designs: Array(101).fill("") }, /designs .* at most 100 items/);
+  await assertRejected("check", { system, settings: { [long]: 1 } }, /a name in settings must have at most/);
+  await assertRejected(
+    "check",
+    { system, settings: { a: long.repeat(100) } },
+    /settings\.a must have at most/,
+  );
+  const settings = Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`s${i}`, i]));
+  await assertRejected("check", { system, settings }, /settings must have at most 200 entries, got 201/);
+});
+
+test("products are accepted as systems", async () => {
+  assert.match((await ask("describe_system", { system: "etcd" })).text, /simulated as\s+raft/);
+  assert.match((await ask("list_systems", { about: "haproxy" })).text, /simulated as\s+balancer/);
+  await assertRejected("check", { system: "etcd", settings: { nothing: 1 } }, /raft.*unknown .*"nothing"/);
+});
+
+test("a product's configuration file is not read", async (t) => {
+  const config = join(scratch(t), "etcd.yml");
+  writeFileSync(config, "heartbeat-interval: 50\n");
+  for (const [tool, given] of [
+    ["simulate", { system: "etcd", settings: { config } }],
+    ["simulate", { system: "etcd", settings: { " config ": config } }],
+    ["simulate", { system: "etcd", settings: { [`config=${config}`]: "" } }],
+    ["compare", { system: "raft", designs: ["nodes=3", `etcd config=${config}`] }],
+    ["compare", { system: "raft", designs: ["nodes=3", "etcd"], settings: { config } }],
+    ["what_matters_most", { system: "etcd", vary: { config } }],
+  ] as const)
+    await assertRejected(tool, given, /config is not available/);
+});
+
+test("a product is simulated with faults", async () => {
+  const faults = ["slow-node node=1 factor=2 at=10ms"];
+  const { text } = await ask("simulate", { system: "etcd", faults, settings: { runs: 5, operations: 50 } });
+  assert.match(text, /commit latency.*simulate etcd --fault 'slow-node node=1 factor=2 at=10ms'/is);
+  const size = { system: "haproxy", find: ["servers=1:3"], meet: ["clientLatency <= 20 ms"] };
+  await assertRejected("size", { ...size, faults: ["flood"] }, /unknown fault "flood"/);
+  const { tools } = await client.listTools();
+  assert.deepEqual(
+    tools.filter(({ inputSchema }) => inputSchema.properties?.["faults"]).map(({ name }) => name),
+    ["simulate", "size", "compare", "what_matters_most"],
+  );
 });
 
 test("answers are saved only in a folder that the user has named, and no file is overwritten", async (t) => {
@@ -92,7 +182,7 @@ test("answers are saved only in a folder that the user has named, and no file is
   const writer = new Client({ name: "test", version: "1" });
   t.after(() => writer.close().then(() => rmSync(folder, { recursive: true })));
   const [mine, theirs] = InMemoryTransport.createLinkedPair();
-  await mcpServer(stop.signal, { folder }).connect(theirs);
+  await mcpServer({ folder }).connect(theirs);
   await writer.connect(mine);
   await ask("evaluate_formula", question, writer);
   assert.match((await ask("evaluate_formula", question, writer)).text, /\nSaved: .*wait-2\.txt$/);
@@ -106,14 +196,14 @@ test("answers are saved only in a folder that the user has named, and no file is
 });
 
 /** Creates a temporary folder that is removed after the test. */
-function scratch(t: TestContext, prefix = "protolab-mcp-"): string {
+function scratch(t: Cleanup, prefix = "protolab-mcp-"): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), prefix)));
   t.after(() => rmSync(folder, { recursive: true }));
   return folder;
 }
 
 /** Writes a module that creates a marker file when it is imported. */
-function markerModule(t: TestContext): { file: string; wasImported: () => boolean } {
+function markerModule(t: Cleanup): { file: string; wasImported: () => boolean } {
   const folder = scratch(t);
   const [file, marker] = [join(folder, "marker.mjs"), join(folder, "imported")];
   writeFileSync(file, `import fs from "node:fs";\nfs.writeFileSync(${JSON.stringify(marker)}, "");\n`);
@@ -148,7 +238,7 @@ test("no argument of any tool imports a file or passes a flag", async (t) => {
     const base = Object.fromEntries(properties.map(([key]) => [key, valid[key]]));
     for (const [key, { type }] of properties) {
       const shaped = (word: string): unknown =>
-        type === "string" ? word : type === "array" ? [word, `${word} `] : { [word]: word };
+        type === "object" ? { [word]: word } : type === "array" ? [word, `${word} `] : word;
       assert.ok((await ask(name, { ...base, [key]: shaped(file) })).isError, `${name}: ${key}`);
       assert.equal(wasImported(), false, `${name}: ${key}`);
       const { text } = await ask(name, { ...base, [key]: shaped("--help") });
@@ -166,7 +256,99 @@ test("a command that bypasses the gate still cannot import a file", async (t) =>
   assert.equal(wasImported(), false);
 });
 
-test("the printed configuration starts the server in any folder, with the listed protocol", async (t) => {
+/** A call that takes many minutes. */
+const LONG_CALL = {
+  name: "simulate",
+  arguments: { system: "raft", settings: { runs: 4000, operations: 20000 } },
+};
+/** A call whose first run takes minutes and never yields to the event loop. */
+const BLOCKING_CALL = {
+  name: "simulate",
+  arguments: { system: "raft", settings: { runs: 5, operations: 1e7 } },
+};
+
+/** Waits until the threads of this process are nearly idle. Fails after about 10 s. */
+async function untilIdle(): Promise<void> {
+  for (let attempt = 0; attempt < 40; attempt++) {
+    const start = process.cpuUsage();
+    await sleep(250);
+    if (process.cpuUsage(start).user < 5000) return;
+  }
+  assert.fail("the simulation is still running");
+}
+
+/** Cancels a long call at the first progress message that matches, and checks that its work stops. */
+async function cancelAt(expected: RegExp): Promise<void> {
+  const cancel = new AbortController();
+  const reports: number[] = [];
+  const call = client.callTool(LONG_CALL, {
+    signal: cancel.signal,
+    timeout: 30_000,
+    onprogress: ({ progress, message = "" }) => {
+      reports.push(progress);
+      if (expected.test(message)) cancel.abort();
+    },
+  });
+  await assert.rejects(call);
+  assert.ok(cancel.signal.aborted, "no progress was reported");
+  assert.ok(reports.every((progress, i) => i === 0 || progress > reports[i - 1]));
+  await untilIdle();
+}
+
+test("a call reports progress and stops when it is canceled", () => cancelAt(/./));
+
+thorough("progress messages count the finished runs", () => cancelAt(/[1-9]\d+ of about 4000/));
+
+test("a call stops at the time limit and says so", async (t) => {
+  const limited = new Client({ name: "test", version: "1" });
+  t.after(() => limited.close());
+  const [mine, theirs] = InMemoryTransport.createLinkedPair();
+  await mcpServer({ timeLimit: 0.05 }).connect(theirs);
+  await limited.connect(mine);
+  const { content, isError } = await limited.callTool(LONG_CALL, { timeout: 10_000 });
+  assert.ok(isError);
+  assert.match(JSON.stringify(content), /time limit of 0.05 s.*--time-limit.*Repeat: /);
+  const terminal = recordingTerminal();
+  assert.equal(await runCli(["mcp", "--print-config", "--time-limit", "2 min"], terminal), 0);
+  assert.deepEqual(JSON.parse(terminal.written.out).mcpServers.protolab.args.slice(2), [
+    "--time-limit",
+    "2 min",
+  ]);
+  assert.equal(await runCli(["mcp", "--print-config", "--time-limit", "0 s"], terminal), 1);
+});
+
+thorough("a run that never yields blocks neither other calls nor its cancellation", async () => {
+  const cancel = new AbortController();
+  const call = assert.rejects(client.callTool(BLOCKING_CALL, { signal: cancel.signal }));
+  await sleep(3000);
+  assert.match((await ask("list_systems", { about: "lock" })).text, /^redlock /m);
+  cancel.abort();
+  await call;
+  await untilIdle();
+});
+
+test("the server supports revision 2026-07-28 and exits when its input ends during a call", async (t) => {
+  const server = spawn(process.execPath, [PROGRAM, "mcp"], { stdio: ["pipe", "pipe", "inherit"] });
+  t.after(() => server.kill("SIGKILL"));
+  const lines = createInterface({ input: server.stdout })[Symbol.asyncIterator]();
+  const _meta = {
+    "io.modelcontextprotocol/protocolVersion": "2026-07-28",
+    "io.modelcontextprotocol/clientInfo": { name: "test", version: "1" },
+    "io.modelcontextprotocol/clientCapabilities": {},
+    progressToken: 1,
+  };
+  const send = async (id: number, method: string, params: object): Promise<string> => {
+    server.stdin.write(`${JSON.stringify({ jsonrpc: "2.0", id, method, params: { ...params, _meta } })}\n`);
+    return (await lines.next()).value;
+  };
+  assert.match(await send(1, "server/discover", {}), /"supportedVersions":\[.*"2026-07-28"/);
+  assert.match(await send(2, "tools/call", LONG_CALL), /notifications\/progress/);
+  server.stdin.end();
+  assert.deepEqual(await once(server, "exit", { signal: AbortSignal.timeout(15_000) }), [0, null]);
+});
+
+thorough("the printed configuration starts the server in any folder, with the listed protocol", async () => {
+  const t = { after: (cleanUp: () => unknown) => cleanUps.push(cleanUp) };
   const folder = scratch(t, "protolab with spaces-");
   const file = join(folder, "my-store.ts");
   cpSync(new URL("../new-project/my-store.ts", import.meta.url), file);

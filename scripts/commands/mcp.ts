@@ -2,35 +2,35 @@
  * `protolab mcp`: serves commands as Model Context Protocol tools over standard input and output.
  *
  * Each tool runs one command line and returns its output, followed by the command that repeats it. Every
- * argument passes through `mcp-gate.ts` first. The server saves results only in the folder that the user names.
+ * argument must match the tool's schema and pass `mcp-gate.ts` first. The server saves results only in the
+ * folder that the user names.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
-import type { Server } from "@modelcontextprotocol/sdk/server/index.js";
-import type { Transport } from "@modelcontextprotocol/sdk/shared/transport.js";
-import type { CallToolResult } from "@modelcontextprotocol/sdk/types.js";
-import { DataError, show, unknownName } from "../../lib/core/errors.ts";
+import type {
+  CallToolResult,
+  McpServer,
+  ServerContext,
+  StandardSchemaWithJSON,
+} from "@modelcontextprotocol/server";
+import type { ErrorObject } from "ajv";
+import { DataError, show } from "../../lib/core/errors.ts";
+import { checkNumber } from "../../lib/core/parameters.ts";
+import { parseQuantity } from "../../lib/core/units.ts";
 import { lastingPath } from "../../lib/notebook/kernel-spec.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
-import { runCli } from "../cli.ts";
-import {
-  type AllowedFiles,
-  type Argument,
-  type Arguments,
-  admit,
-  loadAllowed,
-  schemaOf,
-} from "./mcp-gate.ts";
+import { type AllowedFiles, type Arguments, admit, loadAllowed } from "./mcp-gate.ts";
+import { type Argument, explain, schemaOf } from "./mcp-schema.ts";
+import { type CommandOutput, CommandThreads, isCommandThread, serveCommands } from "./mcp-threads.ts";
 import { TOOLS, type Tool } from "./mcp-tools.ts";
 import { PROGRAM } from "./program-path.ts";
-import { withOnlyFiles } from "./protocol-argument.ts";
-import { recordingTerminal } from "./recording-terminal.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface McpFlags {
   readonly folder?: string;
   readonly allow: readonly string[];
+  readonly timeLimit?: string;
   readonly printConfig?: boolean;
 }
 
@@ -39,25 +39,29 @@ interface Permissions {
   /** Folder in which results may be saved. */
   readonly folder?: string | undefined;
   readonly files?: AllowedFiles;
+  /** Longest duration of a call, in seconds. Defaults to no limit. */
+  readonly timeLimit?: number;
 }
 
-interface Sdk {
-  readonly Server: typeof Server;
-  readonly StdioServerTransport: new () => Transport;
-  readonly types: typeof import("@modelcontextprotocol/sdk/types.js");
-}
+const DEFAULT_TIME_LIMIT = "5 min";
+/** Milliseconds between progress notifications. */
+const PROGRESS_INTERVAL = 500;
+
+type Sdk = typeof import("@modelcontextprotocol/server") &
+  typeof import("@modelcontextprotocol/server/stdio") &
+  typeof import("@modelcontextprotocol/server/validators/ajv");
 
 function loadSdk(): Sdk {
   const require = createRequire(import.meta.url);
   try {
     return {
-      ...require("@modelcontextprotocol/sdk/server/index.js"),
-      ...require("@modelcontextprotocol/sdk/server/stdio.js"),
-      types: require("@modelcontextprotocol/sdk/types.js"),
+      ...require("@modelcontextprotocol/server"),
+      ...require("@modelcontextprotocol/server/stdio"),
+      ...require("@modelcontextprotocol/server/validators/ajv"),
     };
   } catch (error) {
     if (!String((error as { readonly code?: string }).code).includes("NOT_FOUND")) throw error;
-    throw new DataError("mcp: needs one package more: npm install @modelcontextprotocol/sdk");
+    throw new DataError("mcp: the MCP SDK is missing; run npm install @modelcontextprotocol/server");
   }
 }
 
@@ -67,6 +71,8 @@ const quoted = (word: string): string =>
 
 /** An assistant may run a suggested command in any folder, where npx would install an unrelated package. */
 const LAUNCHER = `node ${quoted(PROGRAM)}`;
+
+const repeatLine = (words: readonly string[]): string => `Repeat: ${LAUNCHER} ${words.map(quoted).join(" ")}`;
 
 const SAVE_AS: Argument = {
   kind: "text",
@@ -96,83 +102,163 @@ function save(folder: string, name: string, text: string): string {
   }
 }
 
+/** Runs a command until it finishes, the client cancels it, or it reaches the time limit. */
+async function runCommand(
+  threads: CommandThreads,
+  words: readonly string[],
+  { mcpReq: request }: ServerContext,
+  timeLimit: number | undefined,
+): Promise<CommandOutput> {
+  const stop = new AbortController();
+  const cancel = (): void => stop.abort(new Error("mcp: the call was canceled"));
+  if (request.signal.aborted) cancel();
+  request.signal.addEventListener("abort", cancel);
+  const timeOut = (): void => {
+    const advice = "Request less work, run the command in a shell, or have the user raise --time-limit.";
+    stop.abort(
+      new Error(`mcp: stopped at the time limit of ${timeLimit} s. ${advice}\n\n${repeatLine(words)}`),
+    );
+  };
+  const deadline = timeLimit === undefined ? undefined : setTimeout(timeOut, 1000 * timeLimit);
+  const progressToken = request._meta?.progressToken;
+  const start = performance.now();
+  let message = "running";
+  // Progress must increase with every notification. A command's fraction can fall, so report elapsed seconds.
+  const ticker = setInterval(() => {
+    if (progressToken === undefined) return;
+    const progress = Math.round(performance.now() - start) / 1000;
+    request
+      .notify({ method: "notifications/progress", params: { progressToken, progress, message } })
+      .catch(cancel);
+  }, PROGRESS_INTERVAL);
+  try {
+    return await threads.run(words, stop.signal, (line) => {
+      message = line;
+    });
+  } finally {
+    clearTimeout(deadline);
+    clearInterval(ticker);
+  }
+}
+
+/** Runs a tool whose arguments match its schema. The SDK turns a thrown error into a result with `isError`. */
 async function callTool(
   name: string,
   untrusted: Arguments,
-  signal: AbortSignal,
+  run: (words: readonly string[]) => Promise<CommandOutput>,
   { folder, files = new Map() }: Permissions,
 ): Promise<CallToolResult> {
   const result = (text: string, isError: boolean): CallToolResult => ({
     content: [{ type: "text", text }],
     isError,
   });
-  try {
-    if (!Object.hasOwn(TOOLS, name)) throw unknownName("mcp", "tool", name, Object.keys(TOOLS));
-    const given = admit(name, withSaving(TOOLS[name], folder), untrusted, files);
-    const file = given["save_as"] === undefined ? undefined : fileName(name, given["save_as"]);
-    const words = TOOLS[name].words(given);
-    const terminal = { ...recordingTerminal(), signal };
-    const code = await withOnlyFiles([...files.values()], () => runCli(words, terminal));
-    const [out, err] = [terminal.written.out, terminal.written.err].map((text) =>
-      text.trim().replaceAll("npx protolab", () => LAUNCHER),
-    );
-    if (code !== 0 && out === "") return result(err, true);
-    const text = `${out}\n\nRepeat: ${LAUNCHER} ${words.map(quoted).join(" ")}`;
-    if (folder === undefined || file === undefined) return result(text, false);
-    return result(`${text}\nSaved: ${save(folder, file, text)}`, false);
-  } catch (error) {
-    return result((error as Error).message, true);
-  }
+  const given = admit(name, withSaving(TOOLS[name], folder), untrusted, files);
+  const file = given["save_as"] === undefined ? undefined : fileName(name, given["save_as"]);
+  const words = TOOLS[name].words(given);
+  const output = await run(words);
+  const [out, err] = [output.out, output.err].map((text) =>
+    text.trim().replaceAll("npx protolab", () => LAUNCHER),
+  );
+  if (output.code !== 0 && out === "") return result(err, true);
+  const text = `${out}\n\n${repeatLine(words)}`;
+  if (folder === undefined || file === undefined) return result(text, false);
+  return result(`${text}\nSaved: ${save(folder, file, text)}`, false);
 }
 
-/** Creates a server with all tools. The caller connects it to a transport. */
-export function mcpServer(signal: AbortSignal, permissions: Permissions = {}, sdk: Sdk = loadSdk()): Server {
-  const { folder, files = new Map() } = permissions;
-  const { CallToolRequestSchema, ListToolsRequestSchema } = sdk.types;
+/**
+ * Pairs a tool's schema with a validator. The SDK's default validator does not name an unknown argument, so
+ * this one formats Ajv's errors itself. A null argument counts as omitted.
+ */
+function inputSchema(
+  sdk: Sdk,
+  ajv: InstanceType<Sdk["Ajv"]>,
+  tool: Tool,
+  files: AllowedFiles,
+): StandardSchemaWithJSON<Arguments> {
+  return sdk.fromJsonSchema<Arguments>(schemaOf(tool, [...files.keys()]), {
+    getValidator:
+      <T>(schema: object) =>
+      (input: unknown) => {
+        // Ajv caches the compiled schema.
+        const validate = ajv.compile(schema);
+        const data = Object.fromEntries(
+          Object.entries(input as Arguments).filter(([, value]) => value != null),
+        );
+        if (validate(data)) return { valid: true, data: data as T, errorMessage: undefined };
+        const [error] = validate.errors as ErrorObject[];
+        return { valid: false, data: undefined, errorMessage: explain(error, tool) };
+      },
+  });
+}
+
+/** Creates a server with all tools. The caller connects it to a transport. Closing it stops all calls. */
+export function mcpServer(permissions: Permissions = {}, sdk: Sdk = loadSdk()): McpServer {
+  const { folder, files = new Map(), timeLimit } = permissions;
   const about = { name: "protolab", version: protolabVersion() };
-  const server = new sdk.Server(about, { capabilities: { tools: {} } });
-  server.setRequestHandler(ListToolsRequestSchema, async () => ({
-    tools: Object.entries(TOOLS).map(([name, tool]) => ({
-      name,
+  const server = new sdk.McpServer(about, { capabilities: { tools: { listChanged: false } } });
+  const threads = new CommandThreads([...files.values()]);
+  server.server.onclose = () => threads.close();
+  const ajv = new sdk.Ajv({ strict: false, validateSchema: false, verbose: true });
+  for (const [name, tool] of Object.entries(TOOLS)) {
+    const definition = {
       description: tool.description,
       annotations: { readOnlyHint: folder === undefined, destructiveHint: false },
-      inputSchema: schemaOf(withSaving(tool, folder), files),
-    })),
-  }));
-  server.setRequestHandler(CallToolRequestSchema, ({ params }) =>
-    callTool(params.name, params.arguments ?? {}, signal, permissions),
-  );
+      inputSchema: inputSchema(sdk, ajv, withSaving(tool, folder), files),
+    };
+    server.registerTool(name, definition, (given, context) =>
+      callTool(name, given, (words) => runCommand(threads, words, context, timeLimit), permissions),
+    );
+  }
   return server;
 }
 
 /** Builds a client configuration. Paths are absolute because clients start servers in any folder. */
-function clientConfig(folder: string | undefined, files: AllowedFiles): object {
+function clientConfig(
+  folder: string | undefined,
+  files: AllowedFiles,
+  timeLimit: string | undefined,
+): object {
   const args = [
     ...[PROGRAM, "mcp"],
     ...(folder === undefined ? [] : ["--folder", folder]),
     ...[...files.values()].flatMap((path) => ["--allow", path]),
+    ...(timeLimit === undefined ? [] : ["--time-limit", timeLimit]),
   ];
   return { mcpServers: { protolab: { command: lastingPath(process.execPath), args } } };
 }
 
+/** Parses `--time-limit` into seconds. The maximum is one day, well within the range of `setTimeout`. */
+function readTimeLimit(text: string): number {
+  const rule = { dimension: "time", above: 0, max: 86_400, meaning: "time limit of a call" } as const;
+  return checkNumber("mcp", "--time-limit", parseQuantity("mcp: --time-limit", text, "time"), rule);
+}
+
 /** Serves until the assistant closes the connection, or prints the client configuration. */
 export async function mcp(terminal: Terminal, flags: McpFlags): Promise<number> {
+  if (isCommandThread()) return serveCommands(flags.allow);
+  const timeLimit = readTimeLimit(flags.timeLimit ?? DEFAULT_TIME_LIMIT);
   const sdk = loadSdk();
   const folder = flags.folder === undefined ? undefined : resolve(flags.folder);
   const files = await loadAllowed(flags.allow);
   if (flags.printConfig) {
-    terminal.out(`${JSON.stringify(clientConfig(folder, files), null, 2)}\n`);
+    terminal.out(`${JSON.stringify(clientConfig(folder, files, flags.timeLimit), null, 2)}\n`);
     return 0;
   }
   if (folder !== undefined) mkdirSync(folder, { recursive: true });
-  const server = mcpServer(terminal.signal, { folder, files }, sdk);
-  const ended = new Promise<void>((end) => {
-    server.onclose = end;
-    process.stdin.once("end", end);
+  const transport = new sdk.StdioServerTransport();
+  const connection = sdk.serveStdio(() => mcpServer({ folder, files, timeLimit }, sdk), {
+    transport,
+    onerror: (error) => terminal.err(`protolab: mcp: ${error.message}\n`),
+  });
+  await new Promise<void>((end) => {
+    // The transport closes at the end of input, and after a message of more than 10 MiB.
+    const { onclose } = transport;
+    transport.onclose = () => {
+      onclose?.();
+      end();
+    };
     terminal.signal.addEventListener("abort", () => end(), { once: true });
   });
-  await server.connect(new sdk.StdioServerTransport());
-  await ended;
-  await server.close();
+  await connection.close();
   return 0;
 }
