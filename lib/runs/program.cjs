@@ -35,7 +35,7 @@ const LEFT_OUT = [
   "typescript",
   "bullmq",
   "ioredis",
-  "@modelcontextprotocol/sdk",
+  "@modelcontextprotocol/server",
 ];
 
 /** What a file of code is given when it runs. */

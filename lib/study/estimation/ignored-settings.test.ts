@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { balancedLatency } from "../../models/balancing/balanced-latency.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { study } from "../study.ts";
+import { balancerTheory } from "./balancer-theory.ts";
+import { predict, readCompare } from "./comparison.ts";
 
 const QUICK = { seed: 1, workers: 1, progress: false } as const;
 const network = (servers: number) => networks.lan({ nodes: servers + 1, rtt: 0 });
@@ -32,4 +35,13 @@ test("sizing lists them beside the model's estimate", async () => {
     workload: workload.poisson(100),
   }).smallest({ servers: [2, 3] }, { ...QUICK, meet: ["clientLatency <= 100 ms"] });
   assert.deepEqual(formula?.ignores, ["fastServers", "fastSpeed"]);
+});
+
+test("faults count as ignored, and a setting that a model reads only while it is evaluated does not", () => {
+  const faults = [fault.slowNode({ node: 1, factor: 2, at: 0 })];
+  const system = balancer({ network: network(3), policy: "random", faults });
+  const plan = { point: {}, system, workload: workload.poisson(100) };
+  assert.deepEqual(predict(readCompare(balancerTheory, { tolerance: 0.1 }), plan).ignoredSettings, [
+    "faults",
+  ]);
 });

@@ -6,7 +6,8 @@ import { changedSettings, idleSettings } from "../../protocols/idle-settings.ts"
 const FEATURE_SETTINGS = ["headerBytes", "batchMax", "batchDelay", "pipeline", "heartbeatInterval"];
 
 /**
- * Lists the changed settings that affect the simulation but that a model never reads.
+ * Lists the changed settings that affect the simulation but that a model never reads. Faults count as the
+ * setting `faults`.
  *
  * @param evaluate evaluates the model for a system
  */
@@ -16,6 +17,7 @@ export function ignoredSettings(
   evaluate: (system: SystemSpec) => unknown,
 ): string[] {
   const unread = new Set(changedSettings(system).filter((name) => !FEATURE_SETTINGS.includes(name)));
+  if ((system.faults ?? []).length > 0) unread.add("faults");
   if (unread.size === 0) return [];
   const settings = new Proxy(system.settings, {
     get(target, name) {
@@ -23,7 +25,16 @@ export function ignoredSettings(
       return Reflect.get(target, name);
     },
   });
-  evaluate({ ...system, settings });
+  const watched = new Proxy(
+    { ...system, settings },
+    {
+      get(target, name) {
+        if (name === "faults") unread.delete(name);
+        return Reflect.get(target, name);
+      },
+    },
+  );
+  evaluate(watched);
   for (const { name, isExact } of idleSettings(system, workload)) if (isExact) unread.delete(name);
   return [...unread];
 }
