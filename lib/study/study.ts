@@ -20,7 +20,7 @@ import {
   type CompareOptions,
   type CompareSpec,
   type Prediction,
-  predict,
+  predictAll,
   readCompare,
   refuseInapplicable,
 } from "./estimation/comparison.ts";
@@ -381,21 +381,6 @@ export class Study<P extends PointShape = NumericPoint> {
     }
     return measuresOfAsked(this.compared);
   }
-}
-
-/** What every model says of every point, one step each. */
-function* predictAll(
-  plans: readonly PointPlan[],
-  compared: readonly CompareSpec[],
-): Generator<void, (readonly Prediction[])[]> {
-  const none: readonly Prediction[] = [];
-  if (compared.length === 0) return plans.map(() => none);
-  const all: (readonly Prediction[])[] = [];
-  for (const plan of plans) {
-    yield;
-    all.push(compared.map((spec) => predict(spec, plan)));
-  }
-  return all;
 }
 
 const KEYS = ["system", "workload", "name", "title", "units", "presets"];

@@ -1,7 +1,5 @@
 /** Defines the MCP tools. Each tool turns its arguments into one command line. */
 import { productIndex } from "../../lib/products/index.ts";
-import { simulationSettings } from "../../lib/products/product.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
 import type { Arguments } from "./mcp-gate.ts";
 import { type Argument, argumentOfKind, type Signature } from "./mcp-schema.ts";
 
@@ -37,21 +35,6 @@ const scenario = ({ faults, settings }: Arguments): string[] => [
   ...pairs({ seed: 1, ...(settings as Arguments) }, "--set"),
 ];
 const describe = (name: string): string[] => [productIndex.has(name) ? "products" : "protocols", name];
-
-/** Builds a `check` command. A product is checked as its protocol, without its machine and load settings. */
-function check(system: string, given: Arguments): string[] {
-  const product = productIndex.get(system);
-  if (product === undefined)
-    return ["check", system, "--walks", "20000", "--schedules", "100", ...pairs(given, "--set")];
-  const { parameters } = protocolNamed(product.protocol);
-  const asText = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, String(value)]));
-  // Keep the caller's other settings, so that `check` rejects the unknown ones.
-  const settings = Object.entries(simulationSettings(product, asText)).filter(
-    ([key]) =>
-      Object.hasOwn(parameters, key) || (Object.hasOwn(given, key) && !Object.hasOwn(product.settings, key)),
-  );
-  return check(product.protocol, Object.fromEntries(settings));
-}
 
 export const TOOLS: Readonly<Record<string, Tool>> = {
   list_systems: {
@@ -151,6 +134,14 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       "Searches random orders of messages, losses and crashes for violations of a protocol's guarantees.",
     properties: { system: SYSTEM, settings: values("settings by name") },
     required: ["system"],
-    words: ({ system, settings = {} }) => check(String(system), settings as Arguments),
+    words: ({ system, settings = {} }) => [
+      "check",
+      String(system),
+      "--walks",
+      "20000",
+      "--schedules",
+      "100",
+      ...pairs(settings as Arguments, "--set"),
+    ],
   },
 };

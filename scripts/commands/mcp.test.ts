@@ -149,6 +149,7 @@ test("a product's configuration file is not read", async (t) => {
   writeFileSync(config, "heartbeat-interval: 50\n");
   for (const [tool, given] of [
     ["simulate", { system: "etcd", settings: { config } }],
+    ["check", { system: "etcd", settings: { config } }],
     ["simulate", { system: "etcd", settings: { " config ": config } }],
     ["simulate", { system: "etcd", settings: { [`config=${config}`]: "" } }],
     ["compare", { system: "raft", designs: ["nodes=3", `etcd config=${config}`] }],

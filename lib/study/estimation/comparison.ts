@@ -215,6 +215,21 @@ export function predict(
   }
 }
 
+/** What every model says of every point, one step each. */
+export function* predictAll(
+  plans: readonly PointPlan[],
+  compared: readonly CompareSpec[],
+): Generator<void, (readonly Prediction[])[]> {
+  const none: readonly Prediction[] = [];
+  if (compared.length === 0) return plans.map(() => none);
+  const all: (readonly Prediction[])[] = [];
+  for (const plan of plans) {
+    yield;
+    all.push(compared.map((spec) => predict(spec, plan)));
+  }
+  return all;
+}
+
 /** Whether the user states the model's inputs. They may then account for a setting without reading it. */
 const hasOwnInputs = (
   { inputs }: CompareSpec,
