@@ -8,6 +8,8 @@ type Case = Pick<PointPlan, "point" | "system" | "workload">;
 
 /** Relative error within which such a model agrees with the simulation. */
 export const DEFAULT_TOLERANCE = 0.1;
+/** With more nodes, some models take longer than the simulation. */
+const MOST_NODES = 50;
 
 /** Returns one model for each protocol that has any. A model is never compared with another protocol's systems. */
 export function ownModels(cases: readonly Case[]): CompareSpec[] {
@@ -26,6 +28,7 @@ export function ownModels(cases: readonly Case[]): CompareSpec[] {
 
 /** Among the models of a protocol's latency, prefers the one that applies most often, and then ignores the least. */
 function bestModel(protocol: string, cases: readonly Case[]): CompareSpec | undefined {
+  if (cases.some(({ system }) => system.network.placement.length > MOST_NODES)) return undefined;
   const scored = formulasReading(protocol).flatMap((model) => {
     const latencies = LATENCY_NAMES.filter((name) => Object.hasOwn(model.outputs, name));
     if (!latencies.includes("commitLatency")) return [];
