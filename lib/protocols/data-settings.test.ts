@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readSimulateInput } from "../scenario/input.ts";
 import { drawFrom } from "../core/data-settings.ts";
 import { networks } from "../core/networks.ts";
 import { workload } from "../core/workloads.ts";
+import { readSimulateInput } from "../scenario/input.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { study } from "../study/study.ts";
 import { defineProtocol } from "./define-protocol.ts";
