@@ -255,8 +255,7 @@ export { placements } from "./protocols/sharding/placements.ts";
 export { buildSystem, type Machines, type SystemBuilder, systemBuilder } from "./protocols/system.ts";
 export { WorkerError } from "./runs/executor.ts";
 export { closeWorkers } from "./runs/threads.ts";
-// Scenarios
-export { type ScenarioSettings, type ScenarioSystem, scenario } from "./scenario/scenario.ts";
+export * from "./scenario/index.ts";
 export { defineSemantics, semanticsIndex, semanticsOf } from "./semantics/index.ts";
 export type { Asker, Call, CallRule, Plain, Semantics, SemanticsDefinition } from "./semantics/semantics.ts";
 export { StateMachine } from "./semantics/state-machine.ts";
@@ -330,7 +329,6 @@ export {
   quantileOfLabel,
 } from "./study/estimation/measures.ts";
 // Studies
-export type { IdlePart } from "./study/idle-machines.ts";
 export type { JobOptions, JobProgress } from "./study/job-options.ts";
 export type { RunOptions, RunSettings, WarmUp } from "./study/options.ts";
 export type { DesignComparison } from "./study/paired/design-answer.ts";
@@ -342,7 +340,6 @@ export {
 } from "./study/paired/designs.ts";
 export type { DifferenceOptions } from "./study/paired/session.ts";
 export type { Axes, NumericPoint, PointShape, PointValue } from "./study/points.ts";
-export type { StudyPresets } from "./study/presets.ts";
 export {
   type PriceOptions,
   type RentedMachine,

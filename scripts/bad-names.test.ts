@@ -129,7 +129,7 @@ test("names that do not exist, or come twice", async () => {
     [
       () => study({ system: group, workload: workload.poisson(1), sytem: 1 } as never),
       2,
-      'study: unknown field "sytem" (known: system, workload, name, title, units; did you mean system?)',
+      'study: unknown field "sytem" (known: system, workload, name, title, units, presets; did you mean system?)',
     ],
     [
       () =>

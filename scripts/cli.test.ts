@@ -89,6 +89,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "lib/core/errors.ts",
     "lib/core/guesses.ts",
     "lib/runs/file-error.ts",
+    "lib/scenario/names.ts",
     "lib/study/version.ts",
     "scripts/as-meant.ts",
     "scripts/cli.ts",
@@ -98,7 +99,6 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "scripts/commands/json-shapes.ts",
     "scripts/commands/shared-options.ts",
     "scripts/commands/simulate-commands.ts",
-    "lib/scenario/names.ts",
     "scripts/commands/sweep-commands.ts",
     "scripts/commands/terminal.ts",
   ]);

@@ -5,7 +5,6 @@
  *
  * @param whole what a whole part is: one of these names, or what it must end with; a part that is not takes the next
  * ones, if that makes it whole
- * @example namesIn("Washington, D.C.=1,Oslo=2", /=\d+$/); // => ["Washington, D.C.=1", "Oslo=2"]
  */
 export function namesIn(text: string, whole: readonly string[] | RegExp): string[] {
   const parts = text.split(OUTSIDE_QUOTES);

@@ -225,6 +225,7 @@ test("a study needs a system and a load", () => {
     message: "study: workload must be given, got 5",
   });
   assert.throws(() => study({ system: server(), workload: workload.poisson(1), nmae: "x" } as never), {
-    message: 'study: unknown field "nmae" (known: system, workload, name, title, units; did you mean name?)',
+    message:
+      'study: unknown field "nmae" (known: system, workload, name, title, units, presets; did you mean name?)',
   });
 });

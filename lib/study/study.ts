@@ -280,8 +280,7 @@ export class Study<P extends PointShape = NumericPoint> {
     const { codes, portable } = await protocolCodes("study", protocols, { journal, warn });
     const operations = leastOperations(plans, settings);
     const isShort = operations < ROUGH_SPEED / 2;
-    const { workers } = settings;
-    const need = { work: replications, on, workers, isShort, journal, warn };
+    const need = { work: replications, on, workers: settings.workers, isShort, journal, warn };
     const chosen = portable ? null : inThisThread;
     const place = await openPlace(need, typeof given === "function" ? chosen : (given ?? chosen));
     const executor = typeof given === "function" ? given(place.executor) : place.executor;

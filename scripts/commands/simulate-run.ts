@@ -174,6 +174,9 @@ function measuresOf(
   });
 }
 
+/** Independent decisions have no load to diagnose, and no model. */
+const NO_FINDINGS = { bottleneck: null, unfinished: {}, predictions: [], comparisons: [] } as const;
+
 /** Decisions between two looks at the signal. */
 const BATCH = 25;
 
@@ -238,10 +241,7 @@ export async function runDecisions(
       ...(reason === null ? [] : [{ kind: "losses", message: reason } as const]),
       ...settingWarnings(system, workload),
     ],
-    bottleneck: null,
-    unfinished: {},
-    predictions: [],
-    comparisons: [],
+    ...NO_FINDINGS,
     replications: done,
     operations,
     warmUp,

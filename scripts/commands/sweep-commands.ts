@@ -18,8 +18,7 @@ Start one on each machine, with the same version of Protolab, then a study anywh
 same address. Anyone who can write to that Redis can run code on its workers: give it a password, let only
 your machines reach it, and use rediss:// across networks that others share.`;
 
-/** Adds `sweep`, `collect` and `worker`. */
-export function addSweeps(add: Add, choose: Choose): void {
+function addSweep(add: Add, choose: Choose): void {
   add(
     "sweep <file> [settings...]",
     "sweep systems (raft,etcd,./mine.ts) over settings and compare each with its model, or run the study that a file exports",
@@ -63,6 +62,11 @@ export function addSweeps(add: Add, choose: Choose): void {
         (await import("./sweep.ts")).sweep(t, file, { ...options, set: [...(options.set ?? []), ...more] }),
       ),
     );
+}
+
+/** Adds `sweep`, `collect`, `archive`, and `worker`. */
+export function addSweeps(add: Add, choose: Choose): void {
+  addSweep(add, choose);
   add(
     "collect <folder>",
     "merge the parts of a sweep into one table and its files",

@@ -67,7 +67,7 @@ export const doubleSpend = defineModel({
   fromSystem({ protocol, settings }) {
     if (protocol !== "proof-of-work")
       throw new DomainError(`doubleSpend: protocol must be proof-of-work, got ${show(protocol)}`);
-    if (settings.attack !== "double-spend")
+    if (Number(settings.attackerShare) > 0 && settings.attack !== "double-spend")
       throw new DomainError(`doubleSpend: attack must be double-spend, got ${show(settings.attack)}`);
     return {
       attackerShare: Number(settings.attackerShare),

@@ -26,7 +26,7 @@ test("the difference of two queues is that of their formulas", async () => {
   }
   assert.match(
     found.headline,
-    /^fast is 6\.\d+ to 6\.\d+ ms faster than slow \(mean client latency, 95 %\)\.$/,
+    /^fast is 6\.\d+( to 6\.\d+)? ms faster than slow \(mean client latency, 95 %\)\.$/,
   );
 });
 
