@@ -139,7 +139,7 @@ function trafficPrices(
   const rates = sites.map((from) => sites.map((to) => (from === to ? null : rateOf(from, to))));
   const quoted = rates
     .flat()
-    .filter((rate) => rate !== null)
+    .flatMap((rate) => rate ?? [])
     .sort((a, b) => a.dollars - b.dollars);
   return {
     perByte: rates.map((row) =>

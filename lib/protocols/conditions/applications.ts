@@ -81,7 +81,7 @@ const jobSchedulerConditions: ConditionsOf<typeof jobScheduler> = {
   payload: [clientLinks("node 0")],
 };
 
-export const APPLICATIONS = {
+export const APPLICATIONS: Readonly<Record<string, object>> = {
   log: logConditions,
   "block-store": blockStoreConditions,
   "job-scheduler": jobSchedulerConditions,

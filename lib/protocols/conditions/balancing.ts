@@ -68,4 +68,7 @@ const balancerConditions: ConditionsOf<typeof balancer> = {
   cores: [workElsewhere("serviceTime occupies workers, not cores")],
 };
 
-export const BALANCING = { station: stationConditions, balancer: balancerConditions };
+export const BALANCING: Readonly<Record<string, object>> = {
+  station: stationConditions,
+  balancer: balancerConditions,
+};

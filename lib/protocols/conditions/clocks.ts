@@ -13,7 +13,7 @@ const commitWaitConditions: ConditionsOf<typeof commitWait> = {
 
 const causalMessagesConditions: ConditionsOf<typeof causalMessages> = { clock: [bytesCost] };
 
-export const CLOCKS = {
+export const CLOCKS: Readonly<Record<string, object>> = {
   "clock-sync": clockSyncConditions,
   "commit-wait": commitWaitConditions,
   "causal-messages": causalMessagesConditions,

@@ -111,7 +111,7 @@ const menciusConditions: ConditionsOf<typeof mencius> = {
   writeFirst: [anyOf(disk, faults)],
 };
 
-export const CONSENSUS = {
+export const CONSENSUS: Readonly<Record<string, object>> = {
   raft: raftConditions,
   "multi-paxos": multiPaxosConditions,
   "flexible-paxos": flexiblePaxosConditions,

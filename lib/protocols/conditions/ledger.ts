@@ -53,7 +53,7 @@ const proofOfStakeConditions: ConditionsOf<typeof proofOfStake> = {
   voteBytes: [bytesCost],
 };
 
-export const LEDGER = {
+export const LEDGER: Readonly<Record<string, object>> = {
   hotstuff: hotstuffConditions,
   pbft: SIGNING,
   tendermint: tendermintConditions,

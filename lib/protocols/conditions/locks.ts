@@ -15,7 +15,7 @@ const lockServiceConditions: ConditionsOf<typeof lockService> = { ...LOG_GROUPS,
 
 const redlockConditions: ConditionsOf<typeof redlock> = { payload };
 
-export const LOCKS = {
+export const LOCKS: Readonly<Record<string, object>> = {
   mutex: mutexConditions,
   "lock-service": lockServiceConditions,
   redlock: redlockConditions,

@@ -33,4 +33,7 @@ const swimConditions: ConditionsOf<typeof swim> = {
   gossipNodes: [given("gossipInterval > 0", (s) => s.gossipInterval > 0), missedProbe],
 };
 
-export const MEMBERSHIP = { "failure-detector": failureDetectorConditions, swim: swimConditions };
+export const MEMBERSHIP: Readonly<Record<string, object>> = {
+  "failure-detector": failureDetectorConditions,
+  swim: swimConditions,
+};

@@ -87,7 +87,7 @@ const chainConditions: ConditionsOf<typeof chain> = {
   cores: [workElsewhere("each server has one worker", (s) => s.queryTime + s.updateTime + s.applyTime > 0)],
 };
 
-export const REPLICATION = {
+export const REPLICATION: Readonly<Record<string, object>> = {
   "quorum-store": quorumStoreConditions,
   "dynamo-store": dynamoStoreConditions,
   crdt: crdtConditions,

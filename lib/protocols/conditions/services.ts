@@ -65,7 +65,7 @@ const monitoringConditions: ConditionsOf<typeof monitoring> = {
   peerWait: [given("managers > 1", (s) => s.managers > 1)],
 };
 
-export const SERVICES = {
+export const SERVICES: Readonly<Record<string, object>> = {
   services: servicesConditions,
   "llm-serving": llmServingConditions,
   monitoring: monitoringConditions,

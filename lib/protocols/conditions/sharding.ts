@@ -72,4 +72,7 @@ const multiRaftConditions: ConditionsOf<typeof multiRaft> = {
   groups: [keysFor("groups", (s) => s.groups)],
 };
 
-export const SHARDING = { "sharded-store": shardedStoreConditions, "multi-raft": multiRaftConditions };
+export const SHARDING: Readonly<Record<string, object>> = {
+  "sharded-store": shardedStoreConditions,
+  "multi-raft": multiRaftConditions,
+};

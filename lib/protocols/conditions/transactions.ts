@@ -54,7 +54,7 @@ const sagaConditions: ConditionsOf<typeof saga> = {
   payload: [clientLinks("any node")],
 };
 
-export const TRANSACTIONS = {
+export const TRANSACTIONS: Readonly<Record<string, object>> = {
   "two-phase-commit": twoPhaseCommitConditions,
   "atomic-commit": atomicCommitConditions,
   "transaction-store": transactionStoreConditions,
