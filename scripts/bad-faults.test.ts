@@ -1,7 +1,7 @@
 /** Faults that cannot be: the exact message and exit code of each, from the command line. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { paxosMutants } from "../lib/protocols/consensus/paxos.mutants.ts";
+import { paxosMutants } from "../lib/protocols/consensus/paxos/paxos.mutants.ts";
 import { runCli } from "./cli.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
 

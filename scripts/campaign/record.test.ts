@@ -46,7 +46,7 @@ test("a protocol's campaign rests on its own sources and the engine, not on othe
   const graph = importGraph();
   const without = (file: string): Map<string, readonly string[]> =>
     new Map([...graph].filter(([name]) => name !== file));
-  const zab = "lib/protocols/consensus/zab.campaign.test.ts";
+  const zab = "lib/protocols/consensus/zab/zab.campaign.test.ts";
   const changes = (file: string, campaign = zab): boolean =>
     sourceHash(without(file), campaign) !== sourceHash(graph, campaign);
   for (const file of [
@@ -59,12 +59,12 @@ test("a protocol's campaign rests on its own sources and the engine, not on othe
     assert.ok(!changes(`lib/${file}.ts`), file);
   // A test of every protocol asks for the whole list.
   const memory = "lib/protocols/memory.campaign.test.ts";
-  assert.ok(changes("lib/protocols/consensus/zab.ts", memory));
+  assert.ok(changes("lib/protocols/consensus/zab/zab.ts", memory));
 });
 
 test("every protocol that has known bugs has its campaign, and every notebook is a part", () => {
   const names = campaignParts().map(({ name }) => name);
   assert.equal(new Set(names).size, names.length);
-  assert.ok(names.includes("lib/protocols/consensus/raft"));
+  assert.ok(names.includes("lib/protocols/consensus/raft/raft"));
   assert.ok(names.includes("notebooks/start-here.ipynb"));
 });

@@ -52,7 +52,7 @@ test("the nearest come first: a file itself, who imports it, who imports those; 
 
 test("in this project: a protocol's own test is nearest to it, and commands are reached through the process", () => {
   const graph = importGraph();
-  const near = distances(graph, ["lib/protocols/consensus/zab.ts"]);
-  assert.equal(near.get("lib/protocols/consensus/zab.test.ts"), 1);
+  const near = distances(graph, ["lib/protocols/consensus/zab/zab.ts"]);
+  assert.equal(near.get("lib/protocols/consensus/zab/zab.test.ts"), 1);
   assert.ok((distances(graph, ["scripts/commands/check.ts"]).get("scripts/cli.test.ts") ?? 9) < 4);
 });

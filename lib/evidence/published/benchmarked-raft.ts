@@ -2,7 +2,7 @@
  * LogCabin's Raft as Ongaro benchmarked its elections (2014, ch. 9): each node's log is longer than that of the next, so that two
  * of the four survivors cannot win.
  */
-import { raft } from "../../protocols/consensus/raft.ts";
+import { raft } from "../../protocols/consensus/raft/raft.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import { erased } from "../../simulation/protocol.ts";
 import {

@@ -3,7 +3,7 @@ import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
-import { blockStore } from "../../protocols/applications/block-store.ts";
+import { blockStore } from "../../protocols/applications/block-store/block-store.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -2,7 +2,7 @@
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { proofOfWork } from "../../protocols/ledger/proof-of-work.ts";
+import { proofOfWork } from "../../protocols/ledger/proof-of-work/proof-of-work.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";

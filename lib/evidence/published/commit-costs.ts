@@ -1,7 +1,7 @@
 /**
  * What a transaction costs by two-phase and by Paxos Commit: Gray and Lamport's expressions beside the formula and a count of what is sent.
  *
- * At their example of five resource managers and one fault; `lib/study/commit-costs.test.ts` tries 2 to 50 and up to seven.
+ * At their example of five resource managers and one fault; `lib/study/theory/transactions/commit-costs.test.ts` tries 2 to 50 and up to seven.
  */
 import { DataError } from "../../core/errors.ts";
 import { disk } from "../../core/machines.ts";

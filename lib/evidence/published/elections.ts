@@ -7,7 +7,7 @@
  */
 import { networks } from "../../core/networks.ts";
 import { majority } from "../../core/system.ts";
-import { raft } from "../../protocols/consensus/raft.ts";
+import { raft } from "../../protocols/consensus/raft/raft.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { inPieces, type Piece } from "../../runs/piece.ts";
 import { replicationSeed } from "../../runs/seeds.ts";

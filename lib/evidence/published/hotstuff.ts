@@ -2,7 +2,7 @@
 import { mean, shuffle } from "simple-statistics";
 import { randomStreams } from "../../core/random.ts";
 import { workload } from "../../core/workloads.ts";
-import { hotstuff } from "../../protocols/ledger/hotstuff.ts";
+import { hotstuff } from "../../protocols/ledger/hotstuff/hotstuff.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -7,7 +7,7 @@
 import { cpu } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
-import { log } from "../../protocols/applications/log.ts";
+import { log } from "../../protocols/applications/log/log.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

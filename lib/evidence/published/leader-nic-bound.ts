@@ -2,7 +2,7 @@
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
-import { multiPaxos } from "../../protocols/consensus/multi-paxos.ts";
+import { multiPaxos } from "../../protocols/consensus/multi-paxos/multi-paxos.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { Cases, type Reproduction } from "./case.ts";
 import { saturate } from "./saturation.ts";

@@ -4,7 +4,7 @@ import { networks } from "../../core/networks.ts";
 import { randomStreams } from "../../core/random.ts";
 import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { llmServing } from "../../protocols/services/llm-serving.ts";
+import { llmServing } from "../../protocols/services/llm-serving/llm-serving.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { sampleMean } from "../../statistics/descriptive.ts";

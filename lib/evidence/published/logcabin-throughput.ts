@@ -14,7 +14,7 @@ import type { SystemSpec } from "../../core/system.ts";
 import { workload } from "../../core/workloads.ts";
 import { network } from "../../input/rtt-matrix.ts";
 import { models } from "../../models/index.ts";
-import { raft } from "../../protocols/consensus/raft.ts";
+import { raft } from "../../protocols/consensus/raft/raft.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -3,7 +3,7 @@ import { normalTruncated } from "../../core/distributions.ts";
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
-import { jobScheduler } from "../../protocols/applications/job-scheduler.ts";
+import { jobScheduler } from "../../protocols/applications/job-scheduler/job-scheduler.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -3,7 +3,7 @@ import { exponential } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
-import { jobScheduler } from "../../protocols/applications/job-scheduler.ts";
+import { jobScheduler } from "../../protocols/applications/job-scheduler/job-scheduler.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -7,7 +7,7 @@
 import { mean, quantile } from "simple-statistics";
 import { fault } from "../../core/faults.ts";
 import { workload } from "../../core/workloads.ts";
-import { mysticeti } from "../../protocols/ledger/mysticeti.ts";
+import { mysticeti } from "../../protocols/ledger/mysticeti/mysticeti.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -1,7 +1,7 @@
 /** Narwhal as its authors measured it across five regions. The tables' headers list the caveats. */
 import { mean } from "simple-statistics";
 import { workload } from "../../core/workloads.ts";
-import { narwhal } from "../../protocols/ledger/narwhal.ts";
+import { narwhal } from "../../protocols/ledger/narwhal/narwhal.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -6,7 +6,7 @@ import { workload } from "../../core/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { network } from "../../input/rtt-matrix.ts";
 import { models } from "../../models/index.ts";
-import { multiPaxos } from "../../protocols/consensus/multi-paxos.ts";
+import { multiPaxos } from "../../protocols/consensus/multi-paxos/multi-paxos.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 import { saturate } from "./saturation.ts";

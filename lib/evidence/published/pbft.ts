@@ -3,7 +3,7 @@ import { mean } from "simple-statistics";
 import { cpu } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
-import { pbft } from "../../protocols/ledger/pbft.ts";
+import { pbft } from "../../protocols/ledger/pbft/pbft.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -3,7 +3,7 @@ import { exponential, uniform } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { monitoring } from "../../protocols/services/monitoring.ts";
+import { monitoring } from "../../protocols/services/monitoring/monitoring.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";

@@ -6,7 +6,7 @@ import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
-import { spanner } from "../../protocols/transactions/spanner.ts";
+import { spanner } from "../../protocols/transactions/spanner/spanner.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { asPrinted, Cases, type ReproduceContext, type Reproduction } from "./case.ts";

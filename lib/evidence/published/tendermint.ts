@@ -5,7 +5,7 @@
 import { mean } from "simple-statistics";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
-import { tendermint } from "../../protocols/ledger/tendermint.ts";
+import { tendermint } from "../../protocols/ledger/tendermint/tendermint.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";

@@ -8,7 +8,7 @@ import { cpu } from "../../core/machines.ts";
 import { workload } from "../../core/workloads.ts";
 import { network } from "../../input/rtt-matrix.ts";
 import { models } from "../../models/index.ts";
-import { zab } from "../../protocols/consensus/zab.ts";
+import { zab } from "../../protocols/consensus/zab/zab.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { study } from "../../study/study.ts";

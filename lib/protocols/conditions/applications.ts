@@ -1,7 +1,7 @@
 /** Conditions of the replicated log, the block store, and the job scheduler. */
-import type { blockStore } from "../applications/block-store.ts";
-import type { jobScheduler } from "../applications/job-scheduler.ts";
-import type { log } from "../applications/log.ts";
+import type { blockStore } from "../applications/block-store/block-store.ts";
+import type { jobScheduler } from "../applications/job-scheduler/job-scheduler.ts";
+import type { log } from "../applications/log/log.ts";
 import {
   anyOf,
   type ConditionsOf,

@@ -1,15 +1,15 @@
 /** Conditions of the consensus protocols. */
 import { DomainError } from "../../core/errors.ts";
 import type { Requirement, Shortfall } from "../../simulation/conditions.ts";
-import type { epaxos } from "../consensus/epaxos.ts";
-import type { fastPaxos } from "../consensus/fast-paxos.ts";
-import type { flexiblePaxos } from "../consensus/flexible-paxos.ts";
-import type { mencius } from "../consensus/mencius.ts";
-import type { multiPaxos } from "../consensus/multi-paxos.ts";
-import type { pigPaxos } from "../consensus/pig-paxos.ts";
-import type { raft } from "../consensus/raft.ts";
-import { check as checkRaft } from "../consensus/raft-settings.ts";
-import type { zab } from "../consensus/zab.ts";
+import type { epaxos } from "../consensus/epaxos/epaxos.ts";
+import type { fastPaxos } from "../consensus/fast-paxos/fast-paxos.ts";
+import type { flexiblePaxos } from "../consensus/flexible-paxos/flexible-paxos.ts";
+import type { mencius } from "../consensus/mencius/mencius.ts";
+import type { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
+import type { pigPaxos } from "../consensus/pig-paxos/pig-paxos.ts";
+import type { raft } from "../consensus/raft/raft.ts";
+import { check as checkRaft } from "../consensus/raft/settings.ts";
+import type { zab } from "../consensus/zab/zab.ts";
 import {
   anyOf,
   type ConditionsOf,

@@ -1,9 +1,9 @@
 /** Conditions of the Byzantine protocols and the blockchains. */
-import type { hotstuff } from "../ledger/hotstuff.ts";
-import type { narwhal } from "../ledger/narwhal.ts";
-import type { proofOfStake } from "../ledger/proof-of-stake.ts";
-import type { proofOfWork } from "../ledger/proof-of-work.ts";
-import { tendermint } from "../ledger/tendermint.ts";
+import type { hotstuff } from "../ledger/hotstuff/hotstuff.ts";
+import type { narwhal } from "../ledger/narwhal/narwhal.ts";
+import type { proofOfStake } from "../ledger/proof-of-stake/proof-of-stake.ts";
+import type { proofOfWork } from "../ledger/proof-of-work/proof-of-work.ts";
+import { tendermint } from "../ledger/tendermint/tendermint.ts";
 import { factsOf } from "../system.ts";
 import { anyOf, bytesCost, type ConditionsOf, faults, given, peers, rejecting } from "./common.ts";
 

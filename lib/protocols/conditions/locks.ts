@@ -1,7 +1,7 @@
 /** Conditions of the locks. */
-import type { lockService } from "../locks/lock-service.ts";
-import type { mutex } from "../locks/mutex.ts";
-import type { redlock } from "../locks/redlock.ts";
+import type { lockService } from "../locks/lock-service/lock-service.ts";
+import type { mutex } from "../locks/mutex/mutex.ts";
+import type { redlock } from "../locks/redlock/redlock.ts";
 import { type ConditionsOf, clientLinks, given, LOG_GROUPS } from "./common.ts";
 
 const payload = [clientLinks("node 0")];

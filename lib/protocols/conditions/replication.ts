@@ -1,12 +1,12 @@
 /** Conditions of the replicated stores. */
 import type { Requirement } from "../../simulation/conditions.ts";
-import type { abd } from "../replication/abd.ts";
-import type { chain } from "../replication/chain.ts";
-import type { crdt } from "../replication/crdt.ts";
-import type { dynamoStore } from "../replication/dynamo-store.ts";
-import type { primaryBackup } from "../replication/primary-backup.ts";
+import type { abd } from "../replication/abd/abd.ts";
+import type { chain } from "../replication/chain/chain.ts";
+import type { crdt } from "../replication/crdt/crdt.ts";
+import type { dynamoStore } from "../replication/dynamo-store/dynamo-store.ts";
+import type { primaryBackup } from "../replication/primary-backup/primary-backup.ts";
 import type { quorumStore } from "../replication/quorum-store.ts";
-import type { sentinel } from "../replication/sentinel.ts";
+import type { sentinel } from "../replication/sentinel/sentinel.ts";
 import {
   bytesCost,
   type ConditionsOf,

@@ -1,8 +1,8 @@
 /** Conditions of service graphs, LLM serving, and monitoring. `service-options.ts` checks the options inside a graph. */
 import { readServices, type Service } from "../../core/service-graph.ts";
 import type { Requirement } from "../../simulation/conditions.ts";
-import type { llmServing } from "../services/llm-serving.ts";
-import type { monitoring } from "../services/monitoring.ts";
+import type { llmServing } from "../services/llm-serving/llm-serving.ts";
+import type { monitoring } from "../services/monitoring/monitoring.ts";
 import type { serviceNetwork } from "../services/services.ts";
 import { anyOf, type ConditionsOf, clientLinks, given, workElsewhere } from "./common.ts";
 

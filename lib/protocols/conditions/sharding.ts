@@ -1,7 +1,7 @@
 /** Conditions of the sharded stores. */
 import type { Requirement, Shortfall } from "../../simulation/conditions.ts";
-import type { multiRaft } from "../sharding/multi-raft.ts";
-import type { shardedStore } from "../sharding/sharded-store.ts";
+import type { multiRaft } from "../sharding/multi-raft/multi-raft.ts";
+import type { shardedStore } from "../sharding/sharded-store/sharded-store.ts";
 import {
   type ConditionsOf,
   hasFault,

@@ -1,10 +1,10 @@
 /** Conditions of the commit protocols and the transactional stores. */
-import type { atomicCommit } from "../transactions/atomic-commit.ts";
-import type { percolator } from "../transactions/percolator.ts";
-import type { saga } from "../transactions/saga.ts";
-import type { spanner } from "../transactions/spanner.ts";
-import type { transactionStore } from "../transactions/transaction-store.ts";
-import type { twoPhaseCommit } from "../transactions/two-phase-commit.ts";
+import type { atomicCommit } from "../transactions/atomic-commit/atomic-commit.ts";
+import type { percolator } from "../transactions/percolator/percolator.ts";
+import type { saga } from "../transactions/saga/saga.ts";
+import type { spanner } from "../transactions/spanner/spanner.ts";
+import type { transactionStore } from "../transactions/transaction-store/transaction-store.ts";
+import type { twoPhaseCommit } from "../transactions/two-phase-commit/two-phase-commit.ts";
 import { type ConditionsOf, clientLinks, given, keysFor, LOG_GROUPS, reads, writes } from "./common.ts";
 
 const twoPhaseCommitConditions: ConditionsOf<typeof twoPhaseCommit> = { ...LOG_GROUPS, noVotes: [writes] };

@@ -1,10 +1,10 @@
 /** Logs that a group may keep: every shipped protocol with a leader. */
 import { type AnyProtocol, erased, type SystemFacts } from "../../simulation/protocol.ts";
-import { flexiblePaxos } from "../consensus/flexible-paxos.ts";
-import { multiPaxos } from "../consensus/multi-paxos.ts";
-import { pigPaxos } from "../consensus/pig-paxos.ts";
-import { raft } from "../consensus/raft.ts";
-import { zab } from "../consensus/zab.ts";
+import { flexiblePaxos } from "../consensus/flexible-paxos/flexible-paxos.ts";
+import { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
+import { pigPaxos } from "../consensus/pig-paxos/pig-paxos.ts";
+import { raft } from "../consensus/raft/raft.ts";
+import { zab } from "../consensus/zab/zab.ts";
 import { DERIVED, settingsOfPart } from "./with-parts.ts";
 
 export const LOGS: readonly AnyProtocol[] = [

@@ -4,15 +4,15 @@ import { unknownName } from "../../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import { firstNodes, type Service } from "../../core/service-graph.ts";
 import { type AnyProtocol, erased, type NodeId, type SystemFacts } from "../../simulation/protocol.ts";
-import { epaxos } from "../consensus/epaxos.ts";
-import { fastPaxos } from "../consensus/fast-paxos.ts";
-import { mencius } from "../consensus/mencius.ts";
+import { epaxos } from "../consensus/epaxos/epaxos.ts";
+import { fastPaxos } from "../consensus/fast-paxos/fast-paxos.ts";
+import { mencius } from "../consensus/mencius/mencius.ts";
 import { LOGS } from "../parts/logs.ts";
 import type { Seat } from "../parts/part.ts";
 import { settingsOfPart } from "../parts/with-parts.ts";
-import { abd } from "../replication/abd.ts";
-import { dynamoStore } from "../replication/dynamo-store.ts";
-import { primaryBackup } from "../replication/primary-backup.ts";
+import { abd } from "../replication/abd/abd.ts";
+import { dynamoStore } from "../replication/dynamo-store/dynamo-store.ts";
+import { primaryBackup } from "../replication/primary-backup/primary-backup.ts";
 import { quorumStore } from "../replication/quorum-store.ts";
 
 export const STORES: readonly AnyProtocol[] = [

@@ -8,7 +8,7 @@ import { hashKey } from "./placement/key-hash.ts";
 import type { Placement } from "./placement/placement.ts";
 import { placements } from "./placements.ts";
 import type { Piece } from "./shard-map.ts";
-import type { ShardedStoreSettings } from "./sharded-store-settings.ts";
+import type { ShardedStoreSettings } from "./sharded-store/settings.ts";
 
 /** Keeps the slot of a key and the owner of that slot apart: one hash for both would leave slots empty. */
 const SLOT_SEED = 0x51ab;

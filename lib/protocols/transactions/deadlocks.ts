@@ -6,7 +6,7 @@
  * 1983, for probes that follow who waits for whom.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
-import type { Ctx, Said, Settings, StoreNode, Visitor, Waiter } from "./transaction-store-state.ts";
+import type { Ctx, Said, Settings, StoreNode, Visitor, Waiter } from "./transaction-store/state.ts";
 
 export interface Deadlocks {
   /** Whether the older goes first among those who wait. */

@@ -7,7 +7,7 @@
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 import { lastAttempt } from "./begin-again.ts";
-import { type Ctx, type Known, type PercolatorNode, type Said, WINDOW } from "./percolator-state.ts";
+import { type Ctx, type Known, type PercolatorNode, type Said, WINDOW } from "./percolator/state.ts";
 
 /** Numbers that one record covers. */
 const RANGE = 1e5;

@@ -7,6 +7,8 @@ import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { LEAST_OPERATIONS } from "../plan.ts";
+import type { StudyRow } from "../results/row.ts";
 import {
   type Configuration,
   capacityOf,
@@ -14,9 +16,7 @@ import {
   SERVING,
   studyAt,
   systemOf,
-} from "../healthy-load.fixture.ts";
-import { LEAST_OPERATIONS } from "../plan.ts";
-import type { StudyRow } from "../results/row.ts";
+} from "./healthy-load.fixture.ts";
 
 const SEEDS = 4;
 

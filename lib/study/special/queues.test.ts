@@ -7,7 +7,7 @@ import { DomainError } from "../../core/errors.ts";
 import { exactTime } from "../../models/balancing/sorted-queues.fixture.ts";
 import { models } from "../../models/index.ts";
 import { verdict } from "../../statistics/verdict.ts";
-import { balanced, measure } from "../balancing.fixture.ts";
+import { balanced, measure } from "../theory/balancing/balancing.fixture.ts";
 import { type QueueGroup, type QueueOptions, simulateQueues } from "./queues.ts";
 
 const LONG: QueueOptions = { seed: 1, customers: 150_000, replications: 10 };

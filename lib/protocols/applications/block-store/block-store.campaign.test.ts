@@ -1,0 +1,14 @@
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { cases } from "../../../cases.fixture.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { blockStoreMutants, HUNTED, HUNTED_NODES } from "./block-store.mutants.ts";
+import { blockStore } from "./block-store.ts";
+
+const counts = { walks: cases(200_000), schedules: cases(2000) };
+
+test("the block store is safe, and serves again after every schedule", () =>
+  assertSafe(erased(blockStore), { ...counts, nodes: HUNTED_NODES, settings: HUNTED }));
+
+for (const mutant of blockStoreMutants)
+  test(`${mutant.id} ${mutant.name} is caught`, () => assertCaught(mutant, counts));

@@ -1,0 +1,138 @@
+/** Blocks of a dead node are copied again: GFS's own figure, the bound of the formula, racks, and nodes that come back. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { workload } from "../../../core/workloads.ts";
+import { models } from "../../../models/index.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { systemBuilder } from "../../system.ts";
+import { blockStore, blockStoreRules } from "./block-store.ts";
+
+const build = systemBuilder(blockStore);
+type Given = Omit<Parameters<typeof build>[0], "network">;
+
+function run(nodes: number, given: Given, seed = 1, protocol = blockStore): RunResult {
+  const network = networks.lan({ nodes, rtt: 0.0005, bandwidth: 1e9 });
+  const faults = [fault.crash({ node: 3, at: 10 })];
+  const system = build({ network, faults, ...given });
+  const options = { seed, maxSeconds: 5000, moments: ["allCopiedAfterCrash"] };
+  return simulateRun(erased(protocol), system, null, options);
+}
+
+test("the slowest of orders, disks and streams decides: never faster than the formula, nor much slower", () => {
+  const cases: [Given, keyof ReturnType<typeof models.blockRecovery>][] = [
+    [{ streams: 10 }, "streamTime"],
+    [{ blockBytes: 4e6, streamRate: 1e9, heartbeat: 10 }, "orderTime"],
+    [{ streamRate: 1e9, diskRate: 100e6, heartbeat: 0.5 }, "diskTime"],
+  ];
+  for (const [given, slowest] of cases) {
+    const settings = { blocks: 600, deadAfter: 60, ...given };
+    const { own } = run(41, settings);
+    // The dead node holds about as many blocks as the others.
+    const law = models.blockRecovery({ ...settings, liveNodes: 39, blocks: own.restored });
+    assert.equal(law[slowest], law.copyTime);
+    const took = own.allCopiedAfterCrash / law.allCopiedAfterCrash;
+    // Tolerance, stated before the first run: 40 % for ends at which not every stream is busy.
+    assert.ok(took > 0.97 && took < 1.4, `${slowest}: ${took} times ${law.allCopiedAfterCrash} s`);
+  }
+});
+
+test("an erasure code of 6 + 3 moves six pieces for each lost one, and bears three dead nodes", () => {
+  const code = { copies: 9, rebuiltFrom: 6, blocks: 200, deadAfter: 30 };
+  const { own, messages } = run(21, code);
+  const packets = Math.ceil(64e6 / 1e6);
+  assert.equal(messages.byKind.packet, 6 * packets * own.restored);
+  // Another node dies while it sends pieces: without them no block counts as made again.
+  const faults = [fault.crash({ node: 3, at: 10 }), fault.crash({ node: 4, at: 48 })];
+  const cut = run(21, { ...code, faults });
+  assert.ok(cut.messages.byKind.packet >= 6 * packets * cut.own.restored);
+  const dead = (count: number) =>
+    run(21, {
+      ...code,
+      faults: Array.from({ length: count }, (_, i) => fault.crash({ node: 3 + i, at: 10 })),
+    }).own;
+  assert.equal(dead(3).lostBlocks, 0);
+  assert.ok(dead(3).atOneCopy > 0);
+  assert.ok(dead(4).lostBlocks > 0);
+});
+
+test("no repair puts all copies of a block on one rack, unless a bug lets it", () => {
+  const given = { blocks: 100, racks: 2, deadAfter: 30 };
+  assert.ok(run(9, given).own.restored > 50);
+  const careless = { ...blockStore, rules: { ...blockStoreRules, mayHold: () => true } };
+  assert.throws(() => run(9, given, 1, careless), /repairsUseTwoRacks/);
+});
+
+test("a node that is back before it counts as dead costs nothing", () => {
+  const faults = [fault.crash({ node: 3, at: 10, lasts: 20 })];
+  assert.equal(run(9, { blocks: 100, deadAfter: 30, faults }).own.restored, 0);
+});
+
+test("a write takes one transfer and a packet's time for each further copy, a read of a near copy one transfer", () => {
+  const [nodes, rtt, bandwidth] = [8, 0.0005, 1e9];
+  const network = networks.lan({ nodes, rtt, bandwidth });
+  const transfer = (8 * (64e6 + 64 * 64)) / bandwidth;
+  for (const copies of [2, 3, 5]) {
+    // The client's node holds no blocks, so that every copy goes over the network.
+    const system = build({ network, copies, clientNodes: 1, diskRate: 1e12, blocks: 20 });
+    const load = (reads: number) => workload.closed(1, { clients: "node 7", reads, payload: 64e6 });
+    // One client, always busy: the time of an operation is the inverse of its rate.
+    const mean = (reads: number): number => {
+      const options = { seed: 1, operations: 30, maxSeconds: 100 };
+      return 1 / simulateRun(erased(blockStore), system, load(reads), options).throughput;
+    };
+    const law = models.blockPipeline({ copies, hop: rtt / 2, bandwidth });
+    // Tolerance, stated before the first run: 2 % for headers and questions to the name node.
+    for (const [ours, formula] of [
+      [mean(0), law.writeTime],
+      [mean(1), transfer],
+    ])
+      assert.ok(Math.abs(ours / formula - 1) < 0.02, `${copies}: ${ours} s, by the formula ${formula} s`);
+  }
+});
+
+test("a read or write takes as long as its slowest resource needs, even if that is longer than the timeout", () => {
+  const network = networks.lan({ nodes: 8, rtt: 0.0005, bandwidth: 1e9 });
+  const seconds = (given: Given, payload: number, reads: number): number => {
+    const system = build({ network, clientNodes: 1, blocks: 3, ...given });
+    const load = workload.closed(1, { clients: "node 7", reads, payload });
+    return (
+      1 /
+      simulateRun(erased(blockStore), system, load, { seed: 1, operations: 3, maxSeconds: 1e4 }).throughput
+    );
+  };
+  // One packet, 64 packets, and a block that takes longer than the name node waits for an abandoned write.
+  for (const megabytes of [1, 64, 700])
+    for (const reads of [0, 1])
+      for (const given of [{ diskRate: 8e6 }, { clientRate: 8e6 }]) {
+        const ratio = seconds(given, megabytes * 1e6, reads) / megabytes;
+        assert.ok(ratio >= 1 && ratio < 1.04, `${JSON.stringify({ given, megabytes, reads })}: ${ratio}`);
+      }
+});
+
+test("a copy that takes longer than copyTimeout is finished, and no sooner than its cap allows", () => {
+  const given = { blocks: 3, blockBytes: 2.5e9, packetBytes: 1e8, deadAfter: 30 };
+  const { own, messages } = run(6, given);
+  assert.equal(messages.byKind.copy, own.restored);
+  assert.ok(own.allCopiedAfterCrash > 427 && own.allCopiedAfterCrash < 440, `${own.allCopiedAfterCrash} s`);
+});
+
+test("more streams do not make the name node schedule copies faster, but more orders do", () => {
+  const given = { blocks: 2000, blockBytes: 1e6, deadAfter: 30, nodeStreams: 20 };
+  const { own } = run(22, given);
+  const least = models.blockRecovery({ ...given, liveNodes: 20, blocks: own.restored }).allCopiedAfterCrash;
+  assert.ok(
+    own.allCopiedAfterCrash >= Math.max(180, least),
+    `${own.allCopiedAfterCrash} s, at least ${least} s`,
+  );
+  assert.equal(models.blockRecovery({ ...given, liveNodes: 20 }).allCopiedAfterCrash, 180);
+  assert.ok(run(22, { ...given, nodeOrders: 20 }).own.allCopiedAfterCrash < 60);
+});
+
+test("settings that cannot be are refused", () => {
+  assert.throws(() => run(1, { faults: [] }), {
+    message: "block-store: nodes must be >= 2, a name node, a data node and 0 for clients, got 1",
+  });
+});

@@ -1,0 +1,394 @@
+/** The name node: where the copies of all blocks are, which nodes are alive, and what must be copied again. */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import type { BlockContext, BlockMessage, BlockSettings, BlockStoreRules } from "./block-store.ts";
+import type { Transfer } from "./data-node.ts";
+
+/** A copy that is being made: `slot` is the place of the lost one, `at` when it last made progress. */
+interface Order {
+  readonly slot: number;
+  readonly source: NodeId;
+  readonly target: NodeId;
+  at: number;
+}
+
+/** No node: node 0 holds no blocks. */
+const NO_NODE = 0;
+/** Random nodes that are tried before all are looked through. */
+const TRIES = 8;
+
+/** States of a data node: in service, being decommissioned, and gone. */
+const [IN_SERVICE, LEAVING, GONE] = [0, 1, 2] as const;
+/** After this many times `patience` without progress, a write is given up. */
+const ABANDONED = 10;
+
+/** Nodes that hold blocks: all except the name node and those that only serve clients. */
+export const dataNodesOf = ({ clientNodes }: BlockSettings, nodes: number): number => nodes - 1 - clientNodes;
+
+/** What the name node has on disk: holders of copies that were made since the start, and nodes that leave. */
+export interface NameNodeDisk {
+  readonly moved: Map<number, NodeId>;
+  readonly service: Map<NodeId, number>;
+}
+export type NameNodeRecord =
+  | { readonly first: number; readonly holders: readonly NodeId[] }
+  | { readonly node: NodeId; readonly service: number };
+
+/** A block that is being written. */
+interface Writing {
+  readonly attempt: number;
+  readonly chain: readonly NodeId[];
+  at: number;
+}
+
+export class NameNode {
+  readonly role = "name node";
+  /** By block, its places one after the other: the node that holds each copy. */
+  holders: Int32Array;
+  /** Places in use; the rest of `holders` is room for blocks to come. */
+  private places: number;
+  readonly copies: number;
+  /** How many of them are enough to make the others again. */
+  private readonly needed: number;
+  readonly racks: number;
+  readonly isUp: Uint8Array;
+  readonly heard: Float64Array;
+  /** Places whose copy is gone, by the number of copies that the block still has. */
+  private lacking: number[][];
+  readonly copying = new Map<number, Order>();
+  /** By operation and the node that writes it. */
+  private readonly writing = new Map<number, Writing>();
+  /** By node: whether it is in service, and the copies that it holds. */
+  private readonly service: Uint8Array;
+  private readonly held: Int32Array;
+  /** Copies on nodes that are dead or leave. */
+  missing = 0;
+  written = 0;
+  gone = 0;
+  /** Copies of a finished block on nodes that were already gone. */
+  stranded = 0;
+  deaths = 0;
+  restored = 0;
+  /** Blocks that a death left with as many copies as are needed, and with fewer. */
+  atOneCopy = 0;
+  lost = 0;
+  /** Copies that put a whole block on one rack although another rack had a node. */
+  crowded = 0;
+
+  constructor(context: BlockContext, { moved, service }: NameNodeDisk) {
+    const { nodes, settings } = context;
+    const dataNodes = dataNodesOf(settings, nodes);
+    this.copies = Math.min(settings.copies, dataNodes);
+    this.needed = settings.rebuiltFrom;
+    this.racks = settings.racks;
+    this.lacking = Array.from({ length: this.copies + 1 }, () => []);
+    this.isUp = new Uint8Array(dataNodes + 1).fill(1, 1);
+    this.heard = new Float64Array(dataNodes + 1).fill(context.localTime());
+    this.service = new Uint8Array(dataNodes + 1);
+    this.held = new Int32Array(dataNodes + 1);
+    this.places = Math.floor((settings.blocks * dataNodes) / this.copies) * this.copies;
+    this.holders = new Int32Array(this.places);
+    const random = context.lots?.(0) ?? context.random;
+    for (let slot = 0; slot < this.places; slot++) {
+      // The second copy on another rack than the first, the third on the rack of the second (Shvachko et al. 2010, §III.E).
+      const rack = slot % this.copies === 2 ? this.rackOf(this.holders[slot - 1]) : undefined;
+      this.holders[slot] = this.nodeFor(this.othersOf(slot), random, otherRack, rack);
+    }
+    for (const [slot, holder] of moved) {
+      this.makeRoom(slot + 1);
+      this.holders[slot] = holder;
+      this.places = Math.max(this.places, slot + 1);
+    }
+    for (let slot = 0; slot < this.places; slot++) this.held[this.holders[slot]]++;
+    for (const [node, state] of service) this.service[node] = state;
+    if (service.size > 0 || moved.size > 0) this.survey();
+  }
+
+  private makeRoom(places: number): void {
+    if (places <= this.holders.length) return;
+    const holders = new Int32Array(2 * places);
+    holders.set(this.holders);
+    this.holders = holders;
+  }
+
+  private rackOf(node: NodeId): number {
+    return (node - 1) % this.racks;
+  }
+
+  /** A node that may hold another copy, at random, in one rack if that is given; `NO_NODE` where there is none. */
+  private nodeFor(
+    others: readonly NodeId[],
+    random: BlockContext["random"],
+    may: BlockStoreRules["mayHold"],
+    rack = -1,
+  ): NodeId {
+    const racks = this.racks === 1 ? [] : others.map(this.rackOf, this);
+    const count = this.isUp.length - 1;
+    for (let i = 0; i < TRIES; i++) {
+      const node =
+        rack < 0
+          ? 1 + random.integer(count)
+          : 1 + rack + this.racks * random.integer(Math.ceil((count - rack) / this.racks));
+      if (this.isFree(node, others) && may(this.rackOf(node), racks)) return node;
+    }
+    const from = random.integer(count);
+    let other = NO_NODE;
+    for (let i = 0; i < count; i++) {
+      const node = 1 + ((from + i) % count);
+      if (!this.isFree(node, others)) continue;
+      if (may(this.rackOf(node), racks)) return node;
+      other = node;
+    }
+    return other;
+  }
+
+  /** Whether copies on this node count: it is alive and stays. */
+  private isGood(node: NodeId): boolean {
+    return this.isUp[node] === 1 && this.service[node] === IN_SERVICE;
+  }
+
+  /** Whether a copy can be read from this node. */
+  private canRead(node: NodeId): boolean {
+    return this.isUp[node] === 1 && this.service[node] !== GONE;
+  }
+
+  private isFree(node: NodeId, others: readonly NodeId[]): boolean {
+    return this.isGood(node) && !others.includes(node);
+  }
+
+  /** Holders of the other copies of a block, in the order of their places. */
+  private othersOf(slot: number): NodeId[] {
+    const first = slot - (slot % this.copies);
+    const others: NodeId[] = [];
+    for (let other = first; other < first + this.copies; other++)
+      if (other !== slot && this.holders[other] !== NO_NODE) others.push(this.holders[other]);
+    return others;
+  }
+
+  /** Counts what is missing after nodes came back or died, and the blocks that these deaths leave with one copy or none. */
+  private survey(died: readonly NodeId[] = []): void {
+    const { copies } = this;
+    this.lacking = Array.from({ length: copies + 1 }, () => []);
+    this.missing = 0;
+    for (let first = 0; first < this.places; first += copies) this.inspect(first, died);
+  }
+
+  private inspect(first: number, died: readonly NodeId[]): void {
+    const { holders, copies } = this;
+    let good = 0;
+    for (let slot = first; slot < first + copies; slot++) if (this.isGood(holders[slot])) good++;
+    if (good === copies) return;
+    this.missing += copies - good;
+    let live = 0;
+    let hits = 0;
+    for (let slot = first; slot < first + copies; slot++) {
+      if (this.canRead(holders[slot])) live++;
+      if (died.includes(holders[slot])) hits++;
+    }
+    for (let slot = first; slot < first + copies; slot++)
+      if (!this.isGood(holders[slot]) && this.copying.get(first / copies)?.slot !== slot)
+        this.lacking[live].push(slot);
+    if (hits > 0 && live === this.needed) this.atOneCopy++;
+    if (live < this.needed && live + hits >= this.needed) this.lost++;
+  }
+
+  /** Notices nodes that have been silent for too long, and copies that do not come. */
+  look(context: BlockContext): void {
+    const { deadAfter, copyTimeout } = context.settings;
+    const now = context.localTime();
+    const died: NodeId[] = [];
+    for (let node = 1; node < this.isUp.length; node++)
+      if (this.isUp[node] === 1 && now - this.heard[node] > deadAfter) died.push(node);
+    for (const node of died) this.isUp[node] = 0;
+    this.deaths += died.length;
+    let isChanged = died.length > 0;
+    for (const [block, { source, target, at }] of this.copying)
+      if (this.isUp[source] === 0 || this.isUp[target] === 0 || now - at > copyTimeout) {
+        this.copying.delete(block);
+        isChanged = true;
+      }
+    if (isChanged) this.survey(died);
+    for (const [id, { at }] of this.writing)
+      if (now - at > ABANDONED * context.settings.patience) this.writing.delete(id);
+    this.release(context);
+  }
+
+  /** An operator takes a node out: its blocks are copied to others first. Too few nodes may not be left. */
+  decommission(node: NodeId, context: BlockContext): void {
+    let others = 0;
+    for (let other = 1; other < this.isUp.length; other++) if (other !== node && this.isGood(other)) others++;
+    if (!(node >= 1 && node < this.isUp.length) || this.service[node] !== IN_SERVICE || others < this.copies)
+      return;
+    this.service[node] = LEAVING;
+    context.persist({ node, service: LEAVING });
+    this.survey();
+    this.release(context);
+  }
+
+  /** Nodes that hold nothing more may go. */
+  private release(context: BlockContext): void {
+    for (let node = 1; node < this.service.length; node++) {
+      if (this.service[node] !== LEAVING || this.held[node] > 0) continue;
+      const isWritten = [...this.writing.values()].some(({ chain }) => chain.includes(node));
+      if (!context.rules.mayLeave(isWritten)) continue;
+      this.service[node] = GONE;
+      this.gone++;
+      context.persist({ node, service: GONE });
+    }
+  }
+
+  /** A client's node asks where a new block goes: first to itself, if it holds blocks. */
+  place(asked: { id: number; attempt: number }, writer: NodeId, context: BlockContext): void {
+    const key = asked.id * context.nodes + writer;
+    const known = this.writing.get(key);
+    // The network repeated the question: another answer would leave the first chain unprotected.
+    if (known?.attempt === asked.attempt) return;
+    const chain: NodeId[] = [];
+    if (writer < this.isUp.length && this.isGood(writer)) chain.push(writer);
+    while (chain.length < this.copies) {
+      const rack = chain.length === 2 && this.racks > 1 ? this.rackOf(chain[1]) : undefined;
+      const node = this.nodeFor(chain, context.random, otherRack, rack);
+      if (node === NO_NODE) break;
+      chain.push(node);
+    }
+    if (chain.length === 0) return;
+    this.writing.set(key, {
+      attempt: asked.attempt,
+      chain,
+      at: context.localTime(),
+    });
+    context.send(writer, { kind: "placed", id: asked.id, attempt: asked.attempt, chain });
+  }
+
+  /** A block is written; false where this write is unknown, so that the client must begin it again. */
+  close(
+    { id, attempt, stored }: { id: number; attempt: number; stored: readonly NodeId[] },
+    writer: NodeId,
+    context: BlockContext,
+  ): boolean {
+    const key = id * context.nodes + writer;
+    if (this.writing.get(key)?.attempt !== attempt) return false;
+    this.writing.delete(key);
+    const first = this.places;
+    this.makeRoom(first + this.copies);
+    this.places += this.copies;
+    const holders = Array.from({ length: this.copies }, (_, i) => stored[i] ?? NO_NODE);
+    for (const [i, holder] of holders.entries()) {
+      this.holders[first + i] = holder;
+      this.held[holder]++;
+      if (this.service[holder] === GONE) this.stranded++;
+    }
+    this.written++;
+    this.inspect(first, []);
+    context.persist({ first, holders });
+    return true;
+  }
+
+  /** The nearest copy of a block for a reader: its own, one on its rack, any; after a failure any. */
+  find(key: number, isFirst: boolean, reader: NodeId, context: BlockContext): NodeId {
+    const blocks = this.places / this.copies;
+    if (blocks === 0) return NO_NODE;
+    const first = (key % blocks) * this.copies;
+    const live = [...this.holders.subarray(first, first + this.copies)].filter((node) => this.canRead(node));
+    if (live.length === 0) return NO_NODE;
+    if (isFirst && reader < this.isUp.length) {
+      if (live.includes(reader)) return reader;
+      const near = live.filter((node) => this.rackOf(node) === this.rackOf(reader));
+      if (near.length > 0) return near[context.random.integer(near.length)];
+    }
+    return live[context.random.integer(live.length)];
+  }
+
+  /** A heartbeat: the node lives, has made copies, and may be ordered to send others. */
+  hear(from: NodeId, beat: Extract<BlockMessage, { kind: "beat" }>, context: BlockContext): void {
+    const { settings } = context;
+    if (from >= this.isUp.length) return;
+    this.heard[from] = context.localTime();
+    if (this.isUp[from] === 0) {
+      this.isUp[from] = 1;
+      this.survey();
+    }
+    for (const block of beat.copied) this.finish(block, from, context);
+    if (beat.isCongested) this.keepWritesAlive(from, context);
+    if (!this.canRead(from)) return;
+    for (let left = Math.min(settings.nodeOrders, settings.nodeStreams - beat.sending); left > 0; left--) {
+      if (settings.streams > 0 && this.copying.size >= settings.streams) return;
+      if (!this.order(from, context)) return;
+    }
+  }
+
+  /** A congested node cannot report progress on packets that still wait at its link, so the name node does. */
+  private keepWritesAlive(node: NodeId, context: BlockContext): void {
+    for (const [key, { chain, attempt }] of this.writing) {
+      if (!chain.includes(node)) continue;
+      const [id, client] = [Math.floor(key / context.nodes), key % context.nodes];
+      context.send(client, { kind: "progress", flow: { purpose: "write", id, attempt, client } });
+    }
+  }
+
+  /** Restarts the timeout of a copy or a write. */
+  progress({ purpose, id, client }: Transfer, context: BlockContext): void {
+    const known = purpose === "copy" ? this.copying.get(id) : this.writing.get(id * context.nodes + client);
+    if (known !== undefined) known.at = context.localTime();
+  }
+
+  private finish(block: number, from: NodeId, context: BlockContext): void {
+    const order = this.copying.get(block);
+    if (order?.target !== from) return;
+    this.copying.delete(block);
+    const dead = this.holders[order.slot];
+    // Its node has come back: the new copy is one too many.
+    if (this.isGood(dead)) return;
+    if (this.isUp[dead] === 0 && dead !== NO_NODE)
+      context.observed?.("repairTime", context.localTime() - this.heard[dead]);
+    this.holders[order.slot] = from;
+    this.held[dead]--;
+    this.held[from]++;
+    this.missing--;
+    this.restored++;
+    context.persist({ first: order.slot, holders: [from] });
+    if (this.service[dead] === LEAVING) this.release(context);
+  }
+
+  /** Orders a node to send a copy of the scarcest block that it holds; false where there is none. */
+  private order(source: NodeId, context: BlockContext): boolean {
+    const { copies, holders, needed } = this;
+    for (let live = needed; live < this.lacking.length; live++) {
+      const places = this.lacking[live];
+      for (let i = 0; i < places.length; i++) {
+        const slot = places[i];
+        const block = Math.floor(slot / copies);
+        if (!this.holds(block, source) || this.copying.has(block)) continue;
+        const target = this.nodeFor(this.othersOf(slot), context.random, context.rules.mayHold);
+        if (target === NO_NODE) break;
+        places[i] = places[places.length - 1];
+        places.pop();
+        this.copying.set(block, { slot, source, target, at: context.localTime() });
+        const held = holders.subarray(block * copies, (block + 1) * copies);
+        this.judge(target, held, slot % copies);
+        const others = [...held].filter((node) => node !== source && this.canRead(node));
+        for (const node of [source, ...others.slice(0, needed - 1)])
+          context.send(node, { kind: "copy", block, target });
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private holds(block: number, node: NodeId): boolean {
+    for (let slot = block * this.copies; slot < (block + 1) * this.copies; slot++)
+      if (this.holders[slot] === node) return true;
+    return false;
+  }
+
+  /** Whether a new copy leaves a block on one rack although it could be on two. */
+  private judge(target: NodeId, holders: Int32Array, place: number): void {
+    const rack = this.rackOf(target);
+    const others = holders.filter((node, i) => i !== place && node !== NO_NODE);
+    if (others.length === 0 || others.some((node) => this.rackOf(node) !== rack)) return;
+    if (this.isUp.some((_isUp, node) => this.isGood(node) && this.rackOf(node) !== rack)) this.crowded++;
+  }
+}
+
+/** Whether a copy in this rack leaves the copies on more than one. */
+export const otherRack = (rack: number, others: readonly number[]): boolean =>
+  others.length === 0 || others.some((other) => other !== rack);

@@ -1,0 +1,313 @@
+/**
+ * The scheduler of jobs: it hands tasks to free slots, starts second attempts of slow ones, and repeats the work of lost workers.
+ *
+ * Jobs are served first come, first served, and an earlier stage before a later one: its lost outputs are made again first.
+ */
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { Fifo } from "../../balancing/fifo.ts";
+import type { JobContext, JobMessage } from "./job-scheduler.ts";
+import { type Attempt, type Job, Stage, type Task, type WorkerRecord } from "./state.ts";
+
+type Ran = Extract<JobMessage, { kind: "ran" }>;
+type Beat = Extract<JobMessage, { kind: "beat" }>;
+
+export class JobMaster {
+  readonly role = "scheduler";
+  /** When it started: what it sent before a crash does not count any more. */
+  readonly since: number;
+  readonly open = new Map<number, Attempt>();
+  /** Jobs that run, the oldest first, and those in their start-up. */
+  readonly jobs: Job[] = [];
+  private readonly starting = new Fifo<Job>();
+  private readonly workers: WorkerRecord[];
+  /** Workers with a free slot, the longest free first; some may be out of date. */
+  private readonly free = new Fifo<NodeId>();
+  private freeSlots = 0;
+  private numbers = 0;
+  readonly counts = { jobs: 0, tasks: 0, second: 0, remade: 0, slotSeconds: 0, wastedSeconds: 0 };
+
+  constructor(context: JobContext) {
+    const { slots, heartbeat } = context.settings;
+    this.since = context.localTime();
+    this.workers = Array.from({ length: context.nodes }, (_, node) => ({
+      ...{ since: Number.NaN, beatAt: this.since, isUp: node > 0, free: 0, open: new Set<Attempt>() },
+    }));
+    for (let slot = 0; slot < slots; slot++)
+      for (let worker = 1; worker < context.nodes; worker++) this.release(worker);
+    context.setTimer("watch", heartbeat);
+  }
+
+  get freeCount(): number {
+    return this.freeSlots;
+  }
+
+  /** Whether a task could start at once. */
+  get isTaskWaiting(): boolean {
+    return this.nextStage() !== null;
+  }
+
+  submit(operation: Operation, context: JobContext): void {
+    const { stages, startUp } = context.settings;
+    const job: Job = { operation, stages: [], startsAt: context.localTime() + startUp };
+    for (const [number, { tasks, after }] of stages.entries()) {
+      const stage = new Stage(
+        job,
+        number,
+        after.map((one) => job.stages[one - 1]),
+      );
+      for (let i = 0; i < tasks; i++) {
+        const task: Task = {
+          id: this.numbers++,
+          ...{ stage, number: i, output: this.numbers++, isDone: false },
+          ...{ attempts: 0, holder: -1, seconds: 0, waitsSince: Number.NEGATIVE_INFINITY },
+        };
+        stage.tasks.push(task);
+        stage.waiting.push(task);
+      }
+      stage.left = tasks;
+      job.stages.push(stage);
+    }
+    this.starting.push(job);
+    if (startUp === 0) this.start(context);
+    else if (this.starting.length === 1) context.setTimer("start", startUp);
+  }
+
+  /** The start-up of a job is over. */
+  start(context: JobContext): void {
+    if (this.starting.length === 0) return;
+    const now = context.localTime();
+    const job = this.starting.shift();
+    this.jobs.push(job);
+    this.openStages(job, now);
+    const { secondAttempts, lookEvery } = context.settings;
+    if (this.jobs.length === 1 && secondAttempts) context.setTimer("look", lookEvery);
+    if (this.starting.length > 0) context.setTimer("start", Math.max(0, this.starting.first.startsAt - now));
+    this.assign(context);
+  }
+
+  /** Notes which stages can start now for the first time. */
+  private openStages(job: Job, now: number): void {
+    for (const stage of job.stages)
+      if (Number.isNaN(stage.startedAt) && stage.canStart) stage.startedAt = now;
+  }
+
+  private nextStage(): Stage | null {
+    for (const { stages } of this.jobs)
+      for (const stage of stages) if (stage.waiting.length > 0 && stage.canStart) return stage;
+    return null;
+  }
+
+  /** Gives waiting tasks to free slots. */
+  private assign(context: JobContext): void {
+    while (this.freeSlots > 0) {
+      const stage = this.nextStage();
+      if (stage === null) return;
+      // Nobody waits for this job any more: its slots are for others.
+      if (context.isAwaited?.(stage.job.operation) === false) {
+        this.drop(stage.job, context);
+        continue;
+      }
+      const task = stage.waiting.shift();
+      // A second attempt may have ended well after the first one was lost.
+      if (task.isDone || task.attempts > 0) continue;
+      const since = Math.max(task.waitsSince, stage.startedAt);
+      context.observed?.("slotWait", Math.max(0, context.localTime() - since));
+      this.handOut(task, this.takeFree(-1), context);
+    }
+  }
+
+  /** A worker with a free slot, if possible another one than `but`; −1: there is none. */
+  private takeFree(but: NodeId): NodeId {
+    for (let tries = this.free.length; tries > 0; tries--) {
+      const worker = this.free.shift();
+      const record = this.workers[worker];
+      if (!record.isUp || record.free === 0) continue;
+      if (worker !== but) {
+        record.free--;
+        this.freeSlots--;
+        return worker;
+      }
+      this.free.push(worker);
+    }
+    return -1;
+  }
+
+  private release(worker: NodeId): void {
+    this.workers[worker].free++;
+    this.freeSlots++;
+    this.free.push(worker);
+  }
+
+  private handOut(task: Task, worker: NodeId, context: JobContext): void {
+    const attempt: Attempt = { ticket: this.numbers++, task, worker, began: context.localTime() };
+    task.attempts++;
+    this.open.set(attempt.ticket, attempt);
+    task.stage.open.set(attempt.ticket, attempt);
+    this.workers[worker].open.add(attempt);
+    context.claim(`task of an attempt since ${this.since}`, attempt.ticket, task.id);
+    const { ticket } = attempt;
+    context.send(worker, {
+      ...{ kind: "run", ticket, stage: task.stage.number, task: task.number, scheduler: this.since },
+    });
+  }
+
+  /** Looks for tasks that take much longer than the others, and starts a second attempt in a free slot. */
+  look(context: JobContext): void {
+    if (this.jobs.length === 0) return;
+    const { doneShare, slowerThan, lookEvery } = context.settings;
+    const now = context.localTime();
+    for (const { stages } of this.jobs)
+      for (const stage of stages) {
+        if (this.freeSlots === 0) break;
+        const { length } = stage.tasks;
+        if (stage.left === 0 || length - stage.left < Math.max(1, Math.floor(doneShare * length))) continue;
+        const limit = slowerThan * stage.medianTime;
+        for (const { task, began, worker } of stage.open.values()) {
+          if (!(now - began > limit)) break;
+          if (task.isDone || task.attempts > 1) continue;
+          const other = this.takeFree(worker);
+          if (other < 0) break;
+          this.counts.second++;
+          this.handOut(task, other, context);
+        }
+      }
+    context.setTimer("look", lookEvery);
+  }
+
+  /** An attempt has ended, or was called off. */
+  ran(ran: Ran, context: JobContext): void {
+    if (ran.scheduler !== this.since) return;
+    const attempt = context.rules.attemptOf(this.open, ran);
+    if (attempt === undefined) return;
+    const { task, worker, began } = attempt;
+    this.close(attempt);
+    this.release(worker);
+    const seconds = context.localTime() - began;
+    this.counts.slotSeconds += seconds;
+    if (ran.isDone && context.rules.mayCommit(task)) this.commit(task, ran, worker, seconds, context);
+    else {
+      this.counts.wastedSeconds += seconds;
+      this.requeue(task, context);
+    }
+    this.assign(context);
+  }
+
+  private commit(task: Task, ran: Ran, worker: NodeId, seconds: number, context: JobContext): void {
+    const { stage } = task;
+    context.claim(`task of an attempt since ${this.since}`, ran.ticket, task.id);
+    context.claim(`attempt that made an output, since ${this.since}`, task.output, ran.ticket);
+    Object.assign(task, { isDone: true, holder: worker, seconds });
+    stage.addTime(seconds);
+    this.counts.tasks++;
+    if (task.attempts > 0)
+      for (const other of stage.open.values()) if (other.task === task) this.callOff(other, context);
+    if (--stage.left > 0) return;
+    const { job } = stage;
+    const now = context.localTime();
+    if (!stage.hasEnded) {
+      stage.hasEnded = true;
+      if (stage.number === 0) context.observed?.("firstStageTime", now - stage.startedAt);
+      if (stage.number === job.stages.length - 1) context.observed?.("lastStageTime", now - stage.startedAt);
+    }
+    if (job.stages.every(({ left, readers }) => left === 0 || readers.length > 0)) this.finish(job, context);
+    else this.openStages(job, now);
+  }
+
+  private callOff({ worker, ticket }: Attempt, context: JobContext): void {
+    context.send(worker, { kind: "stop", ticket, scheduler: this.since });
+  }
+
+  private finish(job: Job, context: JobContext): void {
+    this.counts.jobs++;
+    this.drop(job, context);
+    context.reply(job.operation, job.operation.id);
+  }
+
+  private drop(job: Job, context: JobContext): void {
+    this.jobs.splice(this.jobs.indexOf(job), 1);
+    for (const { open } of job.stages)
+      for (const attempt of open.values()) if (!attempt.task.isDone) this.callOff(attempt, context);
+  }
+
+  private close(attempt: Attempt): void {
+    const { ticket, task, worker } = attempt;
+    task.attempts--;
+    this.open.delete(ticket);
+    task.stage.open.delete(ticket);
+    this.workers[worker].open.delete(attempt);
+  }
+
+  /** A task whose attempt brought nothing waits for a slot again, unless another attempt is in hand. */
+  private requeue(task: Task, context: JobContext): void {
+    if (task.isDone || task.attempts > 0 || !this.jobs.includes(task.stage.job)) return;
+    task.waitsSince = context.localTime();
+    task.stage.waiting.push(task);
+  }
+
+  /** A worker reports. */
+  beat(from: NodeId, { since, scheduler, held }: Beat, context: JobContext): void {
+    const worker = this.workers[from];
+    const now = context.localTime();
+    if (since < worker.since) return;
+    if (worker.since !== since) {
+      if (!Number.isNaN(worker.since)) this.lose(from, context);
+      worker.since = since;
+    }
+    worker.beatAt = now;
+    if (!worker.isUp) {
+      // What it still runs was given to others.
+      for (const ticket of scheduler === this.since ? held : [])
+        context.send(from, { kind: "stop", ticket, scheduler: this.since });
+      worker.isUp = true;
+      for (let slot = 0; slot < context.settings.slots; slot++) this.release(from);
+    }
+    // Orders and answers that got lost.
+    const timeout = adaptiveTimeout(context.settings.deadAfter, context);
+    for (const attempt of worker.open)
+      if (now - attempt.began > timeout && !held.includes(attempt.ticket)) this.giveUp(attempt, context);
+    this.assign(context);
+  }
+
+  /** Looks for workers that are silent. */
+  watch(context: JobContext): void {
+    const { heartbeat, deadAfter } = context.settings;
+    const now = context.localTime();
+    const timeout = adaptiveTimeout(deadAfter, context);
+    for (const [node, { isUp, beatAt }] of this.workers.entries())
+      if (isUp && now - beatAt > timeout) this.lose(node, context);
+    context.setTimer("watch", heartbeat);
+    this.assign(context);
+  }
+
+  private giveUp(attempt: Attempt, context: JobContext): void {
+    const seconds = context.localTime() - attempt.began;
+    this.counts.slotSeconds += seconds;
+    this.counts.wastedSeconds += seconds;
+    this.close(attempt);
+    this.release(attempt.worker);
+    this.requeue(attempt.task, context);
+  }
+
+  /** A worker is gone, with its attempts and the outputs on its disk. */
+  private lose(node: NodeId, context: JobContext): void {
+    const worker = this.workers[node];
+    if (!worker.isUp) return;
+    for (const attempt of worker.open) this.giveUp(attempt, context);
+    this.freeSlots -= worker.free;
+    worker.free = 0;
+    worker.isUp = false;
+    for (const { stages } of this.jobs)
+      for (const stage of stages)
+        if (stage.isRead)
+          for (const task of stage.tasks) if (task.isDone && task.holder === node) this.remake(task, context);
+  }
+
+  private remake(task: Task, context: JobContext): void {
+    Object.assign(task, { isDone: false, output: this.numbers++ });
+    task.stage.left++;
+    this.counts.remade++;
+    this.counts.wastedSeconds += task.seconds;
+    this.requeue(task, context);
+  }
+}

@@ -1,0 +1,320 @@
+/** Brokers of the replicated log: leaders append and count, followers fetch. */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import {
+  type Ctx,
+  controllerOf,
+  type Entry,
+  isReplica,
+  type Lead,
+  type Leadership,
+  type LogNode,
+  type Message,
+  type Puller,
+  type Replica,
+  StoredLog,
+} from "./state.ts";
+
+const NONE: readonly Entry[] = [];
+
+export const newReplica = (stored = new StoredLog()): Replica => ({
+  ...{ stored, high: stored.log.first, epoch: -1, lead: null, request: 0, fetchedAt: 0, truncated: 0 },
+});
+
+/** A broker learns who leads a partition now. */
+export function follow(node: LogNode, partition: number, known: Leadership, ctx: Ctx): void {
+  const replica = node.replicas.get(partition);
+  if (replica === undefined) return;
+  const { leader, epoch, inSync } = known;
+  if (epoch > replica.epoch) {
+    replica.epoch = epoch;
+    replica.lead = leader === node.id ? newLead(replica, inSync) : null;
+    if (replica.lead === null) {
+      cut(partition, replica, ctx.rules.cutFirst(replica), ctx);
+      fetch(node, partition, replica, false, ctx);
+    } else {
+      ctx.barrier();
+      ctx.send(node.id, { kind: "written", partition, epoch, end: replica.stored.log.end });
+    }
+  } else if (epoch === replica.epoch && replica.lead !== null) {
+    replica.lead.inSync = inSync;
+    replica.lead.asked = null;
+    advance(node, partition, replica, ctx);
+  }
+}
+
+const newLead = ({ stored: { log } }: Replica, inSync: readonly NodeId[]): Lead => ({
+  written: log.first,
+  ...{ since: log.end, pullers: new Map(), inSync, asked: null },
+  ...{ consumer: -1, wanted: 0, keep: log.first },
+});
+
+function cut(partition: number, replica: Replica, end: number, ctx: Ctx): void {
+  const { stored, high } = replica;
+  if (end >= stored.log.end) return;
+  replica.truncated++;
+  stored.truncate(end);
+  replica.high = Math.max(stored.log.first, Math.min(high, end));
+  ctx.persist({ kind: "cut", partition, end });
+}
+
+/**
+ * Requests the next batches from the leader, which also acknowledges all earlier ones.
+ *
+ * A repeated request (`again`) gets an empty response, which follows any batches that are still in transit. If it
+ * arrives without them, they were lost, and the follower sends a new request.
+ */
+export function fetch(node: LogNode, partition: number, replica: Replica, again: boolean, ctx: Ctx): void {
+  const { leader } = node.leaderships[partition];
+  if (leader < 0 || leader === node.id) return;
+  const { stored, epoch } = replica;
+  const offset = stored.log.end;
+  if (!again) replica.request++;
+  replica.fetchedAt = ctx.localTime();
+  ctx.barrier(); // it acknowledges what is on the disk
+  const last = stored.epochAt(offset - 1);
+  ctx.send(leader, { kind: "fetch", partition, epoch, offset, last, request: replica.request, again });
+}
+
+/** A follower asks: it has everything before its offset, unless the logs part earlier (KIP-101). */
+export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, ctx: Ctx): void {
+  const { partition, epoch, offset, last, again } = message;
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead === null || epoch !== replica.epoch) return;
+  const { stored, lead } = replica;
+  // The follower lacks batches that the leader has dropped, or its log diverges among them.
+  if (offset < stored.log.first || last < stored.pastEpoch) {
+    ctx.send(from, { kind: "reset", partition, epoch, first: stored.log.first, last: stored.pastEpoch });
+    return;
+  }
+  if (offset > stored.log.end || stored.epochAt(offset - 1) !== last) {
+    const end = stored.endOf(last);
+    const common = stored.epochAt(end - 1);
+    ctx.send(from, { kind: "diverged", partition, epoch, offset, asked: last, last: common, end });
+    return;
+  }
+  const puller = take(lead, from, message, stored.log.end, ctx);
+  join(node, partition, replica, from, ctx);
+  advance(node, partition, replica, ctx);
+  serve(partition, replica, from, puller, again, ctx);
+}
+
+/** When a follower last had everything: Kafka's rule, so that one that always lags a little behind is in sync. */
+function take(
+  lead: Lead,
+  from: NodeId,
+  { offset, request, again }: Message<"fetch">,
+  end: number,
+  ctx: Ctx,
+): Puller {
+  const now = ctx.localTime();
+  const puller = lead.pullers.get(from) ?? {
+    offset,
+    request,
+    waits: false,
+    caughtUp: now,
+    end,
+    fetchedAt: now,
+  };
+  lead.pullers.set(from, puller);
+  if (offset >= end) puller.caughtUp = now;
+  else if (offset >= puller.end) puller.caughtUp = Math.max(puller.caughtUp, puller.fetchedAt);
+  puller.offset = Math.max(offset, puller.offset);
+  puller.request = request;
+  // A repeated request gets no batches, so the follower cannot be expected to reach the current end with it.
+  if (!again) Object.assign(puller, { end, fetchedAt: now });
+  return puller;
+}
+
+function join(node: LogNode, partition: number, replica: Replica, from: NodeId, ctx: Ctx): void {
+  const lead = replica.lead as Lead;
+  const { offset } = lead.pullers.get(from) as Puller;
+  if (lead.inSync.includes(from) || lead.asked !== null) return;
+  if (ctx.rules.hasEnough(offset, replica, lead)) alter(node, partition, lead, [...lead.inSync, from], ctx);
+}
+
+/** Asks the controller for another in-sync set. Until it answers, whoever is in either set must have a batch (KIP-497). */
+function alter(node: LogNode, partition: number, lead: Lead, inSync: readonly NodeId[], ctx: Ctx): void {
+  const { epoch, version } = node.leaderships[partition];
+  lead.asked = inSync;
+  ctx.send(controllerOf(ctx), { kind: "alter", partition, epoch, version, inSync });
+}
+
+/** Every half of the lag limit: who has not caught up for the whole of it leaves the in-sync set. */
+export function shrink(node: LogNode, ctx: Ctx): void {
+  const now = ctx.localTime();
+  for (const [partition, { lead }] of node.replicas) {
+    if (lead === null) continue;
+    if (lead.asked !== null) {
+      // One question at a time: the controller may have agreed to the last one, and its answer got lost (KIP-497).
+      alter(node, partition, lead, lead.asked, ctx);
+      continue;
+    }
+    const left = lead.inSync.filter((id) => {
+      const { caughtUp } = lead.pullers.get(id) ?? { caughtUp: 0 };
+      return id === node.id || now - caughtUp <= ctx.settings.lagLimit;
+    });
+    if (left.length < lead.inSync.length) alter(node, partition, lead, left, ctx);
+  }
+}
+
+/** What every in-sync replica has is committed: producers are answered, consumers may read it. */
+export function advance(node: LogNode, partition: number, replica: Replica, ctx: Ctx): void {
+  const { stored, lead, high } = replica;
+  if (lead === null) return;
+  let end = lead.written;
+  for (const set of [lead.inSync, lead.asked ?? []])
+    for (const id of set) if (id !== node.id) end = Math.min(end, lead.pullers.get(id)?.offset ?? 0);
+  if (end > high) {
+    for (let index = high; index < end; index++) {
+      const { batch } = stored.at(index);
+      ctx.claim("committed", partition * 2 ** 32 + index, batch.id);
+      node.audit.committed(batch);
+      if (ctx.settings.acks === "all")
+        ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
+    }
+    replica.high = end;
+    feed(partition, replica, ctx);
+  }
+  const kept = lead.inSync.map((id) => (id === node.id ? replica.high : (lead.pullers.get(id)?.offset ?? 0)));
+  const read = ctx.settings.consumers > 0 ? lead.keep : replica.high;
+  stored.drop(Math.min(replica.high, read, ...kept));
+}
+
+function serve(
+  partition: number,
+  { stored, epoch, high }: Replica,
+  id: NodeId,
+  puller: Puller,
+  again: boolean,
+  ctx: Ctx,
+): void {
+  const { first, end } = stored.log;
+  puller.waits = end <= puller.offset && !again;
+  if (puller.waits) return;
+  if (puller.offset < first) {
+    ctx.send(id, { kind: "reset", partition, epoch, first, last: stored.pastEpoch });
+    return;
+  }
+  const { offset: from, request } = puller;
+  const entries = again ? NONE : stored.slice(from, end);
+  ctx.send(id, { kind: "fetched", partition, epoch, request, from, entries, high, start: first });
+}
+
+const acceptsWrites = ({ inSync }: Lead, { settings }: Ctx): boolean =>
+  settings.acks !== "all" || inSync.length >= settings.minInSync;
+
+/** Repeats the acknowledgment of a batch, if it is due. Returns false if the log does not have the batch. */
+function acknowledgeAgain(
+  replica: Replica,
+  partition: number,
+  id: number,
+  producer: NodeId,
+  ctx: Ctx,
+): boolean {
+  const { acks } = ctx.settings;
+  const index = replica.stored.indexOf(id);
+  if (index === undefined) return false;
+  const end = acks === "all" ? replica.high : (replica.lead as Lead).written;
+  if (acks !== "none" && index < end) ctx.send(producer, { kind: "produced", partition, id });
+  return true;
+}
+
+/** Handles a producer's question about an overdue batch. */
+export function onProbe(
+  node: LogNode,
+  { partition, id, attempt }: Message<"probe">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead === null) return;
+  if (!acknowledgeAgain(replica, partition, id, from, ctx) && acceptsWrites(replica.lead, ctx))
+    ctx.send(from, { kind: "missing", partition, id, attempt });
+}
+
+/** Appends a producer's batch, unless the log already has it. */
+export function onProduce(node: LogNode, { partition, batch }: Message<"produce">, ctx: Ctx): void {
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead === null) return;
+  const { stored, lead, epoch } = replica;
+  if (acknowledgeAgain(replica, partition, batch.id, batch.producer, ctx) || !acceptsWrites(lead, ctx))
+    return;
+  const entry = { epoch, batch };
+  stored.append(entry);
+  for (const [id, puller] of lead.pullers)
+    if (puller.waits) serve(partition, replica, id, puller, false, ctx);
+  ctx.persist({ kind: "append", partition, start: stored.log.first, entries: [entry] });
+  if (ctx.settings.acks === "leader") ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
+  ctx.send(node.id, { kind: "written", partition, epoch, end: stored.log.end });
+}
+
+export function onFetched(node: LogNode, message: Message<"fetched">, ctx: Ctx): void {
+  const { partition, epoch, request, from, entries, high, start } = message;
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
+  const { stored } = replica;
+  if (from !== stored.log.end || (entries.length === 0 && request !== replica.request)) return;
+  for (const entry of entries) stored.append(entry);
+  replica.high = Math.max(replica.high, Math.min(high, stored.log.end));
+  stored.drop(Math.min(start, replica.high));
+  if (entries.length > 0) ctx.persist({ kind: "append", partition, start: stored.log.first, entries });
+  fetch(node, partition, replica, false, ctx);
+}
+
+export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx): void {
+  const { partition, epoch, offset, asked, last, end } = message;
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
+  // A second copy of the answer comes when the log may be whole again.
+  if (replica.stored.log.end !== offset || replica.stored.epochAt(offset - 1) !== asked) return;
+  cut(partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
+  fetch(node, partition, replica, false, ctx);
+}
+
+/** The leader has dropped what would come next: the follower goes on after that. */
+export function onReset(node: LogNode, { partition, epoch, first, last }: Message<"reset">, ctx: Ctx): void {
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
+  const { log } = replica.stored;
+  if (first < log.first || (first <= log.end && replica.stored.epochAt(first - 1) === last)) return;
+  replica.stored.reset(first, last);
+  replica.high = first;
+  ctx.persist({ kind: "reset", partition, first, last });
+  fetch(node, partition, replica, false, ctx);
+}
+
+/** Handles a consumer's fetch request. A repeated one gets no batches, as for followers. */
+export function onPoll(node: LogNode, message: Message<"poll">, from: NodeId, ctx: Ctx): void {
+  const { partition, offset, keep, request, again } = message;
+  const replica = node.replicas.get(partition);
+  if (replica === undefined || replica.lead === null) return;
+  if (again && offset < replica.high) {
+    ctx.send(from, { kind: "polled", partition, from: offset, entries: NONE, request });
+    return;
+  }
+  const { lead } = replica;
+  Object.assign(lead, { consumer: from, wanted: offset, keep: Math.max(keep, lead.keep) });
+  feed(partition, replica, ctx);
+}
+
+/** Sends committed batches to the waiting consumer: as many as fit into `fetchBytes`, and at least one. */
+function feed(partition: number, { stored, lead, high }: Replica, ctx: Ctx): void {
+  if (lead === null || lead.consumer < 0) return;
+  const from = Math.max(lead.wanted, stored.log.first);
+  if (from >= high) return;
+  let [end, bytes] = [from, 0];
+  while (end < high) {
+    bytes += stored.at(end).batch.bytes;
+    if (bytes > ctx.settings.fetchBytes && end > from) break;
+    end++;
+  }
+  ctx.send(lead.consumer, { kind: "polled", partition, from, entries: stored.slice(from, end), request: -1 });
+  lead.consumer = -1;
+}
+
+export const replicasAtStart = (ctx: Ctx): Map<number, Replica> =>
+  new Map(
+    Array.from({ length: ctx.settings.partitions }, (_, partition) => partition)
+      .filter((partition) => isReplica(ctx.self, partition, ctx.settings))
+      .map((partition) => [partition, newReplica()]),
+  );

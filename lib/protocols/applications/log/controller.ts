@@ -1,0 +1,120 @@
+/**
+ * The controller of the replicated log: it detects dead brokers, elects leaders, and keeps the in-sync sets.
+ *
+ * It stands for a quorum of dedicated controllers, whose own consensus is not simulated. Its state belongs to no
+ * node and survives every fault. A broker sends and receives its messages, so that they cross the network.
+ */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { heartbeatOfMember, newGroup, releasePartitions, watchGroup } from "./group.ts";
+import type { Settings } from "./settings.ts";
+import {
+  type Controller,
+  type Ctx,
+  controllerOf,
+  isAlive,
+  isConsumer,
+  type Leadership,
+  type LogNode,
+  type Message,
+  oracleOf,
+  replicasOf,
+} from "./state.ts";
+
+/** Kafka's controller checks eight times per broker session (QuorumController.maybeFenceStaleBrokerPeriodNs). */
+const CHECKS_PER_SESSION = 8;
+
+export const watchInterval = ({ brokerSession, consumerSession }: Settings): number =>
+  Math.min(brokerSession, consumerSession) / CHECKS_PER_SESSION;
+
+/** Returns the leaderships of a new log. */
+export const firstLeaderships = (settings: Settings): Leadership[] =>
+  Array.from({ length: settings.partitions }, (_, partition) => {
+    const inSync = replicasOf(partition, settings);
+    return { leader: inSync[0], epoch: 0, version: 0, inSync };
+  });
+
+export const newController = (ctx: Ctx): Controller => ({
+  leaderships: firstLeaderships(ctx.settings),
+  sessions: Array.from({ length: ctx.nodes }, () => ({ start: 0, heardAt: 0 })),
+  group: newGroup(ctx),
+});
+
+function set(controller: Controller, partition: number, change: Partial<Leadership>, ctx: Ctx): void {
+  const before = controller.leaderships[partition];
+  controller.leaderships[partition] = { ...before, ...change, version: before.version + 1 };
+  for (let id = 0; id < ctx.nodes; id++) sendMetadata(controller, id, ctx);
+}
+
+function sendMetadata({ sessions, leaderships }: Controller, to: NodeId, ctx: Ctx): void {
+  ctx.send(to, { kind: "metadata", start: sessions[to].start, all: [...leaderships] });
+}
+
+const isUp = (controller: Controller, id: NodeId, ctx: Ctx): boolean =>
+  isAlive(controller, id, ctx.settings.brokerSession, ctx);
+
+/** Starts a new epoch whose leader is a live in-sync replica, if there is one. */
+function elect(controller: Controller, partition: number, inSync: readonly NodeId[], ctx: Ctx): void {
+  const known = { ...controller.leaderships[partition], inSync };
+  const up = replicasOf(partition, ctx.settings).filter((id) => isUp(controller, id, ctx));
+  const leader = up.find((id) => ctx.rules.mayLead(id, known)) ?? -1;
+  if (leader < 0 && known.leader < 0) return;
+  const next = leader < 0 || inSync.includes(leader) ? inSync : [leader];
+  set(controller, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
+}
+
+/** Removes a dead or restarted broker as leader, and from every in-sync set of which it is not the last member. */
+function expire(controller: Controller, id: NodeId, ctx: Ctx): void {
+  for (const [partition, { leader, inSync }] of controller.leaderships.entries()) {
+    const others = inSync.filter((other) => other !== id);
+    const left = others.length > 0 ? others : inSync;
+    if (leader === id) elect(controller, partition, left, ctx);
+    else if (left.length < inSync.length) set(controller, partition, { inSync: left }, ctx);
+  }
+}
+
+export function sendHeartbeat({ start, leaderships }: LogNode, ctx: Ctx): void {
+  ctx.send(controllerOf(ctx), { kind: "alive", start, knows: versionsOf(leaderships) });
+}
+
+export function onAlive(
+  { controller }: LogNode,
+  { start, knows }: Message<"alive">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const wasUp = isUp(controller, from, ctx);
+  const hasRestarted = controller.sessions[from].start !== start;
+  controller.sessions[from] = { start, heardAt: oracleOf(ctx).time() };
+  if (hasRestarted) {
+    if (from < ctx.settings.brokers) expire(controller, from, ctx);
+    releasePartitions(controller.group, from);
+  }
+  if (hasRestarted || !wasUp || knows < versionsOf(controller.leaderships))
+    sendMetadata(controller, from, ctx);
+  for (const [partition, { leader, inSync }] of controller.leaderships.entries())
+    if (leader < 0) elect(controller, partition, inSync, ctx);
+  if (isConsumer(from, ctx.nodes, ctx.settings)) heartbeatOfMember(controller, from, ctx);
+}
+
+const versionsOf = (leaderships: readonly Leadership[]): number =>
+  leaderships.reduce((sum, { version }) => sum + version, 0);
+
+/** Handles a leader's request to change its in-sync set. */
+export function onAlter({ controller }: LogNode, message: Message<"alter">, from: NodeId, ctx: Ctx): void {
+  const { partition, epoch, version, inSync } = message;
+  const known = controller.leaderships[partition];
+  if (known.leader !== from || known.epoch !== epoch || known.version !== version) {
+    sendMetadata(controller, from, ctx);
+    return;
+  }
+  // A rejection also gets a new version. Otherwise, the leader would keep waiting for the dead replica.
+  const addsDeadReplica = inSync.some((id) => !known.inSync.includes(id) && !isUp(controller, id, ctx));
+  set(controller, partition, addsDeadReplica ? {} : { inSync }, ctx);
+}
+
+/** Expires the sessions of silent brokers and consumers. */
+export function watch({ controller }: LogNode, ctx: Ctx): void {
+  for (let id = 0; id < ctx.settings.brokers; id++)
+    if (!isUp(controller, id, ctx)) expire(controller, id, ctx);
+  watchGroup(controller, ctx);
+}

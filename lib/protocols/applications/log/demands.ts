@@ -1,0 +1,27 @@
+/** A lower bound on the demand for the log's busiest consumer. */
+import type { Demand, OfferedLoad } from "../../../simulation/capacity.ts";
+
+interface Consuming {
+  readonly partitions: number;
+  readonly consumers: number;
+  readonly work: number;
+  readonly recordsPerRequest: number;
+}
+
+/**
+ * A partition has one consumer, so some consumer owns at least ⌈used partitions / consumers⌉ of the partitions that
+ * receive records. Keys go to partitions modulo their number. With skewed keys, some consumer gets the hottest one.
+ */
+export function consumerDemand(
+  settings: Consuming,
+  { rate, reads, keys, popularity, hottestKey }: OfferedLoad,
+): Demand[] {
+  const { partitions, consumers, work, recordsPerRequest } = settings;
+  if (consumers === 0) return [];
+  const used = Math.min(partitions, keys);
+  const average = 1 / Math.min(consumers, used);
+  const owned = (Math.ceil(used / consumers) * Math.floor(keys / used)) / keys;
+  const fraction = Math.max(average, popularity === undefined ? owned : hottestKey);
+  const utilization = rate * (1 - reads) * recordsPerRequest * work * fraction;
+  return [{ resource: "busiest consumer", utilization, isConstant: true }];
+}

@@ -1,0 +1,329 @@
+/**
+ * A replicated log for producers and consumers, as Kafka keeps one.
+ *
+ * Source      Kreps, Narkhede, Rao, "Kafka: a Distributed Messaging System for Log Processing", NetDB 2011; Kafka's design pages,
+ *             "Replication"; KIP-101 (leader epochs), KIP-497 (in-sync sets), KIP-429 (cooperative rebalancing)
+ * Promises    with acks=all a record that was answered is kept and read, as long as an in-sync replica keeps its disk; consumers
+ *             work on every record at least once
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged
+ * Leaves out  failures of the controller quorum, several batches in one request, compaction, transactions
+ *
+ * Followers fetch, and their next fetch acknowledges. A batch is committed once every in-sync replica has it: a maximum, not a
+ * majority. With a disk in the system, brokers flush each batch; Kafka leaves that to the operating system, as a system without a disk.
+ */
+
+import { DomainError } from "../../../core/errors.ts";
+import { type Counts, counted, type OwnMeasure, observed } from "../../../simulation/own-measures.ts";
+import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
+import { RecordAudit } from "./audit.ts";
+import {
+  advance,
+  fetch,
+  follow,
+  newReplica,
+  onDiverged,
+  onFetch,
+  onFetched,
+  onPoll,
+  onProbe,
+  onProduce,
+  onReset,
+  replicasAtStart,
+  shrink,
+} from "./broker.ts";
+import { commit, onPolled, onShares, poll, worked } from "./consumer.ts";
+import {
+  firstLeaderships,
+  newController,
+  onAlive,
+  onAlter,
+  sendHeartbeat,
+  watch,
+  watchInterval,
+} from "./controller.ts";
+import { consumerDemand } from "./demands.ts";
+import { onCommit, onJoined } from "./group.ts";
+import { newOutbox, onMissing, onProduced, request, resend, ship } from "./producer.ts";
+import { logRules } from "./rules.ts";
+import { parameters, type Settings } from "./settings.ts";
+import {
+  type Ctx,
+  controllerOf,
+  type Disk,
+  isConsumer,
+  type LogMessage,
+  type LogNode,
+  type LogRecord,
+  type LogRules,
+  messageBytes,
+  oracleOf,
+  recordBytes,
+  StoredLog,
+} from "./state.ts";
+
+type Handlers = Protocol<typeof parameters, LogNode, LogMessage, Disk, LogRules>;
+
+function store(logs: Disk, record: LogRecord): void {
+  const stored = logs.get(record.partition) ?? new StoredLog();
+  logs.set(record.partition, stored);
+  if (record.kind === "cut") stored.truncate(record.end);
+  else if (record.kind === "reset") stored.reset(record.first, record.last);
+  else {
+    for (const entry of record.entries) stored.append(entry);
+    stored.drop(record.start);
+  }
+}
+
+function newNode(ctx: Ctx, disk: Disk | null): LogNode {
+  const { settings } = ctx;
+  const oracle = oracleOf(ctx);
+  const { controller, audit } = oracle.shared(() => {
+    const controller = newController(ctx);
+    return { controller, audit: new RecordAudit(oracle, controller.leaderships, settings.consumers > 0) };
+  });
+  const replicas = replicasAtStart(ctx);
+  for (const [partition, stored] of disk ?? []) replicas.set(partition, newReplica(stored.copy()));
+  const first = firstLeaderships(settings);
+  return {
+    id: ctx.self,
+    start: disk === null ? 0 : 1 + ctx.random.integer(2 ** 30),
+    leaderships: disk === null ? first : first.map((one) => ({ ...one, leader: -1, epoch: -1, version: -1 })),
+    replicas,
+    outboxes: Array.from({ length: settings.partitions }, newOutbox),
+    readers: new Map(),
+    queue: [],
+    sharesSerial: 0,
+    deferredShares: null,
+    controller,
+    audit,
+    lostAtStart: audit.lostRecords,
+    counts: { records: 0, batches: 0, acknowledged: 0, confirmed: 0, consumed: 0, repeated: 0 },
+  };
+}
+
+function boot(ctx: Ctx, disk: Disk | null): LogNode {
+  const { settings, self, nodes } = ctx;
+  const node = newNode(ctx, disk);
+  node.audit.started(node);
+  if (disk === null)
+    for (const [partition, leadership] of node.leaderships.entries())
+      follow(node, partition, leadership, ctx);
+  if (self < settings.brokers) {
+    ctx.setTimer("lag", settings.lagLimit / 2);
+    ctx.setTimer("watch", watchInterval(settings));
+  }
+  const consumes = isConsumer(self, nodes, settings);
+  if (consumes) ctx.setTimer("commit", settings.commitInterval);
+  ctx.setTimer("resend", settings.resend);
+  sendHeartbeat(node, ctx);
+  // The members of a group send their heartbeats at different times, so they learn of a rebalance one by one.
+  const phase = consumes && settings.consumers > 1 ? ctx.random.uniform() : 1;
+  ctx.setTimer("beat", phase * settings.heartbeatInterval);
+  return node;
+}
+
+/** Returns a node's counts. Node 0 also reports the lost records of the whole log. */
+function countsOf({ id, counts, audit, lostAtStart }: LogNode): Counts {
+  if (id > 0) return { ...counts };
+  audit.search();
+  return { lost: audit.lostRecords - lostAtStart, ...counts };
+}
+
+const timers: Handlers["timers"] = {
+  linger(node, ctx, partition = 0) {
+    node.outboxes[partition].isDue = true;
+    ship(node, partition, ctx);
+  },
+  lag(node, ctx) {
+    shrink(node, ctx);
+    ctx.setTimer("lag", ctx.settings.lagLimit / 2);
+  },
+  watch(node, ctx) {
+    if (controllerOf(ctx) === node.id) watch(node, ctx);
+    ctx.setTimer("watch", watchInterval(ctx.settings));
+  },
+  beat(node, ctx) {
+    sendHeartbeat(node, ctx);
+    node.audit.searchIfDue();
+    ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+  },
+  resend(node, ctx) {
+    const isLate = (since: number): boolean => ctx.localTime() - since >= ctx.settings.resend;
+    resend(node, ctx);
+    for (const reader of node.readers.values())
+      if (!reader.isBuffering && isLate(reader.askedAt)) poll(node, reader, true, ctx);
+    for (const [partition, replica] of node.replicas)
+      if (replica.lead === null && isLate(replica.fetchedAt)) fetch(node, partition, replica, true, ctx);
+    ctx.setTimer("resend", ctx.settings.resend);
+  },
+  commit(node, ctx) {
+    for (const reader of node.readers.values()) commit(reader, false, ctx);
+    ctx.setTimer("commit", ctx.settings.commitInterval);
+  },
+  worked,
+};
+
+const messages: Handlers["messages"] = {
+  produce: (node, message, _from, ctx) => onProduce(node, message, ctx),
+  produced: (node, message, _from, ctx) => onProduced(node, message, ctx),
+  probe: onProbe,
+  missing: (node, message, _from, ctx) => onMissing(node, message, ctx),
+  look(node, { partition, operation }, from, ctx) {
+    const replica = node.replicas.get(partition);
+    if (replica !== undefined && replica.lead !== null)
+      ctx.send(from, { kind: "seen", partition, operation, value: replica.high });
+  },
+  seen: (_node, { operation, value }, _from, ctx) => ctx.reply(operation, value),
+  fetch: onFetch,
+  fetched: (node, message, _from, ctx) => onFetched(node, message, ctx),
+  diverged: (node, message, _from, ctx) => onDiverged(node, message, ctx),
+  reset: (node, message, _from, ctx) => onReset(node, message, ctx),
+  written(node, { partition, epoch, end }, _from, ctx) {
+    const replica = node.replicas.get(partition);
+    if (replica === undefined || replica.lead === null || replica.epoch !== epoch) return;
+    replica.lead.written = Math.max(end, replica.lead.written);
+    advance(node, partition, replica, ctx);
+  },
+  alter: onAlter,
+  poll: onPoll,
+  polled: (node, message, _from, ctx) => onPolled(node, message, ctx),
+  commit: (node, message, _from, ctx) => onCommit(node, message, ctx),
+  joined: onJoined,
+  alive: onAlive,
+  metadata(node, { start, all }, _from, ctx) {
+    // What was meant for an earlier start may call a node leader that has lost the end of its log.
+    if (start !== node.start) return;
+    const before = node.leaderships;
+    node.leaderships = all.map((one, i) => (one.version > before[i].version ? one : before[i]));
+    for (const [partition, one] of node.leaderships.entries())
+      if (one !== before[partition]) follow(node, partition, one, ctx);
+    resend(node, ctx);
+  },
+  shares: (node, message, _from, ctx) => onShares(node, message, ctx),
+};
+
+function derive(settings: Settings, { nodes }: SystemFacts): Settings {
+  const brokers = settings.brokers || Math.min(3, nodes);
+  return { ...settings, brokers, replicas: settings.replicas || Math.min(3, brokers) };
+}
+
+function check({ brokers, replicas, minInSync, consumers }: Settings, nodes: number): void {
+  const most = (name: string, value: number, limit: number, of: string): void => {
+    if (value > limit) throw new DomainError(`log: ${name} must be <= ${of} ${limit}, got ${value}`);
+  };
+  most("brokers", brokers, nodes, "nodes");
+  most("replicas", replicas, brokers, "brokers");
+  most("minInSync", minInSync, replicas, "replicas");
+  most("consumers", consumers, nodes, "nodes");
+}
+
+const acknowledgedRate = (counts: readonly Counts[], seconds: number): number =>
+  counts.reduce((sum, { acknowledged }) => sum + acknowledged, 0) / seconds;
+
+const measures: Readonly<Record<string, OwnMeasure>> = {
+  untilConsumed: observed({
+    title: "time until consumed",
+    meaning: "from a client's request until a consumer has worked on its records",
+  }),
+  consumerPause: observed({
+    title: "pause of a rebalance",
+    meaning: "from the end of a consumer's reading of a partition until another one, or the same, reads on",
+  }),
+  recordRate: {
+    dimension: "rate",
+    title: "records per second",
+    meaning: "records whose producer was answered, per second",
+    of: acknowledgedRate,
+  },
+  batchRecords: {
+    dimension: "one",
+    title: "records per batch",
+    meaning: "records that a producer sends together",
+    of: counted.per("records", "batches"),
+  },
+  lostRecords: {
+    dimension: "one",
+    title: "lost records",
+    isLoss: true,
+    meaning: "fraction of the records confirmed to clients that no consumer can ever read",
+    of: counted.part("lost", "confirmed"),
+  },
+  repeatedRecords: {
+    dimension: "one",
+    title: "records read twice",
+    meaning: "share of the consumed records that a consumer had worked on before, and not committed",
+    of: counted.part("repeated", "consumed"),
+  },
+};
+
+/** A moment: records are committed again in every partition. */
+function writesGoOn(atFault: readonly LogNode[]) {
+  const ends = highs(atFault);
+  return (nodes: readonly LogNode[]): boolean => highs(nodes).every((high, i) => high > (ends[i] ?? 0) + 5);
+}
+const highs = (nodes: readonly LogNode[]): number[] =>
+  (nodes[0]?.leaderships ?? []).map((_, partition) =>
+    Math.max(0, ...nodes.map(({ replicas }) => replicas.get(partition)?.high ?? 0)),
+  );
+
+/**
+ * A log whose partitions are led by brokers, copied by followers that fetch, written by producers in batches and read by consumers.
+ * @example log({ network: network.lan({ nodes: 5, rtt: ms(0.5) }), linger: ms(5) }).settings.replicas; // => 3
+ */
+export const log: Handlers = {
+  name: "log",
+  title: "Replicated log with producers and consumers",
+  source: "Kreps, Narkhede, Rao, NetDB 2011; Kafka's design pages and KIP-101, 429, 497",
+  promises:
+    "with acks=all answered records are kept while an in-sync replica keeps its disk; consumers work on each at least once",
+  assumes: "crash-recovery nodes; messages lost, repeated, reordered, never forged",
+  leavesOut: "failures of the controller quorum, several batches in one request, compaction, transactions",
+  parameters,
+  rules: logRules,
+  defaults: { nodes: 5, clients: "node 3" },
+  entry: "any",
+  answers: "none",
+  latencyTitle: "produce latency",
+  readsPayload: true,
+  asksOnce: true,
+  derive,
+  check,
+  demands: consumerDemand,
+  durable: {
+    empty: () => new Map(),
+    store: (disk, record) => store(disk, record as LogRecord),
+  },
+  boot,
+  ready: () => true,
+  request,
+  timerSets: ({ partitions }) => partitions,
+  timers,
+  messages,
+  bytes: messageBytes,
+  recordBytes: (record, settings) => recordBytes(record as LogRecord, settings),
+  role: (node, settings) => (node < settings.brokers ? "broker" : "client"),
+  leads: ({ replicas }) => [...replicas.values()].some(({ lead }) => lead !== null),
+  always: {
+    workedBeforeSkipped: (nodes) => nodes.every(({ controller }) => controller.group.skipped === 0),
+  },
+  moments: { writesGoOn },
+  sometimes: {
+    failedOver: (nodes) => nodes.some(({ leaderships }) => leaderships.some(({ epoch }) => epoch > 0)),
+    truncated: (nodes) =>
+      nodes.some((node) => [...node.replicas.values()].some(({ truncated }) => truncated > 0)),
+    consumed: (nodes) => nodes.some(({ counts }) => counts.consumed > 0),
+  },
+  describe: ({ replicas, leaderships }) =>
+    [...replicas]
+      .map(([i, { lead, epoch, stored, high }]) => {
+        const inSync = lead === null ? "" : `, in sync ${leaderships[i].inSync.join(" ")}`;
+        return `${i}: ${lead === null ? "follows" : "leads"} in epoch ${epoch}, ${stored.log.end} batches, ${high} committed${inSync}`;
+      })
+      .join("; "),
+  counts: countsOf,
+  measures,
+  outcome: ([{ controller }]) => ({
+    inSync: Math.min(...controller.leaderships.map(({ inSync }) => inSync.length)),
+    epoch: Math.max(...controller.leaderships.map(({ epoch }) => epoch)),
+  }),
+};

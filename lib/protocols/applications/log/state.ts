@@ -1,0 +1,335 @@
+/** Messages and state of the replicated log. Offsets count batches. */
+import { UsageError } from "../../../core/errors.ts";
+import { IdSet } from "../../../core/id-set.ts";
+import { SlidingLog } from "../../../core/sliding-log.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { Oracle } from "../../../simulation/oracle.ts";
+import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
+import type { RecordAudit } from "./audit.ts";
+import type { Settings } from "./settings.ts";
+
+/** Records that a producer sends together. */
+export interface Batch {
+  /** The id of its first operation: the same however often it is sent. */
+  readonly id: number;
+  readonly operations: readonly Operation[];
+  readonly bytes: number;
+  readonly producer: NodeId;
+}
+export interface Entry {
+  /** Epoch of the leader that appended it. */
+  readonly epoch: number;
+  readonly batch: Batch;
+}
+
+/** Who leads a partition, by the controller. */
+export interface Leadership {
+  /** −1: no replica that may lead is up. */
+  readonly leader: NodeId;
+  readonly epoch: number;
+  /** Grows with every change, that of the in-sync set too. */
+  readonly version: number;
+  readonly inSync: readonly NodeId[];
+}
+
+/** What a consumer of the group owns, and from where it reads. */
+export interface Share {
+  readonly partition: number;
+  readonly offset: number;
+  /** Number of the grant: later ones are greater. */
+  readonly grant: number;
+  /** The consumer must stop reading, and say how far it came. */
+  readonly isOver: boolean;
+}
+
+type Of<Kind extends string, Fields> = Fields & { readonly kind: Kind; readonly partition: number };
+export type LogMessage =
+  | Of<"produce", { readonly batch: Batch }>
+  | Of<"produced", { readonly id: number }>
+  | Of<"probe", { readonly id: number; readonly attempt: number }>
+  | Of<"missing", { readonly id: number; readonly attempt: number }>
+  | Of<"look", { readonly operation: Operation }>
+  | Of<"seen", { readonly operation: Operation; readonly value: number }>
+  | Of<"fetch", { epoch: number; offset: number; last: number; request: number; again: boolean }>
+  | Of<
+      "fetched",
+      { epoch: number; request: number; from: number; entries: readonly Entry[]; high: number; start: number }
+    >
+  | Of<"diverged", { epoch: number; offset: number; asked: number; last: number; end: number }>
+  | Of<"reset", { epoch: number; first: number; last: number }>
+  | Of<"written", { epoch: number; end: number }>
+  | Of<"alter", { epoch: number; version: number; inSync: readonly NodeId[] }>
+  | Of<"poll", { readonly offset: number; readonly keep: number; request: number; again: boolean }>
+  /** `request` identifies the repeated request that an empty response belongs to. */
+  | Of<"polled", { readonly from: number; readonly entries: readonly Entry[]; request: number }>
+  | Of<"commit", { readonly offset: number; readonly done: number; readonly grant: number; isLast: boolean }>
+  | { readonly kind: "alive"; readonly start: number; readonly knows: number }
+  | { readonly kind: "metadata"; readonly start: number; readonly all: readonly Leadership[] }
+  | { readonly kind: "joined"; readonly generation: number }
+  | {
+      readonly kind: "shares";
+      readonly start: number;
+      /** Increases with every list, so that a consumer can ignore stale ones. */
+      readonly serial: number;
+      /** The generation that the consumer must join, or null if it need not rejoin. */
+      readonly rejoin: number | null;
+      readonly shares: readonly Share[];
+    };
+export type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kind: Kind }>;
+
+/** The batches of one partition as a broker holds them, in memory or on its disk. */
+export class StoredLog {
+  log = new SlidingLog<Entry>(0);
+  /** Batches before the first one that is kept: their ids, and the epoch of the last. */
+  past = new IdSet();
+  pastEpoch = -1;
+  private ids = new Map<number, number>();
+
+  append(entry: Entry): void {
+    this.ids.set(entry.batch.id, this.log.end);
+    this.log.append(entry);
+  }
+
+  truncate(to: number): void {
+    for (let i = Math.max(to, this.log.first); i < this.log.end; i++) this.ids.delete(this.at(i).batch.id);
+    this.log.truncateFrom(to);
+  }
+
+  drop(before: number): void {
+    const to = Math.min(before, this.log.end);
+    for (let i = this.log.first; i < to; i++) {
+      const { epoch, batch } = this.at(i);
+      this.ids.delete(batch.id);
+      this.past.add(batch.id);
+      this.pastEpoch = epoch;
+    }
+    this.log.dropBefore(to);
+  }
+
+  /** Everything before `first` was dropped elsewhere. */
+  reset(first: number, epoch: number): void {
+    this.log = new SlidingLog<Entry>(first);
+    this.ids = new Map();
+    this.pastEpoch = epoch;
+  }
+
+  at(index: number): Entry {
+    return this.log.get(index) as Entry;
+  }
+
+  /** The index of a batch; −1 if it was dropped, undefined if it is unknown. */
+  indexOf(id: number): number | undefined {
+    return this.ids.get(id) ?? (this.past.has(id) ? -1 : undefined);
+  }
+
+  epochAt(index: number): number {
+    return index < this.log.first ? this.pastEpoch : this.at(index).epoch;
+  }
+
+  /** Index after the last entry of an epoch or an earlier one. */
+  endOf(epoch: number): number {
+    let end = this.log.end;
+    while (end > this.log.first && this.at(end - 1).epoch > epoch) end--;
+    return end;
+  }
+
+  slice(from: number, to: number): Entry[] {
+    return Array.from({ length: Math.max(0, to - from) }, (_, i) => this.at(from + i));
+  }
+
+  copy(): StoredLog {
+    const copy = new StoredLog();
+    copy.reset(this.log.first, this.pastEpoch);
+    for (const entry of this.slice(this.log.first, this.log.end)) copy.append(entry);
+    copy.past = this.past.copy();
+    return copy;
+  }
+}
+
+/** Another node that fetches from a leader. */
+export interface Puller {
+  offset: number;
+  waits: boolean;
+  /** Number of its latest fetch request. */
+  request: number;
+  /** When it last had everything, and the leader's end and the time at its last fetch. */
+  caughtUp: number;
+  end: number;
+  fetchedAt: number;
+}
+export interface Lead {
+  /** Own batches that are durable. */
+  written: number;
+  /** The end of the log when it began to lead. */
+  readonly since: number;
+  readonly pullers: Map<NodeId, Puller>;
+  /** In-sync replicas by the controller, and those that it was asked for. */
+  inSync: readonly NodeId[];
+  asked: readonly NodeId[] | null;
+  /** A consumer waits for batches, from this offset on; −1: none. */
+  consumer: NodeId;
+  wanted: number;
+  /** Consumers may read again from here on. */
+  keep: number;
+}
+export interface Replica {
+  readonly stored: StoredLog;
+  /** Batches before it are committed: the high watermark. */
+  high: number;
+  epoch: number;
+  lead: Lead | null;
+  /** Number of the latest fetch request. A repeated request keeps its number. */
+  request: number;
+  fetchedAt: number;
+  truncated: number;
+}
+
+export interface Unacknowledged {
+  readonly batch: Batch;
+  /** When the batch or a probe for it was last sent. */
+  at: number;
+  to: NodeId;
+  /** Number of times that the batch was resent. */
+  attempt: number;
+}
+export interface Outbox {
+  operations: Operation[];
+  bytes: number;
+  isDue: boolean;
+  readonly sent: Map<number, Unacknowledged>;
+}
+
+export interface Reader {
+  readonly partition: number;
+  readonly grant: number;
+  /** Where another consumer would begin: committed, and known to be. */
+  offset: number;
+  /** Batches that were taken, and those that are done. */
+  position: number;
+  done: number;
+  /** Number of the latest fetch request. A repeated request keeps its number. */
+  request: number;
+  askedAt: number;
+  /** True while fetched records of this partition wait to be processed. */
+  isBuffering: boolean;
+}
+
+/** The coordinator's view of the consumer group. The arrays are indexed by partition, and -1 means no consumer. */
+export interface Group {
+  readonly owners: NodeId[];
+  /** The owners once the current rebalance is complete. */
+  targets: readonly NodeId[];
+  readonly offsets: { offset: number; done: number; grant: number }[];
+  /** Number of rebalances so far. */
+  generation: number;
+  /** Members that have yet to join the current generation. */
+  joining: Set<NodeId>;
+  /** True during an eager rebalance, in which no consumer reads until all have stopped. */
+  isStopping: boolean;
+  serial: number;
+  /** Number of batches that a consumer committed without processing them, and that the next one skips. */
+  skipped: number;
+}
+export interface Session {
+  /** Identifies the node's current process. */
+  readonly start: number;
+  readonly heardAt: number;
+}
+export interface Controller {
+  readonly leaderships: Leadership[];
+  readonly sessions: Session[];
+  readonly group: Group;
+}
+
+/** A broker's logs on disk, by partition. */
+export type Disk = Map<number, StoredLog>;
+export interface LogNode {
+  readonly id: NodeId;
+  /** Identifies this process among the node's restarts. It is 0 for the first. */
+  readonly start: number;
+  leaderships: readonly Leadership[];
+  readonly replicas: Map<number, Replica>;
+  readonly outboxes: Outbox[];
+  readonly readers: Map<number, Reader>;
+  /** Buffered polls, each with the offset at which it ends. The first is being processed. */
+  readonly queue: {
+    readonly reader: Reader;
+    readonly end: number;
+    readonly entries: readonly Entry[];
+    /** Ids of the requests that the running poll has yet to work on, the next one last. */
+    left: number[];
+  }[];
+  sharesSerial: number;
+  /** A rebalance that waits for the end of the current poll. */
+  deferredShares: Message<"shares"> | null;
+  // All nodes share these two objects.
+  readonly controller: Controller;
+  readonly audit: RecordAudit;
+  /** The audit's count of lost records when this process started. */
+  readonly lostAtStart: number;
+  readonly counts: {
+    records: number;
+    batches: number;
+    acknowledged: number;
+    /** Acknowledged records whose clients had not yet timed out. */
+    confirmed: number;
+    consumed: number;
+    repeated: number;
+  };
+}
+
+export type LogRecord =
+  | { kind: "append"; partition: number; start: number; entries: readonly Entry[] }
+  | { kind: "cut"; partition: number; end: number }
+  | { kind: "reset"; partition: number; first: number; last: number };
+
+/** The decisions that safety depends on. */
+export interface LogRules {
+  /** Where a follower cuts its log before it asks a new leader; Infinity: it asks first where their logs part. */
+  cutFirst(replica: Replica): number;
+  /** Whether a replica that is up may lead. */
+  mayLead(node: NodeId, leadership: Leadership): boolean;
+  /** Whether a follower has enough to join the in-sync set. */
+  hasEnough(offset: number, replica: Replica, lead: Lead): boolean;
+  /** The offset that a consumer commits. */
+  committable(reader: Reader): number;
+}
+export type Ctx = Context<Settings, LogMessage, LogRules>;
+
+export const isReplica = (node: NodeId, partition: number, { brokers, replicas }: Settings): boolean =>
+  node < brokers && (node - (partition % brokers) + brokers) % brokers < replicas;
+export const replicasOf = (partition: number, { brokers, replicas }: Settings): NodeId[] =>
+  Array.from({ length: replicas }, (_, i) => (partition + i) % brokers);
+export const isConsumer = (node: NodeId, nodes: number, { consumers }: Settings): boolean =>
+  node >= nodes - consumers;
+export const recordsIn = (entries: readonly Entry[], { recordsPerRequest }: Settings): number =>
+  recordsPerRequest * entries.reduce((sum, { batch }) => sum + batch.operations.length, 0);
+
+export function oracleOf({ oracle }: Ctx): Oracle {
+  if (oracle === undefined) throw new UsageError("log: context must have an oracle, got none");
+  return oracle;
+}
+
+/** Returns the broker that carries the controller's messages: the last running one that reaches the most nodes. */
+export function controllerOf(ctx: Ctx): NodeId {
+  const oracle = oracleOf(ctx);
+  const reach = oracle.reach();
+  let [host, most] = [ctx.settings.brokers - 1, 0];
+  for (let id = host; id >= 0; id--)
+    if (reach[id] > most && oracle.status(id) === "running") [host, most] = [id, reach[id]];
+  return host;
+}
+
+/** Whether the controller has heard from a node within its session. Slow transfers that delay heartbeats extend it. */
+export const isAlive = ({ sessions }: Controller, id: NodeId, session: number, ctx: Ctx): boolean =>
+  oracleOf(ctx).time() - sessions[id].heardAt <= adaptiveTimeout(session, ctx);
+
+const bytesOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { batch }) => sum + batch.bytes, 0);
+export function messageBytes(message: LogMessage, { headerBytes }: Settings): number {
+  if (message.kind === "produce") return headerBytes + message.batch.bytes;
+  if (message.kind === "fetched" || message.kind === "polled") return headerBytes + bytesOf(message.entries);
+  return headerBytes;
+}
+export const recordBytes = (record: LogRecord, { headerBytes }: Settings): number =>
+  headerBytes + (record.kind === "append" ? bytesOf(record.entries) : 0);

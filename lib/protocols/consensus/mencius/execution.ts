@@ -1,0 +1,109 @@
+/**
+ * Mencius: what is chosen, what was skipped, and executing all of it in order.
+ *
+ * Source: Mao, Junqueira & Marzullo, OSDI 2008, §4.3 (rules 2 and 4), §4.4 (skips that ride along).
+ */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import {
+  CHOSEN,
+  type Ctx,
+  firstOf,
+  isSettled,
+  type MenciusNode,
+  ownerOf,
+  reservedAhead,
+  SKIPPED,
+  slotAt,
+} from "./state.ts";
+
+/**
+ * Makes a request the value of the next own slot (Rule 1). The own write runs beside those of the others, and counts as a
+ * vote once it is durable.
+ */
+export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void {
+  const slot = node.next;
+  const from = node.skippedFrom;
+  node.next = slot + node.group;
+  node.skippedFrom = node.next;
+  const own = slotAt(node, slot);
+  own.ballot = 0;
+  own.operation = operation;
+  own.suggestion = operation;
+  const suggestion = { kind: "suggest", slot, operation, from } as const;
+  const isReserved = slot < node.reserved;
+  if (isReserved) ctx.broadcast(suggestion);
+  ctx.rules.saveSuggestion(node, slot, ctx);
+  if (!isReserved) ctx.broadcast(suggestion);
+  ctx.send(node.id, { kind: "accepted", slot, from: node.next, next: node.next });
+}
+
+/** The disk knows that the next own slot was this one: those not far beyond may be used before it knows of them. */
+export function reserve(node: MenciusNode, next: number, ctx: Ctx): void {
+  const reserved = next + reservedAhead(ctx.settings);
+  if (reserved > node.reserved) node.reserved = reserved;
+}
+
+/** Others use many slots, so that this server skips many: asks the disk before those that are reserved run out. */
+export function reserveInTime(node: MenciusNode, ctx: Ctx): void {
+  if (node.next - node.savingNext < reservedAhead(ctx.settings) / 4 || ctx.settings.writeFirst) return;
+  node.savingNext = node.next;
+  ctx.send(node.id, { kind: "saved", next: node.next });
+}
+
+/** An owner's skips are chosen as soon as they are heard of: nobody else may propose anything but a no-op. */
+export function noteSkips(node: MenciusNode, owner: NodeId, from: number, next: number, ctx: Ctx): void {
+  const { notedFrom, notedTo } = node;
+  let begin = ctx.rules.skipsBegin(node, owner, from);
+  if (begin >= notedFrom[owner] && begin <= notedTo[owner]) {
+    if (next <= notedTo[owner]) return;
+    begin = notedTo[owner];
+  } else notedFrom[owner] = begin;
+  notedTo[owner] = next;
+  for (let slot = firstOf(node, owner, Math.max(begin, node.slots.first)); slot < next; slot += node.group) {
+    if (isSettled(node, slot)) continue;
+    node.slots.set(slot, SKIPPED);
+    ctx.claim("chosen", slot, 0);
+  }
+}
+
+/** Notes what was chosen in a slot; true when the disk holds something else, or nothing, of it. */
+export function choose(node: MenciusNode, slot: number, operation: Operation | null, ctx: Ctx): boolean {
+  if (isSettled(node, slot)) return false;
+  const known = slotAt(node, slot);
+  const { suggestion } = known;
+  const differs = known.ballot < 0 ? operation !== null : known.operation?.id !== operation?.id;
+  ctx.claim("chosen", slot, operation === null ? 0 : operation.id + 1);
+  known.ballot = CHOSEN;
+  known.operation = operation;
+  known.suggestion = null;
+  if (ownerOf(node, slot) === node.id) {
+    if (slot >= node.next) ctx.rules.passRevoked(node, slot + 1);
+    if (suggestion !== null && operation === null) node.again.push(suggestion);
+    else if (operation !== null) ctx.rules.whenChosen(node, operation, ctx);
+  }
+  return differs;
+}
+
+/** Executes what has become ready, answers the own clients, and suggests again what lost its slot (Rule 4). */
+export function proceed(node: MenciusNode, ctx: Ctx): void {
+  const { slots, machine } = node;
+  while (node.executed < slots.end) {
+    const slot = slots.get(node.executed);
+    if (!ctx.rules.isReady(slot)) break;
+    const operation = slot?.operation ?? null;
+    if (operation !== null) {
+      node.operations++;
+      if (operation.kind === "write") ctx.rules.apply(node, operation);
+      if (ownerOf(node, node.executed) === node.id) {
+        node.asked.delete(operation.id);
+        machine.answer(operation, ctx);
+      }
+    }
+    node.executed++;
+  }
+  if (node.again.length === 0) return;
+  const again = node.again;
+  node.again = [];
+  node.suggestedAgain += again.length;
+  for (const operation of again) suggest(node, operation, ctx);
+}

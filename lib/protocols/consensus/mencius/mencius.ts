@@ -1,0 +1,299 @@
+/**
+ * Mencius: the slots of the log belong to the servers in turn, so that every server leads and none is the bottleneck.
+ *
+ * Source      Mao, Junqueira & Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI 2008, §4
+ * Promises    servers execute the same operations in one order; operations are linearizable
+ * Assumes     crash-recovery servers; messages lost, repeated, reordered, never forged; persist() is durable
+ * Leaves out  executing commutable operations out of order (§4.4), the α bound on skips not yet told (Accelerator 1 has
+ *             its τ alone), snapshots sent to servers (slots are kept until every server has executed them); what the
+ *             paper takes from FIFO channels is carried in the messages: which slots exactly their sender skipped
+ *
+ * A request becomes the value of its server's next slot: suggest, accept, learn. A server that hears of a slot beyond its
+ * own next one skips up to it, and says so in its answer. A slot is executed once it and all before it are chosen, so a
+ * commit needs an answer from every server, not from a quorum: the farthest round trip. When a server fails the others
+ * stop, until one of them has revoked its slots by a round of Paxos.
+ */
+
+import { DomainError } from "../../../core/errors.ts";
+import { majority } from "../../../core/system.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
+import { greatestIn } from "../in-the-end.ts";
+import { everyPair } from "../pairs.ts";
+import { checkGroup } from "../settings.ts";
+import { countVotes, except, firstNodes, includes, including, just, memberAt, union } from "../vote-sets.ts";
+import { choose, noteSkips, proceed, reserve, reserveInTime, suggest } from "./execution.ts";
+import { missAnything, remind, sendChosen, settledUntil, wantedUntil } from "./repair.ts";
+import { onAccept, onAcceptedRange, onPrepare, onPromise, revoke, takeChosen } from "./revocation.ts";
+import { type MenciusRules, menciusRules } from "./rules.ts";
+import {
+  CHOSEN,
+  type Ctx,
+  durable,
+  firstOf,
+  isSettled,
+  type MenciusDurable,
+  type MenciusMessage,
+  type MenciusNode,
+  messageBytes,
+  newNode,
+  ownerOf,
+  parameters,
+  recordBytes,
+  type Settings,
+  sameExecuted,
+  save,
+  slotAt,
+} from "./state.ts";
+
+const nextIsOwn = (node: MenciusNode): boolean => ownerOf(node, node.next) === node.id;
+
+/** Nothing was executed from one watch to the next: takes over the slots of whom everybody waits for. */
+function unblock(node: MenciusNode, ctx: Ctx): void {
+  const until = node.executed === node.executedWatched ? wantedUntil(node) : node.executed;
+  node.blocked = until > node.executed ? node.blocked + 1 : 0;
+  node.executedWatched = node.executed;
+  const owner = ownerOf(node, node.executed);
+  const isSuspected = includes(node.suspected, owner);
+  if (node.blocked > 1 || (node.blocked === 1 && isSuspected))
+    revoke(node, owner, node.executed, until + (isSuspected ? 2 * ctx.settings.revokeAhead : 0), ctx);
+}
+
+const suspect = (node: MenciusNode, peer: number): void => {
+  node.suspected = including(node.suspected, peer);
+};
+
+/** Counts the beats of silence: who has been silent for `suspectAfter` is suspected now, not at the next watch. */
+function listen(node: MenciusNode, ctx: Ctx): void {
+  const { skipDelay } = ctx.settings;
+  const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
+  for (let peer = 0; peer < node.group; peer++) {
+    const isHeard = peer === node.id || includes(node.heard, peer);
+    node.silence[peer] = isHeard ? 0 : node.silence[peer] + 1;
+    if (node.silence[peer] * skipDelay >= suspectAfter) suspect(node, peer);
+  }
+  node.heardWatched = union(node.heardWatched, node.heard);
+  node.heard = 0;
+}
+
+/** Rule 3 with Optimization 3: whoever is first among those not suspected keeps the slots of the suspected revoked. */
+function revokeAhead(node: MenciusNode, ctx: Ctx): void {
+  if (node.suspected === 0 || node.revocation !== null) return;
+  const alive = except(firstNodes(node.group), node.suspected);
+  if (alive === 0 || memberAt(alive, 0) !== node.id) return;
+  const { revokeAhead: ahead } = ctx.settings;
+  for (let owner = 0; owner < node.group; owner++) {
+    if (!includes(node.suspected, owner)) continue;
+    let from = firstOf(node, owner, node.executed);
+    while (isSettled(node, from)) from += node.group;
+    if (from >= node.next + ahead) continue;
+    revoke(node, owner, from, node.next + 2 * ahead, ctx);
+    return; // one at a time
+  }
+}
+
+/**
+ * A server starts. What it had suggested and not yet written when it stopped, others may have accepted: it uses none of those
+ * slots again, and settles them as it would those of a server that failed.
+ */
+function begin(node: MenciusNode, ctx: Ctx): void {
+  if (ctx.settings.writeFirst) return;
+  const open: number[] = [];
+  const first = firstOf(node, node.id, node.slots.first);
+  for (let slot = first; slot < node.next; slot += node.group) if (!isSettled(node, slot)) open.push(slot);
+  save(node, open, ctx);
+  ctx.send(node.id, { kind: "saved", next: node.next });
+  if (open.length === 0) return;
+  node.isRefused = true; // until they are settled it tries again
+  revoke(node, node.id, open[0], node.next, ctx);
+}
+
+function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Settings {
+  const skipDelay = settings.skipDelay || Math.max(0.05, longestRtt);
+  return {
+    ...settings,
+    quorum: settings.quorum || majority(nodes),
+    skipDelay,
+    suspectAfter: settings.suspectAfter || 4 * skipDelay + 5 * longestRtt,
+  };
+}
+
+/**
+ * A group that runs Mencius: the slots of the log belong to the servers in turn.
+ * @example mencius({ network: network.lan({ nodes: 5, rtt: ms(1) }) }).settings.quorum; // => 3
+ */
+export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, MenciusDurable, MenciusRules> =
+  {
+    name: "mencius",
+    title: "Mencius: a log whose slots belong to the servers in turn",
+    source:
+      "Mao, Junqueira & Marzullo, Mencius: Building Efficient Replicated State Machines for WANs, OSDI 2008, §4",
+    promises: "servers execute the same operations in one order; operations are linearizable",
+    assumes: "messages are never forged; persisted records are durable",
+    leavesOut: "out-of-order execution of commutable operations, the bound α, snapshots sent to servers",
+    parameters,
+    rules: menciusRules,
+    entry: "any",
+    calls: true,
+    derive,
+    check(settings, nodes) {
+      checkGroup("mencius", settings, nodes);
+      const { skipDelay, suspectAfter } = settings;
+      if (skipDelay >= suspectAfter)
+        throw new DomainError(
+          `mencius: skipDelay must be < suspectAfter ${suspectAfter} s, got ${skipDelay} s`,
+        );
+    },
+    durable,
+    boot(ctx, disk) {
+      const { skipDelay, suspectAfter } = ctx.settings;
+      const node = newNode(ctx.self, ctx.nodes, disk ?? durable.empty(), ctx.rules.leavesAlone(ctx.settings));
+      ctx.setTimer("beat", skipDelay * ctx.random.uniform());
+      ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()), "adaptive");
+      // First as far as it was: others have dropped what they know it executed, and what `begin` writes must say so still.
+      proceed(node, ctx);
+      begin(node, ctx);
+      return node;
+    },
+    ready: () => true,
+    request(node, operation, ctx) {
+      if (node.asked.has(operation.id)) return;
+      node.asked.add(operation.id);
+      suggest(node, operation, ctx);
+      if (node.suspected !== 0) revokeAhead(node, ctx);
+    },
+    timers: {
+      beat(node, ctx) {
+        save(node, [], ctx); // what others drop because of this must be here after a crash
+        const { skippedFrom: from, next, executed } = node;
+        const beat = { kind: "beat", from, next, executed, settled: settledUntil(node) } as const;
+        ctx.broadcast(beat);
+        ctx.send(node.id, beat);
+        listen(node, ctx);
+        remind(node, ctx);
+        revokeAhead(node, ctx);
+        ctx.setTimer("beat", ctx.settings.skipDelay);
+      },
+      watch(node, ctx) {
+        const everybody = firstNodes(node.group);
+        node.suspected = except(everybody, including(union(node.heardWatched, node.heard), node.id));
+        node.heardWatched = 0;
+        node.revocation = null; // what has not come to an end will not
+        unblock(node, ctx);
+        ctx.setTimer("watch", ctx.settings.suspectAfter * (1 + ctx.random.uniform()), "adaptive");
+      },
+    },
+    messages: {
+      /** An acceptor's part of the owner's ballot 0, and Rule 2. */
+      suggest(node, m, from, ctx) {
+        node.heard = including(node.heard, from);
+        noteSkips(node, from, m.from, m.slot, ctx);
+        if (isSettled(node, m.slot)) {
+          proceed(node, ctx);
+          ctx.rules.saveVotes(node, [], ctx); // skips of its own may be among them
+          sendChosen(node, from, [m.slot], ctx);
+          return;
+        }
+        const known = slotAt(node, m.slot);
+        if (!ctx.rules.mayVote(known, 0)) {
+          ctx.send(from, { kind: "refused", ballot: known.promised });
+          return;
+        }
+        known.ballot = 0;
+        known.operation = m.operation;
+        ctx.rules.skipTo(node, m.slot);
+        proceed(node, ctx);
+        ctx.rules.saveVotes(node, [m.slot], ctx);
+        ctx.send(from, { kind: "accepted", slot: m.slot, from: node.skippedFrom, next: node.next });
+        reserveInTime(node, ctx);
+        if (node.suspected !== 0) revokeAhead(node, ctx);
+      },
+      accepted(node, m, from, ctx) {
+        node.heard = including(node.heard, from);
+        if (from === node.id) reserve(node, m.next, ctx);
+        else noteSkips(node, from, m.from, m.next, ctx);
+        const own = node.slots.get(m.slot);
+        if (own?.ballot === 0) {
+          own.votes = including(own.votes, from);
+          if (countVotes(own.votes) >= ctx.rules.quorum(ctx.settings)) {
+            choose(node, m.slot, own.operation, ctx);
+            ctx.broadcast({ kind: "learn", slot: m.slot });
+          }
+        }
+        proceed(node, ctx);
+      },
+      learn(node, m, from, ctx) {
+        node.heard = including(node.heard, from);
+        const known = node.slots.get(m.slot);
+        if (known === undefined || known.ballot < 0) return; // the suggestion was lost: fetched when it is missed
+        choose(node, m.slot, known.operation, ctx);
+        proceed(node, ctx);
+      },
+      beat(node, m, from, ctx) {
+        node.executedAt[from] = Math.max(node.executedAt[from], m.executed);
+        let held = m.executed;
+        for (let i = 0; i < node.group; i++) if (node.executedAt[i] < held) held = node.executedAt[i];
+        if (held > node.held) {
+          node.held = held;
+          node.slots.dropBefore(Math.min(held, node.executed));
+        }
+        if (from === node.id) {
+          reserve(node, m.next, ctx);
+          return;
+        }
+        node.heard = including(node.heard, from);
+        if (m.next > node.executed) node.suspected = except(node.suspected, just(from)); // it knows of what others do
+        noteSkips(node, from, m.from, m.next, ctx);
+        proceed(node, ctx);
+        const { skipDelay } = ctx.settings;
+        const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
+        // It lives, and for long nobody has answered it, or it nobody: it hears nothing.
+        if (missAnything(node, from, m, ctx) * skipDelay >= 2 * suspectAfter) suspect(node, from);
+      },
+      fetch(node, m, from, ctx) {
+        ctx.rules.skipTo(node, m.until);
+        ctx.rules.saveVotes(node, [], ctx);
+        sendChosen(node, from, m.slots, ctx);
+      },
+      chosen(node, m, _from, ctx) {
+        takeChosen(node, m.votes, ctx);
+      },
+      saved: (node, m, _from, ctx) => reserve(node, m.next, ctx),
+      prepare: (node, m, from, ctx) => onPrepare(node, m, from, ctx),
+      promise: (node, m, from, ctx) => onPromise(node, m, from, ctx),
+      accept: (node, m, from, ctx) => onAccept(node, m, from, ctx),
+      acceptedRange: (node, m, from, ctx) => onAcceptedRange(node, m, from, ctx),
+      refused(node, m) {
+        node.highestBallot = Math.max(node.highestBallot, m.ballot);
+        if (node.revocation === null) node.isRefused = true;
+        else if (m.ballot > node.revocation.ballot) node.revocation = null;
+      },
+    },
+    bytes: messageBytes,
+    recordBytes,
+    describe(node) {
+      const { slots, executed, next } = node;
+      const shown = Array.from({ length: Math.min(24, slots.end - executed) }, (_, i) => {
+        const slot = slots.get(executed + i);
+        if (slot === undefined || slot.ballot < 0) return "?";
+        return `${slot.operation?.id ?? "–"}${slot.ballot === CHOSEN ? "" : "…"}`;
+      });
+      return `next ${next}, executed ${executed}, then ${shown.join(" ") || "nothing"}`;
+    },
+    always: {
+      sameExecuted: (nodes, changed) => everyPair(nodes, changed, sameExecuted),
+      nextIsOwn: (nodes, changed) => (changed === undefined ? nodes.every(nextIsOwn) : nextIsOwn(changed)),
+    },
+    sometimes: {
+      somethingExecuted: (nodes) => nodes.some((node) => node.operations > 1),
+      slotsSkipped: (nodes) => nodes.some((node) => node.skips > 0),
+      slotsRevoked: (nodes) => nodes.some((node) => node.revocations > 0),
+      suggestionRecovered: (nodes) => nodes.some((node) => node.recovered > 0),
+      suggestedAgain: (nodes) => nodes.some((node) => node.suggestedAgain > 0),
+    },
+    outcome: (nodes, end) => ({
+      executed: greatestIn(nodes, end, (node) => node.executed),
+      skips: nodes.reduce((sum, node) => sum + node.skips, 0),
+      revocations: nodes.reduce((sum, node) => sum + node.revocations, 0),
+    }),
+  };

@@ -1,0 +1,328 @@
+/**
+ * Proposers of Multi-Paxos: a node that misses its leader stands (phase 1 for all slots at once), settles what was left
+ * open, and then leads: one round trip a slot.
+ *
+ * Source: Lamport, "Paxos Made Simple", 2001, §2.2, §2.4, §3.
+ */
+
+import { SlidingLog } from "../../../core/sliding-log.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { leastChecks, Patience } from "../patience.ts";
+import {
+  countVotes,
+  except,
+  firstNodes,
+  inBoth,
+  includes,
+  including,
+  type NodeSet,
+  union,
+} from "../vote-sets.ts";
+import { applyUpTo, drop } from "./learner.ts";
+import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
+import * as state from "./state.ts";
+
+// Copies: an imported binding is read through its module at each use.
+const { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } = state;
+const votesIn = countVotes;
+
+const NONE: readonly Operation[] = [];
+/** Heartbeat intervals without a move after which something is taken for lost; each is at least a round trip. */
+const PATIENT = 2;
+/** Clocks are read and timers set in floating point: an interval is over a little before its end. */
+const ALMOST = 1 - 1e-9;
+/** Slots sent again at a time. */
+const AGAIN = 64;
+
+/** What an acceptor answers to a prepare; a value it knows to be chosen says so. */
+export function promiseOf(node: MultiPaxosNode, from: number): PromiseMessage {
+  const { promised: ballot, accepted: log, chosen, held } = node;
+  const accepted: Accept[] = [];
+  for (let slot = Math.max(from, log.first); slot < log.end; slot++) {
+    const accept = log.get(slot);
+    if (accept !== undefined) accepted.push(slot < chosen ? { ...accept, ballot: CHOSEN } : accept);
+  }
+  return { kind: "promise", ballot, accepted, chosen, held, first: log.first };
+}
+
+/** Phase 1a (§2.2). The own promise counts once it is durable: a ballot is never used twice. */
+export function campaign(node: MultiPaxosNode, ctx: Ctx): void {
+  ctx.rules.notePromise(node, ctx.rules.nextBallot(node, ctx));
+  node.role = "candidate";
+  node.leader = -1;
+  ctx.rules.forget(node);
+  node.holds.fill(0);
+  const prepare = { kind: "prepare", ballot: node.promised, from: node.chosen } as const;
+  const own = promiseOf(node, node.accepted.end);
+  ctx.rules.savePromise(node, ctx);
+  ctx.broadcast(prepare);
+  if (ctx.nodes === 1)
+    promise(node, own, ctx.self, ctx); // nobody else could be misled by it
+  else ctx.send(ctx.self, own);
+}
+
+/** Phase 1b arrives: of what the acceptors tell of a slot, the value of the highest ballot counts (P2c). */
+export function promise(node: MultiPaxosNode, m: PromiseMessage, from: NodeId, ctx: Ctx): void {
+  if (node.role === "acceptor" || !ctx.rules.isOfBallot(node, m.ballot)) return; // of an earlier campaign
+  if (m.chosen > node.holds[from]) node.holds[from] = m.chosen;
+  const leads = node.role === "leader";
+  if (!leads) applyUpTo(node, m.held, -1, m.held, ctx);
+  // A leader has proposed before `next`; of later slots it may still hear.
+  const open = leads ? node.next : node.chosen;
+  if (!ctx.rules.canTell(m.first, open)) {
+    if (leads) stepDown(node, ctx);
+    ctx.send(from, { kind: "learn", from: node.chosen });
+    return;
+  }
+  const settled: Accept[] = [];
+  for (const accept of m.accepted) {
+    if (accept.slot < open || !ctx.rules.adopts(node.accepted.get(accept.slot), accept)) continue;
+    node.accepted.set(accept.slot, accept);
+    if (accept.ballot === CHOSEN) settled.push(accept);
+    if (leads) node.fill = Math.max(node.fill, accept.slot + 1);
+  }
+  // What it calls chosen from now on it must hold, also after a crash.
+  if (settled.length > 0) ctx.persist({ kind: "learned", entries: settled, chosen: m.chosen });
+  node.promises = ctx.rules.addPromise(node.promises, from);
+  if (leads) {
+    if (node.next < node.fill || node.configs.length > 1) flush(node, ctx);
+    return;
+  }
+  applyUpTo(node, node.accepted.end, CHOSEN, 0, ctx);
+  if (ctx.rules.hasPromises(configOf(node, node.chosen), node.promises)) lead(node, ctx);
+}
+
+function lead(node: MultiPaxosNode, ctx: Ctx): void {
+  ctx.claim("leader", node.promised, ctx.self);
+  node.timesLed++;
+  node.role = "leader";
+  node.leader = ctx.self;
+  if (node.promised >= ctx.nodes) node.happened |= TOOK_OVER;
+  node.votes = new SlidingLog<NodeSet>(node.chosen);
+  node.next = node.chosen;
+  node.fill = Math.max(node.chosen, node.accepted.end);
+  node.stalled.fill(0);
+  node.heard = 0;
+  node.heardBefore = firstNodes(ctx.nodes);
+  node.silent = 0;
+  node.answered = 0;
+  node.answeredAt = ctx.localTime();
+  node.resends = new Patience(PATIENT);
+  node.spokeAt = Number.NEGATIVE_INFINITY;
+  node.lookedAt = ctx.localTime();
+  ctx.clearTimer("election");
+  flush(node, ctx);
+  heartbeat(node, ctx);
+}
+
+/** Phase 2a for one slot. The leader accepts too, in parallel with the others: its own write is one vote. */
+function propose(node: MultiPaxosNode, operations: readonly Operation[], members: NodeSet, ctx: Ctx): void {
+  const slot = node.next++;
+  const { promised: ballot, chosen, held } = node;
+  const vote = { kind: "accepted", ballot, slot } as const;
+  const accept: Accept = { kind: "accept", ballot, slot, operations, members, chosen, held, vote };
+  node.accepted.set(slot, accept);
+  node.votes.set(slot, 0);
+  node.spokeAt = ctx.localTime();
+  ctx.broadcast(accept);
+  ctx.rules.saveAccept(accept, ctx);
+  ctx.send(ctx.self, vote);
+}
+
+/** The window is not full, and the group that votes on the next slot has promised enough (§3). */
+function mayPropose(node: MultiPaxosNode, ctx: Ctx): boolean {
+  if (node.next - node.chosen >= node.window) return false;
+  return node.configs.length === 1 || ctx.rules.hasPromises(configOf(node, node.next), node.promises);
+}
+
+/** Takes an operation that waits for no other in a batch: mostly it is proposed at once. */
+export function ask(node: MultiPaxosNode, operation: Operation, ctx: Ctx): void {
+  if (node.pending.length > 0 || node.next < node.fill || !mayPropose(node, ctx)) {
+    node.pending.push(operation);
+    flush(node, ctx);
+  } else propose(node, [operation], 0, ctx);
+}
+
+/** Proposes what is to be settled and what is pending, as far as the window allows. */
+export function flush(node: MultiPaxosNode, ctx: Ctx): void {
+  const { batchMax } = ctx.settings;
+  while (node.next < node.fill && mayPropose(node, ctx)) settle(node, ctx);
+  while (node.next >= node.fill && node.pending.length > 0 && mayPropose(node, ctx)) {
+    const batch = node.pending.length > batchMax ? node.pending.splice(0, batchMax) : node.pending;
+    if (batch === node.pending) node.pending = [];
+    propose(node, batch, 0, ctx);
+  }
+  node.gathering = false;
+  ctx.clearTimer("batch");
+}
+
+/**
+ * Values accepted under earlier ballots are proposed again (§2.2, P2c), and gaps between them get no-ops (§3). A
+ * client's command must not go into a gap: a later slot may have been answered before that client asked.
+ */
+function settle(node: MultiPaxosNode, ctx: Ctx): void {
+  const found = node.accepted.get(node.next);
+  node.happened |= found === undefined ? FILLED_GAP : ADOPTED;
+  if (found !== undefined) propose(node, found.operations, found.members, ctx);
+  else if (ctx.rules.fillsGaps) propose(node, NONE, 0, ctx);
+  else node.next++;
+}
+
+/** Proposes a new group. */
+export function regroup(node: MultiPaxosNode, members: NodeSet, ctx: Ctx): void {
+  if (node.next < node.fill || !mayPropose(node, ctx)) return;
+  propose(node, NONE, members, ctx);
+  node.fill = node.next + ctx.settings.alpha; // no-ops bring the new group into force (§3)
+  flush(node, ctx);
+}
+
+/**
+ * A slot has its quorum. A write of a value has no result to wait for: it may be answered at once, before earlier slots
+ * are applied.
+ */
+function settledNow(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
+  const early = ctx.settings.answerWhen === "chosen";
+  if (slot === node.chosen && !early) return; // it is applied in a moment
+  const accept = node.accepted.get(slot) as Accept;
+  if (slot > node.chosen) ctx.claim("chosen", slot, fingerprint(accept));
+  if (!early) return;
+  for (const operation of accept.operations)
+    if (operation.kind === "write" && operation.call === undefined) ctx.reply(operation, operation.id);
+}
+
+/** One more vote on a slot that is not known to be chosen. */
+function count(node: MultiPaxosNode, slot: number, before: NodeSet, after: NodeSet, ctx: Ctx): void {
+  const { configs } = node;
+  const { quorum, members } = configs.length === 1 ? configs[0] : configOf(node, slot);
+  const votes = votesIn(inBoth(after, members));
+  if (votes < quorum) return;
+  if (votes === quorum && inBoth(except(after, before), members) !== 0) settledNow(node, slot, ctx);
+  if (slot !== node.chosen) return;
+  applyUpTo(node, chosenFrom(node, slot + 1), node.promised, 0, ctx);
+  if ((node.pending.length > 0 && !node.gathering) || node.next < node.fill) flush(node, ctx);
+}
+
+export function vote(node: MultiPaxosNode, from: NodeId, slot: number, ctx: Ctx): void {
+  if (from !== ctx.self) node.heard = including(node.heard, from);
+  const before = node.votes.get(slot);
+  if (before === undefined) return; // every node has voted already
+  const after = ctx.rules.addVote(before, from);
+  node.votes.set(slot, after);
+  if (slot >= node.chosen) count(node, slot, before, after, ctx); // else it had its quorum before
+  const everybody = firstNodes(ctx.nodes);
+  if (after === everybody && slot === node.held) {
+    let held = slot;
+    while (held < node.chosen && node.votes.get(held) === everybody) held++;
+    hold(node, held, ctx);
+  }
+}
+
+/** The end of the slots chosen in a row. */
+function chosenFrom(node: MultiPaxosNode, from: number): number {
+  let slot = from;
+  while (slot < node.votes.end) {
+    const { members, quorum } = configOf(node, slot);
+    if (votesIn(inBoth(node.votes.get(slot) ?? 0, members)) < quorum) break;
+    slot++;
+  }
+  return slot;
+}
+
+function hold(node: MultiPaxosNode, held: number, ctx: Ctx): void {
+  drop(node, held, ctx);
+  const { first } = node.accepted;
+  node.votes.dropBefore(first < node.chosen ? first : node.chosen);
+}
+
+/**
+ * To a group that it has sent nothing for a whole interval. Looking at the moment of the last message, not at whether there
+ * was one since the last heartbeat, keeps every silence at one interval; so it does not look after others at each.
+ */
+export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
+  if (node.role !== "leader") return;
+  const { heartbeatInterval } = ctx.settings;
+  const now = ctx.localTime();
+  const over = now - heartbeatInterval * ALMOST;
+  if (node.spokeAt <= over) {
+    const { promised: ballot, chosen, held } = node;
+    ctx.broadcast({ kind: "heartbeat", ballot, chosen, held });
+    node.spokeAt = now;
+  }
+  if (node.lookedAt <= over) {
+    if (ctx.settings.checkQuorum && hasLostQuorum(node, ctx)) {
+      stepDown(node, ctx);
+      return;
+    }
+    lookAfter(node, ctx);
+    node.lookedAt = now;
+  }
+  ctx.setTimer("heartbeat", heartbeatInterval - (now - Math.min(node.spokeAt, node.lookedAt)));
+}
+
+/** No quorum has answered for the shortest election timeout: somebody else may be heard better. */
+function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
+  const { members, quorum } = configOf(node, node.chosen);
+  const now = ctx.localTime();
+  node.answered = including(union(node.answered, node.heard), ctx.self);
+  if (votesIn(inBoth(node.answered, members)) >= quorum) {
+    node.answered = 0;
+    node.answeredAt = now;
+  }
+  return now - node.answeredAt >= adaptiveTimeout(ctx.settings.electionTimeoutMin, ctx) * ALMOST;
+}
+
+/** Who holds what, by the votes; and what may have been lost is sent again. */
+function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
+  const { votes, holds, stalled } = node;
+  const leastStall = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
+  let held = node.next;
+  if (node.heard !== 0) {
+    node.silent = except(firstNodes(ctx.nodes), union(node.heard, node.heardBefore));
+    node.heardBefore = node.heard;
+    node.heard = 0;
+  }
+  for (let peer = 0; peer < ctx.nodes; peer++) {
+    const before = holds[peer];
+    let upTo = Math.max(before, node.held);
+    if (upTo >= votes.first) while (upTo < node.next && includes(votes.get(upTo) ?? 0, peer)) upTo++;
+    holds[peer] = upTo;
+    held = Math.min(held, upTo);
+    const promised = includes(node.promises, peer);
+    stalled[peer] = upTo > before || (upTo === node.next && promised) ? 0 : stalled[peer] + 1;
+    if (peer === ctx.self || stalled[peer] < leastStall || (promised && upTo >= node.chosen)) continue;
+    // Its promise is missing, or it lacks what is chosen by now: its answer tells.
+    ctx.send(peer, { kind: "prepare", ballot: node.promised, from: node.next });
+    node.happened |= RESENT;
+  }
+  hold(node, Math.min(held, node.chosen), ctx);
+  if (node.resends.look(node.chosen, node.next, ctx, ctx.settings.heartbeatInterval)) sendAgain(node, ctx);
+}
+
+/** Open slots, to those who have not voted. Those that all have voted on only wait for one before them. */
+function sendAgain(node: MultiPaxosNode, ctx: Ctx): void {
+  const everybody = firstNodes(ctx.nodes);
+  node.happened |= RESENT;
+  let left = AGAIN;
+  for (let slot = node.chosen; slot < node.next && left > 0; slot++) {
+    const accept = node.accepted.get(slot);
+    const votes = node.votes.get(slot) ?? 0;
+    if (accept === undefined || votes === everybody) continue;
+    left--;
+    for (let peer = 0; peer < ctx.nodes; peer++)
+      if (peer !== ctx.self && !includes(votes, peer)) ctx.send(peer, accept);
+  }
+}
+
+/** What it has not proposed is turned away; what it has proposed may yet be chosen, so nothing is said of it. */
+export function stepDown(node: MultiPaxosNode, ctx: Ctx): void {
+  if (node.role === "leader") {
+    for (const operation of node.pending.splice(0)) ctx.refuse(operation, null);
+    node.gathering = false;
+    ctx.clearTimer("heartbeat");
+    ctx.clearTimer("batch");
+    ctx.setTimer("election", node.patience);
+  }
+  node.role = "acceptor";
+  node.leader = -1;
+}

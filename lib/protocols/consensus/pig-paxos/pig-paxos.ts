@@ -1,0 +1,405 @@
+/**
+ * PigPaxos: Multi-Paxos whose leader talks to one relay a group, drawn anew for every slot.
+ *
+ * Source      Charapko, Ailijiang & Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
+ *             Consensus", SIGMOD 2021, §3
+ * Promises    those of Multi-Paxos (`multi-paxos.ts`): relays carry votes, they do not cast them for others
+ * Assumes     what Multi-Paxos assumes; relays may crash and time out like anybody
+ * Leaves out  relays for phase 1 and heartbeats, which are rare
+ *
+ * The leader sends r relays and gets r answers an operation instead of n − 1 each; a relay hands the accept on to its
+ * group, and answers for all when all have, or for those who have when its patience ends. By `relaySlack` it waits for all but
+ * so many, and tells of these in an answer of their own. A vote that comes later is passed on alone. What gets lost with a relay the leader sends again itself, as Multi-Paxos does, to whoever has not voted.
+ */
+
+import { DomainError } from "../../../core/errors.ts";
+import type { ValuesOf } from "../../../core/parameters.ts";
+import type { RandomStream } from "../../../core/random.ts";
+import type { Plain } from "../../../semantics/semantics.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
+import type { MultiPaxosDurable } from "../multi-paxos/durable.ts";
+import { checkMultiPaxos, deriveMultiPaxos, multiPaxos } from "../multi-paxos/multi-paxos.ts";
+import { type MultiPaxosRules, multiPaxosRules } from "../multi-paxos/rules.ts";
+import {
+  bytesOf,
+  type Ctx,
+  type MultiPaxosMessage,
+  messageBytes,
+  parameters as multiPaxosParameters,
+} from "../multi-paxos/state.ts";
+import { checkGroup } from "../settings.ts";
+import { countVotes, except, including, just, memberAt, type NodeSet, nodesIn } from "../vote-sets.ts";
+import {
+  type Forward,
+  type Gathering,
+  LATE_VOTE,
+  type PigPaxosNode,
+  type Relay,
+  type RelayVote,
+  regionGroups,
+  relayGroups,
+  TIMED_OUT,
+  type Votes,
+  WHOLE_GROUP,
+} from "./relay.ts";
+
+const SOURCE = "Charapko, Ailijiang & Demirbas, PigPaxos, SIGMOD 2021, §3";
+
+const parameters = {
+  ...multiPaxosParameters,
+  groups: {
+    dimension: "one",
+    integer: true,
+    min: 0,
+    default: 0,
+    tex: "r",
+    meaning:
+      "number of relay groups, each of nodes with consecutive numbers; n − 1 is Multi-Paxos; 0 is one per region, or about the square root of the number of followers if all nodes are in one region",
+    source: `${SOURCE}; one per region: -rpg of the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)`,
+  },
+  relaySlack: {
+    dimension: "one",
+    integer: true,
+    min: 0,
+    default: 0,
+    tex: "g",
+    meaning:
+      "number of slowest members of a group that its relay does not wait for; it waits for at least one",
+    source:
+      "partial response collection: -rgslack of the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)",
+  },
+  relayTimeout: {
+    dimension: "time",
+    min: 0,
+    default: 0,
+    meaning: "how long a relay waits for its group; 0 is two longest round trips plus 10 ms",
+    source: "own choice",
+  },
+} as const;
+
+type Settings = ValuesOf<typeof parameters>;
+export type PigPaxosMessage = MultiPaxosMessage | Relay | Forward | RelayVote | Votes;
+type PigCtx = Context<Settings, PigPaxosMessage, PigPaxosRules>;
+
+/** The decisions of relays, one function each; those of the votes themselves are Multi-Paxos'. */
+export interface PigPaxosRules extends MultiPaxosRules {
+  /** Whether an answer is gathered with others. */
+  belongsTo(gathering: Gathering, ballot: number): boolean;
+  addRelayed(voters: NodeSet, from: NodeId): NodeSet;
+  /** Whom a relay answers for. */
+  answersFor(gathering: Gathering): NodeSet;
+  /** Whose votes the leader takes an answer for. */
+  votersOf(m: Votes, from: NodeId, ctx: PigCtx): NodeSet;
+  /** The relay's own vote counts when its record is durable. */
+  countsOwn(gathering: Gathering, relay: NodeId): void;
+  /** Whether what a follower answers to an accept is a vote. */
+  isVote(answer: MultiPaxosMessage): boolean;
+}
+
+export const pigPaxosRules: PigPaxosRules = {
+  ...multiPaxosRules,
+  belongsTo: (gathering, ballot) => gathering.ballot === ballot,
+  addRelayed: (voters, from) => including(voters, from),
+  answersFor: (gathering) => gathering.voters,
+  votersOf: (m) => m.voters,
+  countsOwn() {},
+  isVote: (answer) => answer.kind === "accepted",
+};
+
+/**
+ * The context as Multi-Paxos sees it: its accepts go out by relays, and its votes on relayed accepts go back to the relay.
+ * What `persist` holds stays held, since it is the same node's own context behind this one.
+ */
+class RelayingContext implements Ctx {
+  private inner: PigCtx | null = null;
+  private node: PigPaxosNode | null = null;
+  /** The accept being handled, who gathers the answer, and whom it is for. */
+  private answering: { readonly m: Forward; readonly relay: NodeId } | null = null;
+  /** By leader: the same for all slots. */
+  private groups: (readonly NodeSet[] | undefined)[] = [];
+  private groupsOf: Settings | null = null;
+
+  by(node: PigPaxosNode | null, inner: PigCtx, m: Forward | null = null, relay: NodeId = -1): this {
+    this.node = node;
+    this.inner = inner;
+    this.answering = m === null ? null : { m, relay };
+    return this;
+  }
+
+  private get real(): PigCtx {
+    return this.inner as PigCtx;
+  }
+
+  get self(): NodeId {
+    return this.real.self;
+  }
+  get nodes(): number {
+    return this.real.nodes;
+  }
+  get settings(): Settings {
+    return this.real.settings;
+  }
+  get rules(): PigPaxosRules {
+    return this.real.rules;
+  }
+  get random(): RandomStream {
+    return this.real.random;
+  }
+
+  send(to: NodeId, message: MultiPaxosMessage): void {
+    const { answering } = this;
+    if (answering === null || !this.rules.isVote(message)) this.real.send(to, message);
+    else {
+      const { accept, leader } = answering.m;
+      this.real.send(answering.relay, { kind: "vote", ballot: accept.ballot, slot: accept.slot, leader });
+    }
+  }
+
+  broadcast(message: MultiPaxosMessage): void {
+    const { real } = this;
+    if (message.kind !== "accept") {
+      real.broadcast(message);
+      return;
+    }
+    for (const group of this.groupsFrom(real.self)) {
+      // Who has not voted for long is no relay, if its group has others.
+      const lively = except(group, this.node?.silent ?? 0) || group;
+      const relay = memberAt(lively, real.random.integer(countVotes(lively)));
+      real.send(relay, { kind: "relay", accept: message, group });
+    }
+  }
+
+  private groupsFrom(leader: NodeId): readonly NodeSet[] {
+    const { settings, nodes } = this.real;
+    if (this.groupsOf !== settings) {
+      this.groupsOf = settings;
+      this.groups = [];
+    }
+    const known = this.groups[leader];
+    if (known !== undefined) return known;
+    const made =
+      settings.groups === 0
+        ? regionGroups(leader, nodes, (node) => this.real.regionOf(node))
+        : relayGroups(leader, nodes, settings.groups);
+    this.groups[leader] = made;
+    return made;
+  }
+
+  setTimer(name: string, delay: number, kind?: "adaptive"): void {
+    this.real.setTimer(name, delay, kind);
+  }
+  clearTimer(name: string): void {
+    this.real.clearTimer(name);
+  }
+  work(timer: string, seconds: number, job: object): void {
+    this.real.work(timer, seconds, job);
+  }
+  queued(job: object): void {
+    this.real.queued(job);
+  }
+  served(job: object, seconds: number, workers?: number): void {
+    this.real.served(job, seconds, workers);
+  }
+  persist(record: object): void {
+    this.real.persist(record);
+  }
+  barrier(): void {
+    this.real.barrier();
+  }
+  reply(operation: Operation, value: number, seen?: number, answer?: Plain): void {
+    this.node?.asked.delete(operation.id);
+    this.real.reply(operation, value, seen, answer);
+  }
+  refuse(operation: Operation, leader: NodeId | null): void {
+    this.node?.asked.delete(operation.id);
+    this.real.refuse(operation, leader);
+  }
+  localTime(): number {
+    return this.real.localTime();
+  }
+  wallTime(): number {
+    return this.real.wallTime();
+  }
+  backlog(): number {
+    return this.real.backlog();
+  }
+  transferDelay(window: number): number {
+    return this.real.transferDelay?.(window) ?? 0;
+  }
+  regionOf(node: NodeId): number {
+    return this.real.regionOf(node);
+  }
+  began(name: string, id: number): void {
+    this.real.began?.(name, id);
+  }
+  ended(name: string, id: number): void {
+    this.real.ended?.(name, id);
+  }
+  observed(name: string, value: number): void {
+    this.real.observed?.(name, value);
+  }
+  claim(what: string, slot: number, value: number): void {
+    this.real.claim(what, slot, value);
+  }
+}
+
+/** Clocks are read and timers set in floating point: patience is over a little before its end. */
+const ALMOST_NOTHING = 1e-9;
+
+const happened =
+  (bit: number) =>
+  (nodes: readonly PigPaxosNode[]): boolean =>
+    nodes.some((node) => (node.relayHappened & bit) !== 0);
+
+const out = new RelayingContext();
+
+function answer(node: PigPaxosNode, slot: number, gathered: Gathering, ctx: PigCtx): void {
+  const { ballot, leader } = gathered;
+  node.relayed.delete(slot);
+  ctx.send(leader, { kind: "votes", ballot, slot, voters: ctx.rules.answersFor(gathered) });
+}
+
+/** Those who have not waited long enough wait on; the oldest stand first. */
+function timeout(node: PigPaxosNode, ctx: PigCtx): void {
+  const relayTimeout = adaptiveTimeout(ctx.settings.relayTimeout, ctx);
+  const now = ctx.localTime();
+  node.relaying = false;
+  for (const [slot, gathered] of node.relayed) {
+    const left = relayTimeout - (now - gathered.since);
+    if (left > relayTimeout * ALMOST_NOTHING) {
+      node.relaying = true;
+      ctx.setTimer("relay", left);
+      return;
+    }
+    node.relayHappened |= TIMED_OUT;
+    answer(node, slot, gathered, ctx);
+  }
+}
+
+function gather(node: PigPaxosNode, { accept, group }: Relay, leader: NodeId, ctx: PigCtx): void {
+  const { ballot, slot } = accept;
+  const before = node.relayed.get(slot);
+  if (before !== undefined && before.ballot >= ballot) return; // repeated, or overtaken by a newer leader
+  const gathered: Gathering = { ballot, leader, group, voters: 0, isTold: false, since: ctx.localTime() };
+  ctx.rules.countsOwn(gathered, ctx.self);
+  node.relayed.delete(slot); // so that it stands last
+  node.relayed.set(slot, gathered);
+  if (node.relaying) return;
+  node.relaying = true;
+  ctx.setTimer("relay", ctx.settings.relayTimeout);
+}
+
+function accept(node: PigPaxosNode, m: Forward, relay: NodeId, ctx: PigCtx): void {
+  multiPaxos.messages.accept(node, m.accept, m.leader, out.by(node, ctx, m, relay));
+}
+
+/**
+ * A group that runs PigPaxos: a leader that talks to its followers by relays.
+ * @example pigPaxos({ network: network.lan({ nodes: 10, rtt: ms(1) }) }).settings.groups; // => 3
+ */
+export const pigPaxos: Protocol<
+  typeof parameters,
+  PigPaxosNode,
+  PigPaxosMessage,
+  MultiPaxosDurable,
+  PigPaxosRules
+> = {
+  ...multiPaxos,
+  name: "pig-paxos",
+  title: "PigPaxos: Multi-Paxos by relays",
+  source: SOURCE,
+  promises: "those of Multi-Paxos",
+  leavesOut: "relays for phase 1 and heartbeats",
+  parameters,
+  rules: pigPaxosRules,
+  derive(settings, facts) {
+    const root = Math.max(1, Math.round(Math.sqrt(facts.nodes - 1)));
+    const groups = settings.groups || (facts.regions > 1 ? 0 : root);
+    const relayTimeout = settings.relayTimeout || 2 * facts.longestRtt + 0.01;
+    return deriveMultiPaxos({ ...settings, groups, relayTimeout }, facts);
+  },
+  check(settings, nodes) {
+    checkMultiPaxos("pig-paxos", settings, nodes);
+    checkGroup("pig-paxos", { quorum: settings.quorum }, settings.members);
+    if (settings.groups > Math.max(1, nodes - 1))
+      throw new DomainError(`pig-paxos: groups must be <= followers ${nodes - 1}, got ${settings.groups}`);
+  },
+  boot: (ctx, disk) =>
+    Object.assign(multiPaxos.boot(out.by(null, ctx), disk), {
+      relayed: new Map(),
+      relaying: false,
+      relayHappened: 0,
+      asked: new Set<number>(),
+      askedIn: -1,
+    }),
+  request(node, operation, ctx) {
+    if (node.askedIn !== node.promised) node.asked.clear();
+    node.askedIn = node.promised;
+    // A slot whose relay is lost takes long: asked again meanwhile, the operation would get one slot after another.
+    if (node.asked.has(operation.id)) return;
+    node.asked.add(operation.id);
+    multiPaxos.request(node, operation, out.by(node, ctx));
+  },
+  timers: {
+    election: (node, ctx) => multiPaxos.timers.election(node, out.by(node, ctx)),
+    batch: (node, ctx) => multiPaxos.timers.batch(node, out.by(node, ctx)),
+    heartbeat: (node, ctx) => multiPaxos.timers.heartbeat(node, out.by(node, ctx)),
+    relay: timeout,
+  },
+  commands: {
+    regroup: (node, members, ctx) => multiPaxos.commands?.regroup(node, members, out.by(node, ctx)),
+  },
+  messages: {
+    relay(node, m, from, ctx) {
+      gather(node, m, from, ctx);
+      const forward: Forward = { kind: "forward", accept: m.accept, leader: from };
+      for (const one of nodesIn(m.group)) if (one !== ctx.self) ctx.send(one, forward);
+      accept(node, forward, ctx.self, ctx);
+    },
+    forward: accept,
+    vote(node, m, from, ctx) {
+      const gathered = node.relayed.get(m.slot);
+      if (gathered === undefined || !ctx.rules.belongsTo(gathered, m.ballot)) {
+        node.relayHappened |= LATE_VOTE;
+        ctx.send(m.leader, { kind: "votes", ballot: m.ballot, slot: m.slot, voters: just(from) });
+        return;
+      }
+      gathered.voters = ctx.rules.addRelayed(gathered.voters, from);
+      const missing = countVotes(except(gathered.group, gathered.voters));
+      if (missing === 0) {
+        node.relayHappened |= WHOLE_GROUP;
+        answer(node, m.slot, gathered, ctx);
+      } else if (missing <= ctx.settings.relaySlack && !gathered.isTold) {
+        gathered.isTold = true;
+        const { ballot, leader } = gathered;
+        ctx.send(leader, { kind: "votes", ballot, slot: m.slot, voters: ctx.rules.answersFor(gathered) });
+      }
+    },
+    votes(node, m, from, ctx) {
+      const { ballot, slot } = m;
+      for (const voter of nodesIn(ctx.rules.votersOf(m, from, ctx)))
+        multiPaxos.messages.accepted(node, { kind: "accepted", ballot, slot }, voter, out.by(node, ctx));
+    },
+    accepted: (node, m, from, ctx) => multiPaxos.messages.accepted(node, m, from, out.by(node, ctx)),
+    accept: (node, m, from, ctx) => multiPaxos.messages.accept(node, m, from, out.by(node, ctx)),
+    heartbeat: (node, m, from, ctx) => multiPaxos.messages.heartbeat(node, m, from, out.by(node, ctx)),
+    prepare: (node, m, from, ctx) => multiPaxos.messages.prepare(node, m, from, out.by(node, ctx)),
+    promise: (node, m, from, ctx) => multiPaxos.messages.promise(node, m, from, out.by(node, ctx)),
+    refused: (node, m, from, ctx) => multiPaxos.messages.refused(node, m, from, out.by(node, ctx)),
+    learn: (node, m, from, ctx) => multiPaxos.messages.learn(node, m, from, out.by(node, ctx)),
+    learned: (node, m, from, ctx) => multiPaxos.messages.learned(node, m, from, out.by(node, ctx)),
+    state: (node, m, from, ctx) => multiPaxos.messages.state(node, m, from, out.by(node, ctx)),
+  },
+  bytes(m, settings) {
+    if (m.kind === "relay" || m.kind === "forward")
+      return settings.headerBytes + bytesOf(m.accept.operations);
+    return m.kind === "vote" || m.kind === "votes" ? settings.headerBytes : messageBytes(m, settings);
+  },
+  sometimes: {
+    ...multiPaxos.sometimes,
+    groupAnswered: happened(WHOLE_GROUP),
+    relayGaveUp: happened(TIMED_OUT),
+    voteCameLate: happened(LATE_VOTE),
+  },
+};

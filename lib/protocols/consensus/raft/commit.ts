@@ -1,0 +1,161 @@
+/**
+ * What is stored and what is committed (§5.3, §5.4.2): a follower takes entries and answers, the leader counts who holds them, and
+ * every node applies what a quorum has.
+ */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { including, type NodeSet } from "../vote-sets.ts";
+import { noteConfigs } from "./config.ts";
+import { committed as membersCommitted, matched as membersMatched } from "./membership.ts";
+import { committed as readsMayBegin } from "./reads.ts";
+import { endProbing, flush, stepBack } from "./replication.ts";
+import {
+  type Append,
+  type Appended,
+  type Ctx,
+  dropUpTo,
+  type Entry,
+  type Leadership,
+  lastIndex,
+  NO_ENTRIES,
+  type RaftNode,
+  REPEATED,
+} from "./state.ts";
+import { follow, observeTerm, save } from "./term.ts";
+
+/** Entries are told apart in claims by term and operation: ids stay below this. */
+const MOST_OPERATIONS = 2 ** 32;
+
+// Copies: an imported function is read through its module at each call.
+const [lastOf, drop, NONE] = [lastIndex, dropUpTo, NO_ENTRIES];
+
+/** §5.3, §5.4.2: commits what a quorum holds, but only by counting an entry of the own term. */
+function advanceCommit(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+  const { matchIndex } = lead;
+  const before = node.commit;
+  let commit = before;
+  for (let index = before + 1; index < node.log.end; index++) {
+    let holders: NodeSet = 0;
+    for (let peer = 0; peer < matchIndex.length; peer++)
+      if (matchIndex[peer] >= index) holders = including(holders, peer);
+    if (!ctx.rules.isQuorum(node.config, holders)) break;
+    if (ctx.rules.mayCommit(node, index)) commit = index;
+  }
+  if (commit === before) return;
+  applyUpTo(node, commit, ctx);
+  readsMayBegin(node, lead, ctx);
+  membersCommitted(node, lead, before, ctx);
+}
+
+function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
+  const { snapshotAfter } = ctx.settings;
+  while (node.commit < upTo) {
+    const entry = node.log.get(node.commit + 1) as Entry;
+    node.commit++;
+    const { operation } = entry;
+    ctx.claim(
+      "committed",
+      node.commit,
+      entry.term * MOST_OPERATIONS + (operation === null ? 0 : operation.id + 1),
+    );
+    if (operation === null) continue;
+    const known = operation.kind !== "write" || applyWrite(node, operation, ctx);
+    // Only the leader that took an operation in has its client to answer.
+    if (!known || node.lead === null || entry.term !== node.term) continue;
+    node.machine.answer(operation, ctx);
+  }
+  if (snapshotAfter > 0 && node.commit - node.log.first + 1 >= snapshotAfter)
+    ctx.send(node.id, { kind: "compact" });
+}
+
+/** Thesis §6.3: a write is applied once. False when its session has expired, so that nobody knows. */
+function applyWrite(node: RaftNode, operation: Operation, ctx: Ctx): boolean {
+  const { machine } = node;
+  if (ctx.settings.sessions) {
+    if (ctx.rules.isRepeated(machine, operation)) {
+      node.happened |= REPEATED;
+      return machine.applied.has(operation.id);
+    }
+    machine.applied.add(operation.id);
+  }
+  machine.write(operation);
+  return true;
+}
+
+/** A node is known to hold everything up to an index. */
+export function noteMatch(node: RaftNode, lead: Leadership, peer: NodeId, match: number, ctx: Ctx): void {
+  const { matchIndex } = lead;
+  const known = matchIndex[peer];
+  matchIndex[peer] = ctx.rules.newMatch(known, match);
+  if (match <= known) return;
+  if (match > node.commit) advanceCommit(node, lead, ctx);
+  if (node.lead !== lead) return; // it has just committed that it leaves
+  if (lead.change !== null || lead.transferTo >= 0) membersMatched(node, lead, peer, ctx);
+  if (ctx.settings.snapshotAfter > 0) return;
+  let held = match;
+  for (let other = 0; other < matchIndex.length; other++)
+    if (matchIndex[other] < held) held = matchIndex[other];
+  if (held > node.held) {
+    node.held = held;
+    drop(node, held);
+  }
+}
+
+export function append(node: RaftNode, m: Append, from: NodeId, ctx: Ctx): void {
+  observeTerm(node, m.term, ctx);
+  if (ctx.rules.isFromStaleLeader(node, m.term)) {
+    save(node, 0, NONE, ctx);
+    ctx.send(from, appendedOf(node, false, 0, m.previousIndex));
+    return;
+  }
+  follow(node, from, ctx);
+  const last = lastOf(node);
+  if (m.previousIndex > last || !ctx.rules.matchesPrevious(node, m)) {
+    save(node, 0, NONE, ctx);
+    ctx.send(from, appendedOf(node, false, Math.min(m.previousIndex - 1, last), m.previousIndex));
+    return;
+  }
+  const changed = ctx.rules.takeEntries(node, m);
+  if (changed > 0) noteConfigs(node, changed);
+  const match = ctx.rules.acknowledged(node, m);
+  applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastOf(node)), ctx);
+  if (m.held >= node.log.first) drop(node, m.held);
+  const entries = changed === 0 ? NONE : newEntries(node, m, changed);
+  ctx.rules.saveAndAnswer(
+    save,
+    node,
+    changed,
+    entries,
+    from,
+    appendedOf(node, true, match, m.previousIndex),
+    ctx,
+  );
+}
+
+export function appended(node: RaftNode, m: Appended, from: NodeId, ctx: Ctx): void {
+  if (ctx.rules.isOverBy(node, m.term)) observeTerm(node, m.term, ctx);
+  const { lead } = node;
+  if (lead === null || !ctx.rules.isAnswerTo(node, m)) return;
+  lead.heard = including(lead.heard, from);
+  if (m.success) {
+    const tookSlot = lead.probing[from] || m.match > m.previousIndex;
+    if (tookSlot && lead.outstanding[from] > 0) lead.outstanding[from]--;
+    if (m.match >= lead.nextIndex[from] - 1) lead.outstanding[from] = 0; // also what was lost on the way
+    const found = lead.probing[from] && m.match >= lead.nextIndex[from] - 1;
+    noteMatch(node, lead, from, m.match, ctx);
+    // A refusal that was overtaken may have set it back behind what is known by now.
+    if (lead.nextIndex[from] <= lead.matchIndex[from]) lead.nextIndex[from] = lead.matchIndex[from] + 1;
+    if (found && node.lead === lead) endProbing(node, lead, from, ctx);
+  } else {
+    stepBack(lead, from, m);
+  }
+  const gathering = lead.unsent > 0 && ctx.settings.batchMax > 1; // the batch timer will flush
+  if (lead.nextIndex[from] < node.log.end && !gathering) flush(node, ctx);
+}
+
+function appendedOf(node: RaftNode, success: boolean, match: number, previousIndex: number): Appended {
+  return { kind: "appended", term: node.term, success, match, previousIndex };
+}
+
+/** Entries of an append from index `changed` on: mostly all of them. */
+const newEntries = (_node: RaftNode, m: Append, changed: number): readonly Entry[] =>
+  changed === m.previousIndex + 1 ? m.entries : m.entries.slice(changed - m.previousIndex - 1);

@@ -1,0 +1,48 @@
+/** HotStuff with one rule broken at a time. */
+import type { Mutant } from "../../../simulation/mutant.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { hotstuff } from "./hotstuff.ts";
+import { type HotStuffRules, hotStuffRules } from "./state.ts";
+
+const mutant = (
+  id: string,
+  name: string,
+  source: string,
+  patch: Partial<HotStuffRules>,
+  chain = 2,
+): Mutant => ({
+  ...{ id, name, source, kind: "safety", nodes: 4, settings: { chain } },
+  protocol: erased({ ...hotstuff, rules: { ...hotStuffRules, ...patch } }),
+});
+
+let votes = 0;
+
+export const hotstuffMutants: readonly Mutant[] = [
+  mutant(
+    "H1",
+    "commit-rule-ignores-gaps",
+    "relab/hotstuff, issue 249: blocks need not be of views in a row",
+    {
+      commits: () => true,
+    },
+  ),
+  mutant("H2", "votes-twice", "Yin et al. 2019, §4: one vote in a view", {
+    mayVote: (node, block, chain) => hotStuffRules.mayVote({ ...node, voted: 0 }, block, chain),
+  }),
+  mutant(
+    "H3",
+    "forgets-its-lock",
+    "Yin et al. 2019, Algorithm 1, safeNode",
+    { mayVote: ({ voted }, block) => block.ref.view > voted },
+    3,
+  ),
+  mutant("H4", "one-node-votes-twice", "Yin et al. 2019, §3: a certificate has votes of n − f nodes", {
+    voterOf: () => votes++,
+  }),
+  mutant(
+    "H5",
+    "leader-chooses-an-old-branch",
+    "Gelashvili et al. 2022, §3: a block extends the best certificate of its proof",
+    { mayVote: ({ voted }, block) => block.ref.view > voted },
+  ),
+];

@@ -1,0 +1,31 @@
+/** What lying nodes of HotStuff do: lead on several branches at once, and show old certificates. */
+import type { Certificate } from "../../parts/certificates.ts";
+import { blockOn } from "./blocks.ts";
+import type { Ctx, Ref, Replica } from "./state.ts";
+
+/** Certificates that a lying node may show in place of its best one, the latest first. */
+function known(node: Replica): Certificate<Ref>[] {
+  const known = new Map(node.certificates.complete().map((one) => [one.of, one]));
+  for (const { parent } of node.blocks.values()) known.set(parent.of, parent);
+  return [...known.values()].sort((a, b) => b.of.view - a.of.view).slice(0, 4);
+}
+
+/** A certificate to show in place of the best one. */
+export const anyOf = (node: Replica, { random }: Ctx): Certificate<Ref> =>
+  known(node)[random.integer(4)] ?? node.best;
+
+/** A lying leader: nothing, or several blocks in another order to each node, on two branches if it can. */
+export function deceive(node: Replica, context: Ctx): void {
+  const { random } = context;
+  const late = node.lates.get(node.view - 1);
+  if (late !== undefined) node.proof = [...late.values()];
+  if (random.integer(4) === 0) return;
+  const { best } = node;
+  const rival = known(node).find(({ of }) => of !== best.of && of.view === best.of.view);
+  const blocks = [best, rival ?? best, anyOf(node, context)].map((parent) => blockOn(node, parent, context));
+  for (let to = 0; to < context.nodes; to++) {
+    const first = random.integer(blocks.length);
+    for (const block of [...blocks.slice(first), ...blocks.slice(0, first)])
+      context.send(to, { kind: "propose", block });
+  }
+}

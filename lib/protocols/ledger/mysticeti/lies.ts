@@ -1,0 +1,51 @@
+/**
+ * What lying nodes of Mysticeti do. They agree on two halves of the group for some rounds, and show each half blocks that refer to that
+ * half's blocks, as in Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021. In other rounds each sends blocks at random.
+ */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { lotsOf } from "../../lots.ts";
+import { byzantineQuorum } from "../ledger.ts";
+import type { Block, Graph, Ref } from "./graph.ts";
+import { type Ctx, newBlock } from "./state.ts";
+
+/** Rounds for which liars keep to one plan. */
+const PLAN_ROUNDS = 6;
+
+/** A block on a quorum of the top round, taken in the order of `rank`. */
+function blockBy(
+  graph: Graph,
+  rank: (ref: Ref, all: readonly Ref[]) => number,
+  half: number,
+  context: Ctx,
+): Block {
+  const all = graph.after(graph.top - 1).flatMap(({ ref }) => (ref.round === graph.top ? ref : []));
+  const ranked = all.map((ref) => ({ ref, rank: rank(ref, all) })).sort((a, b) => a.rank - b.rank);
+  const parents = new Map<NodeId, Ref>();
+  for (const { ref } of ranked)
+    if (parents.size < byzantineQuorum(context.nodes) && !parents.has(ref.author))
+      parents.set(ref.author, ref);
+  return newBlock(graph, [...parents.values()], [], context, half);
+}
+
+/** Sends several blocks in place of `honest`, or none. */
+export function deceive(graph: Graph, honest: Block, context: Ctx): void {
+  const { random, nodes, self } = context;
+  const plan = lotsOf(context, Math.floor(graph.top / PLAN_ROUNDS));
+  const halves = plan.integer(2) === 0 ? Array.from({ length: nodes }, () => plan.integer(2)) : null;
+  const send = (to: NodeId, block: Block): void => context.send(to, { kind: "block", block });
+  const blocks = [0, 1].map((half) => {
+    const rank = (ref: Ref, all: readonly Ref[]): number => {
+      if (halves === null) return random.uniform();
+      const isTwin = all.some((other) => other !== ref && other.author === ref.author);
+      return (isTwin ? ref.id % 2 : halves[ref.author]) === half ? 0 : 1;
+    };
+    return blockBy(graph, rank, half, context);
+  });
+  if (halves === null) blocks.push(honest);
+  for (let to = 0; to < nodes; to++) {
+    const first = halves?.[to] ?? random.integer(blocks.length);
+    const count = halves !== null || to === self ? blocks.length : random.integer(blocks.length + 1);
+    for (let i = 0; i < count; i++) send(to, blocks[(first + i) % blocks.length]);
+  }
+  if (halves !== null) send(self, honest);
+}

@@ -1,0 +1,317 @@
+/**
+ * Mysticeti: every node sends one block in each round, and later blocks are its votes; a leader's block commits after three delays.
+ *
+ * Source      Babel et al., "Mysticeti: Reaching the Limits of Latency with Uncertified DAGs", arXiv 2310.14821, 2023, Mysticeti-C;
+ *             leaders and pace of rounds from asonnino/mysticeti and Sui
+ * Promises    with f of 3f + 1 nodes lying all correct nodes decide each slot alike; operations are linearizable
+ * Assumes     signatures cannot be forged; messages lost, repeated, reordered
+ * Leaves out  the fast path for owned objects; choosing leaders by their past; changes of the group; clients that compare the answers of
+ *             f + 1 nodes; the size of a copied state and the proof that it is right
+ *
+ * Rounds continue while there is nothing to order. A silent leader costs `leaderTimeout` in each of its rounds, a killed one does not: its
+ * connections close. A lying node sends several blocks in a round or none, each to some nodes, and answers no request for blocks.
+ */
+
+import { DomainError } from "../../../core/errors.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import { counted, observed } from "../../../simulation/own-measures.ts";
+import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
+import { amongLiars, Ledger, sign } from "../ledger.ts";
+import { type Block, type MysticetiRules, mysticetiRules, type Ref } from "./graph.ts";
+import { deceive } from "./lies.ts";
+import {
+  type Ctx,
+  type Disk,
+  emptyDisk,
+  type Message,
+  type MysticetiRecord,
+  messageBytes,
+  newBlock,
+  parameters,
+  type Replica,
+  recordBytes,
+  type Snapshot,
+  store,
+} from "./state.ts";
+
+// ---- proposing
+
+/** Whether the node still waits for a leader of the top round; it then starts the timer. */
+function awaitsLeader(node: Replica, context: Ctx): boolean {
+  const { graph } = node;
+  const { top } = graph;
+  if (top <= node.givenUp) return false;
+  for (let slot = 0; slot < graph.group.leaders; slot++) {
+    const leader = graph.leaderOf(top, slot);
+    if (leader === context.self || graph.hasBlockOf(top, leader) || node.closed.has(leader)) continue;
+    if (node.awaited !== top) context.setTimer("leader", context.settings.leaderTimeout);
+    node.awaited = top;
+    return true;
+  }
+  return false;
+}
+
+/** Transactions of own blocks that were forgotten before a leader referred to them go into the next block. */
+function reclaim({ own, graph, ledger, unsent }: Replica): void {
+  while (own.length > 0 && own[0].ref.round <= graph.floor)
+    for (const operation of (own.shift() as Block).operations)
+      if (ledger.waiting.has(operation.id)) unsent.push(operation);
+}
+
+/**
+ * Returns the shortest time between two blocks. While transfers are slow, `depth` rounds must outlast them. Otherwise, a block
+ * would be forgotten before it arrives, and its transactions would be sent again without end.
+ */
+function paceOf(context: Ctx): number {
+  const { roundDelay, depth } = context.settings;
+  if (roundDelay === 0) return 0;
+  const kept = depth * roundDelay;
+  return roundDelay * (adaptiveTimeout(kept, context) / kept);
+}
+
+/** Sends the next block once a round has a quorum and its leaders, and this node's last block is on its disk. */
+function propose(node: Replica, context: Ctx): void {
+  const { graph, last } = node;
+  if (last !== null && (graph.top < last.ref.round || graph.lacks(last.ref))) return;
+  if (awaitsLeader(node, context) || !node.isRested) return;
+  const { blockLimit } = context.settings;
+  const roundDelay = paceOf(context);
+  reclaim(node);
+  const block = newBlock(graph, graph.parents(), node.unsent.splice(0, blockLimit), context);
+  node.last = block;
+  node.isRested = roundDelay === 0;
+  if (!node.isRested) context.setTimer("round", roundDelay);
+  if (block.operations.length > 0) {
+    node.own.push(block);
+    context.began?.("blockTime", block.ref.id);
+  }
+  sign(context, 1);
+  const record: MysticetiRecord = { adopted: node.adopted, blocks: node.unsaved, own: block };
+  context.persist(record);
+  [node.adopted, node.unsaved] = [null, []];
+  if (context.lies) deceive(graph, block, context);
+  else {
+    context.broadcast({ kind: "block", block });
+    context.send(context.self, { kind: "block", block });
+  }
+}
+
+// ---- receiving
+
+function commit(node: Replica, context: Ctx): void {
+  const { counts, ledger } = node;
+  for (const { slot, leader, blocks } of node.graph.commit()) {
+    context.claim("slot", slot, leader?.id ?? -1);
+    counts.leaders++;
+    if (leader === null) counts.skipped++;
+    counts.blocks += blocks.length;
+    for (const { ref, operations } of blocks) {
+      if (operations.length > 0) context.ended?.("blockTime", ref.id);
+      ledger.execute(operations, context);
+    }
+  }
+}
+
+function ask({ graph }: Replica, missing: readonly Ref[], to: NodeId, context: Ctx): void {
+  if (missing.length > 0) context.send(to, { kind: "ask", missing, top: graph.top, next: graph.next });
+}
+
+/** Half a round trip, as a fraction of the default `resendDelay`. */
+const ONE_WAY = 0.05;
+
+/** Whether links are so slow that a block can overtake its parent, which is then still in its author's send queue. */
+const mayBeInTransit = (context: Ctx): boolean =>
+  (context.transferDelay?.(context.settings.resendDelay) ?? 0) > ONE_WAY * context.settings.resendDelay;
+
+/** Adds blocks to the graph, with those that waited for them. A block whose parents are missing waits, and the sender is asked for them. */
+function accept(node: Replica, blocks: Block[], from: NodeId, context: Ctx): void {
+  const { graph, waiting, asked } = node;
+  for (const block of blocks) {
+    const { ref, parents } = block;
+    if (!graph.lacks(ref)) continue;
+    const parent = parents.find((one) => graph.lacks(one));
+    if (parent !== undefined) {
+      waiting.set(parent, (waiting.get(parent) ?? new Set<Block>()).add(block));
+      if (from === context.self || mayBeInTransit(context)) continue;
+      const missing = parents.filter((one) => graph.lacks(one) && !asked.has(one));
+      for (const one of missing) asked.add(one);
+      ask(node, missing, from, context);
+      continue;
+    }
+    node.unsaved.push(block);
+    if (graph.add(block)) commit(node, context);
+    if (waiting.size === 0) continue;
+    for (const [lacked, children] of waiting)
+      if (lacked === ref || lacked.round <= graph.floor) {
+        waiting.delete(lacked);
+        blocks.push(...children);
+      }
+  }
+  propose(node, context);
+}
+
+function receive(node: Replica, blocks: readonly Block[], from: NodeId, context: Ctx): void {
+  if (node.closed.size > 0) node.closed.delete(from);
+  const fresh = blocks.filter(({ ref }) => node.graph.lacks(ref));
+  if (from !== context.self) {
+    sign(context, 0, fresh.length);
+    node.counts.checked += fresh.length;
+  }
+  accept(node, fresh, from, context);
+}
+
+// ---- catching up
+
+/** Sends the blocks that another node lacks, or a copy of the state if some are forgotten here. */
+function help(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeId, context: Ctx): void {
+  const { graph, ledger } = node;
+  const { missing, top, next } = asked;
+  if (context.lies) return;
+  if (next < graph.next && (top < graph.floor || missing.some(({ round }) => round <= graph.floor))) {
+    context.send(to, { kind: "state", snapshot: { graph: graph.copy(), machine: ledger.machine.copy() } });
+    return;
+  }
+  const last = Math.max(...missing.map(({ round }) => round));
+  const between = last > top + 2 ? graph.after(top).filter(({ ref }) => ref.round < last) : [];
+  const blocks = [...between, ...missing.flatMap((ref) => graph.block(ref) ?? [])];
+  if (blocks.length > 0) context.send(to, { kind: "blocks", blocks });
+}
+
+/** Takes over the state of a node that is ahead, and adds the blocks that only this node has. */
+function adopt(node: Replica, snapshot: Snapshot, context: Ctx): void {
+  if (snapshot.graph.next <= node.graph.next) return;
+  const known = [...node.graph.after(0), ...[...node.waiting.values()].flatMap((blocks) => [...blocks])];
+  node.graph = snapshot.graph.copy();
+  node.ledger.adopt(snapshot.machine, context);
+  [node.adopted, node.unsaved] = [snapshot, []];
+  node.waiting.clear();
+  accept(node, known, context.self, context);
+}
+
+/** Asks a random node for blocks that are still missing, and names its last block if no round has begun since the last check. */
+function resend(node: Replica, context: Ctx): void {
+  const { self, nodes, random, settings } = context;
+  context.setTimer("resend", settings.resendDelay, "adaptive");
+  const missing = [...node.waiting.keys()];
+  const overdue = missing.filter((ref) => node.asked.has(ref));
+  if (overdue.length > 0) ask(node, overdue, (self + 1 + random.integer(nodes - 1)) % nodes, context);
+  node.asked.clear();
+  for (const ref of missing) node.asked.add(ref);
+  const { last, graph } = node;
+  // Once it is in the graph, it is on the disk.
+  if (last !== null && last === node.before && !graph.lacks(last.ref))
+    context.broadcast({ kind: "latest", ref: last.ref });
+  node.before = last;
+}
+
+/** Whether a block has arrived and waits for its parents. */
+const isWaiting = ({ waiting }: Replica, ref: Ref): boolean =>
+  [...waiting.values()].some((blocks) => [...blocks].some((block) => block.ref === ref));
+
+function boot(context: Ctx, disk: Disk | null): Replica {
+  const { settings, nodes, rules } = context;
+  const { graph, machine, last } = disk ?? emptyDisk(settings, nodes, rules);
+  const ledger = new Ledger();
+  ledger.machine = machine.copy();
+  context.setTimer("round", settings.roundDelay);
+  context.setTimer("resend", settings.resendDelay, "adaptive");
+  return {
+    ledger,
+    ...{ graph: graph.copy(), last, before: last, own: [], unsent: [], adopted: null, unsaved: [] },
+    ...{ waiting: new Map(), asked: new Set(), closed: new Set(), isRested: false, awaited: 0, givenUp: 0 },
+    counts: { blocks: 0, leaders: 0, skipped: 0, checked: 0 },
+  };
+}
+
+const decided = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ graph }) => graph.next));
+
+/**
+ * Consensus among nodes of which some may lie, where all of them send blocks and none sends votes.
+ * @example mysticeti({ network: network.lan({ nodes: 4, rtt: ms(1) }), leaders: 1 }).settings.roundDelay; // => 0.05
+ */
+export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, MysticetiRules> = {
+  name: "mysticeti",
+  title: "Mysticeti: consensus among nodes that may lie, by a graph of blocks without certificates",
+  source: "Babel et al., Mysticeti, arXiv 2310.14821, 2023 (Mysticeti-C)",
+  promises: "with f of 3f + 1 nodes lying correct nodes decide each slot alike; operations are linearizable",
+  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+  leavesOut:
+    "the fast path, choosing leaders by their past, changes of the group, clients that compare answers, size of a copied state",
+  parameters,
+  ...amongLiars,
+  walkLength: 1000,
+  rules: mysticetiRules,
+  check({ leaders }, nodes) {
+    if (leaders > nodes)
+      throw new DomainError(`mysticeti: leaders must be <= nodes (${nodes}), got ${leaders}`);
+  },
+  derive: (settings, { longestRtt }) => ({
+    ...settings,
+    resendDelay: settings.resendDelay || Math.max(0.1, 2 * settings.roundDelay, 10 * longestRtt),
+  }),
+  durable: { empty: emptyDisk, store: (disk, record) => store(disk, record as MysticetiRecord) },
+  boot,
+  request({ ledger, unsent }, operation, context) {
+    const isKnown = ledger.has(operation);
+    if (ledger.ask(operation, context) && !isKnown) unsent.push(operation);
+  },
+  timers: {
+    round(node, context) {
+      node.isRested = true;
+      propose(node, context);
+    },
+    leader(node, context) {
+      node.givenUp = node.awaited;
+      propose(node, context);
+    },
+    resend,
+  },
+  messages: {
+    block: (node, { block }, from, context) => receive(node, [block], from, context),
+    blocks: (node, { blocks }, from, context) => receive(node, blocks, from, context),
+    latest(node, { ref }, from, context) {
+      node.closed.delete(from);
+      if (node.graph.lacks(ref) && !isWaiting(node, ref)) ask(node, [ref], from, context);
+    },
+    ask: help,
+    state: (node, { snapshot }, _from, context) => adopt(node, snapshot, context),
+    closed(node, _message, from, context) {
+      node.closed.add(from);
+      propose(node, context);
+    },
+  },
+  closed: { kind: "closed" },
+  stay: ({ roundDelay }) => 5 * roundDelay,
+  bytes: messageBytes,
+  recordBytes: (record) => recordBytes(record as MysticetiRecord),
+  always: {},
+  sometimes: {
+    ordered: (nodes) => nodes.some(({ counts }) => counts.blocks > 4),
+    leaderSkipped: (nodes) => nodes.some(({ counts }) => counts.skipped > 0),
+  },
+  moments: {
+    ordersOn: (atFault) => {
+      const later = decided(atFault) + 3 * (atFault[0]?.graph.group.leaders ?? 1);
+      return (nodes) => decided(nodes) > later;
+    },
+  },
+  describe: ({ graph, last }) =>
+    `last block in round ${last?.ref.round ?? 0}, first open slot in round ${Math.floor(graph.next / graph.group.leaders)}`,
+  counts: ({ counts }) => ({ ...counts }),
+  measures: {
+    blockTime: observed({
+      title: "time to commit a block",
+      meaning: "from the first proposal of a block with transactions until the first node has committed it",
+    }),
+    skippedLeaderShare: {
+      ...{ dimension: "one", title: "skipped leaders" },
+      meaning: "share of the leaders that committed nothing",
+      of: counted.part("skipped", "leaders"),
+    },
+    signaturesPerBlock: {
+      ...{ dimension: "one", title: "signatures checked for a block" },
+      meaning: "signatures that a node checks for each block that it commits",
+      of: counted.per("checked", "blocks"),
+    },
+  },
+};

@@ -1,0 +1,158 @@
+/** Mysticeti's settings, and what its nodes hold, send and write. */
+import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import { StateMachine } from "../../../semantics/state-machine.ts";
+import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
+import { DIGEST, execute, type Ledger, SIGNED, signatureSettings } from "../ledger.ts";
+import { type Block, Graph, type MysticetiRules, type Ref } from "./graph.ts";
+
+const SUI = "MystenLabs/sui@006d704, consensus/config/src/parameters.rs";
+
+export const parameters = {
+  leaders: {
+    ...{ dimension: "one", integer: true, min: 1, default: 2 },
+    meaning: "leaders in each round: their blocks commit a round sooner, but all nodes wait for them",
+    source: "asonnino/mysticeti, results/results-96dee8d",
+  },
+  leaderTimeout: {
+    ...{ dimension: "time", min: 0, default: 0.2 },
+    meaning: "longest wait for the leaders of a round that has blocks of a quorum",
+    source: SUI,
+  },
+  roundDelay: {
+    ...{ dimension: "time", min: 0, default: 0.05 },
+    meaning: "shortest time between two blocks of a node",
+    source: `${SUI}: min_round_delay`,
+  },
+  blockLimit: {
+    ...{ dimension: "one", integer: true, min: 1, default: 10_000 },
+    meaning: "most transactions in a block",
+  },
+  depth: {
+    ...{ dimension: "one", integer: true, min: 4, default: 50 },
+    meaning: "rounds before a committed leader that are still ordered; older ones are forgotten",
+    source: "own choice, as in narwhal",
+  },
+  resendDelay: {
+    ...{ dimension: "time", min: 0, default: 0 },
+    meaning:
+      "time without a new round after which a node offers its last block again; 0 follows the longest round trip",
+    source: "own choice: 10 round trips, at least 2 roundDelay and 100 ms",
+  },
+  ...signatureSettings,
+} as const satisfies ParameterTable;
+
+export type Settings = ValuesOf<typeof parameters>;
+
+/** A graph, and the state that its commits have made. */
+export interface Snapshot {
+  readonly graph: Graph;
+  readonly machine: StateMachine;
+}
+
+export type Message =
+  | { readonly kind: "block"; readonly block: Block }
+  /** Names the last block of a node whose rounds have stalled. Nodes that lack the block fetch it. */
+  | { readonly kind: "latest"; readonly ref: Ref }
+  /** With the sender's `top` and `next`, so that the answer can hold all that it has missed. */
+  | { readonly kind: "ask"; readonly missing: readonly Ref[]; readonly top: number; readonly next: number }
+  | { readonly kind: "blocks"; readonly blocks: readonly Block[] }
+  | { readonly kind: "state"; readonly snapshot: Snapshot }
+  /** The sender's process was killed. */
+  | { readonly kind: "closed" };
+
+/** A node writes its block before it sends it, with all that has come since the last one. */
+export interface MysticetiRecord {
+  readonly adopted: Snapshot | null;
+  readonly blocks: readonly Block[];
+  readonly own: Block;
+}
+
+export interface Disk {
+  graph: Graph;
+  machine: StateMachine;
+  last: Block | null;
+}
+
+export interface Replica {
+  readonly ledger: Ledger;
+  graph: Graph;
+  /** This node's last block, and those with transactions whose rounds are not forgotten yet. */
+  last: Block | null;
+  readonly own: Block[];
+  readonly unsent: Operation[];
+  /** Blocks by the first parent that they lack, and blocks that were requested or were missing at the last check. */
+  readonly waiting: Map<Ref, Set<Block>>;
+  readonly asked: Set<Ref>;
+  /** Nodes whose connections are closed: no one waits for them as leaders. */
+  readonly closed: Set<NodeId>;
+  /** Whether `roundDelay` has passed since the last block. */
+  isRested: boolean;
+  /** The round whose leaders the timer waits for, and the last one for which it has fired. */
+  awaited: number;
+  givenUp: number;
+  /** `last` at the previous check for progress. */
+  before: Block | null;
+  adopted: Snapshot | null;
+  unsaved: Block[];
+  readonly counts: { blocks: number; leaders: number; skipped: number; checked: number };
+}
+
+export type Ctx = Context<Settings, Message, MysticetiRules>;
+
+/** A block of the round after the top one. Its id is like a digest, and ends with the bit `last`. */
+export function newBlock(
+  graph: Graph,
+  parents: Ref[],
+  operations: Operation[],
+  context: Ctx,
+  last = 0,
+): Block {
+  const { self: author, nodes, random } = context;
+  const round = graph.top + 1;
+  const id = ((round * nodes + author) * 2 ** 20 + random.integer(2 ** 20)) * 2 + last;
+  return graph.blockOn({ author, round, id }, parents, operations);
+}
+
+export const emptyDisk = ({ leaders, depth }: Settings, nodes: number, rules: MysticetiRules): Disk => ({
+  graph: new Graph({ nodes, leaders, depth, rules }),
+  machine: new StateMachine(),
+  last: null,
+});
+
+/** The disk orders and executes its blocks as the node does, so that it can forget old rounds, too. */
+export function store(disk: Disk, { adopted, blocks, own }: MysticetiRecord): void {
+  if (adopted !== null) [disk.graph, disk.machine] = [adopted.graph.copy(), adopted.machine.copy()];
+  const { graph, machine } = disk;
+  for (const block of [...blocks, own]) {
+    if (!graph.lacks(block.ref) || !graph.add(block)) continue;
+    for (const commit of graph.commit())
+      for (const { operations } of commit.blocks)
+        for (const operation of operations) execute(machine, operation);
+  }
+  disk.last = own;
+}
+
+/** A digest with its author and round. */
+const REF = DIGEST + 16;
+
+const blockBytes = ({ parents, operations }: Block): number =>
+  operations.reduce((sum, { bytes }) => sum + bytes, SIGNED + REF * parents.length);
+const sumOf = (blocks: readonly Block[]): number => blocks.reduce((sum, one) => sum + blockBytes(one), 0);
+
+export function messageBytes(message: Message): number {
+  switch (message.kind) {
+    case "block":
+      return blockBytes(message.block);
+    case "blocks":
+      return sumOf(message.blocks);
+    case "state":
+      return SIGNED + sumOf(message.snapshot.graph.after(0));
+    case "ask":
+      return SIGNED + REF * message.missing.length;
+    default:
+      return SIGNED;
+  }
+}
+
+export const recordBytes = ({ adopted, blocks, own }: MysticetiRecord): number =>
+  blockBytes(own) + sumOf(blocks) + sumOf(adopted?.graph.after(0) ?? []);

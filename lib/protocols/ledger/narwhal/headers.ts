@@ -1,0 +1,174 @@
+/** Narwhal's rounds: each node proposes a header, collects votes for it, and spreads the certificate. */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import type { Certificate, Vote } from "../../parts/certificates.ts";
+import { byzantineQuorum, DIGEST, sign } from "../ledger.ts";
+import { type Bits, countBits, type Header, hasBit, noBits } from "./dag.ts";
+import { deceive, someNodes } from "./lies.ts";
+import { decide, isSettled, lacks, note, save, want } from "./order.ts";
+import { type Ctx, headerOn, leaderOf, markOf, type Replica } from "./state.ts";
+
+/** Spends the time of checking what another node has signed. */
+function check(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
+  if (from === context.self) return;
+  sign(context, 0, 1);
+  context.compute?.(votes * context.settings.certificateTime);
+  node.counts.checked += 1 + votes;
+}
+
+// ---- proposing
+
+/** Bullshark waits for the leader's certificate, and a round later until its fate is known. */
+function mayAdvance(node: Replica, context: Ctx): boolean {
+  const { round, dag } = node;
+  if (context.settings.rule === "tusk" || round === 0) return true;
+  if (round % 2 === 0) return dag.header(round, leaderOf(round, node)) !== undefined;
+  const leader = node.sawLeader ? dag.header(round - 1, leaderOf(round - 1, node)) : undefined;
+  return leader === undefined || isSettled(node, leader, context);
+}
+
+/** Certificates that the next header refers to; null while they are too few. Tusk takes the first quorum and no more. */
+function parents({ dag, round }: Replica, { nodes, settings }: Ctx): Bits | null {
+  if (round === 0) return noBits(nodes);
+  const level = dag.get(round);
+  if (level === undefined || level.first === null) return null;
+  return settings.rule === "tusk" ? level.first : level.here.slice();
+}
+
+/** Proposes a header where it is time to. */
+export function propose(node: Replica, context: Ctx): void {
+  const { headerSize, headerDelay } = context.settings;
+  const isFull = DIGEST * node.ready.length >= headerSize;
+  if (!node.isLate && !isFull) return;
+  const links = parents(node, context);
+  if (links === null || !(node.isLate || mayAdvance(node, context))) return;
+  node.isLate = false;
+  context.setTimer("header", headerDelay);
+  if (context.lies) {
+    deceive(node, links, context);
+    return;
+  }
+  const header = headerOn(node, links, node.ready, context);
+  node.ready = [];
+  const { round } = node;
+  node.sawLeader = round > 0 && round % 2 === 0 && hasBit(links, leaderOf(round, node));
+  node.round = header.round;
+  node.counts.rounds++;
+  node.own.set(header.round, header);
+  for (let i = 0; i < header.batches.length; i++) context.began?.("orderTime", markOf(header, i));
+  context.began?.("certificateTime", header.id);
+  node.dag.at(header.round).voted[context.self] = header;
+  note(node, "votes", header);
+  sign(context, 1);
+  save(node, context);
+  context.broadcast({ kind: "header", header });
+  context.send(context.self, { kind: "vote", vote: node.votes.sign(header, context) });
+}
+
+// ---- voting
+
+/** Asks for the certificates that a header refers to and that are not here. */
+export function askParents(node: Replica, { round, links }: Header, from: NodeId, context: Ctx): void {
+  const { here, asked } = node.dag.at(round - 1);
+  const missing = links.map((word, i) => word & ~here[i] & ~asked[i]);
+  if (from === context.self || countBits(missing) === 0) return;
+  for (let i = 0; i < missing.length; i++) asked[i] |= missing[i];
+  context.send(from, { kind: "ask", round: round - 1, links: missing, top: node.dag.top });
+}
+
+/** Votes for a header, once all that it refers to is here. */
+export function consider(node: Replica, header: Header, from: NodeId, context: Ctx): void {
+  const { dag } = node;
+  const { round, author, batches } = header;
+  if (round <= dag.floor || (round > 1 && header.parents < byzantineQuorum(context.nodes))) return;
+  const level = dag.at(round);
+  if (!context.lies) {
+    const isLinked = dag.hasParents(header);
+    const missing = batches.filter((batch) => lacks(node, batch));
+    if (!isLinked) askParents(node, header, from, context);
+    for (const batch of missing) want(node, batch, from, context);
+    if (!isLinked || missing.length > 0) {
+      if (!level.headers.includes(header)) level.headers.push(header);
+      return;
+    }
+    if (!context.rules.mayVote(level.voted[author], header)) return;
+  }
+  level.voted[author] = header;
+  note(node, "votes", header);
+  sign(context, 1);
+  save(node, context);
+  context.send(author, { kind: "vote", vote: node.votes.sign(header, context) });
+}
+
+export function onHeader(node: Replica, header: Header, from: NodeId, context: Ctx): void {
+  if (from !== header.author) return;
+  check(node, from, context);
+  consider(node, header, from, context);
+}
+
+/** Looks again at headers of a round that lacked something. */
+export function reconsider(node: Replica, round: number, context: Ctx): void {
+  const level = node.dag.get(round);
+  if (level === undefined || level.headers.length === 0) return;
+  const { headers } = level;
+  level.headers = [];
+  for (const header of headers) consider(node, header, header.author, context);
+}
+
+export function onVote(node: Replica, vote: Vote<Header>, from: NodeId, context: Ctx): void {
+  const { of } = vote;
+  if (of.author !== context.self || of.round <= node.dag.floor || node.votes.has(of)) return;
+  check(node, from, context);
+  const certificate = node.votes.add(vote);
+  if (certificate === null) return;
+  context.ended?.("certificateTime", of.id);
+  // A liar shows its certificate to some nodes only.
+  if (context.lies)
+    for (const to of someNodes(context)) context.send(to, { kind: "certificate", certificate });
+  else context.broadcast({ kind: "certificate", certificate });
+  context.send(context.self, { kind: "certificate", certificate });
+}
+
+// ---- certificates
+
+/** Takes in a certificate, or keeps it until its ancestors are here. */
+function accept(node: Replica, certificate: Certificate<Header>, from: NodeId, context: Ctx): void {
+  const { dag } = node;
+  const { round, author } = certificate.of;
+  if (round <= dag.floor || dag.header(round, author) !== undefined) return;
+  if (!dag.hasParents(certificate.of)) {
+    const { waiting } = dag.at(round);
+    if (!waiting.includes(certificate)) waiting.push(certificate);
+    askParents(node, certificate.of, from, context);
+    return;
+  }
+  const level = dag.add(certificate, byzantineQuorum(context.nodes));
+  note(node, "certificates", certificate);
+  if (level.first !== null && round > node.round) {
+    node.round = round;
+    node.sawLeader = false;
+  }
+  decide(node, round, context);
+  const next = dag.get(round + 1);
+  if (next === undefined) return;
+  const { waiting } = next;
+  if (waiting.length > 0) {
+    next.waiting = [];
+    for (const one of waiting) accept(node, one, one.of.author, context);
+  }
+  reconsider(node, round + 1, context);
+}
+
+/** A certificate comes from another node. It is written down with the next vote or header: what refers to it must not outlive it. */
+export function onCertificate(
+  node: Replica,
+  certificate: Certificate<Header>,
+  from: NodeId,
+  context: Ctx,
+): void {
+  const { round, author } = certificate.of;
+  if (round <= node.dag.floor || node.dag.header(round, author) !== undefined) return;
+  check(node, from, context, certificate.votes.length);
+  if (!node.votes.holds(certificate)) return;
+  accept(node, certificate, from, context);
+  propose(node, context);
+}

@@ -1,0 +1,18 @@
+/** Narwhal under faults and with lying nodes: the correct protocol never goes wrong, each of its known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { narwhalMutants } from "./narwhal.mutants.ts";
+
+const narwhal = protocolNamed("narwhal");
+
+test("narwhal: 200,000 walks and 2,000 fault schedules without a violation, served again after each", () => {
+  assertSafe(narwhal, { walks: 100_000, schedules: 900, nodes: 4, settings: { headerSize: 0 } });
+  assertSafe(narwhal, { walks: 80_000, schedules: 900, nodes: 4, settings: { headerSize: 0, rule: "tusk" } });
+  assertSafe(narwhal, { walks: 10_000, schedules: 100, nodes: 4 });
+  assertSafe(narwhal, { walks: 10_000, schedules: 100, nodes: 7, settings: { headerSize: 0 } });
+});
+
+test("narwhal: every known bug is caught", () => {
+  for (const mutant of narwhalMutants) assertCaught(mutant, { walks: 200_000, schedules: 2000 });
+});

@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaign } from "../../../campaign/campaign.ts";
+import { cases } from "../../../cases.fixture.ts";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { narwhal as build } from "../../builders.ts";
+import { narwhal } from "./narwhal.ts";
+
+const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_, node) => `node ${node}`);
+/** Headers follow one another as fast as certificates allow, and signatures take no time. */
+const FAST = {
+  ...{ headerSize: 0, batchDelay: 0, noDelay: true },
+  ...{ signTime: 0, verifyTime: 0, certificateTime: 0 },
+};
+
+test("bullshark orders a batch after the delays that its rounds need", () => {
+  const lan = networks.lan({ nodes: 4, rtt: ms(100) });
+  const load = workload.poisson(100, { clients: everywhere(4) });
+  const { own } = simulateRun(erased(narwhal), build({ network: lan, ...FAST, headerDelay: 5 }), load, {
+    ...{ seed: 1, warmUp: 200, operations: 8000 },
+  });
+  // A round takes three delays of 50 ms. In a leader's round its own header waits for two rounds, the others for four. In the round
+  // before, the three that the leader refers to wait for three rounds, the fourth for five.
+  const time = ms(150) * (0.5 * (0.25 * 2 + 0.75 * 4) + 0.5 * (0.75 * 3 + 0.25 * 5));
+  assert.ok(Math.abs(own["orderTime"] / time - 1) < 0.01, `${own["orderTime"]} s, expected ${time} s`);
+  assert.ok(Math.abs(own["certificateTime"] / ms(100) - 1) < 1e-6, `${own["certificateTime"]} s`);
+  assert.equal(own["skippedLeaderShare"], 0);
+});
+
+test("a header costs a message to each other node, a vote of each, and a certificate to each", () => {
+  const lan = networks.lan({ nodes: 7, rtt: ms(1) });
+  const load = workload.poisson(100, { clients: everywhere(7) });
+  const { messages } = simulateRun(erased(narwhal), build({ network: lan }), load, {
+    ...{ seed: 1, warmUp: 100, operations: 2000 },
+  });
+  const { header, vote, certificate, batch, stored, ...others } = messages.sentByKind;
+  assert.ok(
+    header > 1000 && header - vote < 50 && header - certificate < 50,
+    `${header} ${vote} ${certificate}`,
+  );
+  assert.ok(batch - stored < 50);
+  assert.deepEqual([...new Set(Object.values(others))], [0]);
+});
+
+test("bullshark skips the turns of a dead node, and waits for it as long as headerDelay says", () => {
+  const lan = networks.lan({ nodes: 4, rtt: ms(1) });
+  const faults = [fault.crash({ node: 1, at: 0 })];
+  const load = workload.poisson(200, { clients: ["node 0", "node 2", "node 3"], timeout: 60 });
+  const system = build({ network: lan, faults, ...FAST, headerDelay: 1 });
+  const run = simulateRun(erased(narwhal), system, load, {
+    ...{ seed: 1, warmUp: 200, operations: 4000, history: "keep" },
+  });
+  assert.ok(Math.abs(run.own["skippedLeaderShare"] - 1 / 4) < 0.02, `${run.own["skippedLeaderShare"]}`);
+  // Nearly all transactions come while all wait, and are ordered when that second is over.
+  const served = run.history.filter(({ outcome }) => outcome === "ok");
+  const mean = served.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / served.length;
+  assert.ok(Math.abs(mean / 0.5 - 1) < 0.05, `${mean} s`);
+});
+
+test("tusk's leaders take turns, so a dead node leads exactly one turn in four", () => {
+  const faults = [fault.crash({ node: 1, at: 0 })];
+  const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), faults, rule: "tusk" });
+  const load = workload.deterministic(1, { clients: ["node 0"], timeout: 60 });
+  for (const seed of [1, 2, 3]) {
+    const { own } = simulateRun(erased(narwhal), system, load, { seed, operations: 40 });
+    assert.ok(Math.abs(own["skippedLeaderShare"] - 1 / 4) < 0.01, `${own["skippedLeaderShare"]}`);
+  }
+});
+
+test("a node that was away for longer than rounds are kept gets a copy of the state, and serves", () => {
+  const lan = networks.lan({ nodes: 4, rtt: ms(1) });
+  const faults = [fault.crash({ node: 3, at: 1, lasts: 5 })];
+  const system = build({ network: lan, faults, headerDelay: 0.02, batchDelay: 0.01 });
+  const load = workload.poisson(100, { clients: everywhere(4), timeout: 1 });
+  const { history, messages } = simulateRun(erased(narwhal), system, load, {
+    ...{ seed: 1, warmUp: 0, operations: 1000, history: "keep" },
+  });
+  assert.ok(messages.sentByKind["state"] > 0);
+  const served = history.filter(({ client, invoked }) => client === 3 && invoked > 6.5 && invoked < 9);
+  assert.ok(served.length > 50 && served.every(({ outcome }) => outcome === "ok"));
+});
+
+test("f liars of 3f + 1 never make nodes order different headers, f + 1 do", () => {
+  for (const rule of ["tusk", "bullshark"]) {
+    const { walks, schedules } = campaign(erased(narwhal), {
+      ...{ walks: cases(300), schedules: cases(20), nodes: 4, settings: { rule, headerSize: 0 } },
+    });
+    assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
+    assert.ok(walks.sometimes["ordered"] > walks.tried / 10, `${walks.sometimes["ordered"]} order`);
+    const tooMany = erased({ ...narwhal, liars: () => 2 });
+    const found = campaign(tooMany, {
+      ...{ walks: 0, schedules: 100, nodes: 4, settings: { rule }, stopAtFirst: true },
+    });
+    assert.equal(found.schedules.violation?.name, "order");
+  }
+});

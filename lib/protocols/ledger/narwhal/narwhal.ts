@@ -1,0 +1,159 @@
+/**
+ * Narwhal with Tusk or Bullshark: all nodes spread transactions and certify them in rounds; the order is read off the graph.
+ *
+ * Source      Danezis, Kokoris-Kogias, Sonnino, Spiegelman, "Narwhal and Tusk", EuroSys 2022; Spiegelman, Giridharan, Sonnino,
+ *             Kokoris-Kogias, "Bullshark", CCS 2022, §5 (partially synchronous); pace of headers from facebookresearch/narwhal
+ * Promises    with f of 3f + 1 nodes lying no two correct nodes order different headers as the n-th; operations are linearizable
+ * Assumes     signatures cannot be forged; messages lost, repeated, reordered
+ * Leaves out  Tusk's common coin (leaders take turns, as in the original code); changes of the group; clients that compare the answers of f + 1
+ *             nodes; the size of a copied state and the proof that it is right
+ *
+ * Rounds go on while there is nothing to order, as in the original. A lying node sends two headers in a round or none, votes for
+ * everything, shows its certificates to some nodes only, and helps nobody.
+ */
+import { counted, observed } from "../../../simulation/own-measures.ts";
+import type { Operation, Protocol } from "../../../simulation/protocol.ts";
+import { amongLiars, byzantineQuorum, DIGEST } from "../ledger.ts";
+import type { Batch } from "./dag.ts";
+import { onCertificate, onHeader, onVote, propose } from "./headers.ts";
+import { execute, note, save } from "./order.ts";
+import { adopt, boot, emptyDisk, help, helpOut, onBatch, onOffer, resend, store } from "./recovery.ts";
+import {
+  type Ctx,
+  type Disk,
+  type Message,
+  messageBytes,
+  type NarwhalRecord,
+  type NarwhalRules,
+  narwhalRules,
+  parameters,
+  type Replica,
+  recordBytes,
+} from "./state.ts";
+
+/** Spreads what clients have asked here. */
+function spread(node: Replica, context: Ctx): void {
+  context.clearTimer("batch");
+  const { unsent: operations, unsentBytes: bytes } = node;
+  if (operations.length === 0) return;
+  const batch: Batch = { id: operations[0].id, by: context.self, operations, bytes };
+  node.unsent = [];
+  node.unsentBytes = 0;
+  node.spreading.set(batch, { by: new Set(), isOld: false });
+  node.batches.add(batch);
+  note(node, "batches", batch);
+  context.broadcast({ kind: "batch", batch });
+  // Its own copy counts once it is on the disk.
+  save(node, context);
+  context.send(context.self, { kind: "stored", batch });
+}
+
+function gather(node: Replica, operation: Operation, context: Ctx): void {
+  const isKnown = node.ledger.has(operation);
+  if (!node.ledger.ask(operation, context) || isKnown) return;
+  node.unsent.push(operation);
+  node.unsentBytes += DIGEST + operation.bytes;
+  if (node.unsentBytes >= context.settings.batchSize) spread(node, context);
+  else if (node.unsent.length === 1) context.setTimer("batch", context.settings.batchDelay);
+}
+
+const lastRound = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ leader }) => leader));
+
+/**
+ * Consensus among nodes of which some may lie, where all of them spread transactions.
+ * @example narwhal({ network: network.lan({ nodes: 4, rtt: ms(1) }), rule: "tusk" }).settings.headerDelay; // => 0.2
+ */
+export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, NarwhalRules> = {
+  name: "narwhal",
+  title: "Narwhal with Tusk or Bullshark: consensus among nodes that may lie, by a graph of certificates",
+  source: "Danezis et al., Narwhal and Tusk, EuroSys 2022; Spiegelman et al., Bullshark, CCS 2022",
+  promises: "with f of 3f + 1 nodes lying correct nodes order the same headers; operations are linearizable",
+  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+  leavesOut: "the common coin, changes of the group, clients that compare answers, size of a copied state",
+  parameters,
+  ...amongLiars,
+  walkLength: 1000,
+  rules: narwhalRules,
+  derive: (settings, { longestRtt }) => ({
+    ...settings,
+    resendDelay: settings.resendDelay || Math.max(2 * settings.headerDelay, 10 * longestRtt),
+  }),
+  durable: {
+    empty: (_, nodes) => emptyDisk(nodes),
+    store: (disk, record) => store(disk, record as NarwhalRecord),
+  },
+  boot,
+  request: gather,
+  timers: {
+    batch: spread,
+    header(node, context) {
+      node.isLate = true;
+      propose(node, context);
+    },
+    resend,
+  },
+  messages: {
+    header: (node, { header }, from, context) => onHeader(node, header, from, context),
+    vote: (node, { vote }, from, context) => onVote(node, vote, from, context),
+    certificate: (node, { certificate }, from, context) => onCertificate(node, certificate, from, context),
+    batch(node, { batch }, _from, context) {
+      onBatch(node, batch, context);
+      execute(node, context);
+      save(node, context);
+    },
+    offer: (node, { batch }, _from, context) => onOffer(node, batch, context),
+    stored(node, { batch }, from, context) {
+      const stored = node.spreading.get(batch);
+      if (stored === undefined) return;
+      stored.by.add(from);
+      if (stored.by.size < byzantineQuorum(context.nodes)) return;
+      node.spreading.delete(batch);
+      node.ready.push(batch);
+      propose(node, context);
+    },
+    certificates(node, { certificates }, from, context) {
+      for (const certificate of certificates) onCertificate(node, certificate, from, context);
+    },
+    ask: (node, message, from, context) => help(node, message, from, context),
+    askBatch: (node, message, from, context) => helpOut(node, message, from, context),
+    state: (node, message, _from, context) => adopt(node, message, context),
+  },
+  stay: ({ batchDelay, headerDelay }) => batchDelay + 5 * headerDelay,
+  bytes: messageBytes,
+  nagle: ({ noDelay }) => (noDelay ? [] : ["header", "vote", "certificate"]),
+  recordBytes: (record) => recordBytes(record as NarwhalRecord),
+  always: {},
+  sometimes: {
+    ordered: (nodes) => nodes.some(({ counts }) => counts.headers > 4),
+    leaderSkipped: (nodes) => nodes.some(({ counts }) => counts.skipped > 0),
+  },
+  moments: {
+    ordersOn: (atFault) => {
+      const before = lastRound(atFault);
+      return (nodes) => lastRound(nodes) > before + 2;
+    },
+  },
+  describe: ({ round, leader, ordered }) =>
+    `in round ${round}, last leader of round ${leader}, ${ordered} headers ordered`,
+  counts: ({ counts }) => ({ ...counts }),
+  measures: {
+    orderTime: observed({
+      title: "time to order a batch",
+      meaning: "from the first header that names it until the first node has committed it",
+    }),
+    certificateTime: observed({
+      title: "time to certify a header",
+      meaning: "from a header until its author has a quorum of votes",
+    }),
+    skippedLeaderShare: {
+      ...{ dimension: "one", title: "skipped leaders" },
+      meaning: "share of the leaders that committed nothing",
+      of: counted.part("skipped", "leaders"),
+    },
+    signaturesPerHeader: {
+      ...{ dimension: "one", title: "signatures checked for a header" },
+      meaning: "signatures that a node checks for each header that it orders",
+      of: counted.per("checked", "headers"),
+    },
+  },
+};

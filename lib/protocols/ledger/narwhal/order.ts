@@ -1,0 +1,153 @@
+/** The order of Narwhal's headers, which each node reads off the graph: leaders that have support, and what they refer to. */
+import { byzantineQuorum } from "../ledger.ts";
+import type { Batch, Header } from "./dag.ts";
+import {
+  type Adopted,
+  type Commit,
+  type Ctx,
+  leaderOf,
+  markOf,
+  type NarwhalRecord,
+  type Replica,
+} from "./state.ts";
+
+/** Writes down what a crash must not undo; what is sent afterwards waits for it. */
+export function save(node: Replica, context: Ctx): void {
+  if (node.unsaved === null) return;
+  context.persist(node.unsaved);
+  node.unsaved = null;
+}
+
+const NOTHING: NarwhalRecord = { votes: [], batches: [], certificates: [], commits: [], adopted: null };
+
+type Lists = Pick<NarwhalRecord, "votes" | "batches" | "certificates" | "commits">;
+
+/** Puts something into the next record. */
+export function note<Kind extends keyof Lists>(node: Replica, kind: Kind, entry: Lists[Kind][number]): void {
+  node.unsaved ??= { ...NOTHING };
+  // Most records hold one thing, and there are as many as messages.
+  const list = node.unsaved[kind] as Lists[Kind][number][];
+  if (list === NOTHING[kind]) (node.unsaved as Record<Kind, unknown>)[kind] = [entry];
+  else list.push(entry);
+}
+
+/** The same for a state that was taken over. */
+export function noteState(node: Replica, adopted: Adopted): void {
+  node.unsaved = { ...(node.unsaved ?? NOTHING), adopted };
+}
+
+/** Whether a batch was executed already: it may be named twice, and its transactions are not kept for ever. */
+const isDone = ({ ledger }: Replica, { operations }: Batch): boolean =>
+  operations.every(({ id }) => ledger.machine.applied.mayHave(id));
+
+/** Whether the transactions of a batch are needed and not here. */
+export const lacks = (node: Replica, batch: Batch): boolean =>
+  !node.batches.has(batch) && !isDone(node, batch);
+
+/** Puts batches into the next header, but for those that were executed after all. */
+export function proposeAgain(node: Replica, batches: readonly Batch[], context: Ctx): void {
+  if (!context.settings.proposesAgain) return;
+  for (const batch of batches) if (!isDone(node, batch)) node.ready.push(batch);
+}
+
+/** Asks for the transactions of a batch that others have stored. */
+export function want(node: Replica, batch: Batch, from: number, context: Ctx): void {
+  if (node.wanted.has(batch) || from === context.self) return;
+  node.wanted.add(batch);
+  context.send(from, { kind: "askBatch", batch, done: node.done.round });
+}
+
+/** A commit has been executed. Its batches are kept for others that may lack them, as long as the rounds are. */
+export function keepFor(stored: Pick<Replica, "batches" | "executed">, last: Commit): void {
+  const { batches, executed } = stored;
+  executed.push(last);
+  while (executed[0].leader.round <= last.floor)
+    for (const header of (executed.shift() as Commit).headers)
+      for (const batch of header.batches) batches.delete(batch);
+}
+
+/** Leaders since the last committed one that come before this one, the oldest first, and this one. */
+function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
+  const leaders = [last];
+  for (let round = last.round - 2; round > Math.max(node.leader, node.dag.floor); round -= 2) {
+    const earlier = node.dag.header(round, leaderOf(round, node));
+    if (earlier !== undefined && context.rules.comesFirst(node.dag.isLinked(leaders[0], earlier)))
+      leaders.unshift(earlier);
+  }
+  return leaders;
+}
+
+/** Batches of headers that nobody will refer to any more go into the next one. */
+function reclaim(node: Replica, headers: readonly Header[], context: Ctx): void {
+  let settled = node.dag.floor;
+  for (const { author, round } of headers)
+    if (author === context.self) {
+      node.own.delete(round);
+      settled = Math.max(settled, round);
+    }
+  for (const [round, { batches }] of node.own)
+    if (round <= settled) {
+      node.own.delete(round);
+      proposeAgain(node, batches, context);
+    }
+}
+
+function commit(node: Replica, leader: Header, context: Ctx): void {
+  const { counts, dag } = node;
+  const floor = leader.round - context.settings.depth;
+  const headers = dag.order(leader, floor);
+  node.queue.push({ leader, headers, first: node.ordered, floor });
+  for (const header of headers) {
+    context.claim("order", node.ordered++, header.id);
+    for (let i = 0; i < header.batches.length; i++) context.ended?.("orderTime", markOf(header, i));
+  }
+  counts.headers += headers.length;
+  counts.leaders += (leader.round - node.leader) / 2;
+  counts.skipped += (leader.round - node.leader) / 2 - 1;
+  node.leader = leader.round;
+  dag.cut(floor);
+  node.votes.forget(({ round }) => round <= dag.floor);
+  reclaim(node, headers, context);
+}
+
+/** A certificate of this round has come: it may let a leader commit. */
+export function decide(node: Replica, round: number, context: Ctx): void {
+  const at = round - (context.settings.rule === "tusk" ? 3 : 1);
+  if (at < 2 || at % 2 !== 0 || at <= node.leader) return;
+  const leader = node.dag.header(at, leaderOf(at, node));
+  if (leader === undefined || !context.rules.commits(node.dag.support(leader), context.nodes)) return;
+  for (const next of withEarlier(node, leader, context)) commit(node, next, context);
+  execute(node, context);
+}
+
+/** Whether all transactions of a commit are here; asks for those that are not. */
+function isWhole(node: Replica, { headers }: Commit, context: Ctx): boolean {
+  let isWhole = true;
+  for (const { author, batches } of headers)
+    for (const batch of batches)
+      if (lacks(node, batch)) {
+        isWhole = false;
+        want(node, batch, author, context);
+      }
+  return isWhole;
+}
+
+/** Executes what is ordered, as far as the transactions are known. */
+export function execute(node: Replica, context: Ctx): void {
+  for (let next = node.queue[0]; next !== undefined && isWhole(node, next, context); next = node.queue[0]) {
+    node.queue.shift();
+    for (const { batches } of next.headers)
+      for (const { operations } of batches) node.ledger.execute(operations, context);
+    node.done = { round: next.leader.round, ordered: next.first + next.headers.length };
+    note(node, "commits", next);
+    keepFor(node, next);
+  }
+}
+
+/** Whether the leader of a round has what Bullshark waits for: 2f + 1 votes, or too many against it. */
+export function isSettled(node: Replica, leader: Header, context: Ctx): boolean {
+  const quorum = byzantineQuorum(context.nodes);
+  const support = node.dag.support(leader);
+  const against = (node.dag.get(leader.round + 1)?.count ?? 0) - support;
+  return support >= quorum || against > context.nodes - quorum;
+}

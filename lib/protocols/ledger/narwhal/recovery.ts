@@ -1,0 +1,186 @@
+/** How a node of Narwhal gets what it has missed: single certificates, whole rounds, or a copy of the state. */
+import { StateMachine } from "../../../semantics/state-machine.ts";
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { Certificates } from "../../parts/certificates.ts";
+import { byzantineQuorum, execute, Ledger } from "../ledger.ts";
+import { addBit, type Batch, Dag, type Header, hasBit } from "./dag.ts";
+import { askParents, onCertificate, reconsider } from "./headers.ts";
+import { keepFor, note, noteState, proposeAgain, save } from "./order.ts";
+import {
+  type Adopted,
+  type Ctx,
+  type Disk,
+  leaderOrder,
+  type Message,
+  type NarwhalRecord,
+  type Replica,
+} from "./state.ts";
+
+type Asked = Extract<Message, { kind: "ask" }>;
+
+/** Sends a copy of the state, unless the next commit waits for its batches: then others can help better. */
+function sendState({ dag, queue, done, ledger }: Replica, to: NodeId, context: Ctx): void {
+  if (queue.length > 0) return;
+  context.send(to, { kind: "state", done, machine: ledger.machine.copy(), dag: dag.copy() });
+}
+
+/** Another node lacks the transactions of a batch. */
+export function helpOut(
+  node: Replica,
+  { batch, done }: Extract<Message, { kind: "askBatch" }>,
+  to: NodeId,
+  context: Ctx,
+): void {
+  if (context.lies) return;
+  if (node.batches.has(batch)) context.send(to, { kind: "batch", batch });
+  else if (node.done.round > done) sendState(node, to, context);
+}
+
+/** Another node lacks certificates. What nobody keeps any more is replaced by a copy of the state. */
+export function help(node: Replica, { round, links, top }: Asked, to: NodeId, context: Ctx): void {
+  const { dag } = node;
+  if (context.lies) return;
+  if (round <= dag.floor || top < dag.floor) {
+    sendState(node, to, context);
+    return;
+  }
+  const certificates = dag.after(top).filter(({ of }) => of.round < round);
+  for (const one of dag.get(round)?.certificates ?? [])
+    if (one !== undefined && hasBit(links, one.of.author)) certificates.push(one);
+  if (certificates.length > 0) context.send(to, { kind: "certificates", certificates });
+}
+
+/** Takes over the state of a node that is ahead. */
+export function adopt(node: Replica, adopted: Adopted, context: Ctx): void {
+  const { done, machine, dag } = adopted;
+  if (done.round <= node.done.round) return;
+  const known = node.dag.after(dag.floor);
+  node.dag.adopt(dag);
+  node.ledger.adopt(machine, context);
+  node.queue.length = 0;
+  node.done = done;
+  node.leader = done.round;
+  node.ordered = done.ordered;
+  node.round = Math.max(node.round, dag.top);
+  noteState(node, adopted);
+  for (const [round, { batches }] of node.own)
+    if (round <= dag.floor) {
+      node.own.delete(round);
+      proposeAgain(node, batches, context);
+    }
+  save(node, context);
+  node.wanted.clear();
+  for (const one of [...known, ...node.dag.waiting()]) onCertificate(node, one, context.self, context);
+}
+
+/** Asks a node, chosen at random, for what is still missing. */
+function askAgain(node: Replica, context: Ctx): void {
+  const { random, nodes, self } = context;
+  const other = (): NodeId => (self + 1 + random.integer(nodes - 1)) % nodes;
+  for (const batch of node.wanted) context.send(other(), { kind: "askBatch", batch, done: node.done.round });
+  for (const lacking of node.dag.lacking()) askParents(node, lacking, other(), context);
+}
+
+/** Offers the batches that a quorum has not confirmed, and resends the latest certificates if no round has begun. */
+export function resend(node: Replica, context: Ctx): void {
+  context.setTimer("resend", context.settings.resendDelay, "adaptive");
+  askAgain(node, context);
+  for (const [batch, stored] of node.spreading) {
+    if (stored.isOld)
+      for (let to = 0; to < context.nodes; to++)
+        if (!stored.by.has(to)) context.send(to, { kind: "offer", batch });
+    stored.isOld = true;
+  }
+  const { round, dag, before } = node;
+  node.before = round;
+  if (round !== before) return;
+  const own = dag.get(round)?.voted[context.self];
+  if (own !== undefined && dag.header(round, context.self) === undefined) {
+    context.broadcast({ kind: "header", header: own });
+    context.send(context.self, { kind: "vote", vote: node.votes.sign(own, context) });
+  }
+  const certificates = dag.after(dag.top - 1);
+  if (certificates.length > 0) context.broadcast({ kind: "certificates", certificates });
+}
+
+/** Confirms a batch again if it is stored here, and otherwise fetches it. */
+export function onOffer(node: Replica, batch: Batch, context: Ctx): void {
+  context.barrier();
+  if (node.batches.has(batch)) context.send(batch.by, { kind: "stored", batch });
+  else context.send(batch.by, { kind: "askBatch", batch, done: node.done.round });
+}
+
+export function onBatch(node: Replica, batch: Batch, context: Ctx): void {
+  node.batches.add(batch);
+  note(node, "batches", batch);
+  save(node, context);
+  context.send(batch.by, { kind: "stored", batch });
+  if (!node.wanted.delete(batch)) return;
+  for (const round of node.dag.rounds()) reconsider(node, round, context);
+}
+
+// ---- disk
+
+export const emptyDisk = (nodes: number): Disk => ({
+  done: { round: 0, ordered: 0 },
+  ...{ machine: new StateMachine(), dag: new Dag(nodes), batches: new Set(), executed: [] },
+});
+
+export function store(disk: Disk, record: NarwhalRecord): void {
+  const { votes, batches, certificates, commits, adopted } = record;
+  const quorum = byzantineQuorum(disk.dag.nodes);
+  if (adopted !== null) {
+    disk.dag.adopt(adopted.dag);
+    disk.machine = adopted.machine.copy();
+    disk.done = adopted.done;
+  }
+  const { dag } = disk;
+  for (const batch of batches) disk.batches.add(batch);
+  for (const header of votes)
+    if (header.round > dag.floor) dag.at(header.round).voted[header.author] = header;
+  for (const one of certificates) if (one.of.round > dag.floor) dag.add(one, quorum);
+  for (const commit of commits) {
+    const { leader, headers, first, floor } = commit;
+    for (const { round, author, batches } of headers) {
+      addBit(dag.at(round).ordered, author);
+      for (const { operations } of batches)
+        for (const operation of operations) execute(disk.machine, operation);
+    }
+    disk.done = { round: leader.round, ordered: first + headers.length };
+    dag.cut(floor);
+    keepFor(disk, commit);
+  }
+}
+
+/** Headers of a node that its disk knows and that are not ordered. */
+function ownOf(dag: Dag, self: NodeId): Map<number, Header> {
+  const own = new Map<number, Header>();
+  for (const round of dag.rounds()) {
+    const header = dag.get(round)?.voted[self];
+    if (header !== undefined && !hasBit(dag.at(round).ordered, self)) own.set(round, header);
+  }
+  return own;
+}
+
+export function boot(context: Ctx, disk: Disk | null): Replica {
+  const { self, nodes, rules, settings } = context;
+  const ledger = new Ledger();
+  if (disk !== null) ledger.machine = disk.machine.copy();
+  const dag = disk?.dag.copy() ?? new Dag(nodes);
+  const own = ownOf(dag, self);
+  const done = disk?.done ?? { round: 0, ordered: 0 };
+  context.setTimer("header", settings.headerDelay);
+  context.setTimer("resend", settings.resendDelay, "adaptive");
+  return {
+    ledger,
+    ...{ dag, own, done, leader: done.round, ordered: done.ordered, queue: [] },
+    votes: new Certificates<Header>(byzantineQuorum(nodes), rules.voterOf),
+    leaders: leaderOrder(context),
+    round: Math.max(dag.top, ...own.keys()),
+    ...{ isLate: false, sawLeader: false, before: -1 },
+    ...{ ready: [], spreading: new Map(), batches: new Set(disk?.batches), wanted: new Set() },
+    executed: disk?.executed.slice() ?? [],
+    ...{ unsent: [], unsentBytes: 0, unsaved: null },
+    counts: { rounds: 0, headers: 0, leaders: 0, skipped: 0, checked: 0 },
+  };
+}

@@ -1,0 +1,264 @@
+/** What Narwhal's nodes hold, say and write, and the decisions that its safety rests on. */
+import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import type { StateMachine } from "../../../semantics/state-machine.ts";
+import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
+import { lotsOf } from "../../lots.ts";
+import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
+import { DIGEST, faultsBorne, type Ledger, SIGNED, signatureSettings } from "../ledger.ts";
+import { type Batch, type Bits, countBits, type Dag, type Header } from "./dag.ts";
+
+const MEASURED = "facebookresearch/narwhal@727530c, benchmark/data/paper-data, the runs of Tusk";
+
+export const parameters = {
+  rule: {
+    ...{ kind: "choice", choices: ["tusk", "bullshark"], default: "bullshark" },
+    meaning:
+      "when a leader commits: tusk after three more rounds; bullshark waits for the leader, and commits a round later",
+    source: "Danezis et al., EuroSys 2022, §5; Spiegelman et al., CCS 2022, §5",
+  },
+  batchSize: {
+    ...{ dimension: "size", above: 0, default: 500_000 },
+    meaning: "size at which a node spreads the transactions that it has gathered",
+    source: MEASURED,
+  },
+  batchDelay: {
+    ...{ dimension: "time", min: 0, default: 0.2 },
+    meaning: "longest time for which a node gathers transactions",
+    source: MEASURED,
+  },
+  headerSize: {
+    ...{ dimension: "size", min: 0, default: 1000 },
+    meaning: "bytes of digests, 32 for each batch, with which a node proposes a header before headerDelay",
+    source: MEASURED,
+  },
+  headerDelay: {
+    ...{ dimension: "time", above: 0, default: 0.2 },
+    meaning:
+      "longest time between two headers of a node, as far as certificates allow; so long bullshark waits for a leader",
+    source: `${MEASURED}; those of Bullshark had 5 s`,
+  },
+  proposesAgain: {
+    ...{ kind: "boolean", default: true },
+    meaning:
+      "whether batches go into another header if no later one refers to theirs; else their transactions are lost",
+    source: "facebookresearch/narwhal loses them, its successor in Sui does not",
+  },
+  depth: {
+    ...{ dimension: "one", integer: true, min: 4, default: 50 },
+    meaning: "rounds before a committed leader that are still ordered; older ones are forgotten",
+    source: "facebookresearch/narwhal, gc_depth",
+  },
+  resendDelay: {
+    ...{ dimension: "time", min: 0, default: 0 },
+    meaning:
+      "time without a new round after which a node sends its latest certificates again; 0 follows the longest round trip",
+    source: "own choice: 10 round trips, at least 2 headerDelay",
+  },
+  noDelay: {
+    ...{ kind: "boolean", default: false },
+    meaning:
+      "whether headers, votes and certificates leave at once (TCP_NODELAY); else small ones wait until the last one to the same node is acknowledged",
+    source: "facebookresearch/narwhal, network/src/reliable_sender.rs, sets no option",
+  },
+  ...signatureSettings,
+  certificateTime: {
+    ...{ dimension: "time", min: 0, default: 19.4e-6 },
+    meaning: "processor time for each signature of a certificate, which are checked together",
+    source: "ed25519-dalek 0.8, README: 620.7 us for 32 signatures",
+  },
+} as const satisfies ParameterTable;
+
+export type Settings = ValuesOf<typeof parameters>;
+
+/** Headers that a leader has committed, as the `first`-th and following. */
+export interface Commit {
+  readonly leader: Header;
+  readonly headers: readonly Header[];
+  readonly first: number;
+  /** Rounds up to this one are forgotten. */
+  readonly floor: number;
+}
+
+/** How far a node has executed: everything that leaders up to `round` have committed, `ordered` headers. */
+export interface Done {
+  readonly round: number;
+  readonly ordered: number;
+}
+
+export type Message =
+  | { readonly kind: "batch"; readonly batch: Batch }
+  /** The digest of a batch that the receiver has not confirmed. */
+  | { readonly kind: "offer"; readonly batch: Batch }
+  | { readonly kind: "stored"; readonly batch: Batch }
+  | { readonly kind: "header"; readonly header: Header }
+  | { readonly kind: "vote"; readonly vote: Vote<Header> }
+  | { readonly kind: "certificate"; readonly certificate: Certificate<Header> }
+  | { readonly kind: "certificates"; readonly certificates: readonly Certificate<Header>[] }
+  | {
+      readonly kind: "ask";
+      /** Certificates of a round, by author, and all between the last whole round here and that one. */
+      readonly round: number;
+      readonly links: Bits;
+      readonly top: number;
+    }
+  /** With the round up to which the sender has executed. */
+  | { readonly kind: "askBatch"; readonly batch: Batch; readonly done: number }
+  | {
+      readonly kind: "state";
+      readonly done: Done;
+      readonly machine: StateMachine;
+      readonly dag: Dag;
+    };
+
+/** What must outlive a crash: headers that a node has voted for, its own too, batches that it said to have, certificates. */
+export interface NarwhalRecord {
+  readonly votes: readonly Header[];
+  readonly batches: readonly Batch[];
+  readonly certificates: readonly Certificate<Header>[];
+  /** Commits that were executed since the last record. */
+  readonly commits: readonly Commit[];
+  readonly adopted: Adopted | null;
+}
+export interface Adopted {
+  readonly done: Done;
+  readonly machine: StateMachine;
+  readonly dag: Dag;
+}
+export interface Disk {
+  done: Done;
+  machine: StateMachine;
+  dag: Dag;
+  readonly batches: Set<Batch>;
+  readonly executed: Commit[];
+}
+
+export interface Replica {
+  readonly ledger: Ledger;
+  readonly dag: Dag;
+  readonly votes: Certificates<Header>;
+  /** All nodes, in the order in which they lead. */
+  readonly leaders: readonly NodeId[];
+  /** The round whose certificates the next header refers to: the last in which this node proposed, or a later one. */
+  round: number;
+  /** Whether the last header has been out for longer than a node may wait, and whether it referred to a leader. */
+  isLate: boolean;
+  sawLeader: boolean;
+  /** Headers of this node that are not ordered yet. */
+  readonly own: Map<number, Header>;
+  /** Batches that a quorum has stored and that no header names yet. */
+  ready: Batch[];
+  /** Batches of this node, with those that have stored them. */
+  readonly spreading: Map<Batch, { readonly by: Set<NodeId>; isOld: boolean }>;
+  /** Batches whose transactions are here, and those that were asked for. */
+  readonly batches: Set<Batch>;
+  readonly wanted: Set<Batch>;
+  /** Commits whose batches others may still ask for, the oldest first. */
+  readonly executed: Commit[];
+  unsent: Operation[];
+  unsentBytes: number;
+  /** Round of the last leader that was committed, headers ordered so far, and commits that wait for their batches. */
+  leader: number;
+  ordered: number;
+  readonly queue: Commit[];
+  done: Done;
+  /** The round at the last look for progress. */
+  before: number;
+  unsaved: NarwhalRecord | null;
+  readonly counts: {
+    rounds: number;
+    headers: number;
+    leaders: number;
+    skipped: number;
+    checked: number;
+  };
+}
+
+export interface NarwhalRules {
+  /** Whether a node may vote for a header, given the one it has voted for in that round of that author. */
+  mayVote(before: Header | undefined, header: Header): boolean;
+  /** Whether so many certificates that refer to a leader commit it. */
+  commits(support: number, nodes: number): boolean;
+  /** Whether an earlier leader comes first, given whether the later one refers to it. */
+  comesFirst(isLinked: boolean): boolean;
+  /** Whose vote it is: one of each counts. */
+  voterOf(vote: Vote<Header>): unknown;
+}
+
+export const narwhalRules: NarwhalRules = {
+  mayVote: (before, header) => before === undefined || before === header,
+  commits: (support, nodes) => support > faultsBorne(nodes),
+  comesFirst: (isLinked) => isLinked,
+  voterOf: ({ by }) => by,
+};
+
+export type Ctx = Context<Settings, Message, NarwhalRules>;
+
+/**
+ * Returns the nodes in the order in which they lead. Tusk's code has no common coin: it takes turns in the order of the public
+ * keys (`consensus/src/lib.rs`). That order is random, but the same at all nodes throughout a run.
+ */
+export function leaderOrder(context: Ctx): readonly NodeId[] {
+  const order = Array.from({ length: context.nodes }, (_, node) => node);
+  if (context.settings.rule !== "tusk") return order;
+  const random = lotsOf(context, 0);
+  const keys = order.map(() => random.uniform());
+  return order.sort((a, b) => keys[a] - keys[b]);
+}
+
+/** Returns the leader of an even round. */
+export const leaderOf = (round: number, { leaders }: Replica): NodeId =>
+  leaders[(round / 2) % leaders.length];
+
+/** What the time of a batch in a header is measured by. */
+export const markOf = ({ id }: Header, batch: number): number => 1024 * id + batch;
+
+/** A header of the next round. */
+export const headerOn = (
+  { round }: Replica,
+  links: Bits,
+  batches: readonly Batch[],
+  { self, nodes, random }: Ctx,
+): Header => ({
+  author: self,
+  ...{ round: round + 1, batches, links, parents: countBits(links) },
+  // Like a digest: no two headers share it.
+  id: ((round + 1) * nodes + self) * 2 ** 20 + random.integer(2 ** 20),
+});
+
+/**
+ * Bytes as the original writes them (`primary/src/messages.rs`): keys as text of 52, digests of 32, signatures of 64. They decide which
+ * messages fill a packet together.
+ */
+const [KEY, SIGNATURE, COUNT] = [52, 64, 8];
+const VOTE = KEY + SIGNATURE;
+const headerBytes = ({ batches, parents }: Header): number =>
+  VOTE + DIGEST + 3 * COUNT + 4 + (DIGEST + 4) * batches.length + DIGEST * parents;
+const certificateBytes = ({ of, votes }: Certificate<Header>): number =>
+  headerBytes(of) + COUNT + VOTE * votes.length;
+const sumOf = (certificates: readonly Certificate<Header>[]): number =>
+  certificates.reduce((sum, one) => sum + certificateBytes(one), SIGNED);
+
+export function messageBytes(message: Message): number {
+  switch (message.kind) {
+    case "batch":
+      return SIGNED + message.batch.bytes;
+    case "header":
+      return headerBytes(message.header);
+    case "certificate":
+      return certificateBytes(message.certificate);
+    case "vote":
+      return VOTE + KEY + DIGEST + COUNT + 4;
+    case "certificates":
+      return sumOf(message.certificates);
+    case "state":
+      return sumOf(message.dag.after(0));
+    default:
+      return SIGNED;
+  }
+}
+
+export const recordBytes = ({ votes, batches, certificates, adopted }: NarwhalRecord): number =>
+  votes.reduce((sum, header) => sum + headerBytes(header), 64) +
+  batches.reduce((sum, { bytes }) => sum + bytes, 0) +
+  sumOf(certificates) +
+  (adopted === null ? 0 : sumOf(adopted.dag.after(0)));

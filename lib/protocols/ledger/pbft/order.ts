@@ -1,0 +1,182 @@
+/** PBFT within a view: batches are proposed, voted for twice, executed, and forgotten after a checkpoint. */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { type Certificate, signed } from "../../parts/certificates.ts";
+import { sign } from "../ledger.ts";
+import {
+  type Batch,
+  type Ctx,
+  isPrimary,
+  type PbftRecord,
+  type PrePrepare,
+  type Proposal,
+  type Replica,
+  slotOf,
+} from "./state.ts";
+
+/** Writes down what a crash must not undo; what is sent afterwards waits for it. */
+export function save(node: Replica, context: Ctx): void {
+  const { view, isChanging, begun, stable, unsaved } = node;
+  const record: PbftRecord = { view, isChanging, begun, stable, ...unsaved };
+  context.persist(record);
+  node.unsaved = { accepted: [], prepared: [], executed: null };
+}
+
+export function watch(node: Replica, context: Ctx): void {
+  if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout, "adaptive");
+  else context.clearTimer("view");
+}
+
+/** Operations that clients wait for: the view must serve them. */
+export function take(node: Replica, operations: readonly Operation[], context: Ctx): void {
+  const wasIdle = node.ledger.waiting.size === 0;
+  for (const operation of operations) node.ledger.hear(operation);
+  if (wasIdle) watch(node, context);
+}
+
+/** Fetches the requests that another node waits for and that this node lacks. */
+export function fetchMissing(node: Replica, pending: readonly Operation[], from: NodeId, context: Ctx): void {
+  const missing = node.ledger.missing(pending);
+  if (missing.length > 0) context.send(from, { kind: "fetch", missing });
+}
+
+export function propose(node: Replica, context: Ctx): void {
+  const { inFlight, checkpointEvery, batchLimit } = context.settings;
+  const ends = Math.min(slotOf(node.last) + inFlight, slotOf(node.stable?.of) + 2 * checkpointEvery);
+  while (isPrimary(node) && !node.isChanging && node.next <= ends) {
+    const writes = node.ledger.next(batchLimit, node.underWay);
+    if (writes.length === 0) return;
+    const slot = node.next++;
+    const batches = Array.from({ length: context.lies ? 2 : 1 }, (): Batch => {
+      node.made++;
+      return { slot, id: node.made * context.nodes + context.self + 1, writes };
+    });
+    const prepared = batches.map((batch) => prePrepare(node.view, batch, context));
+    if (context.lies) {
+      deceive(node, prepared, context);
+      continue;
+    }
+    context.began?.("batchTime", batches[0].id);
+    accept(node, prepared[0], context);
+    sign(context, 1);
+    context.broadcast({ kind: "prePrepare", ...prepared[0] });
+  }
+}
+
+export function prePrepare(view: number, batch: Batch, context: Ctx): PrePrepare {
+  const proposal = { view, batch, commit: {} };
+  return { proposal, vote: signed(proposal, context) };
+}
+
+/** A lying primary sends some nodes one batch, some another, and some both or nothing. */
+function deceive(node: Replica, prepared: readonly PrePrepare[], context: Ctx): void {
+  for (const one of prepared) {
+    accept(node, one, context);
+    for (let to = 0; to < context.nodes; to++)
+      if (to !== context.self && context.random.integer(3) > 0)
+        context.send(to, { kind: "prePrepare", ...one });
+  }
+}
+
+/** Votes for a proposal of the view's primary. */
+export function accept(node: Replica, { proposal, vote }: PrePrepare, context: Ctx): void {
+  const { batch } = proposal;
+  node.accepted.set(batch.slot, proposal);
+  node.unsaved.accepted.push(proposal);
+  take(node, batch.writes, context);
+  if (batch.slot > slotOf(node.last)) for (const { id } of batch.writes) node.underWay.add(id);
+  node.prepares.add(vote);
+  save(node, context);
+  if (vote.by !== context.self) {
+    sign(context, 1, 1);
+    const own = node.prepares.sign(proposal, context);
+    node.prepares.add(own);
+    context.broadcast({ kind: "prepare", vote: own });
+  }
+  if (context.lies) confirm(node, proposal, context);
+  advance(node, proposal, context);
+}
+
+function confirm(node: Replica, proposal: Proposal, context: Ctx): void {
+  sign(context, 1);
+  const vote = node.commits.sign(proposal.commit, context);
+  context.broadcast({ kind: "commit", proposal, vote });
+  // Its own vote counts once it is on disk, as it does for the others.
+  context.send(context.self, { kind: "commit", proposal, vote });
+}
+
+/** A proposal that enough nodes have voted for is prepared, one that enough have confirmed is committed. */
+export function advance(node: Replica, proposal: Proposal, context: Ctx): void {
+  const { batch, view, commit } = proposal;
+  if (node.accepted.get(batch.slot) !== proposal) return;
+  const isNew = node.prepared.get(batch.slot)?.of !== proposal;
+  const certificate = isNew && view === node.view && !node.isChanging ? node.prepares.get(proposal) : null;
+  if (certificate !== null) {
+    node.prepared.set(batch.slot, certificate);
+    node.unsaved.prepared.push(certificate);
+    save(node, context);
+    confirm(node, proposal, context);
+  }
+  if (!node.commits.has(commit)) return;
+  context.claim("batch", batch.slot, batch.id);
+  if (batch.slot <= slotOf(node.last)) return;
+  node.committed.set(batch.slot, batch);
+  execute(node, context);
+}
+
+export function execute(node: Replica, context: Ctx): void {
+  const before = node.last;
+  for (let batch = node.committed.get(slotOf(node.last) + 1); batch; ) {
+    node.committed.delete(batch.slot);
+    node.ledger.execute(batch.writes, context);
+    for (const { id } of batch.writes) node.underWay.delete(id);
+    node.last = batch;
+    node.counts.batches++;
+    context.ended?.("batchTime", batch.id);
+    if (batch.slot % context.settings.checkpointEvery === 0) checkpoint(node, batch, context);
+    batch = node.committed.get(batch.slot + 1);
+  }
+  if (node.last === before) return;
+  node.hasAsked = false;
+  watch(node, context);
+  propose(node, context);
+}
+
+export function checkpoint(node: Replica, last: Batch, context: Ctx): void {
+  node.unsaved.executed = { last, machine: node.ledger.machine.copy() };
+  save(node, context);
+  sign(context, 1);
+  const vote = node.checkpoints.sign(last, context);
+  context.broadcast({ kind: "checkpoint", vote });
+  context.send(context.self, { kind: "checkpoint", vote });
+}
+
+/** A quorum has executed all up to a batch: what came before is forgotten. */
+export function settle(node: Replica, stable: Certificate<Batch> | null, from: NodeId, context: Ctx): void {
+  if (stable === null || stable.of.slot <= slotOf(node.stable?.of)) return;
+  node.stable = stable;
+  const { slot } = stable.of;
+  for (const [at, { commit }] of node.accepted)
+    if (at <= slot) {
+      node.accepted.delete(at);
+      node.commits.forget((of) => of === commit);
+    }
+  for (const at of node.prepared.keys()) if (at <= slot) node.prepared.delete(at);
+  node.prepares.forget(({ batch }) => batch.slot <= slot);
+  node.checkpoints.forget((batch) => batch.slot <= slot);
+  if (slotOf(node.last) < slot && from !== context.self)
+    context.send(from, { kind: "ask", done: slotOf(node.last), view: node.view, pending: [] });
+}
+
+/** Sends another node what it has missed. */
+export function help(node: Replica, to: NodeId, done: number, view: number, context: Ctx): void {
+  const { last, ledger, begun } = node;
+  const executed = last !== null && last.slot > done ? { last, machine: ledger.machine.copy() } : null;
+  const isLater = begun !== null && begun.view > view;
+  if (context.lies || (executed === null && !isLater)) return;
+  context.send(to, { kind: "state", executed, begun: isLater ? begun : null });
+}
+
+export function check(node: Replica, signatures: number, context: Ctx): void {
+  sign(context, 0, signatures);
+  node.counts.checked += signatures;
+}

@@ -1,0 +1,18 @@
+/** PBFT under faults and with lying nodes: the correct protocol never goes wrong, each of its known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { pbftMutants } from "./pbft.mutants.ts";
+
+const pbft = protocolNamed("pbft");
+
+test("pbft: 200,000 walks and 2,000 fault schedules without a violation, served again after each", () => {
+  const often = { checkpointEvery: 2, inFlight: 2 };
+  assertSafe(pbft, { walks: 120_000, schedules: 1200, nodes: 4 });
+  assertSafe(pbft, { walks: 70_000, schedules: 700, nodes: 4, settings: often });
+  assertSafe(pbft, { walks: 10_000, schedules: 100, nodes: 7 });
+});
+
+test("pbft: every known bug is caught", () => {
+  for (const mutant of pbftMutants) assertCaught(mutant, { walks: 200_000, schedules: 0 });
+});

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaign } from "../../../campaign/campaign.ts";
+import { cases } from "../../../cases.fixture.ts";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { pbft as build } from "../../builders.ts";
+import { pbft } from "./pbft.ts";
+
+const run = (system: ReturnType<typeof build>, rate: number, options: SimulateOptions) =>
+  simulateRun(erased(pbft), system, workload.poisson(rate, { clients: ["node 0"], timeout: 60 }), options);
+
+test("a batch costs 2n² − 2n messages among n nodes, and three delays", () => {
+  for (const nodes of [4, 7]) {
+    const system = build({ network: networks.lan({ nodes, rtt: ms(1) }), signTime: 0, verifyTime: 0 });
+    const { messages, own } = run(system, 10, { seed: 1, warmUp: 0, operations: 100 });
+    const { prePrepare, prepare, commit } = messages.sentByKind;
+    // With the request and n answers these are the 2n² − n + 1 of the paper.
+    assert.equal(prePrepare + prepare + commit, 100 * (2 * nodes ** 2 - 2 * nodes));
+    assert.ok(Math.abs(own["batchTime"] / ms(1.5) - 1) < 1e-9, `${own["batchTime"]} s`);
+  }
+});
+
+test("signatures take the nodes' time", () => {
+  const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), signTime: ms(10), verifyTime: 0 });
+  // The primary signs its proposal, all others a vote for it, and all that it is prepared.
+  const { own } = run(system, 1, { seed: 1, warmUp: 0, operations: 50 });
+  assert.ok(Math.abs(own["batchTime"] / ms(31.5) - 1) < 1e-6, `${own["batchTime"]} s`);
+});
+
+test("a dead primary costs three time-outs once", () => {
+  const network = networks.lan({ nodes: 4, rtt: ms(1) });
+  const faults = [fault.crash({ node: "leader", at: 1 })];
+  const system = build({ network, viewTimeout: 0.2, faults });
+  const load = workload.poisson(100, { clients: ["node 1"], timeout: 60 });
+  const { operations, history } = simulateRun(erased(pbft), system, load, {
+    ...{ seed: 1, warmUp: 0, operations: 300, history: "keep" },
+  });
+  assert.equal(operations.ok, 300);
+  const longest = Math.max(...history.map(({ invoked, completed }) => completed - invoked));
+  // Until the client's node asks the others, until these ask, and until they give the primary up.
+  assert.ok(longest > 0.59 && longest < 0.62, `${longest} s`);
+});
+
+test("f liars of 3f + 1 never make nodes execute different batches, f + 1 do", () => {
+  const runs = { walks: cases(500), schedules: cases(20), nodes: 4 };
+  const { walks, schedules } = campaign(erased(pbft), runs);
+  assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
+  const found = campaign(erased({ ...pbft, liars: () => 2 }), { walks: 0, schedules: 100, nodes: 4 });
+  assert.equal(found.schedules.violation?.name, "batch");
+});

@@ -1,0 +1,212 @@
+/**
+ * Practical Byzantine Fault Tolerance: a primary orders operations, and all nodes confirm that order to one another, twice.
+ *
+ * Source      Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4
+ * Promises    with f of 3f + 1 nodes lying no two correct nodes execute different batches as the n-th; operations are linearizable
+ * Assumes     signatures cannot be forged; messages lost, repeated, reordered
+ * Leaves out  reads in one round trip, answers before the commit, clients that compare the answers of f + 1 nodes, the size of a copied
+ *             state and the proof that it is right
+ *
+ * A node that does not go on asks the others, which send it what it has missed; if that does not help, it gives the primary up. A lying
+ * primary gives a slot to several batches or orders nothing; lying nodes confirm whatever they see, and hide what is prepared.
+ */
+import { counted, observed } from "../../../simulation/own-measures.ts";
+import type { Protocol } from "../../../simulation/protocol.ts";
+import { Certificates, isSigned } from "../../parts/certificates.ts";
+import { amongLiars, byzantineQuorum, Ledger } from "../ledger.ts";
+import {
+  accept,
+  advance,
+  check,
+  execute,
+  fetchMissing,
+  help,
+  propose,
+  settle,
+  take,
+  watch,
+} from "./order.ts";
+import {
+  type Ctx,
+  type Disk,
+  isPrimary,
+  type Message,
+  messageBytes,
+  type PbftRecord,
+  type PbftRules,
+  type Proposal,
+  parameters,
+  pbftRules,
+  primaryOf,
+  type Replica,
+  recordBytes,
+  slotOf,
+} from "./state.ts";
+
+import { onChange, onNewView, onTimer } from "./views.ts";
+
+function store(disk: Disk, { accepted, prepared, ...last }: PbftRecord): void {
+  disk.last = { ...last, executed: last.executed ?? disk.last.executed };
+  for (const proposal of accepted) disk.accepted.set(proposal.batch.slot, proposal);
+  for (const certificate of prepared) disk.prepared.set(certificate.of.batch.slot, certificate);
+  for (const kept of [disk.accepted, disk.prepared])
+    for (const slot of kept.keys()) if (slot <= slotOf(last.stable?.of)) kept.delete(slot);
+}
+
+function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
+  const ledger = new Ledger();
+  const { executed = null, ...last } = disk?.last ?? {
+    view: 0,
+    isChanging: false,
+    begun: null,
+    stable: null,
+  };
+  if (executed !== null) ledger.machine = executed.machine.copy();
+  const quorum = byzantineQuorum(nodes);
+  const accepted = new Map(disk?.accepted);
+  const open = [...accepted.values()].filter(({ batch }) => batch.slot > slotOf(executed?.last));
+  return {
+    self,
+    ...{ nodes, ledger, ...last, accepted, prepared: new Map(disk?.prepared), committed: new Map() },
+    prepares: new Certificates<Proposal>(quorum, rules.voterOf),
+    commits: new Certificates<object>(quorum, rules.voterOf),
+    checkpoints: new Certificates(quorum),
+    ...{ changes: new Map(), last: executed?.last ?? null },
+    underWay: new Set(open.flatMap(({ batch }) => batch.writes.map(({ id }) => id))),
+    next: Math.max(slotOf(executed?.last), slotOf(last.stable?.of), ...accepted.keys()) + 1,
+    // So that no two batches have one name.
+    made: disk === null ? 0 : 2 ** 20 * (last.view + 1) + accepted.size,
+    hasAsked: false,
+    unsaved: { accepted: [], prepared: [], executed: null },
+    counts: { batches: 0, views: 0, checked: 0 },
+  };
+}
+
+/**
+ * Consensus among nodes of which some may lie, with a primary that leads as long as it does.
+ * @example pbft({ network: network.lan({ nodes: 4, rtt: ms(1) }) }).settings.checkpointEvery; // => 128
+ */
+export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules> = {
+  name: "pbft",
+  title: "PBFT: consensus among nodes that may lie, with a primary that stays",
+  source: "Castro and Liskov, Practical Byzantine Fault Tolerance, OSDI 1999",
+  promises:
+    "with f of 3f + 1 nodes lying correct nodes execute the same batches; operations are linearizable",
+  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+  leavesOut:
+    "reads in one round trip, answers before the commit, clients that compare answers, size of a copied state",
+  parameters,
+  ...amongLiars,
+  rules: pbftRules,
+  derive: (settings, { longestRtt }) => ({
+    ...settings,
+    viewTimeout: settings.viewTimeout || Math.max(0.1, 10 * longestRtt),
+  }),
+  durable: {
+    empty: () => ({
+      last: { view: 0, isChanging: false, begun: null, stable: null, executed: null },
+      ...{ accepted: new Map(), prepared: new Map() },
+    }),
+    store: (disk, record) => store(disk, record as PbftRecord),
+  },
+  boot,
+  request(node, operation, context) {
+    const wasIdle = node.ledger.waiting.size === 0;
+    if (!node.ledger.ask(operation, context)) return;
+    if (wasIdle) watch(node, context);
+    if (isPrimary(node)) propose(node, context);
+    else context.send(primaryOf(node.view, context.nodes), { kind: "request", operations: [operation] });
+  },
+  timers: { view: onTimer },
+  messages: {
+    request(node, { operations }, _from, context) {
+      take(node, operations, context);
+      propose(node, context);
+    },
+    prePrepare(node, { proposal, vote }, from, context) {
+      const { view, batch } = proposal;
+      const isCurrent = view === node.view && !node.isChanging && from === primaryOf(view, context.nodes);
+      if (!isCurrent || !isSigned(vote) || vote.of !== proposal || vote.by !== from) return;
+      const { checkpointEvery } = context.settings;
+      const base = slotOf(node.stable?.of);
+      if (batch.slot <= base || batch.slot > base + 2 * checkpointEvery) return;
+      check(node, 1, context);
+      if (context.lies || context.rules.mayAccept(node.accepted.get(batch.slot), proposal))
+        accept(node, { proposal, vote }, context);
+    },
+    prepare(node, { vote }, _from, context) {
+      if (vote.of.batch.slot <= slotOf(node.stable?.of) || node.prepares.has(vote.of)) return;
+      check(node, 1, context);
+      node.prepares.add(vote);
+      advance(node, vote.of, context);
+    },
+    commit(node, { proposal, vote }, from, context) {
+      if (proposal.batch.slot <= slotOf(node.stable?.of) || node.commits.has(proposal.commit)) return;
+      if (from !== context.self) check(node, 1, context);
+      if (vote.of === proposal.commit) node.commits.add(vote);
+      advance(node, proposal, context);
+    },
+    checkpoint(node, { vote }, from, context) {
+      if (vote.of.slot <= slotOf(node.stable?.of)) return;
+      if (from !== context.self) check(node, 1, context);
+      settle(node, node.checkpoints.add(vote), from, context);
+      propose(node, context);
+    },
+    fetch: (_node, { missing }, from, context) =>
+      context.send(from, { kind: "request", operations: missing }),
+    ask(node, { done, view, pending }, from, context) {
+      fetchMissing(node, pending, from, context);
+      help(node, from, done, view, context);
+      propose(node, context);
+    },
+    change: onChange,
+    newView: onNewView,
+    state(node, { executed, begun }, from, context) {
+      if (executed !== null && executed.last.slot > slotOf(node.last)) {
+        node.last = executed.last;
+        node.ledger.adopt(executed.machine, context);
+        for (const slot of node.committed.keys()) if (slot <= executed.last.slot) node.committed.delete(slot);
+        node.unsaved.executed = executed;
+        node.next = Math.max(node.next, executed.last.slot + 1);
+        node.hasAsked = false;
+        watch(node, context);
+      }
+      if (begun !== null) onNewView(node, begun, from, context);
+      execute(node, context);
+      propose(node, context);
+    },
+  },
+  bytes: messageBytes,
+  recordBytes: (record) => recordBytes(record as PbftRecord),
+  leads: (node) => isPrimary(node) && !node.isChanging,
+  always: {},
+  sometimes: {
+    executed: (nodes) => nodes.some(({ counts }) => counts.batches > 1),
+    viewChanged: (nodes) => nodes.some(({ counts }) => counts.views > 0),
+  },
+  moments: {
+    executesOn: (atFault) => {
+      const before = Math.max(0, ...atFault.map(({ last }) => slotOf(last)));
+      return (nodes) => Math.max(0, ...nodes.map(({ last }) => slotOf(last))) > before + 1;
+    },
+  },
+  describe: ({ view, isChanging, last, next }) =>
+    `${isChanging ? "gave up the views before" : "in"} view ${view}, ${slotOf(last)} batches executed, next ${next}`,
+  counts: ({ counts }) => ({ ...counts }),
+  measures: {
+    batchTime: observed({
+      title: "time to commit a batch",
+      meaning: "from its pre-prepare until the first node has executed it",
+    }),
+    viewChangesPerBatch: {
+      ...{ dimension: "one", title: "view changes for a batch" },
+      meaning: "times that a node enters another view, for each batch that it executes",
+      of: counted.per("views", "batches"),
+    },
+    signaturesPerBatch: {
+      ...{ dimension: "one", title: "signatures checked for a batch" },
+      meaning: "signatures that a node checks for each batch that it executes",
+      of: counted.per("checked", "batches"),
+    },
+  },
+};

@@ -1,0 +1,224 @@
+/** What PBFT's nodes hold, say and write, and the decisions that its safety rests on. */
+import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
+import type { StateMachine } from "../../../semantics/state-machine.ts";
+import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
+import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
+import { DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "../ledger.ts";
+
+export const parameters = {
+  viewTimeout: {
+    ...{ dimension: "time", min: 0, default: 0 },
+    meaning:
+      "time without progress after which nodes first ask the others, then give the primary up; 0 follows the longest round trip",
+    source: "own choice: 10 round trips, at least 100 ms",
+  },
+  batchLimit: {
+    ...{ dimension: "one", integer: true, min: 1, default: 10_000 },
+    meaning: "most operations that are ordered together",
+  },
+  inFlight: {
+    ...{ dimension: "one", integer: true, min: 1, default: 16 },
+    meaning: "batches under way at a time; operations that come meanwhile wait for the next batch",
+  },
+  checkpointEvery: {
+    ...{ dimension: "one", integer: true, min: 1, default: 128 },
+    meaning: "batches between two checkpoints",
+    source: "Castro and Liskov, OSDI 1999, §7.1",
+  },
+  ...signatureSettings,
+} as const satisfies ParameterTable;
+
+export type Settings = ValuesOf<typeof parameters>;
+
+/** Operations that take effect together, as the `slot`-th; id 0 for none. A vote for it says that all up to it are executed. */
+export interface Batch {
+  readonly slot: number;
+  readonly id: number;
+  readonly writes: readonly Operation[];
+}
+
+/** The primary of a view gives a batch its slot. Votes for it prepare it, votes for `commit` commit it. */
+export interface Proposal {
+  readonly view: number;
+  readonly batch: Batch;
+  readonly commit: object;
+}
+
+/** A node gives up all views before `view`. */
+export interface Change {
+  readonly view: number;
+  readonly stable: Certificate<Batch> | null;
+  readonly prepared: readonly Certificate<Proposal>[];
+}
+
+/** A proposal with the vote of its primary. */
+export interface PrePrepare {
+  readonly proposal: Proposal;
+  readonly vote: Vote<Proposal>;
+}
+
+export interface NewView {
+  readonly kind: "newView";
+  readonly view: number;
+  readonly changes: readonly Vote<Change>[];
+  readonly proposals: readonly PrePrepare[];
+}
+
+export type Message =
+  | { readonly kind: "request"; readonly operations: readonly Operation[] }
+  | ({ readonly kind: "prePrepare" } & PrePrepare)
+  | { readonly kind: "prepare"; readonly vote: Vote<Proposal> }
+  | { readonly kind: "commit"; readonly proposal: Proposal; readonly vote: Vote<object> }
+  | { readonly kind: "checkpoint"; readonly vote: Vote<Batch> }
+  | {
+      /** Sent after a timeout. `pending` holds the digests of the requests that the sender's clients wait for. */
+      readonly kind: "ask";
+      readonly done: number;
+      readonly view: number;
+      readonly pending: readonly Operation[];
+    }
+  | {
+      readonly kind: "change";
+      readonly vote: Vote<Change>;
+      readonly done: number;
+      readonly pending: readonly Operation[];
+    }
+  | { readonly kind: "fetch"; readonly missing: readonly Operation[] }
+  | NewView
+  | {
+      readonly kind: "state";
+      /** The last batch that the sender has executed, and what it made; null where the other has executed as much. */
+      readonly executed: Executed | null;
+      /** Why it is in its view. */
+      readonly begun: NewView | null;
+    };
+
+export interface Executed {
+  readonly last: Batch;
+  readonly machine: StateMachine;
+}
+
+/** What a node must not forget: its view, which proposals it has voted for, and what is prepared. */
+export interface PbftRecord {
+  readonly view: number;
+  readonly isChanging: boolean;
+  readonly begun: NewView | null;
+  readonly stable: Certificate<Batch> | null;
+  readonly accepted: readonly Proposal[];
+  readonly prepared: readonly Certificate<Proposal>[];
+  readonly executed: Executed | null;
+}
+
+export interface Disk {
+  last: Omit<PbftRecord, "accepted" | "prepared">;
+  readonly accepted: Map<number, Proposal>;
+  readonly prepared: Map<number, Certificate<Proposal>>;
+}
+
+export interface Replica {
+  readonly self: NodeId;
+  readonly nodes: number;
+  readonly ledger: Ledger;
+  view: number;
+  /** It has given up the views before `view`, which has not begun. */
+  isChanging: boolean;
+  begun: NewView | null;
+  /** By slot: the latest proposal that it has voted for, and the latest that is prepared. */
+  readonly accepted: Map<number, Proposal>;
+  readonly prepared: Map<number, Certificate<Proposal>>;
+  /** Committed batches that wait for those before them. */
+  readonly committed: Map<number, Batch>;
+  readonly prepares: Certificates<Proposal>;
+  readonly commits: Certificates<object>;
+  readonly checkpoints: Certificates<Batch>;
+  stable: Certificate<Batch> | null;
+  readonly changes: Map<NodeId, Vote<Change>>;
+  /** The last batch executed; null before the first. */
+  last: Batch | null;
+  /** Slot for the next batch, and operations in batches that are not executed. */
+  next: number;
+  readonly underWay: Set<number>;
+  made: number;
+  hasAsked: boolean;
+  unsaved: { accepted: Proposal[]; prepared: Certificate<Proposal>[]; executed: Executed | null };
+  readonly counts: { batches: number; views: number; checked: number };
+}
+
+export interface PbftRules {
+  /** Whether a node may vote for a proposal, given the last that it voted for in the same slot. */
+  mayAccept(before: Proposal | undefined, proposal: Proposal): boolean;
+  /** What a node that gives a view up says to be prepared. */
+  carried(prepared: readonly Certificate<Proposal>[]): readonly Certificate<Proposal>[];
+  /** Which of two prepared proposals for a slot the next view takes over. */
+  wins(one: Proposal, other: Proposal): boolean;
+  /** Whose vote it is: one of each counts. */
+  voterOf(vote: Vote<object>): unknown;
+}
+
+export const pbftRules: PbftRules = {
+  mayAccept: (before, { view }) => before === undefined || before.view < view,
+  carried: (prepared) => prepared,
+  wins: (one, other) => one.view > other.view,
+  voterOf: ({ by }) => by,
+};
+
+export type Ctx = Context<Settings, Message, PbftRules>;
+
+export const primaryOf = (view: number, nodes: number): NodeId => view % nodes;
+
+export const isPrimary = ({ self, nodes, view }: Replica): boolean => primaryOf(view, nodes) === self;
+
+export const slotOf = (batch: Batch | null | undefined): number => batch?.slot ?? 0;
+
+/** What the next view begins with: the latest stable checkpoint, and after it what was prepared, without gaps. */
+export function takenOver(
+  changes: readonly Vote<Change>[],
+  rules: PbftRules,
+): { stable: Certificate<Batch> | null; batches: Batch[] } {
+  let stable: Certificate<Batch> | null = null;
+  for (const { of } of changes) if (slotOf(of.stable?.of) > slotOf(stable?.of)) stable = of.stable;
+  const base = slotOf(stable?.of);
+  const best = new Map<number, Proposal>();
+  for (const { of } of changes)
+    for (const { of: proposal } of of.prepared) {
+      const { slot } = proposal.batch;
+      const other = best.get(slot);
+      if (slot > base && (other === undefined || rules.wins(proposal, other))) best.set(slot, proposal);
+    }
+  const batches = Array.from({ length: Math.max(base, ...best.keys()) - base }, (_, i) => {
+    const slot = base + i + 1;
+    return best.get(slot)?.batch ?? { slot, id: 0, writes: [] };
+  });
+  return { stable, batches };
+}
+
+const votesIn = (change: Change): number =>
+  (change.stable?.votes.length ?? 0) + change.prepared.reduce((sum, { votes }) => sum + votes.length, 0);
+
+const newViewBytes = ({ changes, proposals }: NewView): number =>
+  SIGNED * (1 + proposals.length + changes.reduce((sum, { of }) => sum + 1 + votesIn(of), 0));
+
+export function messageBytes(message: Message): number {
+  switch (message.kind) {
+    case "request":
+      return SIGNED + sizeOf(message.operations);
+    case "prePrepare":
+      return SIGNED + sizeOf(message.proposal.batch.writes);
+    case "ask":
+      return SIGNED + DIGEST * message.pending.length;
+    case "fetch":
+      return SIGNED + DIGEST * message.missing.length;
+    case "change":
+      return SIGNED * (1 + votesIn(message.vote.of)) + DIGEST * message.pending.length;
+    case "newView":
+      return newViewBytes(message);
+    case "state":
+      return SIGNED + (message.begun === null ? 0 : newViewBytes(message.begun));
+    default:
+      return SIGNED;
+  }
+}
+
+export const recordBytes = ({ accepted, prepared }: PbftRecord): number =>
+  accepted.reduce((sum, { batch }) => sum + SIGNED + sizeOf(batch.writes), 64) +
+  prepared.reduce((sum, { votes }) => sum + SIGNED * votes.length, 0);

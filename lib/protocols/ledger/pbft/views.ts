@@ -1,0 +1,137 @@
+/** How PBFT's nodes give a primary up, and what the next one takes over. */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
+import { byzantineQuorum, faultsBorne, sign } from "../ledger.ts";
+import {
+  accept,
+  check,
+  checkpoint,
+  fetchMissing,
+  help,
+  prePrepare,
+  propose,
+  save,
+  settle,
+  watch,
+} from "./order.ts";
+import {
+  type Change,
+  type Ctx,
+  isPrimary,
+  type Message,
+  type NewView,
+  primaryOf,
+  type Replica,
+  slotOf,
+  takenOver,
+} from "./state.ts";
+
+/** Without progress for long: what have the others, and if that did not help, the next view. */
+export function onTimer(node: Replica, context: Ctx): void {
+  if (node.ledger.waiting.size === 0) return;
+  // Votes for the last checkpoint may have been lost, and without one no slots are left.
+  if (node.last !== null && node.last.slot > slotOf(node.stable?.of)) checkpoint(node, node.last, context);
+  if (!node.hasAsked && !node.isChanging) {
+    node.hasAsked = true;
+    const done = slotOf(node.last);
+    context.broadcast({ kind: "ask", done, view: node.view, pending: node.ledger.own });
+    watch(node, context);
+    return;
+  }
+  // Until a quorum wants this view, the others must hear of it again.
+  const wanted = [...node.changes.values()].filter(({ of }) => of.view === node.view).length;
+  const isOver = !node.isChanging || wanted >= byzantineQuorum(context.nodes);
+  giveUp(node, isOver ? node.view + 1 : node.view, context);
+}
+
+/** Gives up all views before one, and says what is prepared. */
+function giveUp(node: Replica, view: number, context: Ctx): void {
+  node.view = view;
+  node.isChanging = true;
+  save(node, context);
+  sign(context, 1);
+  const hides = context.lies && context.random.integer(2) === 0;
+  const prepared = hides ? [] : context.rules.carried([...node.prepared.values()]);
+  const vote = signed<Change>({ view, stable: node.stable, prepared }, context);
+  context.broadcast({ kind: "change", vote, done: slotOf(node.last), pending: node.ledger.own });
+  node.changes.set(context.self, vote);
+  watch(node, context);
+  lead(node, context);
+}
+
+function isValid(node: Replica, vote: Vote<Change>): boolean {
+  const { view, stable, prepared } = vote.of;
+  return (
+    isSigned(vote) &&
+    (stable === null || node.checkpoints.holds(stable)) &&
+    prepared.every((certificate) => certificate.of.view < view && node.prepares.holds(certificate))
+  );
+}
+
+export function onChange(
+  node: Replica,
+  { vote, done, pending }: Extract<Message, { kind: "change" }>,
+  from: NodeId,
+  context: Ctx,
+): void {
+  check(node, 1 + vote.of.prepared.length, context);
+  fetchMissing(node, pending, from, context);
+  if (!isValid(node, vote)) return;
+  if (vote.of.view >= (node.changes.get(vote.by)?.of.view ?? 0)) node.changes.set(vote.by, vote);
+  help(node, from, done, vote.of.view - 1, context);
+  const later = [...node.changes.values()].map(({ of }) => of.view).filter((view) => view > node.view);
+  // One of so many does not lie.
+  if (later.length > faultsBorne(context.nodes)) giveUp(node, Math.min(...later), context);
+  else lead(node, context);
+}
+
+/** The primary of the next view begins it once a quorum wants it. */
+function lead(node: Replica, context: Ctx): void {
+  const { view, isChanging } = node;
+  if (!isChanging || !isPrimary(node)) return;
+  const changes = [...node.changes.values()].filter(({ of }) => of.view === view);
+  if (changes.length < byzantineQuorum(context.nodes)) return;
+  const proposals = takenOver(changes, context.rules).batches.map((batch) =>
+    prePrepare(view, batch, context),
+  );
+  sign(context, 1 + proposals.length);
+  const message: NewView = { kind: "newView", view, changes, proposals };
+  context.broadcast(message);
+  begin(node, message, context.self, context);
+}
+
+export function onNewView(node: Replica, message: NewView, from: NodeId, context: Ctx): void {
+  const { view, changes, proposals } = message;
+  if (view < node.view || (view === node.view && !node.isChanging)) return;
+  check(node, changes.length + proposals.length, context);
+  const voters = new Set(
+    changes.filter((vote) => vote.of.view === view && isValid(node, vote)).map(({ by }) => by),
+  );
+  if (voters.size < Math.max(changes.length, byzantineQuorum(context.nodes))) return;
+  const { batches } = takenOver(changes, context.rules);
+  const isRight = proposals.every(
+    ({ proposal, vote }, i) =>
+      (proposal.batch === batches[i] || (proposal.batch.id === 0 && batches[i]?.id === 0)) &&
+      proposal.view === view &&
+      isSigned(vote) &&
+      vote.of === proposal &&
+      vote.by === primaryOf(view, context.nodes),
+  );
+  if (isRight && proposals.length === batches.length) begin(node, message, from, context);
+}
+
+function begin(node: Replica, message: NewView, from: NodeId, context: Ctx): void {
+  const { view, changes, proposals } = message;
+  node.counts.views++;
+  node.view = view;
+  node.isChanging = false;
+  node.begun = message;
+  node.hasAsked = false;
+  node.underWay.clear();
+  const { stable } = takenOver(changes, context.rules);
+  settle(node, stable, from, context);
+  node.next = Math.max(slotOf(stable?.of) + proposals.length, slotOf(node.last)) + 1;
+  for (const one of proposals) accept(node, one, context);
+  watch(node, context);
+  propose(node, context);
+}

@@ -1,0 +1,193 @@
+/** A validator of a chain by proof of stake: it chooses a head, proposes and votes, and says which blocks are justified and final. */
+import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
+import { lotsOf } from "../../lots.ts";
+import type { StakeSettings } from "./settings.ts";
+
+export interface SlotBlock {
+  readonly id: number;
+  readonly slot: number;
+  /** Null for the first block, which every node has. */
+  readonly parent: SlotBlock | null;
+  readonly proposer: NodeId;
+}
+
+/** The block with which an epoch begins, once enough votes link it to an earlier such block. */
+export interface Checkpoint {
+  readonly epoch: number;
+  readonly block: SlotBlock;
+  readonly source: Checkpoint | null;
+}
+
+export interface Vote {
+  readonly validator: NodeId;
+  readonly epoch: number;
+  readonly source: Checkpoint;
+  readonly target: SlotBlock;
+  readonly head: SlotBlock;
+}
+
+export type StakeMessage =
+  | { readonly kind: "block"; readonly block: SlotBlock }
+  | { readonly kind: "vote"; readonly vote: Vote };
+
+/** The decisions on which finality rests (Casper FFG). */
+export const stakeRules = {
+  isEnough: (votes: number, validators: number): boolean => 3 * votes >= 2 * validators,
+  /** A validator votes for one checkpoint in each epoch. */
+  mayVote: (epoch: number, last: number): boolean => epoch > last,
+  /** The block from which on the head is looked for. */
+  start: (justified: Checkpoint): SlotBlock => justified.block,
+};
+
+export type StakeContext = Context<StakeSettings, StakeMessage, typeof stakeRules>;
+
+export const FIRST: SlotBlock = { id: 0, slot: 0, parent: null, proposer: -1 };
+const START: Checkpoint = { epoch: 0, block: FIRST, source: null };
+
+export const isAncestor = (old: SlotBlock, young: SlotBlock): boolean => {
+  let one: SlotBlock | null = young;
+  while (one !== null && one.slot > old.slot) one = one.parent;
+  return one === old;
+};
+
+interface Tally {
+  readonly epoch: number;
+  readonly target: SlotBlock;
+  readonly source: Checkpoint;
+  readonly voters: Set<NodeId>;
+}
+
+export class StakeNode {
+  slot = 0;
+  justified = START;
+  final = START;
+  /** Counts what becomes justified or final. */
+  changes = 0;
+  /** Blocks after the last final one. */
+  private readonly known = new Set<SlotBlock>();
+  private readonly latest = new Map<NodeId, Vote>();
+  private tallies: Tally[] = [];
+  private lastVoted = 0;
+  private payments: { readonly slot: number; readonly operation: Operation }[] = [];
+
+  beginSlot(context: StakeContext): void {
+    const { self, nodes, settings } = context;
+    const { slotTime, slotsPerEpoch } = settings;
+    this.slot++;
+    context.setTimer("slot", slotTime);
+    if (this.slot % slotsPerEpoch === 0) this.endEpoch(context);
+    if (self >= Math.round(nodes * (1 - settings.offline))) return;
+    if (lotsOf(context, this.slot).integer(nodes) === self) this.propose(context);
+    if (this.slot % slotsPerEpoch === self % slotsPerEpoch) context.setTimer("vote", slotTime / 3);
+  }
+
+  private propose(context: StakeContext): void {
+    const parent = this.head(context);
+    if (parent.slot >= this.slot) return;
+    const { self, nodes } = context;
+    const block = { id: this.slot * nodes + self, slot: this.slot, parent, proposer: self };
+    context.began?.("finalityTime", block.id);
+    this.learn(block);
+    context.broadcast({ kind: "block", block });
+  }
+
+  /** Votes for a head, and for the checkpoint of this epoch that it descends from. */
+  vote(context: StakeContext): void {
+    const { slotsPerEpoch } = context.settings;
+    const epoch = Math.floor(this.slot / slotsPerEpoch);
+    if (epoch <= this.justified.epoch || !context.rules.mayVote(epoch, this.lastVoted)) return;
+    this.lastVoted = epoch;
+    const head = this.head(context);
+    let target = head;
+    while (target.slot > epoch * slotsPerEpoch) target = target.parent as SlotBlock;
+    const vote = { validator: context.self, epoch, source: this.justified, target, head };
+    this.hear(vote, context);
+    context.broadcast({ kind: "vote", vote });
+  }
+
+  /** A block brings its ancestors along. */
+  learn(block: SlotBlock): void {
+    let one: SlotBlock | null = block;
+    while (one !== null && one.slot > this.final.block.slot && !this.known.has(one)) {
+      this.known.add(one);
+      one = one.parent;
+    }
+  }
+
+  /** The end of the branch that most validators voted for last, from the justified block on. */
+  private head({ rules }: StakeContext): SlotBlock {
+    const children = new Map<SlotBlock | null, SlotBlock[]>();
+    for (const block of this.known) {
+      const siblings = children.get(block.parent);
+      if (siblings === undefined) children.set(block.parent, [block]);
+      else siblings.push(block);
+    }
+    const weights = new Map<SlotBlock, number>();
+    for (const { head } of this.latest.values())
+      for (let one: SlotBlock | null = head; one !== null && this.known.has(one); one = one.parent)
+        weights.set(one, (weights.get(one) ?? 0) + 1);
+    const weight = (block: SlotBlock): number => weights.get(block) ?? 0;
+    let tip = rules.start(this.justified);
+    for (let next = children.get(tip); next !== undefined; next = children.get(tip))
+      tip = next.reduce((a, b) =>
+        weight(b) > weight(a) || (weight(b) === weight(a) && b.id < a.id) ? b : a,
+      );
+    return tip;
+  }
+
+  hear(vote: Vote, context: StakeContext): void {
+    const { validator, epoch, source, target, head } = vote;
+    this.learn(head);
+    // What is justified comes with the votes that made it so.
+    this.justify(source, context);
+    if (epoch > (this.latest.get(validator)?.epoch ?? 0)) this.latest.set(validator, vote);
+    const same = (tally: Tally): boolean =>
+      tally.epoch === epoch && tally.target === target && tally.source.block === source.block;
+    const tally = this.tallies.find(same);
+    if (tally === undefined) this.tallies.push({ epoch, target, source, voters: new Set([validator]) });
+    else tally.voters.add(validator);
+  }
+
+  private endEpoch(context: StakeContext): void {
+    for (const { epoch, target, source, voters } of this.tallies)
+      if (context.rules.isEnough(voters.size, context.nodes))
+        this.justify({ epoch, block: target, source }, context);
+    const epoch = Math.floor(this.slot / context.settings.slotsPerEpoch);
+    // Late votes still count in the next epoch.
+    this.tallies = this.tallies.filter((tally) => tally.epoch >= epoch - 1);
+  }
+
+  private justify(checkpoint: Checkpoint, context: StakeContext): void {
+    if (checkpoint.epoch <= this.justified.epoch) return;
+    context.claim("justified", checkpoint.epoch, checkpoint.block.id);
+    this.justified = checkpoint;
+    this.changes++;
+    // Final is what the checkpoint of the very next epoch was linked to.
+    let one = checkpoint;
+    while (one.source !== null && one.source.epoch > this.final.epoch) {
+      if (one.epoch === one.source.epoch + 1) {
+        this.finish(one.source, context);
+        return;
+      }
+      one = one.source;
+    }
+  }
+
+  private finish(checkpoint: Checkpoint, context: StakeContext): void {
+    const last = this.final.block;
+    this.final = checkpoint;
+    let one: SlotBlock | null = checkpoint.block;
+    for (; one !== null && one.slot > last.slot; one = one.parent)
+      if (one.proposer === context.self) context.ended?.("finalityTime", one.id);
+    const { slot } = checkpoint.block;
+    for (const block of this.known) if (block.slot <= slot) this.known.delete(block);
+    for (const { operation } of this.payments.filter((payment) => payment.slot < slot))
+      context.reply(operation, operation.id);
+    this.payments = this.payments.filter((payment) => payment.slot >= slot);
+  }
+
+  /** Accepts a payment, which is in the next block. */
+  pay(operation: Operation): void {
+    this.payments.push({ slot: this.slot, operation });
+  }
+}

@@ -1,0 +1,44 @@
+/** Known bugs of proof-of-work chains, each with one rule broken. */
+import type { Mutant } from "../../../simulation/mutant.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { chainRules } from "./node.ts";
+import { proofOfWork } from "./proof-of-work.ts";
+
+/** Blocks come about as fast as messages travel, so that chains fork. */
+export const HUNTED = { interval: 0.05, confirmations: 2 } as const;
+const HUNTED_NODES = 4;
+
+function mutant(
+  id: string,
+  name: string,
+  source: string,
+  patch: Partial<typeof chainRules>,
+  settings: Mutant["settings"] = {},
+): Mutant {
+  const protocol = erased({ ...proofOfWork, rules: { ...chainRules, ...patch } });
+  return {
+    id,
+    name,
+    source,
+    kind: "safety",
+    nodes: HUNTED_NODES,
+    settings: { ...HUNTED, ...settings },
+    protocol,
+  };
+}
+
+export const proofOfWorkMutants: readonly Mutant[] = [
+  mutant(
+    "PW1",
+    "longest-instead-of-heaviest",
+    "Sompolinsky and Zohar 2015",
+    { work: (_tree, root, tip) => tip.height - root.height + 1 },
+    { rule: "heaviest" },
+  ),
+  mutant("PW2", "withheld-block-taken-for-the-first", "Eyal and Sirer 2014", {
+    changesOnTie: () => true,
+  }),
+  mutant("PW3", "final-one-block-early", "Nakamoto 2008, §11", {
+    isFinal: (blocks, confirmations) => blocks + 1 >= confirmations,
+  }),
+];

@@ -1,0 +1,123 @@
+/** Chains by proof of work: times calculated by hand, messages counted, and shares that closed forms give. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { cases } from "../../../cases.fixture.ts";
+import { networks } from "../../../core/networks.ts";
+import { workload } from "../../../core/workloads.ts";
+import { models } from "../../../models/index.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { systemBuilder } from "../../system.ts";
+import { proofOfWork } from "./proof-of-work.ts";
+import { type Block, BlockTree, GENESIS } from "./tree.ts";
+
+const build = systemBuilder(proofOfWork);
+type Given = Partial<Parameters<typeof build>[0]>;
+
+/** Runs until so many blocks have been found on average. */
+function run(blocks: number, given: Given, seed = 1): RunResult {
+  const system = build({
+    network: networks.lan({ nodes: 10, rtt: 0.002 }),
+    links: 100,
+    checkTime: 0,
+    ...given,
+  });
+  const interval = Number(system.settings.interval);
+  return simulateRun(erased(proofOfWork), system, null, { seed, maxSeconds: blocks * interval });
+}
+
+const near = (actual: number, expected: number, distance: number): void =>
+  assert.ok(Math.abs(actual - expected) < distance, `got ${actual}, expected ${expected}`);
+const within = (actual: number, expected: number, tolerance: number): void =>
+  assert.ok(Math.abs(actual / expected - 1) < tolerance, `got ${actual}, expected ${expected}`);
+
+test("a block is announced, requested, sent and checked; a short one is sent at once", () => {
+  const network = networks.lan({ nodes: 2, rtt: 0.2, egress: 1e6 });
+  const given = { network, blockBytes: 125_000, miners: [1, 1] };
+  const asked = run(50, { ...given, betweenMiners: "links", checkTime: 0.5 }).own.propagationTime;
+  within(asked, 0.5 + 3 * 0.1 + (8 * (61 + 61 + 80 + 125_000)) / 1e6, 1e-9);
+  const short = run(50, { ...given, betweenMiners: "short-blocks" }).own.propagationTime;
+  within(short, 0.1 + (8 * (80 + (2 / 522.4) * 125_000)) / 1e6, 1e-9);
+  const unasked = run(50, { ...given, betweenMiners: "unasked" }).own.propagationTime;
+  within(unasked, 0.1 + (8 * (80 + 125_000)) / 1e6, 1e-9);
+});
+
+test("every node announces a block to its connections, and gets it once", () => {
+  const { messages, own } = run(200, { betweenMiners: "nothing" });
+  const { announce, request, block } = messages.sentByKind;
+  assert.equal(own.staleBlockShare, 0);
+  assert.equal(request, block);
+  assert.equal(block % 9, 0);
+  assert.equal(announce, (block / 9) * (9 + 9 * 8));
+});
+
+test("forks and growth are those of the formula, within 10 %", () => {
+  const network = networks.lan({ nodes: 20, rtt: 2 });
+  const given = { network, miners: new Array<number>(20).fill(1), betweenMiners: "short-blocks" } as const;
+  const { own } = run(cases(20_000), { ...given, interval: 4 });
+  // A miner's own blocks do not travel to it.
+  const law = models.chainForks({ interval: 4, delay: 1 - 1 / 20 });
+  within(own.staleBlockShare, law.staleBlockShare, 0.1);
+  within(own.blockRate, law.blockRate, 0.1);
+});
+
+/** Three honest miners, and blocks that travel 30,000 times faster than they are found. */
+const attacked = { network: networks.lan({ nodes: 4, rtt: 0.002 }), interval: 60 } as const;
+
+test("selfish miners earn what the formula says, within two points", () => {
+  for (const followers of [0, 0.5]) {
+    const { own } = run(cases(200_000), { ...attacked, attackerShare: 0.4, tieSwitch: followers });
+    const { attackerRevenue } = models.selfishMining({ attackerShare: 0.4, followers });
+    near(own.attackerRevenue, attackerRevenue, 0.02);
+  }
+});
+
+test("double spends succeed as often as the formula says, within 3 points", () => {
+  const given = { attackerShare: 0.3, attack: "double-spend", confirmations: 2 } as const;
+  const network = networks.lan({ nodes: 2, rtt: 0.002 });
+  const { own } = run(cases(600_000), { ...attacked, ...given, network });
+  near(
+    own.doubleSpendShare,
+    models.doubleSpend({ attackerShare: 0.3, confirmations: 2 }).doubleSpendShare,
+    0.03,
+  );
+});
+
+test("a payment waits for its confirmations, and none is undone where blocks travel fast", () => {
+  const system = build({ network: networks.lan({ nodes: 5, rtt: 0.002 }), interval: 10, confirmations: 3 });
+  const load = workload.poisson(0.1, { clients: "node 0", timeout: 1e6 });
+  const options = { seed: 1, operations: 4000, history: "keep" } as const;
+  const { own, history, operations } = simulateRun(erased(proofOfWork), system, load, options);
+  assert.equal(operations.failed, 0);
+  const answered = history.filter(({ outcome }) => outcome === "ok");
+  const waited = answered.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0);
+  within(waited / answered.length, 30, 0.1);
+  within(own.confirmationTime, 30, 0.1);
+  assert.equal(own.reversedShare, 0);
+});
+
+test("the heaviest subtree can end in a shorter chain than the longest", () => {
+  const tree = new BlockTree();
+  let id = 0;
+  const add = (parent: Block): Block => {
+    const block = { id: ++id, height: parent.height + 1, parent, miner: 0 };
+    tree.add(block);
+    return block;
+  };
+  const [secret, bushy] = [add(GENESIS), add(GENESIS)];
+  const longest = add(add(secret));
+  const [first] = [add(bushy), add(bushy), add(bushy)];
+  assert.deepEqual([tree.weight(secret), tree.weight(bushy)], [3, 4]);
+  assert.equal(longest.height, 3);
+  assert.equal(tree.heaviestTip(GENESIS), first);
+});
+
+test("settings that cannot be are refused", () => {
+  const refused = (given: Given, message: string): void => assert.throws(() => run(1, given), { message });
+  refused(
+    { miners: new Array<number>(11).fill(1) },
+    "proof-of-work: nodes must be >= 11, the number of miners, got 10",
+  );
+  refused({ attackerShare: 1 }, "proof-of-work: attackerShare must be >= 0 and < 1, got 1");
+  refused({ interval: 0 }, "proof-of-work: interval must be > 0 s, got 0");
+});

@@ -1,0 +1,206 @@
+/**
+ * A chain by proof of work, as Bitcoin keeps one: blocks found at random travel from node to node, and the chain with most work is valid.
+ *
+ * Source      Nakamoto, "Bitcoin", 2008; GHOST: Sompolinsky and Zohar, Financial Cryptography 2015; links and short blocks: Gervais et
+ *             al., CCS 2016
+ * Promises    nodes that hear from each other agree on all blocks except the last ones; a payment is undone with a chance that falls with
+ *             every block after it
+ * Assumes     honest miners have most of the hash power; payments are in the next block
+ * Leaves out  the adjustment of difficulty, fees and full blocks, crashes, headers sent ahead of blocks
+ *
+ * The first nodes mine; node 0 is the attacker, if there is one. Each connection is drawn at random by the node that opens it.
+ */
+import { DomainError } from "../../../core/errors.ts";
+import { type Counts, observed, partOf, tallied } from "../../../simulation/own-measures.ts";
+import type { Protocol } from "../../../simulation/protocol.ts";
+import { DoubleSpending, SelfishMining } from "./attacks.ts";
+import { heaviestIsFollowed, longestIsFollowed } from "./invariants.ts";
+import { type ChainContext, type ChainMessage, ChainNode, chainRules } from "./node.ts";
+import {
+  type ChainSettings,
+  chainParameters,
+  firstMiner,
+  minersOf,
+  powerOf,
+  withoutIdle,
+} from "./settings.ts";
+
+/** Bytes of an announcement or a request (header, count, one hash), and of a block's header. */
+const [ASK_BYTES, HEADER_BYTES] = [61, 80];
+/** Bytes of a transaction, and of its number in a short block (Gervais et al., bitcoin-node.cc). */
+const [TRANSACTION_BYTES, NUMBER_BYTES] = [522.4, 2];
+
+/** Other nodes that a node connects to. */
+function drawPeers(context: ChainContext): number[] {
+  const { self, nodes, settings, random } = context;
+  const miners = minersOf(settings, nodes);
+  const isMiner = self < miners;
+  const peers = new Set<number>();
+  if (isMiner && settings.betweenMiners !== "nothing" && settings.miners.length > 0)
+    for (let miner = 0; miner < miners; miner++) if (miner !== self) peers.add(miner);
+  const wanted = isMiner && settings.minerLinks > 0 ? settings.minerLinks : settings.links;
+  const most = Math.min(nodes - 1, peers.size + wanted);
+  if (most === nodes - 1) for (let node = 0; node < nodes; node++) if (node !== self) peers.add(node);
+  while (peers.size < most) {
+    const peer = random.integer(nodes);
+    if (peer !== self) peers.add(peer);
+  }
+  return [...peers];
+}
+
+/** Sets the time at which a miner finds its next block. */
+function search(context: ChainContext): void {
+  const power = powerOf(context.self, context.settings, context.nodes);
+  if (power > 0)
+    context.setTimer("found", (-Math.log1p(-context.random.uniform()) * context.settings.interval) / power);
+}
+
+const sum = (counts: readonly Counts[], name: string): number =>
+  counts.reduce((total, count) => total + (count[name] ?? 0), 0);
+
+/**
+ * A proof-of-work chain on any network.
+ * @example proofOfWork({ network: network.lan({ nodes: 20, rtt: "0.2 s" }), interval: "12 s" }).settings.interval; // => 12
+ */
+export const proofOfWork: Protocol<
+  typeof chainParameters,
+  ChainNode,
+  ChainMessage,
+  object,
+  typeof chainRules
+> = {
+  name: "proof-of-work",
+  title: "Chain by proof of work",
+  source: "Nakamoto 2008; Sompolinsky and Zohar 2015; Gervais et al. 2016",
+  promises: "nodes that hear from each other agree on all blocks except the last ones",
+  assumes: "honest miners have most of the hash power; payments are in the next block",
+  leavesOut: "adjustment of difficulty, fees and full blocks, crashes",
+  parameters: chainParameters,
+  defaults: { nodes: 50, rtt: "0.2 s", bandwidth: "50 Mbit/s", clients: "none", horizon: "7 d" },
+  rules: chainRules,
+  entry: "any",
+  answers: "none",
+  latencyTitle: "time to final",
+  derive: withoutIdle,
+  check(settings: ChainSettings, nodes: number) {
+    const least = Math.max(minersOf(settings, nodes), firstMiner(settings) + 1);
+    if (nodes < least)
+      throw new DomainError(`proof-of-work: nodes must be >= ${least}, the number of miners, got ${nodes}`);
+  },
+  boot(context) {
+    const peers = drawPeers(context);
+    for (const peer of peers) context.send(peer, { kind: "connect" });
+    search(context);
+    const node = new ChainNode(context.self, peers, context.settings);
+    if (context.self < firstMiner(context.settings))
+      node.attack = context.settings.attack === "selfish" ? new SelfishMining() : new DoubleSpending();
+    return node;
+  },
+  ready: () => true,
+  /** A write is a payment, answered when it is final; a read is answered at once. */
+  request(node, operation, context) {
+    if (operation.kind === "write") node.pay(operation);
+    else context.reply(operation, -1);
+  },
+  timers: {
+    found(node, context) {
+      if (node.attack === null) node.find(context);
+      else node.attack.find(node, context);
+      search(context);
+    },
+    checked: (node, context) => node.endCheck(context),
+  },
+  messages: {
+    connect(node, _message, from) {
+      if (!node.peers.includes(from)) node.peers.push(from);
+    },
+    announce(node, { block }, from, context) {
+      if (node.requested.has(block) || node.tree.has(block)) return;
+      node.requested.add(block);
+      context.send(from, { kind: "request", block });
+    },
+    request: (_node, { block }, from, context) =>
+      context.send(from, { kind: "block", block, isShort: false }),
+    block: (node, { block }, from, context) => node.check(block, from, context),
+  },
+  bytes(message, { blockBytes }) {
+    if (message.kind !== "block") return ASK_BYTES;
+    return HEADER_BYTES + (message.isShort ? NUMBER_BYTES / TRANSACTION_BYTES : 1) * blockBytes;
+  },
+  role: (node, settings) =>
+    node < firstMiner(settings)
+      ? "attacker"
+      : node < minersOf(settings, Number.POSITIVE_INFINITY)
+        ? "miner"
+        : "node",
+  isBilled: (node, settings) => node >= firstMiner(settings),
+  always: {
+    mostWorkIsFollowed: (nodes, changed) =>
+      (changed === undefined ? nodes : [changed]).every((node) =>
+        node.settings.rule === "longest" ? longestIsFollowed(node) : heaviestIsFollowed(node),
+      ),
+    finalMeansConfirmed: (nodes, changed) =>
+      (changed === undefined ? nodes : [changed]).every(
+        ({ leastBlocks, settings }) => leastBlocks >= settings.confirmations,
+      ),
+  },
+  revision: ({ changes }) => changes,
+  sometimes: {
+    chainChanged: (nodes) => nodes.some(({ reorganisations }) => reorganisations > 0),
+  },
+  moments: {
+    /** All nodes have the same chain. */
+    chainsAgree: () => (nodes) => nodes.every(({ tree }) => tree.best === nodes[0].tree.best),
+  },
+  describe: ({ tree: { best } }) => `height ${best.height}, block ${best.id}`,
+  outcome: (nodes) => ({ "Blocks in the chain": Math.max(...nodes.map(({ tree }) => tree.best.height)) }),
+  counts({ found, inChain, final, reversed, attack, settings }): Counts {
+    const own = { found, inChain, stale: found - inChain, raced: settings.attackerShare > 0 ? inChain : 0 };
+    if (attack === null) return { ...own, final, reversed };
+    return { ...own, byAttacker: inChain, attempts: attack.attempts, successes: attack.successes };
+  },
+  measures: {
+    staleBlockShare: {
+      ...{ dimension: "one", title: "stale blocks" },
+      meaning: "share of the blocks found that are not in the chain of their miner",
+      of: partOf("stale", "found"),
+    },
+    blockRate: {
+      ...{ dimension: "rate", title: "growth of the chain" },
+      meaning: "blocks per second that stay in the chain",
+      of: tallied(
+        (counts, seconds) => sum(counts, "inChain") / seconds,
+        (counts) => sum(counts, "inChain"),
+        (_counts, seconds) => seconds,
+        { isShare: false },
+      ),
+    },
+    propagationTime: observed({
+      title: "time until a node has a new block",
+      meaning: "from the publication of a block until another node has it, of all nodes that get it",
+    }),
+    confirmationTime: observed({
+      title: "time until a payment is final",
+      meaning: "from a payment to the last of its confirmations, as a miner sees it",
+    }),
+    reorganisationDepth: observed({
+      ...{ dimension: "one", title: "depth of reorganisations" },
+      meaning: "blocks that a node drops when it changes to another chain",
+    }),
+    reversedShare: {
+      ...{ dimension: "one", title: "final blocks undone" },
+      meaning: "share of the blocks that were final at a node and left its chain later",
+      of: partOf("reversed", "final"),
+    },
+    attackerRevenue: {
+      ...{ dimension: "one", title: "attacker's share of the chain" },
+      meaning: "share of the blocks in the chain that the attacker found, and so of all rewards",
+      of: partOf("byAttacker", "raced"),
+    },
+    doubleSpendShare: {
+      ...{ dimension: "one", title: "double spends that succeed" },
+      meaning: "share of the attacker's final payments that it undid",
+      of: partOf("successes", "attempts"),
+    },
+  },
+};

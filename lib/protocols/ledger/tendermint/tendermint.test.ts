@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaign } from "../../../campaign/campaign.ts";
+import { cases } from "../../../cases.fixture.ts";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { tendermint as build } from "../../builders.ts";
+import { tendermint } from "./tendermint.ts";
+
+const lan = networks.lan({ nodes: 4, rtt: ms(1) });
+const load = workload.poisson(20, { clients: ["node 0"], timeout: 60 });
+
+test("a block takes three delays, and a transaction waits for the next one", () => {
+  const system = build({ network: lan, signTime: 0, verifyTime: 0 });
+  const run = simulateRun(erased(tendermint), system, load, {
+    ...{ seed: 1, warmUp: 100, operations: 4000, history: "keep" },
+  });
+  assert.ok(Math.abs(run.own["blockTime"] / ms(1.5) - 1) < 1e-6, `${run.own["blockTime"]} s`);
+  // Half a second on average until the next block begins.
+  const mean =
+    run.history.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / run.history.length;
+  assert.ok(Math.abs(mean / 0.502 - 1) < 0.04, `${mean} s`);
+});
+
+test("checking transactions makes blocks rarer as the load rises", () => {
+  const system = build({ network: lan, signTime: 0, verifyTime: 0, checkTime: ms(20) });
+  const { own } = simulateRun(erased(tendermint), system, load, { seed: 1, warmUp: 100, operations: 4000 });
+  // The proposer sends its block before it checks it. Checking takes 40 % of the time, and commitWait the rest.
+  assert.ok(Math.abs(own["blockInterval"] * 0.6 - 1) < 0.03, `${own["blockInterval"]} s`);
+});
+
+test("a dead validator costs its turn a time-out", () => {
+  const faults = [fault.crash({ node: 1, at: 0 })];
+  const run = simulateRun(erased(tendermint), build({ network: lan, faults }), load, {
+    ...{ seed: 1, warmUp: 100, operations: 2000, history: "keep" },
+  });
+  // In one height of four, nodes wait 3 s for a proposal, and vote at once for none.
+  assert.ok(Math.abs(run.own["lostRoundShare"] - 1 / 5) < 0.02, `${run.own["lostRoundShare"]}`);
+  const longest = Math.max(...run.history.map(({ invoked, completed }) => completed - invoked));
+  assert.ok(longest > 3.9 && longest < 5.1, `${longest} s`);
+});
+
+test("f liars of 3f + 1 never make nodes decide different blocks, f + 1 do", () => {
+  const { walks, schedules } = campaign(erased(tendermint), {
+    ...{ walks: cases(500), schedules: cases(20), nodes: 4 },
+  });
+  assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
+  const tooMany = erased({ ...tendermint, liars: () => 2 });
+  const found = campaign(tooMany, { walks: 0, schedules: 200, nodes: 4, stopAtFirst: true });
+  assert.equal(found.schedules.violation?.name, "block");
+});

@@ -1,0 +1,395 @@
+/**
+ * Tendermint: for each height proposers take turns until a block has the votes of a quorum, twice.
+ *
+ * Source      Buchman, Kwon, Milosevic, "The latest gossip on BFT consensus", arXiv 1807.04938, Algorithm 1; time-outs of CometBFT
+ * Promises    with f of 3f + 1 nodes lying no two correct nodes decide different blocks at a height; operations are linearizable
+ * Assumes     signatures cannot be forged; messages lost, repeated, reordered
+ * Leaves out  gossip over several hops (votes go to all at once), changes of the group, evidence and punishment, empty blocks, the size
+ *             of a copied state and the proof that it is right
+ *
+ * A proposal carries the prevotes of the round in which its block had a quorum, so that a node need not have heard them. A lying node
+ * proposes two blocks or none, and votes for whatever it sees.
+ */
+
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import { counted, observed } from "../../../simulation/own-measures.ts";
+import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
+import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
+import { amongLiars, byzantineQuorum, faultsBorne, sign } from "../ledger.ts";
+import { boot, emptyDisk, store } from "./disk.ts";
+import {
+  type Again,
+  type Ballot,
+  type Block,
+  type Ctx,
+  type Disk,
+  type Message,
+  messageBytes,
+  type Phase,
+  type Proposal,
+  parameters,
+  proposerOf,
+  type Replica,
+  recordBytes,
+  type TendermintRecord,
+  type TendermintRules,
+  tendermintRules,
+  type Voters,
+} from "./state.ts";
+
+type Said = Replica["said"][number];
+
+function save(node: Replica, context: Ctx): void {
+  const { height, round, step, locked, valid, said, unsaved } = node;
+  const record: TendermintRecord = { height, round, step, locked, valid, said: [...said], ...unsaved };
+  context.persist(record);
+  node.unsaved = { blocks: [], adopted: null };
+}
+
+/** Says something to all, itself included, once it is on disk; and again if nothing comes of it. */
+function say(node: Replica, message: Said, context: Ctx): void {
+  node.said.push(message);
+  save(node, context);
+  sign(context, 1);
+  context.broadcast(message);
+  context.send(context.self, message);
+}
+
+/** Begins a height if there is something to decide. */
+function wake(node: Replica, context: Ctx): void {
+  if (node.ledger.waiting.size === 0) return;
+  watch(node, context);
+  if (node.step === "new") startRound(node, 0, context);
+}
+
+function watch(node: Replica, context: Ctx): void {
+  if (node.isWatching) return;
+  node.isWatching = true;
+  context.setTimer("gossip", context.settings.gossipInterval);
+}
+
+// ---- rounds
+
+const roundOf = (said: Said): number => (said.kind === "vote" ? said.round : said.proposal.round);
+
+function startRound(node: Replica, round: number, context: Ctx): void {
+  const { proposeTimeout, timeoutStep } = context.settings;
+  node.round = round;
+  node.step = "propose";
+  node.said = node.said.filter((said) => roundOf(said) >= round - 1);
+  node.counts.rounds++;
+  if (round > 0) node.counts.lost++;
+  node.waits.clear();
+  for (const phase of ["prevote", "precommit"]) context.clearTimer(phase);
+  context.setTimer("propose", proposeTimeout + round * timeoutStep, "adaptive");
+  watch(node, context);
+  if (proposerOf(node.height, round, context.nodes) === context.self) propose(node, context);
+  advance(node, context);
+}
+
+function propose(node: Replica, context: Ctx): void {
+  const { height, round, valid } = node;
+  if (context.lies) {
+    deceive(node, context);
+    return;
+  }
+  const block = valid?.of.block ?? newBlock(node, context);
+  context.began?.("blockTime", block.id);
+  say(node, { kind: "propose", proposal: { height, round, block, polka: valid, commit: {} } }, context);
+}
+
+/** A lying proposer sends some nodes one block, some another, and some both or nothing. */
+function deceive(node: Replica, context: Ctx): void {
+  const { height, round } = node;
+  for (let i = 0; i < 2; i++) {
+    const proposal = { height, round, block: newBlock(node, context), polka: null, commit: {} };
+    for (let to = 0; to < context.nodes; to++)
+      if (context.random.integer(3) > 0) context.send(to, { kind: "propose", proposal });
+  }
+}
+
+function newBlock(node: Replica, { settings, nodes, self }: Ctx): Block {
+  node.made++;
+  const writes = node.ledger.next(settings.blockLimit, NONE);
+  return { height: node.height, id: node.made * nodes + self + 1, writes };
+}
+
+const NONE: ReadonlySet<number> = new Set();
+
+function vote(node: Replica, phase: Phase, proposal: Proposal | null, context: Ctx): void {
+  const { height } = node;
+  const round = proposal?.round ?? node.round;
+  const of = proposal === null ? { height, round } : phase === "prevote" ? proposal : proposal.commit;
+  say(node, { kind: "vote", phase, height, round, proposal, vote: signed(of, context) }, context);
+}
+
+function votersOf(node: Replica, round: number): Voters {
+  const voters = node.rounds.get(round) ?? { prevote: new Map(), precommit: new Map() };
+  node.rounds.set(round, voters);
+  return voters;
+}
+
+const wantsNone = (votes: ReadonlyMap<NodeId, Proposal | null>, quorum: number): boolean =>
+  [...votes.values()].filter((proposal) => proposal === null).length >= quorum;
+
+/** Does what the proposals and votes that are known allow: the rules of Algorithm 1. */
+function advance(node: Replica, context: Ctx): void {
+  const decided = node.proposals.find(({ commit }) => node.precommits.has(commit));
+  if (decided !== undefined) decide(node, decided, context);
+  if (node.step === "wait" || node.step === "new") return;
+  const quorum = byzantineQuorum(context.nodes);
+  const { prevote, precommit } = votersOf(node, node.round);
+  const proposals = node.proposals.filter(({ round }) => round === node.round);
+  if (node.step === "propose" && proposals.length > 0) {
+    const [first] = proposals;
+    node.step = "prevote";
+    vote(node, "prevote", context.rules.mayPrevote(node.locked, first) ? first : null, context);
+  }
+  const polka = proposals.find((proposal) => node.prevotes.has(proposal)) ?? null;
+  if (polka !== null) node.valid = node.prevotes.get(polka);
+  if (node.step === "prevote" && (polka !== null || wantsNone(prevote, quorum))) {
+    node.locked = polka ?? node.locked;
+    node.step = "precommit";
+    vote(node, "precommit", polka, context);
+  }
+  if (node.step === "prevote" && prevote.size >= quorum) expect(node, "prevote", context);
+  if (precommit.size >= quorum) expect(node, "precommit", context);
+}
+
+/** A quorum has voted, but not for one block: the rest of the votes may still come. */
+function expect(node: Replica, phase: Phase, context: Ctx): void {
+  if (node.waits.has(phase)) return;
+  node.waits.add(phase);
+  context.setTimer(
+    phase,
+    context.settings.voteTimeout + node.round * context.settings.timeoutStep,
+    "adaptive",
+  );
+}
+
+function decide(node: Replica, { block }: Proposal, context: Ctx): void {
+  context.claim("block", block.height, block.id);
+  node.ledger.execute(block.writes, context);
+  node.unsaved.blocks.push(block);
+  node.counts.blocks++;
+  context.ended?.("blockTime", block.id);
+  const now = context.localTime();
+  if (node.decided !== null) context.observed?.("blockInterval", now - node.decided);
+  node.decided = now;
+  nextHeight(node, block.height + 1, context);
+}
+
+function nextHeight(node: Replica, height: number, context: Ctx): void {
+  Object.assign(node, { height, round: 0, step: "wait", locked: null, valid: null, said: [], proposals: [] });
+  node.rounds.clear();
+  node.waits.clear();
+  node.prevotes.forget((of) => of.height < height);
+  node.precommits.forget(() => true);
+  for (const name of ["propose", "prevote", "precommit"]) context.clearTimer(name);
+  context.setTimer("commit", context.settings.commitWait);
+  save(node, context);
+}
+
+// ---- messages
+
+function onSaid(node: Replica, message: Said, from: NodeId, context: Ctx): void {
+  const { height } = message.kind === "vote" ? message : message.proposal;
+  const isEarly = height === node.height + 1 || (height === node.height && node.step === "wait");
+  if (isEarly) node.early.push([message, from]);
+  if (height > node.height) watch(node, context);
+  if (height !== node.height || isEarly) return;
+  if (node.step === "new") startRound(node, 0, context);
+  if (message.kind === "vote") onVote(node, message, from, context);
+  else onPropose(node, message.proposal, from, context);
+  const round = roundOf(message);
+  const { prevote, precommit } = votersOf(node, round);
+  // One of so many does not lie.
+  const isLate =
+    round > node.round && new Set([...prevote.keys(), ...precommit.keys()]).size > faultsBorne(context.nodes);
+  if (isLate) startRound(node, round, context);
+  else advance(node, context);
+}
+
+function onPropose(node: Replica, proposal: Proposal, from: NodeId, context: Ctx): void {
+  const { height, round, block, polka } = proposal;
+  if (from !== proposerOf(height, round, context.nodes) || block.height !== height) return;
+  if (node.proposals.includes(proposal)) return;
+  check(node, from, 1 + (polka?.votes.length ?? 0), context);
+  const isProven =
+    polka === null || (polka.of.block === block && polka.of.round < round && node.prevotes.holds(polka));
+  if (!isProven) return;
+  context.compute?.(block.writes.length * context.settings.checkTime);
+  node.proposals.push(proposal);
+  for (const operation of block.writes) node.ledger.hear(operation);
+  if (context.lies)
+    for (const phase of ["prevote", "precommit"] as const) vote(node, phase, proposal, context);
+}
+
+function onVote(
+  node: Replica,
+  { phase, round, proposal, vote: seen }: Ballot,
+  from: NodeId,
+  context: Ctx,
+): void {
+  const { [phase]: votes } = votersOf(node, round);
+  if (votes.has(seen.by) && votes.get(seen.by) === proposal) return;
+  check(node, from, 1, context);
+  const of = proposal === null ? seen.of : phase === "prevote" ? proposal : proposal.commit;
+  if (!isSigned(seen) || seen.of !== of || (proposal !== null && proposal.round !== round)) return;
+  votes.set(seen.by, proposal);
+  if (proposal === null) return;
+  if (phase === "prevote") node.prevotes.add(seen as Vote<Proposal>);
+  else node.precommits.add(seen);
+}
+
+function check(node: Replica, from: NodeId, signatures: number, context: Ctx): void {
+  if (from === context.self) return;
+  sign(context, 0, signatures);
+  node.counts.checked += signatures;
+}
+
+/** Resends this node's votes, and the digests of its proposals and pending transactions, if it has made no progress. */
+function gossip(node: Replica, context: Ctx): void {
+  const { height, round, step, ledger, said } = node;
+  node.isWatching = false;
+  if (ledger.waiting.size === 0 && (step === "wait" || step === "new")) return;
+  const now = `${height}/${round}/${step}`;
+  const { gossipInterval, resendDelay } = context.settings;
+  node.stalls = now === node.seen && step !== "wait" ? node.stalls + 1 : 0;
+  if (node.stalls * gossipInterval >= adaptiveTimeout(Math.max(gossipInterval, resendDelay), context)) {
+    node.stalls = 0;
+    const again = { kind: "again", height, said: [...said], pending: ledger.own } as const;
+    context.broadcast(again);
+    // After a restart it has forgotten its own votes, too.
+    context.send(context.self, again);
+  }
+  node.seen = now;
+  watch(node, context);
+}
+
+/** Counts the votes of a stalled node, and fetches the blocks and transactions that it names and this node lacks. */
+function onAgain(node: Replica, { height, said, pending }: Again, from: NodeId, context: Ctx): void {
+  wake(node, context);
+  if (height < node.height && !context.lies)
+    context.send(from, { kind: "state", height: node.height, machine: node.ledger.machine.copy() });
+  const proposals: Proposal[] = [];
+  for (const message of said) {
+    if (message.kind === "vote" || from === context.self) onSaid(node, message, from, context);
+    else if (height === node.height && !node.proposals.includes(message.proposal))
+      proposals.push(message.proposal);
+  }
+  const operations = node.ledger.missing(pending);
+  if (operations.length + proposals.length > 0) context.send(from, { kind: "fetch", operations, proposals });
+}
+
+const greatest = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ height }) => height));
+
+/**
+ * Consensus among nodes of which some may lie, with a time between blocks.
+ * @example tendermint({ network: network.lan({ nodes: 4, rtt: ms(1) }) }).settings.commitWait; // => 1
+ */
+export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, TendermintRules> = {
+  name: "tendermint",
+  title: "Tendermint: consensus among nodes that may lie, a block at a time",
+  source: "Buchman, Kwon, Milosevic, The latest gossip on BFT consensus, arXiv 1807.04938, Algorithm 1",
+  promises: "with f of 3f + 1 nodes lying correct nodes decide the same blocks; operations are linearizable",
+  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+  leavesOut:
+    "gossip over several hops, changes of the group, punishment, empty blocks, size of a copied state",
+  parameters,
+  ...amongLiars,
+  rules: tendermintRules,
+  derive: (settings, { longestRtt, write }) => ({
+    ...settings,
+    resendDelay: settings.resendDelay || 3 * (longestRtt + write),
+  }),
+  stay: ({ commitWait }) => commitWait,
+  durable: {
+    empty: emptyDisk,
+    store: (disk, record) => store(disk, record as TendermintRecord),
+  },
+  boot,
+  request(node, operation, context) {
+    if (!node.ledger.ask(operation, context)) return;
+    context.broadcast({ kind: "transactions", operations: [operation] });
+    wake(node, context);
+  },
+  timers: {
+    gossip,
+    commit(node, context) {
+      node.step = "new";
+      wake(node, context);
+      const early = node.early.splice(0);
+      for (const [message, from] of early) onSaid(node, message, from, context);
+    },
+    propose(node, context) {
+      if (node.step !== "propose") return;
+      node.step = "prevote";
+      vote(node, "prevote", null, context);
+      advance(node, context);
+    },
+    prevote(node, context) {
+      if (node.step !== "prevote") return;
+      node.step = "precommit";
+      vote(node, "precommit", null, context);
+      advance(node, context);
+    },
+    precommit: (node, context) => startRound(node, node.round + 1, context),
+  },
+  messages: {
+    transactions(node, { operations }, _from, context) {
+      for (const operation of operations) node.ledger.hear(operation);
+      wake(node, context);
+    },
+    propose: onSaid,
+    vote: onSaid,
+    again: onAgain,
+    fetch(_node, { operations, proposals }, from, context) {
+      if (operations.length > 0) context.send(from, { kind: "transactions", operations });
+      for (const proposal of proposals) context.send(from, { kind: "propose", proposal });
+    },
+    state(node, { height, machine }, _from, context) {
+      if (height <= node.height) return;
+      node.ledger.adopt(machine, context);
+      node.unsaved = { blocks: [], adopted: { height, machine } };
+      nextHeight(node, height, context);
+    },
+  },
+  bytes: messageBytes,
+  recordBytes: (record) => recordBytes(record as TendermintRecord),
+  leads: ({ self, nodes, height, round }) => proposerOf(height, round, nodes) === self,
+  always: {},
+  sometimes: {
+    decided: (nodes) => nodes.some(({ counts }) => counts.blocks > 0),
+    roundLost: (nodes) => nodes.some(({ counts }) => counts.lost > 0),
+  },
+  moments: {
+    blocksGoOn: (atFault) => {
+      const before = greatest(atFault);
+      return (nodes) => greatest(nodes) > before + 1;
+    },
+  },
+  describe: ({ height, round, step, locked }) =>
+    `height ${height}, round ${round}, ${step}${locked === null ? "" : `, locked on the block of round ${locked.round}`}`,
+  counts: ({ counts }) => ({ ...counts }),
+  measures: {
+    blockTime: observed({
+      title: "time to commit a block",
+      meaning: "from the first proposal of a block with transactions until the first node has committed it",
+    }),
+    blockInterval: observed({
+      title: "time between two blocks",
+      meaning: "at a node, from one decision to the next",
+    }),
+    lostRoundShare: {
+      ...{ dimension: "one", title: "lost rounds" },
+      meaning: "share of the rounds that were not the first of their height",
+      of: counted.part("lost", "rounds"),
+    },
+    signaturesPerBlock: {
+      ...{ dimension: "one", title: "signatures checked for a block" },
+      meaning: "signatures that a node checks for each block that it commits",
+      of: counted.per("checked", "blocks"),
+    },
+  },
+};

@@ -1,0 +1,129 @@
+/** A client of a lock service: it waits for the lock, works, looks at its lease, and writes with its token. */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { nextAwaited } from "../waiting-clients.ts";
+import {
+  type Ctx,
+  type LockNode,
+  MOST_RENEWALS,
+  RENEWALS_PER_LEASE,
+  type Said,
+  STEPS,
+  type Step,
+  trusted,
+  type Visit,
+} from "./state.ts";
+
+/** The operation of the log that a step of a visit is: whoever asks again has it done once. */
+const idOf = ({ operation, renewals }: Visit, step: Step): number =>
+  operation.id * STEPS + STEP_NUMBERS[step] + (step === "renew" ? renewals : 0);
+const STEP_NUMBERS: Readonly<Record<Step, number>> = { enter: 0, leave: 1, look: 2, renew: 3 };
+
+function ask(node: LockNode, visit: Visit, step: Step, ctx: Ctx): void {
+  if (step === "renew") visit.renewals++;
+  if (visit.asked !== null) node.calls.answered(visit.asked.id);
+  const { owner, renewals, operation } = visit;
+  const id = idOf(visit, step);
+  visit.asked = { id, step, at: ctx.localTime() };
+  node.calls.ask(id, node.toServers, { kind: "askLock", id, key: operation.key, owner, step, renewals }, ctx);
+}
+
+/** Begins the next visit: one at a time. */
+export function begin(node: LockNode, ctx: Ctx): void {
+  if (node.visit !== null) return;
+  const operation = nextAwaited(node.operations, ctx);
+  if (operation === undefined) return;
+  const owner = operation.id * ctx.nodes + ctx.self;
+  const leasedFrom = Number.NEGATIVE_INFINITY;
+  node.visit = { operation, owner, phase: "waiting", token: 0, renewals: 0, asked: null, leasedFrom };
+  ask(node, node.visit, "enter", ctx);
+  ctx.setTimer("renew", ctx.settings.lease / RENEWALS_PER_LEASE);
+}
+
+const isLeased = ({ leasedFrom }: Visit, ctx: Ctx): boolean =>
+  ctx.localTime() < leasedFrom + trusted(ctx.settings);
+
+/**
+ * Who holds the lock renews it; who waits looks whether it was given to him and he was not told. Whose resource does not answer for so many
+ * renewals loses the lock: his write has its token.
+ */
+export function renew(node: LockNode, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit === null || visit.phase === "done" || visit.renewals === MOST_RENEWALS) return;
+  ctx.setTimer("renew", ctx.settings.lease / RENEWALS_PER_LEASE);
+  if (visit.asked === null) ask(node, visit, visit.phase === "waiting" ? "look" : "renew", ctx);
+}
+
+/** Somebody else has the lock. An answer that is still to come was given after that. */
+export function lockPassed(node: LockNode, { owner }: Said<"lockPassed">, _from: NodeId, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.owner === owner && visit.phase === "waiting" && visit.asked === null)
+    ask(node, visit, "look", ctx);
+}
+
+export function lockState(node: LockNode, m: Said<"lockState">, _from: NodeId, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit === null || visit.owner !== m.owner) return;
+  const { asked } = visit;
+  if (m.id >= 0) {
+    if (asked?.id !== m.id) return;
+    node.calls.answered(m.id);
+    visit.asked = null;
+    if (asked.step === "leave") {
+      node.visit = null;
+      begin(node, ctx);
+      return;
+    }
+    // Who has it has had it since then, or later; but a look prolongs nothing. Who waits still will not be given it before.
+    if (m.place < 0) visit.leasedFrom = Number.NEGATIVE_INFINITY;
+    else if (m.place > 0 || asked.step !== "look") visit.leasedFrom = asked.at;
+  }
+  if (visit.phase !== "waiting") return;
+  // Given and taken again, and the news of it lost.
+  if (m.place < 0) abandon(node, visit, ctx);
+  if (m.place !== 0) return;
+  visit.token = m.token;
+  if (isLeased(visit, ctx)) {
+    visit.phase = "working";
+    ctx.setWorkTimer?.("work", ctx.settings.hold);
+  } else if (visit.renewals === MOST_RENEWALS) abandon(node, visit, ctx);
+  else if (visit.asked === null || visit.asked.step === "look") ask(node, visit, "renew", ctx);
+}
+
+/** The work is done: whoever sees that his lease has run out does not write. */
+export function work(node: LockNode, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.phase !== "working") return;
+  if (isLeased(visit, ctx)) {
+    visit.phase = "writing";
+    ctx.setWorkTimer?.("write", ctx.settings.writeDelay);
+    return;
+  }
+  abandon(node, visit, ctx);
+}
+
+function abandon(node: LockNode, visit: Visit, ctx: Ctx): void {
+  node.abandoned++;
+  end(node, visit, false, ctx);
+}
+
+/** The write leaves: if this node has stood still since it looked, it does not know. */
+export function write(node: LockNode, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.phase !== "writing") return;
+  const { owner, token, operation } = visit;
+  const id = -1 - operation.id;
+  node.calls.ask(id, node.toResource, { kind: "use", id, key: operation.key, owner, token }, ctx);
+}
+
+export function used(node: LockNode, { id, accepted }: Said<"used">, _from: NodeId, ctx: Ctx): void {
+  const { visit } = node;
+  if (node.calls.answered(id) !== undefined && visit?.phase === "writing") end(node, visit, accepted, ctx);
+}
+
+function end(node: LockNode, visit: Visit, done: boolean, ctx: Ctx): void {
+  const operation = node.operations.shift() as Operation;
+  visit.phase = "done";
+  ask(node, visit, "leave", ctx);
+  if (done) ctx.reply(operation, operation.id);
+  else ctx.refuse(operation, null);
+}

@@ -1,0 +1,118 @@
+/** Locks with leases: visits by hand, a holder that stands still with and without fencing, one that dies, and settings refused. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { FaultSpec } from "../../../core/fault-types.ts";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { type RunResult, type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
+import { lockService } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+
+type Given = Omit<Parameters<typeof lockService>[0], "network">;
+
+const [ONE_WAY, HOLD, DELAY] = [ms(1), ms(50), ms(20)];
+
+/** Two clients that never meet by chance: one a second, each at its node. */
+function run(given: Given, nodes = 6, options: Partial<SimulateOptions> = {}): RunResult {
+  const network = networks.lan({ nodes, oneWay: ONE_WAY });
+  const system = lockService({ network, hold: HOLD, writeDelay: DELAY, lease: 1, ...given });
+  const load = workload.deterministic(1, { clients: [`node ${nodes - 2}`], timeout: 60 });
+  return simulateRun(protocolNamed("lock-service"), system, load, {
+    ...{ seed: 1, operations: 10, history: "keep", ...options },
+  });
+}
+
+const near = (value: number, expected: number): void =>
+  assert.ok(Math.abs(value - expected) < 1e-9, `${value} is not ${expected}`);
+
+test("a visit by hand: to the servers and back, their log, the work, and to the resource and back", () => {
+  for (const [replicas, ways] of [
+    [1, 4],
+    [3, 6],
+  ])
+    for (const log of ["raft", "multi-paxos", "zab"] as const)
+      for (const { invoked, completed } of run({ replicas, log }).history)
+        near(completed - invoked, ways * ONE_WAY + HOLD + DELAY);
+});
+
+test("a visit longer than its lease renews it, and is alone all the while", () => {
+  const { history, own } = run({ hold: 5, lease: 0.5 }, 6, { operations: 5 });
+  // One after the other: those that come meanwhile wait.
+  const ended = history.filter(({ outcome }) => outcome === "ok").map(({ completed }) => completed);
+  assert.equal(ended.length, 5);
+  for (let i = 1; i < 5; i++) near(ended[i] - ended[i - 1], 5 + DELAY + 10 * ONE_WAY);
+  assert.deepEqual(own, { lateWrites: 0, refusedWrites: 0, abandonedVisits: 0 });
+});
+
+const SEED = 3;
+
+/** Node 4 stands still between its look at the lease and its write; node 3 is given the lock meanwhile. */
+function stoodStill(fencing: "on" | "off" | "count", others: readonly FaultSpec[] = []): RunResult {
+  const network = networks.lan({ nodes: 6, oneWay: ONE_WAY });
+  const faults = [fault.pause({ node: 4, at: 0.06, lasts: 3 }), ...others];
+  const system = lockService({ network, hold: HOLD, writeDelay: DELAY, lease: 1, fencing, faults });
+  const load = workload.replay([0, 0.01, 20], { clients: ["node 4", "node 3"], timeout: 10 });
+  // With this seed the first is at node 4, and the second at node 3.
+  return simulateRun(protocolNamed("lock-service"), system, load, {
+    seed: SEED,
+    operations: 2,
+    history: "keep",
+  });
+}
+
+test("a holder that stands still writes after the next one: refused by its token, or a violation", () => {
+  const fenced = stoodStill("on");
+  assert.deepEqual(
+    fenced.history.map(({ outcome }) => outcome),
+    ["ok", "failed"],
+  );
+  assert.equal(fenced.own.refusedWrites, 1);
+  assert.equal(stoodStill("count").own.lateWrites, 1);
+  assert.throws(() => stoodStill("off"), /lock-service: invariant exclusion must hold/);
+});
+
+test("a write that is asked for again, as its answer was lost, is counted once", () => {
+  const unanswered = [fault.loss({ links: [[5, 4]], probability: 1, at: 3, lasts: 2 })];
+  assert.equal(stoodStill("on", unanswered).own.refusedWrites, 1);
+  assert.equal(stoodStill("count", unanswered).own.lateWrites, 1);
+});
+
+test("messages of a visit: seven however many wait, and three more for each of them where all are woken", () => {
+  for (const clients of [2, 5, 20])
+    for (const wakes of ["next", "all"] as const) {
+      const network = networks.lan({ nodes: clients + 2, oneWay: ONE_WAY });
+      const system = lockService({ network, replicas: 1, hold: HOLD, lease: 60, wakes });
+      const at = Array.from({ length: clients }, (_, i) => `node ${i + 1}`);
+      const sent = (operations: number): number =>
+        simulateRun(protocolNamed("lock-service"), system, workload.closed(clients, { clients: at }), {
+          ...{ seed: 1, operations },
+        }).messages.sent;
+      const each = (sent(400) - sent(200)) / 200;
+      // To enter, to write and to leave, each with its answer; then the next is told, or all others are, and look.
+      const expected = 6 + (wakes === "next" ? 1 : 3 * (clients - 1));
+      near(each, expected);
+    }
+});
+
+test("a holder waits for a resource that is down, and the visits after it are as before", () => {
+  const faults = [fault.crash({ node: 5, at: 0.03, lasts: 8 })];
+  const { history, own } = run({ lease: 0.05, hold: ms(10), faults }, 6, { operations: 14 });
+  assert.deepEqual(new Set(history.map(({ outcome }) => outcome)), new Set(["ok"]));
+  assert.equal(own.abandonedVisits, 0);
+});
+
+test("who can never trust his lease, so short is it, gives up", () => {
+  const { history, own } = run({ lease: ms(3), drift: 0.3, hold: 0, replicas: 1 }, 6, { operations: 5 });
+  assert.deepEqual(new Set(history.map(({ outcome }) => outcome)), new Set(["failed"]));
+  assert.equal(own.abandonedVisits, 5);
+});
+
+test("what cannot be is refused", () => {
+  const refused = (given: Given, message: string): void =>
+    assert.throws(() => run(given), { name: "DomainError", message });
+  refused({ replicas: 6 }, "lock-service: replicas must be < nodes 6, the last being the resource, got 6");
+  refused({ hold: 100, lease: 1 }, "lock-service: hold must be <= 42 leases of 1 s, got 100 s");
+  refused({ lease: 0 }, "lock-service: lease must be > 0 s, got 0");
+});

@@ -1,0 +1,254 @@
+/** A lock service: settings, what is sent, what nodes know, and the rules that exclusion rests on. */
+import { DomainError } from "../../../core/errors.ts";
+import type { ValuesOf } from "../../../core/parameters.ts";
+import { Semantics, type SemanticsDefinition } from "../../../semantics/semantics.ts";
+import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
+import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
+import type { Calls, Group } from "../../parts/calls.ts";
+import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
+import type { PartAnswer } from "../../parts/part.ts";
+import type { Holder } from "../../parts/with-parts.ts";
+import { countSetting, timeSetting } from "../../setting-shapes.ts";
+
+export const parameters = {
+  fencing: {
+    kind: "choice",
+    choices: ["on", "off", "count"],
+    default: "on",
+    meaning:
+      "whether the resource refuses a write whose token is older than one that it has seen; off: it accepts all writes, and a late one violates mutual exclusion, which ends the run; count: late writes are only counted",
+  },
+  replicas: countSetting(
+    "nodes that keep the locks, the first ones; 0 is three, or one of fewer than four nodes",
+    0,
+  ),
+  log: { ...logSetting, meaning: "protocol that replicates the locks" },
+  lease: {
+    dimension: "time",
+    above: 0,
+    default: 2,
+    tex: "L",
+    meaning:
+      "time after its last renewal until a lock is taken from its holder: Chubby's 12 s, a session timeout of ZooKeeper's, a TTL of etcd's",
+  },
+  lockDelay: timeSetting(
+    "time that a lock which was taken from its holder is kept from all others: Chubby's lock-delay",
+    0,
+  ),
+  wakes: {
+    kind: "choice",
+    choices: ["next", "all"],
+    default: "next",
+    meaning:
+      "clients that are woken when a lock is released: the next in its queue, as in ZooKeeper's recipe, Chubby and etcd; or all that wait, which then check whose turn it is (the herd effect of the naive recipe)",
+  },
+  drift: {
+    dimension: "one",
+    min: 0,
+    below: 1,
+    default: 0,
+    tex: "\\rho",
+    meaning: "largest clock drift; holders trust their lease for a time shorter by this share",
+  },
+  hold: timeSetting("time that a holder works before its write", 0.01),
+  writeDelay: timeSetting(
+    "time between a holder's last check of its lease and the sending of its write",
+    0.001,
+  ),
+  patience: timeSetting(
+    "time without an answer after which a request is sent again; 0 follows the longest round trip and the disk",
+    0,
+  ),
+  heartbeatInterval: heartbeatIntervalSetting,
+  electionTimeoutMin: timeSetting("shortest election timeout of the log; 0 is its own choice", 0),
+  electionTimeoutMax: timeSetting("longest election timeout of the log; 0 is twice the shortest", 0),
+  headerBytes: headerBytesSetting,
+} as const;
+
+export type Settings = ValuesOf<typeof parameters>;
+
+/** What the log holds of a lock, and answers: who waits, the first of them having it, by which token, and how often he has renewed it. */
+export type Queue = {
+  readonly waiting: readonly number[];
+  readonly token: number;
+  readonly renewals: number;
+};
+/** In place of renewals: of whoever waits for the lock. */
+export const WAITS = -1;
+
+type Change = readonly [state: Queue, answer: Queue];
+
+const answered = (state: Queue): Change => [state, state];
+const answerFrom = (state: Queue): Queue => state;
+
+export const joined = (state: Queue, owner: number): Change => {
+  const { waiting, token, renewals } = state;
+  return answered({ waiting: waiting.length === 0 ? [owner] : [...waiting, owner], token, renewals });
+};
+
+/** Whoever leaves the head of the queue gives the lock to the next, with a token of its own. */
+const without = (state: Queue, owner: number): Change => {
+  const { waiting, token, renewals } = state;
+  if (waiting[0] === owner) return answered({ waiting: waiting.slice(1), token: token + 1, renewals: 0 });
+  const others = waiting.filter((other) => other !== owner);
+  return answered(others.length === waiting.length ? state : { waiting: others, token, renewals });
+};
+
+/**
+ * The lock as its log keeps it: a queue, as of ZooKeeper's recipe (Hunt et al., ATC 2010, §2.4), so that a free lock wakes one client. It has
+ * no clock: a server that finds a lease run out says which renewal was the last that it knows, and is not heard if there was another.
+ */
+export const lockQueue: SemanticsDefinition<Queue> = {
+  name: "lock-queue",
+  initial: { waiting: [], token: 1, renewals: 0 },
+  calls: {
+    enter: { apply: joined, answerFrom },
+    renew: {
+      answerFrom,
+      apply: (state, owner: number, renewals: number) =>
+        answered(state.waiting[0] === owner ? { ...state, renewals } : state),
+    },
+    expire: {
+      answerFrom,
+      apply: (state, owner: number, renewals: number) =>
+        (state.waiting[0] === owner ? state.renewals : WAITS) === renewals
+          ? without(state, owner)
+          : answered(state),
+    },
+    leave: { apply: without, answerFrom },
+    look: { reads: true, apply: answered },
+  },
+};
+
+export const semanticsBy = (definition: SemanticsDefinition<Queue>): Semantics =>
+  new Semantics(definition as unknown as SemanticsDefinition<unknown>, definition.name);
+
+export type Step = "enter" | "renew" | "leave" | "look";
+
+interface OfLock {
+  readonly key: number;
+  /** A visit: the operation, and the node of its client. */
+  readonly owner: number;
+}
+
+export type LockMessage =
+  | PartAnswer
+  | (OfLock & {
+      readonly kind: "askLock";
+      readonly id: number;
+      readonly step: Step;
+      readonly renewals: number;
+    })
+  /** Who has the lock now: an answer, or of id −1 news for its new holder. */
+  | (OfLock & {
+      readonly kind: "lockState";
+      readonly id: number;
+      readonly token: number;
+      readonly place: number;
+    })
+  /** To whoever waits, where all are woken: somebody else has the lock now. */
+  | (OfLock & { readonly kind: "lockPassed" })
+  | { readonly kind: "elsewhere"; readonly id: number; readonly leader: NodeId | null }
+  /** To the resource, and back. */
+  | (OfLock & { readonly kind: "use"; readonly id: number; readonly token: number })
+  | { readonly kind: "used"; readonly id: number; readonly accepted: boolean };
+
+export type Said<Kind extends LockMessage["kind"]> = Extract<LockMessage, { kind: Kind }>;
+export type Ctx = Context<Settings, LockMessage, LockRules>;
+
+/** A client's visit to the resource. */
+export interface Visit {
+  readonly operation: Operation;
+  readonly owner: number;
+  phase: "waiting" | "working" | "writing" | "done";
+  token: number;
+  renewals: number;
+  /** The question to the lock's servers that is open, and when it was first asked. */
+  asked: { readonly id: number; readonly step: Step; readonly at: number } | null;
+  /** By the own clock: the lock was not taken before then, for no lease is shorter. */
+  leasedFrom: number;
+}
+
+/** What a server watches over of a lock: its holder's lease, and that those who wait are still there. */
+export interface Watch {
+  /** As the log told last. */
+  waiting: readonly number[];
+  renewals: number;
+  /** By their places: until when each is left there. */
+  until: number[];
+}
+
+/** What the resource has seen of a key. */
+export interface Fence {
+  readonly key: number;
+  readonly token: number;
+}
+
+export interface LockNode extends Holder {
+  readonly calls: Calls<LockMessage>;
+  readonly toServers: Group;
+  readonly toResource: Group;
+  // ---- a client's
+  readonly operations: Operation[];
+  visit: Visit | null;
+  // ---- a server's: by key
+  readonly watched: Map<number, Watch>;
+  // ---- the resource's: by key the greatest token, and that of the last write that came after a later holder's
+  readonly fences: Map<number, number>;
+  readonly latecomers: Map<number, number>;
+  isViolated: boolean;
+  // What has happened.
+  uses: number;
+  late: number;
+  refused: number;
+  expired: number;
+  abandoned: number;
+}
+
+/** What exclusion rests on. */
+export interface LockRules {
+  readonly locks: Semantics;
+  /** Whether the resource takes a write. */
+  accepts(token: number, greatest: number, settings: Settings): boolean;
+  /** What outlives a crash of the resource. */
+  remember(fences: Map<number, number>, fence: Fence): void;
+}
+
+export const lockRules: LockRules = {
+  locks: semanticsBy(lockQueue),
+  accepts: (token, greatest, { fencing }) => token >= greatest || fencing !== "on",
+  remember: (fences, { key, token }) => void fences.set(key, Math.max(token, fences.get(key) ?? 0)),
+};
+
+/** Operations of the log for each visit: to enter, to leave, and as many renewals, each of which may expire. */
+export const STEPS = 256;
+export const MOST_RENEWALS = (STEPS - 4) / 2;
+/** Renewals in the time of a lease. */
+export const RENEWALS_PER_LEASE = 3;
+
+/** By the holder's own clock (Gray & Cheriton, SOSP 1989, §2): his may be slow, the server's fast. */
+export const trusted = ({ lease, drift }: Settings): number => (lease * (1 - drift)) / (1 + drift);
+
+export function derive(settings: Settings, facts: SystemFacts): Settings {
+  const replicas = settings.replicas || (facts.nodes < 4 ? 1 : 3);
+  const log = logOf(LOGS, { ...settings, replicas }, facts).settings;
+  const { heartbeatInterval, electionTimeoutMin, electionTimeoutMax } = log;
+  return {
+    ...settings,
+    ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
+    replicas,
+    patience: settings.patience || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
+  };
+}
+
+export function check({ replicas, hold, lease }: Settings, nodes: number): void {
+  if (nodes < 2)
+    throw new DomainError(`lock-service: nodes must be >= 2, the last being the resource, got ${nodes}`);
+  if (replicas >= nodes)
+    throw new DomainError(
+      `lock-service: replicas must be < nodes ${nodes}, the last being the resource, got ${replicas}`,
+    );
+  const most = Math.floor(MOST_RENEWALS / RENEWALS_PER_LEASE);
+  if (hold > most * lease)
+    throw new DomainError(`lock-service: hold must be <= ${most} leases of ${lease} s, got ${hold} s`);
+}

@@ -1,0 +1,174 @@
+/**
+ * Mutual exclusion among nodes: who may use a resource next, decided by seven classic algorithms.
+ *
+ * Source      Lamport, CACM 21(7), 1978; Ricart & Agrawala, CACM 24(1), 1981; Maekawa, TOCS 3(2), 1985, with the messages that
+ *             Sanders, TOCS 5(3), 1987, found missing; Suzuki & Kasami, TOCS 3(4), 1985; Raymond, TOCS 7(1), 1989; a token ring:
+ *             Le Lann, IFIP 1977; compared as in Singhal, "A Taxonomy of Distributed Mutual Exclusion", JPDC 18(1), 1993
+ * Promises    at most one node is inside; whoever asks enters in the end
+ * Assumes     nodes that never crash; messages lost, repeated, reordered, never forged
+ * Leaves out  crashes: a node that dies inside keeps all others out, which is what leases are for (`lock-service`)
+ *
+ * A client's operation is one visit: its node asks to enter, is inside for `hold`, leaves, and then answers. A node asks for one
+ * visit at a time, for its clients in the order in which they came.
+ */
+import { counted } from "../../../simulation/own-measures.ts";
+import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
+import { overdue } from "../../overdue.ts";
+import { lockDemand } from "../lock-use.ts";
+import { forget, linkTo } from "../ordered-links.ts";
+import { nextAwaited } from "../waiting-clients.ts";
+import { central, lamport, maekawa, ricartAgrawala } from "./consent.ts";
+import { look, missing, take } from "./letters.ts";
+import {
+  type Algorithm,
+  type Ctx,
+  derive,
+  type Letter,
+  type MutexNode,
+  type MutexRules,
+  mutexRules,
+  parameters,
+  type Settings,
+} from "./state.ts";
+import { parentOf, raymond, suzukiKasami, tokenRing } from "./token.ts";
+
+const algorithms: Readonly<Record<Settings["algorithm"], Algorithm>> = {
+  ...{ central, lamport, maekawa, raymond },
+  "ricart-agrawala": ricartAgrawala,
+  "suzuki-kasami": suzukiKasami,
+  "token-ring": tokenRing,
+};
+
+const withToken: readonly Settings["algorithm"][] = ["suzuki-kasami", "raymond", "token-ring"];
+
+function boot(ctx: Ctx): MutexNode {
+  const { self, settings } = ctx;
+  // One number for each node, as the paper has it, at every node of the one algorithm that needs it.
+  const perNode = (): number[] => (settings.algorithm === "suzuki-kasami" ? Array(ctx.nodes).fill(0) : []);
+  const node: MutexNode = {
+    self,
+    ...{ links: new Map(), operations: [], phase: "outside", clock: 0, stamp: 0 },
+    ...{ grants: new Set(), requests: [], granted: null },
+    ...{ failedBy: new Set(), inquiredBy: new Set(), told: new Set(), inquired: false },
+    token: self === 0 && withToken.includes(settings.algorithm) ? { granted: perNode(), waiting: [] } : null,
+    ...{ asked: perNode(), towards: parentOf(self, settings.branches), hasAsked: false },
+    ...{ looks: 0, alarms: 0, heard: new Map(), revision: 0 },
+    ...{ since: 0, entries: 0, letters: 0, secondsWaited: 0, secondsInside: 0 },
+  };
+  // The ring's sets out at once.
+  if (settings.algorithm === "token-ring") tokenRing.leave(node, ctx);
+  return node;
+}
+
+/** Asks for the next visit, if a client wants one. */
+function begin(node: MutexNode, ctx: Ctx): void {
+  if (node.phase !== "outside" || nextAwaited(node.operations, ctx) === undefined) return;
+  node.phase = "waiting";
+  node.since = ctx.localTime();
+  node.looks = 0;
+  algorithms[ctx.settings.algorithm].ask(node, ctx);
+  if (node.phase === "waiting") ctx.setTimer("look", ctx.settings.patience);
+}
+
+function leave(node: MutexNode, ctx: Ctx): void {
+  node.phase = "outside";
+  node.revision++;
+  node.secondsInside += ctx.localTime() - node.since;
+  algorithms[ctx.settings.algorithm].leave(node, ctx);
+  const operation = node.operations.shift() as Operation;
+  ctx.reply(operation, operation.id);
+  begin(node, ctx);
+}
+
+const arrived = (node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx): void =>
+  take(node, letter, from, ctx, algorithms[ctx.settings.algorithm]);
+
+const isInside = ({ phase }: MutexNode): boolean => phase === "inside";
+
+/**
+ * Mutual exclusion: one node at a time may use a resource. Seven algorithms, from one coordinator to a token ring.
+ * @example mutex({ network: network.lan({ nodes: 13, rtt: ms(1) }), algorithm: "maekawa" }).settings.hold; // => 0.01
+ */
+export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, MutexRules> = {
+  name: "mutex",
+  title: "Mutual exclusion: seven algorithms",
+  source:
+    "Lamport, CACM 1978; Ricart & Agrawala, CACM 1981; Maekawa, TOCS 1985; Suzuki & Kasami, TOCS 1985; Raymond, TOCS 1989",
+  promises: "at most one node is inside, and every node that asks enters eventually",
+  assumes: "nodes never crash; messages are never forged",
+  leavesOut: "crashes: a node that dies inside keeps all others out",
+  parameters,
+  // A resource that each holds for 10 ms, half of its time in use.
+  defaults: { rate: "50 1/s", clients: "every node" },
+  rules: mutexRules,
+  entry: "any",
+  answers: "none",
+  asksOnce: true,
+  commits: false,
+  demands: (settings, load) => lockDemand(settings, { ...load, keys: 1 }),
+  derive,
+  boot,
+  ready: () => true,
+  request(node, operation, ctx) {
+    node.operations.push(operation);
+    begin(node, ctx);
+  },
+  timers: { leave, look },
+  messages: {
+    ...{ request: arrived, grant: arrived, release: arrived, token: arrived },
+    ...{ inquire: arrived, relinquish: arrived, failed: arrived },
+    missing,
+    taken: (node, letter, from) => forget(linkTo(node.links, from), letter.taken),
+  },
+  // A token has two numbers for each node that was ever inside or waits.
+  bytes: ({ token }, { headerBytes }) =>
+    headerBytes +
+    (token === null ? 0 : 8 * (token.granted.filter((last) => last > 0).length + token.waiting.length)),
+  role: (node, { algorithm }) => (algorithm === "central" && node === 0 ? "coordinator" : "member"),
+  always: {
+    oneInside: (nodes, changed) =>
+      (changed !== undefined && !isInside(changed)) || nodes.filter(isInside).length <= 1,
+  },
+  revision: ({ revision }) => revision,
+  sometimes: {
+    severalWait: (nodes) => nodes.filter(({ phase }) => phase === "waiting").length > 1,
+    waitedForLong: (nodes) => nodes.some(({ alarms }) => alarms > 0),
+  },
+  describe: ({ phase, stamp, requests, token }) =>
+    `${phase}${phase === "waiting" && stamp > 0 ? `, request ${stamp}` : ""}${token === null ? "" : ", has the token"}${
+      requests.length > 0 ? `, ${requests.length} wait here` : ""
+    }`,
+  counts({ entries, letters, secondsWaited, secondsInside, phase, since }, at) {
+    const late = overdue(phase === "waiting" ? [since] : [], at);
+    return {
+      entries,
+      ...{ letters, secondsInside },
+      ...{ waited: entries + late.waits, secondsWaited: secondsWaited + late.seconds },
+    };
+  },
+  measures: {
+    messagesPerEntry: {
+      dimension: "one",
+      title: "messages per entry",
+      meaning: "messages that the algorithm sends for each visit; those of a node to itself are none",
+      of: counted.per("letters", "entries"),
+    },
+    timeToEnter: {
+      dimension: "time",
+      title: "time to enter",
+      meaning:
+        "mean time from a node's request until it is inside, or until the end where it waits for longer than the patience",
+      of: counted.per("secondsWaited", "waited"),
+    },
+    synchronisationDelay: {
+      dimension: "time",
+      title: "synchronisation delay",
+      meaning:
+        "time without a node inside, per visit: if others always wait, from one leaving to the next entering",
+      of: (counts, seconds) => {
+        const sum = (name: string): number => counts.reduce((total, count) => total + count[name], 0);
+        return sum("entries") === 0 ? Number.NaN : (seconds - sum("secondsInside")) / sum("entries");
+      },
+    },
+  },
+};

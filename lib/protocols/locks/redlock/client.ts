@@ -1,0 +1,116 @@
+/** A client of Redlock: it asks all masters, works while its lock is valid, and changes what it has read. */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { nextAwaited } from "../waiting-clients.ts";
+import type { Ctx, RedlockNode, Said, Visit } from "./state.ts";
+
+/** Random values are whole numbers below this. */
+const VALUES = 2 ** 52;
+
+/** Begins the next visit: one at a time. */
+export function begin(node: RedlockNode, ctx: Ctx): void {
+  if (node.visit !== null) return;
+  const operation = nextAwaited(node.operations, ctx);
+  if (operation === undefined) return;
+  node.visits++;
+  node.visit = {
+    operation,
+    ...{ phase: "resting", value: 0, askedAt: 0, validUntil: 0, last: 0 },
+    ...{ grants: new Set(), refusals: new Set() },
+  };
+  tryAgain(node, node.visit, ctx);
+}
+
+const toMasters = (kind: "acquire" | "release", { value, operation: { key } }: Visit, ctx: Ctx): void => {
+  for (let master = 0; master < ctx.settings.masters; master++) ctx.send(master, { kind, key, value });
+};
+
+function tryAgain(node: RedlockNode, visit: Visit, ctx: Ctx): void {
+  node.tries++;
+  visit.phase = "asking";
+  visit.value = Math.floor(ctx.random.uniform() * VALUES);
+  visit.askedAt = ctx.localTime();
+  visit.grants.clear();
+  visit.refusals.clear();
+  toMasters("acquire", visit, ctx);
+  ctx.setTimer("attempt", ctx.settings.askTimeout, "adaptive");
+}
+
+/** No majority, or too late: whatever was granted is given back, and the next try comes at random, lest the same clients meet again. */
+function rest(visit: Visit, ctx: Ctx): void {
+  visit.phase = "resting";
+  toMasters("release", visit, ctx);
+  ctx.setTimer("attempt", 2 * ctx.settings.retryDelay * ctx.random.uniform());
+}
+
+/** The time for a try is over, or that between two. */
+export function attempt(node: RedlockNode, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.phase === "asking") rest(visit, ctx);
+  else if (visit?.phase === "resting") {
+    if (ctx.isAwaited?.(visit.operation) === false) end(node, visit, false, ctx);
+    else tryAgain(node, visit, ctx);
+  }
+}
+
+export function acquired(node: RedlockNode, m: Said<"acquired">, from: NodeId, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.phase !== "asking" || visit.value !== m.value) return;
+  const { settings, rules } = ctx;
+  const needed = rules.quorum(settings.masters);
+  (m.isGranted ? visit.grants : visit.refusals).add(from);
+  if (visit.refusals.size > settings.masters - needed) rest(visit, ctx);
+  if (visit.grants.size < needed || visit.phase !== "asking") return;
+  const now = ctx.localTime();
+  visit.validUntil = now + rules.validity(now - visit.askedAt, settings);
+  if (visit.validUntil <= now) {
+    rest(visit, ctx);
+    return;
+  }
+  visit.phase = "reading";
+  const { key, id } = visit.operation;
+  node.calls.ask(id, node.toResource, { kind: "read", id, key, value: visit.value }, ctx);
+}
+
+export function seen(node: RedlockNode, { id, last }: Said<"seen">, _from: NodeId, ctx: Ctx): void {
+  const { visit } = node;
+  if (node.calls.answered(id) === undefined || visit?.phase !== "reading") return;
+  visit.last = last;
+  visit.phase = "working";
+  ctx.setWorkTimer?.("work", ctx.settings.hold);
+}
+
+/** The work is done: whoever sees that his lock is not valid any more does not write. */
+export function work(node: RedlockNode, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.phase !== "working") return;
+  if (ctx.localTime() < visit.validUntil) {
+    visit.phase = "writing";
+    ctx.setWorkTimer?.("write", ctx.settings.writeDelay);
+    return;
+  }
+  node.abandoned++;
+  end(node, visit, false, ctx);
+}
+
+/** The write leaves: if this node has stood still since it looked, it does not know. */
+export function write(node: RedlockNode, ctx: Ctx): void {
+  const { visit } = node;
+  if (visit?.phase !== "writing") return;
+  const { value, last, operation } = visit;
+  const id = -1 - operation.id;
+  node.calls.ask(id, node.toResource, { kind: "use", id, key: operation.key, value, last }, ctx);
+}
+
+export function used(node: RedlockNode, { id, accepted }: Said<"used">, _from: NodeId, ctx: Ctx): void {
+  const { visit } = node;
+  if (node.calls.answered(id) !== undefined && visit?.phase === "writing") end(node, visit, accepted, ctx);
+}
+
+function end(node: RedlockNode, visit: Visit, done: boolean, ctx: Ctx): void {
+  const operation = node.operations.shift() as Operation;
+  toMasters("release", visit, ctx);
+  node.visit = null;
+  if (done) ctx.reply(operation, operation.id);
+  else ctx.refuse(operation, null);
+  begin(node, ctx);
+}

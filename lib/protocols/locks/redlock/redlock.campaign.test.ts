@@ -1,0 +1,15 @@
+/** Redlock under faults: with fencing nobody overwrites what he has not read; a resource without it is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { redlockMutants } from "./redlock.mutants.ts";
+
+const protocol = protocolNamed("redlock");
+
+test("redlock: walks and fault schedules without a violation, everybody served again after each", () => {
+  for (const nodes of [3, 4, 6]) assertSafe(protocol, { walks: 20_000, schedules: 300, nodes });
+});
+
+test("redlock: every bug is caught, or does no harm where writes are fenced", () => {
+  for (const mutant of redlockMutants) assertCaught(mutant, { walks: 40_000, schedules: 400 });
+});

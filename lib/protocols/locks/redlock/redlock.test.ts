@@ -1,0 +1,95 @@
+/** Redlock: a visit by hand, known bugs by how often they let two holders in where no write is fenced, and settings refused. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { redlock } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+import { redlockMutants } from "./redlock.mutants.ts";
+
+type Given = Partial<Parameters<typeof redlock>[0]>;
+
+const [ONE_WAY, HOLD, DELAY] = [ms(1), ms(50), ms(20)];
+
+test("a visit by hand: three round trips, the work, and the messages of each", () => {
+  const network = networks.lan({ nodes: 8, oneWay: ONE_WAY });
+  for (const masters of [1, 3, 5]) {
+    const system = redlock({ network, masters, hold: HOLD, writeDelay: DELAY });
+    const load = workload.deterministic(1, { clients: "node 6" });
+    const { history, messages } = simulateRun(protocolNamed("redlock"), system, load, {
+      ...{ seed: 1, operations: 10, history: "keep" },
+    });
+    for (const { invoked, completed } of history)
+      assert.ok(Math.abs(completed - invoked - (6 * ONE_WAY + HOLD + DELAY)) < 1e-9);
+    // All masters are asked, answer and are told of the end; the resource is read and written.
+    assert.equal(messages.sent, 10 * (3 * masters + 4));
+  }
+});
+
+/** Two clients that always want the same lock, one of them at node 5; the share of writes that came late. */
+function lateShare(protocol: ReturnType<typeof protocolNamed>, given: Given) {
+  const load = workload.closed(2, { clients: ["node 5", "node 6"], timeout: 30 });
+  const counted = { late: 0, refused: 0, ok: 0 };
+  for (let seed = 1; seed <= 5; seed++) {
+    const system = redlock({
+      network: networks.lan({ nodes: 8, oneWay: ONE_WAY, jitter: 0.3 }),
+      ...{ fencing: "count", ttl: 1, hold: 0.2, retryDelay: 0.05, ...given },
+    });
+    const { own, operations } = simulateRun(protocol, system, load, { seed, operations: 200 });
+    counted.late += own.lateWrites;
+    counted.refused += own.refusedWrites;
+    counted.ok += operations.ok;
+  }
+  return { share: counted.late / counted.ok, ...counted };
+}
+
+test("a holder that stands still between look and write overwrites the next one's, unless writes are fenced", () => {
+  const faults = [fault.pause({ node: 5, at: 0.3, lasts: 1.5, every: 3 })];
+  const given = { faults, writeDelay: 0.1 };
+  assert.ok(lateShare(protocolNamed("redlock"), given).late > 0);
+  const fenced = lateShare(protocolNamed("redlock"), { ...given, fencing: "on" });
+  assert.ok(fenced.late === 0 && fenced.refused > 0);
+});
+
+test("known bugs by the share of late writes without fencing, where the right rule has none", () => {
+  const masters = [0, 1, 2];
+  const restarts = masters.map((node) => fault.crash({ node, at: 1.1 + node / 50, lasts: 0.01, every: 3 }));
+  const jumps = masters.map((node) =>
+    fault.clock({ node, at: 1.1 + node / 50, offset: 2, lasts: 0.5, every: 3 }),
+  );
+  for (const [id, given, least] of [
+    ["RL2", { faults: restarts }, 0.05],
+    ["RL3", { faults: jumps }, 0.05],
+    ["RL4", {}, 0.9],
+    ["RL6", {}, 0.1],
+  ] as const) {
+    const mutant = redlockMutants.find((other) => other.id === id);
+    assert.ok(mutant !== undefined);
+    const { share } = lateShare(mutant.protocol, given);
+    assert.ok(share >= least, `${mutant.name}: ${share}`);
+    assert.equal(lateShare(protocolNamed("redlock"), given).late, 0, mutant.name);
+  }
+});
+
+test("on slow links whoever forgets how long the masters took writes late ten times as often", () => {
+  const network = networks.lan({ nodes: 8, oneWay: ms(100), jitter: 0.8 });
+  const given = { network, askTimeout: 0.9, hold: 0.45 };
+  const forgets = redlockMutants.find(({ id }) => id === "RL5");
+  assert.ok(forgets !== undefined);
+  const [right, wrong] = [protocolNamed("redlock"), forgets.protocol].map((one) => lateShare(one, given));
+  // Nothing but fencing helps against a write that is long on its way.
+  assert.ok(right.share < 0.005 && wrong.share > 0.02, `${right.share}, ${wrong.share}`);
+});
+
+test("what cannot be is refused", () => {
+  const refused = (given: Given, message: string): void => {
+    const system = () => redlock({ network: networks.lan({ nodes: 6, oneWay: ONE_WAY }), ...given });
+    assert.throws(system, { name: "DomainError", message });
+  };
+  refused({ masters: 6 }, "redlock: masters must be < nodes 6, the last being the resource, got 6");
+  refused({ hold: 1, ttl: 1 }, "redlock: hold must be < 0.988 s, for which a lock is valid, got 1 s");
+  refused({ ttl: 0 }, "redlock: ttl must be > 0 s, got 0");
+});

@@ -1,0 +1,186 @@
+/** Redlock: settings, what is sent, what nodes know, and the rules that exclusion rests on. */
+import { DomainError } from "../../../core/errors.ts";
+import type { ValuesOf } from "../../../core/parameters.ts";
+import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
+import { headerBytesSetting } from "../../consensus/settings.ts";
+import type { Calls, Group } from "../../parts/calls.ts";
+import { countSetting, timeSetting } from "../../setting-shapes.ts";
+
+export const parameters = {
+  fencing: {
+    kind: "choice",
+    choices: ["on", "off", "count"],
+    default: "on",
+    meaning:
+      "whether the resource refuses a write if another holder has written since this one read (compare-and-set); off: it accepts all writes, and a late one violates mutual exclusion, which ends the run; count: late writes are only counted",
+  },
+  masters: countSetting(
+    "independent nodes that keep locks, the first ones; 0 is five, or as many as there are, an odd number",
+    0,
+  ),
+  ttl: {
+    dimension: "time",
+    above: 0,
+    default: 2,
+    tex: "L",
+    meaning: "time after which a master forgets a lock that was not released",
+  },
+  clockDrift: {
+    dimension: "one",
+    min: 0,
+    below: 1,
+    default: 0.01,
+    meaning:
+      "share of the time to live that a holder subtracts from its lock's validity because clocks drift",
+  },
+  askTimeout: timeSetting(
+    "time that a client waits for a majority before it retries; 0 is three times the longest round trip, 10 ms at the least",
+    0,
+  ),
+  retryDelay: timeSetting(
+    "mean time until a client without a majority retries, uniform between 0 and twice this",
+    0.2,
+  ),
+  hold: timeSetting("time that a holder works before it writes", 0.01),
+  writeDelay: timeSetting(
+    "time between a holder's last check of its lock's validity and the sending of its write",
+    0.001,
+  ),
+  patience: timeSetting(
+    "time without an answer of the resource after which a request is sent again; 0 follows the longest round trip and the disk",
+    0,
+  ),
+  headerBytes: headerBytesSetting,
+} as const;
+
+export type Settings = ValuesOf<typeof parameters>;
+
+interface OfLock {
+  readonly key: number;
+  /** The random value by which a master tells whose the lock is: another one for each try. */
+  readonly value: number;
+}
+
+export type RedlockMessage =
+  /** To the masters: `SET key value NX PX ttl`, its answer, and the release. */
+  | (OfLock & { readonly kind: "acquire" })
+  | (OfLock & { readonly kind: "acquired"; readonly isGranted: boolean })
+  | (OfLock & { readonly kind: "release" })
+  /** To the resource, and back: what a holder changes it has read before. `last` is whose write it has seen. */
+  | (OfLock & { readonly kind: "read"; readonly id: number })
+  | { readonly kind: "seen"; readonly id: number; readonly last: number }
+  | (OfLock & { readonly kind: "use"; readonly id: number; readonly last: number })
+  | { readonly kind: "used"; readonly id: number; readonly accepted: boolean };
+
+export type Said<Kind extends RedlockMessage["kind"]> = Extract<RedlockMessage, { kind: Kind }>;
+export type Ctx = Context<Settings, RedlockMessage, RedlockRules>;
+
+/** A client's visit to the resource. */
+export interface Visit {
+  readonly operation: Operation;
+  phase: "asking" | "resting" | "reading" | "working" | "writing";
+  value: number;
+  /** By the own clock: when the masters were asked, and until when the lock is valid. */
+  askedAt: number;
+  validUntil: number;
+  readonly grants: Set<NodeId>;
+  readonly refusals: Set<NodeId>;
+  /** Whose write it has read. */
+  last: number;
+}
+
+/** A lock at a master. */
+export interface Lock {
+  readonly value: number;
+  readonly until: number;
+}
+
+/** Who has written to a key last. */
+export interface Write {
+  readonly key: number;
+  readonly value: number;
+}
+
+/** In place of a value: nobody has written. */
+export const NOBODY = -1;
+
+export interface RedlockNode {
+  readonly calls: Calls<RedlockMessage>;
+  readonly toResource: Group;
+  // ---- a client's
+  readonly operations: Operation[];
+  visit: Visit | null;
+  // ---- a master's: by key; and from when on it serves
+  readonly locks: Map<number, Lock>;
+  readonly servesFrom: number;
+  // ---- the resource's: by key the value of who wrote last, and of who was last refused
+  readonly writes: Map<number, number>;
+  readonly turnedAway: Map<number, number>;
+  isViolated: boolean;
+  // What has happened.
+  uses: number;
+  late: number;
+  refused: number;
+  abandoned: number;
+  tries: number;
+  visits: number;
+}
+
+/** What exclusion rests on. */
+export interface RedlockRules {
+  /** Masters that must grant a lock. */
+  quorum(masters: number): number;
+  /** Seconds that a lock stays valid whose masters were asked `elapsed` seconds ago. */
+  validity(elapsed: number, settings: Settings): number;
+  /** Seconds for which a master that has crashed, and forgotten its locks, does not serve. */
+  restartDelay(settings: Settings): number;
+  /** The clock by which masters forget locks. */
+  clock(ctx: Pick<Ctx, "localTime" | "wallTime">): number;
+  /** Whether a master releases a lock for whoever says this value. */
+  mayRelease(lock: Lock, value: number): boolean;
+  /** Whether the resource takes a write. */
+  accepts(isLate: boolean, settings: Settings): boolean;
+}
+
+/** Redis counts 2 ms more for its expiry's precision. */
+const PRECISION = 0.002;
+
+export const redlockRules: RedlockRules = {
+  quorum: (masters) => Math.floor(masters / 2) + 1,
+  validity: (elapsed, { ttl, clockDrift }) => ttl - elapsed - clockDrift * ttl - PRECISION,
+  restartDelay: ({ ttl }) => ttl,
+  clock: (ctx) => ctx.localTime(),
+  mayRelease: (lock, value) => lock.value === value,
+  accepts: (isLate, { fencing }) => !isLate || fencing !== "on",
+};
+
+const MOST_MASTERS = 5;
+
+export function derive(settings: Settings, { nodes, longestRtt, write }: SystemFacts): Settings {
+  const most = Math.min(MOST_MASTERS, nodes - 1);
+  return {
+    ...settings,
+    masters: settings.masters || most - ((most + 1) % 2),
+    askTimeout: settings.askTimeout || Math.max(0.01, 3 * longestRtt),
+    patience: settings.patience || Math.max(0.1, 5 * longestRtt + 10 * write),
+  };
+}
+
+export function check({ masters, ttl, hold, clockDrift }: Settings, nodes: number): void {
+  if (nodes < 2)
+    throw new DomainError(`redlock: nodes must be >= 2, the last being the resource, got ${nodes}`);
+  if (masters >= nodes)
+    throw new DomainError(
+      `redlock: masters must be < nodes ${nodes}, the last being the resource, got ${masters}`,
+    );
+  const validFor = (life: number): number => redlockRules.validity(0, { ttl: life, clockDrift } as Settings);
+  const longest = validFor(ttl);
+  // Validity grows evenly with the life of a lock.
+  const least = (hold - validFor(0)) / (validFor(1) - validFor(0));
+  if (longest <= 0)
+    throw new DomainError(
+      `redlock: ttl must be > ${least} s, so that a lock is valid for longer than hold ${hold} s, got ${ttl} s`,
+    );
+  if (hold >= longest)
+    throw new DomainError(`redlock: hold must be < ${longest} s, for which a lock is valid, got ${hold} s`);
+}

@@ -1,0 +1,35 @@
+/**
+ * The atomic register with one rule broken at a time.
+ *
+ * Sources: Attiya, Bar-Noy & Dolev, JACM 42(1), 1995, §3 (a reader tells others what it has read); Lynch & Shvartsman, FTCS 1997,
+ * §3 (many writers: a round for the greatest tag first, ties told apart by the writer).
+ */
+import type { Mutant } from "../../../simulation/mutant.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { type AbdRules, abd, abdRules } from "./abd.ts";
+
+const ONE_WRITER =
+  "Attiya, Bar-Noy & Dolev, Sharing Memory Robustly in Message-Passing Systems, JACM 1995, §3";
+const MANY = "Lynch & Shvartsman, Robust emulation of shared memory, FTCS 1997, §3";
+
+const mutant = (id: string, name: string, source: string, patch: Partial<AbdRules>): Mutant => ({
+  id,
+  name,
+  source,
+  kind: "safety",
+  protocol: erased({ ...abd, rules: { ...abdRules, ...patch } }),
+});
+
+export const abdMutants: readonly Mutant[] = [
+  mutant("Q1", "read-without-write-back", ONE_WRITER, { mustWriteBack: () => false }),
+  mutant("Q2", "write-without-tag-query", MANY, {
+    // A count of the writer's own says nothing of the others'.
+    written: ({ id, key, bytes, client }) => ({ key, count: 1 + client, value: id, bytes }),
+  }),
+  mutant("Q3", "no-writer-id-tie-break", MANY, {
+    isNewer: (cell, than) => cell.count > (than?.count ?? 0),
+  }),
+  mutant("Q4", "first-reply-wins", ONE_WRITER, { adopts: (_cell, newest) => newest === null }),
+  mutant("Q5", "quorums-miss", ONE_WRITER, { answersNeeded: ({ replicas }) => Math.floor(replicas / 2) }),
+  mutant("Q6", "stored-before-fsync", ONE_WRITER, { keep() {} }),
+];

@@ -1,0 +1,289 @@
+/**
+ * Chain replication: updates go from the head to the tail, queries are answered by the tail alone.
+ *
+ * Source      van Renesse & Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004
+ * Promises    every object is linearizable, while one server of its chain is left; an update is done once
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; clocks that
+ *             drift within `clockDriftBound`; a master that does not fail for good: the last node, alone, where the paper has a
+ *             replicated one. While it is down nobody is replaced, and leases run out.
+ * Leaves out  copying a chain's objects in parts: a new tail gets them in one message
+ *
+ * The parts: `chain-state` what there is, and the rules · `chain-server` updates, and changes of the chain · `chain-queries`
+ * queries · `chain-master` the master. Any node may be asked: it passes a request on to whom it is for, as a client's library does.
+ */
+import { SlidingLog } from "../../../core/sliding-log.ts";
+import { StateMachine } from "../../../semantics/state-machine.ts";
+import { total } from "../../../simulation/own-measures.ts";
+import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
+import { newMaster, promote, renew, watch } from "./master.ts";
+import { askMaster, query, release } from "./queries.ts";
+import {
+  acknowledged,
+  adopt,
+  copyOf,
+  follow,
+  install,
+  look,
+  newCopy,
+  resend,
+  settle,
+  sync,
+  update,
+} from "./server.ts";
+import {
+  type Ask,
+  busiestServer,
+  type Chain,
+  type ChainDisk,
+  type ChainMessage,
+  type ChainNode,
+  type ChainRecord,
+  type ChainRules,
+  type Ctx,
+  chainRules,
+  checkBy,
+  derive,
+  firstChains,
+  headOf,
+  NOBODY,
+  parameters,
+  type Served,
+  type Settings,
+  storeRecord,
+} from "./state.ts";
+
+export type ChainProtocol = Protocol<typeof parameters, ChainNode, ChainMessage, ChainDisk, ChainRules>;
+
+/** How often a request is passed on among servers that do not agree on the chain. */
+const MOST_HOPS = 5;
+
+const chainOf = (node: ChainNode, { key }: Operation): Chain => node.chains[key % node.chains.length];
+
+/** Whom a request is for. */
+function serverOf(node: ChainNode, operation: Operation, ctx: Ctx): NodeId {
+  const chain = chainOf(node, operation);
+  return operation.kind === "write" ? headOf(chain) : ctx.rules.queried(chain, ctx);
+}
+
+/** A request is passed on to whom it is for, or joins the work of this server. */
+function ask(node: ChainNode, message: Ask, from: NodeId, ctx: Ctx): void {
+  const { operation, hops } = message;
+  const { queryTime, updateTime } = ctx.settings;
+  const to = serverOf(node, operation, ctx);
+  if (to === ctx.self) take(node, message, operation.kind === "write" ? updateTime : queryTime, from, ctx);
+  else if (hops < MOST_HOPS) ctx.send(to, { kind: "ask", operation, hops: hops + 1 });
+}
+
+/** Does what has come, once the server has done the work for all that came before. */
+function take(node: ChainNode, message: Served, seconds: number, from: NodeId, ctx: Ctx): void {
+  if (seconds === 0 && node.jobs.length === 0) {
+    serve(node, message, from, ctx);
+    return;
+  }
+  const job = { seconds, message, from };
+  node.jobs.push(job);
+  ctx.queued(job);
+  if (node.jobs.length === 1) ctx.work("served", seconds, job);
+}
+
+function serve(node: ChainNode, message: Served, from: NodeId, ctx: Ctx): void {
+  if (message.kind === "update") {
+    const copy = copyOf(node, message.chain, ctx);
+    if (copy !== null) follow(node, copy, message, from, ctx);
+    return;
+  }
+  if (message.kind === "sync") {
+    const copy = copyOf(node, message.chain, ctx);
+    if (copy === null) return;
+    ctx.barrier();
+    ctx.send(from, { kind: "has", chain: copy.chain, last: copy.last, sent: message.sent });
+    return;
+  }
+  const { operation } = message;
+  const copy = node.copies.get(chainOf(node, operation).id);
+  // The chain may have changed meanwhile.
+  if (serverOf(node, operation, ctx) !== ctx.self) ask(node, message, from, ctx);
+  else if (copy === undefined) return;
+  else if (operation.kind === "write") update(node, copy, operation, ctx);
+  else query(node, copy, operation, NOBODY, ctx);
+}
+
+const timers: ChainProtocol["timers"] = {
+  heartbeat(node, ctx) {
+    if (node.master !== null) {
+      watch(node, node.master, ctx);
+      return;
+    }
+    ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval);
+    askMaster(node, ctx);
+    look(node, ctx);
+  },
+  served(node, ctx) {
+    const job = node.jobs.shift();
+    if (job !== undefined) serve(node, job.message, job.from, ctx);
+    const [next] = node.jobs;
+    if (next !== undefined) ctx.work("served", next.seconds, next);
+  },
+};
+
+const messages: ChainProtocol["messages"] = {
+  ask,
+  update: (node, message, from, ctx) => take(node, message, ctx.settings.applyTime, from, ctx),
+  ack(node, { chain, settled }, _from, ctx) {
+    const copy = copyOf(node, chain, ctx);
+    if (copy === null) return;
+    acknowledged(node, copy, settled, ctx);
+    release(node, ctx);
+  },
+  // After the updates before it, or those would be sent again.
+  sync: (node, message, from, ctx) => take(node, message, 0, from, ctx),
+  has(node, { chain, last, sent }, _from, ctx) {
+    const copy = copyOf(node, chain, ctx);
+    if (copy !== null) resend(copy, last, sent, ctx);
+  },
+  snapshot(node, { chain, last, machine }, _from, ctx) {
+    const copy = copyOf(node, chain, ctx);
+    if (copy !== null) install(node, copy, last, machine, ctx);
+  },
+  stored(node, { id, life, seq }, _from, ctx) {
+    const copy = node.copies.get(id);
+    if (copy === undefined || copy.life !== life) return;
+    copy.stored = Math.max(copy.stored, seq);
+    settle(node, copy, ctx);
+    release(node, ctx);
+  },
+  renew(node, { at, known }, from, ctx) {
+    if (node.master !== null) renew(node, node.master, at, known, from, ctx);
+  },
+  renewed(node, { at, known, chains }, _from, ctx) {
+    for (const chain of chains) adopt(node, chain, ctx);
+    node.known = Math.max(node.known, known);
+    node.confirmedAt = Math.max(node.confirmedAt, at);
+    release(node, ctx);
+  },
+  caughtUp(node, { chain }, _from, ctx) {
+    if (node.master !== null) promote(node, chain, ctx);
+  },
+  askVersion(node, { operation, asker }, _from, ctx) {
+    const copy = node.copies.get(operation.key % node.chains.length);
+    if (copy?.isTail) query(node, copy, operation, asker, ctx);
+  },
+  version: (_node, { operation, value }, _from, ctx) => ctx.reply(operation, value),
+};
+
+function boot(ctx: Ctx, disk: ChainDisk | null): ChainNode {
+  const { self, settings } = ctx;
+  const chains = firstChains(settings).map((chain) => disk?.chains.get(chain.id) ?? chain);
+  const node: ChainNode = {
+    id: self,
+    ...{ chains, reads: [], jobs: [], copies: new Map() },
+    master: self === ctx.nodes - 1 ? newMaster(ctx) : null,
+    known: self === ctx.nodes - 1 ? Math.max(...chains.map(({ epoch }) => epoch)) : 0,
+    confirmedAt: Number.NEGATIVE_INFINITY,
+    ...{ removals: 0, joins: 0, takenOver: 0, cleanReads: 0, dirtyReads: 0 },
+  };
+  ctx.setTimer("heartbeat", node.master === null ? 0 : settings.heartbeatInterval);
+  for (const chain of chains) {
+    if (!chain.members.includes(self) && chain.joining !== self) continue;
+    const empty = { life: 0, machine: new StateMachine(true), log: new SlidingLog<Operation>(1) };
+    const copy = newCopy(chain, self, disk === null ? null : (disk.copies.get(chain.id) ?? empty));
+    node.copies.set(chain.id, copy);
+    if (!copy.linked) sync(copy, ctx);
+  }
+  return node;
+}
+
+/** Updates come to a server only from before it (Update Propagation Invariant, §3): nobody knows more than its predecessor. */
+function historiesArePrefixes(nodes: readonly ChainNode[], changed?: ChainNode): boolean {
+  for (const { copies } of changed === undefined ? nodes : [changed])
+    for (const { chain } of copies.values()) {
+      let least = Number.POSITIVE_INFINITY;
+      for (const member of chain.members) {
+        const copy = nodes.find(({ id }) => id === member)?.copies.get(chain.id);
+        if (copy === undefined || copy.chain.epoch !== chain.epoch) continue;
+        if (copy.last > least) return false;
+        least = copy.last;
+      }
+    }
+  return true;
+}
+
+/** Bytes of a message: values and copies of chains are what is long. */
+function bytes(message: ChainMessage, { headerBytes, volumeBytes }: Settings): number {
+  if (message.kind === "snapshot") return headerBytes + volumeBytes + message.machine.bytes;
+  const carries =
+    message.kind === "update" || (message.kind === "ask" && message.operation.kind === "write")
+      ? message.operation.bytes
+      : 0;
+  return headerBytes + carries;
+}
+
+function recordBytes(record: ChainRecord, { headerBytes, volumeBytes }: Settings): number {
+  if (record.kind === "update") return headerBytes + record.operation.bytes;
+  return (
+    headerBytes + (record.kind === "copied" && record.last >= 0 ? volumeBytes + record.machine.bytes : 0)
+  );
+}
+
+/**
+ * Chains of servers, and a master on the last node: updates enter at the head, queries go to the tail.
+ * @example chain({ network: network.lan({ nodes: 4, rtt: ms(1) }) }).settings.replicas; // => 3
+ */
+export const chain: ChainProtocol = {
+  name: "chain",
+  title: "Chain replication with a master",
+  source:
+    "van Renesse & Schneider, Chain Replication for Supporting High Throughput and Availability, OSDI 2004",
+  promises: "every object is linearizable while a server of its chain is left; an update is done once",
+  assumes: "clocks drift within a bound; the master comes back; persisted records are durable",
+  leavesOut: "copying a chain's objects in parts; the master's own replication",
+  parameters,
+  rules: chainRules,
+  entry: "any",
+  derive,
+  check: checkBy("chain"),
+  leastUtilisation: (settings, load) => busiestServer(settings, load, true),
+  driftBound: ({ clockDriftBound }) => clockDriftBound,
+  durable: {
+    empty: () => ({ chains: new Map(), copies: new Map() }),
+    store: (disk, record) => storeRecord(disk, record as ChainRecord),
+  },
+  boot,
+  ready: () => true,
+  request: (node, operation, ctx) => ask(node, { kind: "ask", operation, hops: 0 }, ctx.self, ctx),
+  timers,
+  messages,
+  bytes,
+  recordBytes: (record, settings) => recordBytes(record as ChainRecord, settings),
+  leads: ({ id, chains }) => headOf(chains[0]) === id,
+  always: { historiesArePrefixes },
+  sometimes: {
+    serverRemoved: (nodes) => nodes.some(({ removals }) => removals > 0),
+    tailTakenOver: (nodes) => nodes.some(({ takenOver }) => takenOver > 0),
+    copied: (nodes) => nodes.some(({ joins }) => joins > 0),
+  },
+  describe: ({ master, copies, chains }) =>
+    master !== null
+      ? `master, ${chains.map(({ members }) => members.join(">")).join(" ")}`
+      : [...copies.values()]
+          .map(
+            ({ chain, last, settled }) =>
+              `chain ${chain.id} ${chain.members.join(">")}: ${settled} of ${last} settled`,
+          )
+          .join(", "),
+  counts: ({ removals, joins }) => ({ removals, joins }),
+  measures: {
+    serversRemoved: {
+      dimension: "one",
+      title: "servers removed",
+      meaning: "how often the master removed silent servers from a chain",
+      of: total("removals"),
+    },
+    chainsCopied: {
+      dimension: "one",
+      title: "chains copied",
+      meaning: "copies of a chain's objects that new tails have taken in",
+      of: total("joins"),
+    },
+  },
+};

@@ -1,0 +1,91 @@
+/**
+ * The master of the chains: leases, and who belongs to which chain.
+ *
+ * The paper takes servers for fail-stop, and a master that sees when one halts (van Renesse and Schneider 2004, §3). Here a server
+ * halts by itself when it has not heard from the master for as long as its lease, and the master waits for longer than that.
+ */
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { type Chain, type ChainNode, type Ctx, type MasterNode, NOBODY } from "./state.ts";
+
+export const newMaster = (ctx: Ctx): MasterNode => ({
+  // Nobody is taken for silent that could not be heard.
+  heard: new Array<number>(ctx.settings.servers).fill(ctx.localTime()),
+  fresh: new Array<boolean>(ctx.settings.servers).fill(true),
+});
+
+/** A server, or a node that only passes requests on, asks. */
+export function renew(
+  node: ChainNode,
+  master: MasterNode,
+  at: number,
+  known: number,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  if (from < ctx.settings.servers) {
+    master.heard[from] = ctx.localTime();
+    master.fresh[from] = true;
+  }
+  const chains = node.known === known ? [] : node.chains.filter(({ epoch }) => epoch > known);
+  ctx.barrier();
+  ctx.send(from, { kind: "renewed", at, known: node.known, chains });
+}
+
+/** Makes new chains known, once they are written down. */
+function order(node: ChainNode, chains: readonly Chain[], ctx: Ctx): void {
+  if (chains.length === 0) return;
+  for (const chain of chains) node.chains[chain.id] = chain;
+  ctx.rules.keep({ kind: "chains", chains, anew: false }, ctx);
+  ctx.broadcast({ kind: "renewed", at: Number.NEGATIVE_INFINITY, known: NOBODY, chains });
+}
+
+/** The chain without those that have halted, and with one more where there is room. */
+function mended(chain: Chain, isUp: (server: NodeId) => boolean, ctx: Ctx, load: readonly number[]): Chain {
+  const { replicas } = ctx.settings;
+  const up = chain.members.filter(isUp);
+  // Where all are silent one of them will be back: it alone knows what was written.
+  const members = up.length === 0 ? chain.members : up;
+  let joining = chain.joining !== NOBODY && isUp(chain.joining) ? chain.joining : NOBODY;
+  if (joining === NOBODY && members.length < replicas)
+    for (let server = 0; server < load.length; server++)
+      if (isUp(server) && !members.includes(server) && (joining === NOBODY || load[server] < load[joining]))
+        joining = server;
+  return { ...chain, members, joining };
+}
+
+/** Looks who is silent. */
+export function watch(node: ChainNode, master: MasterNode, ctx: Ctx): void {
+  const { settings } = ctx;
+  ctx.setTimer("heartbeat", settings.heartbeatInterval);
+  const now = ctx.localTime();
+  // Waiting longer than the lease is always safe.
+  const grace = adaptiveTimeout(settings.lease, ctx) - settings.lease;
+  const isUp = (server: NodeId): boolean =>
+    master.fresh[server] || !ctx.rules.isHalted(now - master.heard[server] - grace, settings);
+  const load = new Array<number>(settings.servers).fill(0);
+  for (const { members, joining } of node.chains) {
+    for (const member of members) load[member]++;
+    if (joining !== NOBODY) load[joining]++;
+  }
+  const changed: Chain[] = [];
+  for (const chain of node.chains) {
+    if (chain.members.length === settings.replicas && chain.members.every(isUp)) continue;
+    const next = mended(chain, isUp, ctx, load);
+    const removed = next.members.length < chain.members.length;
+    if (!removed && next.joining === chain.joining) continue;
+    if (removed) node.removals++;
+    if (next.joining !== NOBODY && next.joining !== chain.joining) load[next.joining]++;
+    changed.push({ ...next, epoch: ++node.known });
+  }
+  master.fresh.fill(false);
+  order(node, changed, ctx);
+}
+
+/** Whoever joins has all: it is the tail from now on. */
+export function promote(node: ChainNode, { id, epoch }: Chain, ctx: Ctx): void {
+  const chain = node.chains[id];
+  if (chain.epoch !== epoch || chain.joining === NOBODY) return;
+  const members = [...chain.members, chain.joining];
+  order(node, [{ id, epoch: ++node.known, members, joining: NOBODY }], ctx);
+}

@@ -1,0 +1,274 @@
+/**
+ * Replicas that answer at once and tell one another later: counters, sets and registers that always merge.
+ *
+ * Source: Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types", SSS 2011, §2 (state-based: a replica
+ * sends its state now and then, the receiver merges); only what has changed since the receiver's last word: Almeida, Shoker and
+ * Baquero, "Delta state replicated data types", JPDC 111, 2018, §4.2.
+ * Promises: strong eventual consistency: replicas that have seen the same updates are in the same state. It is checked in every run.
+ * Assumes: persisted records are durable; clients ask for an update once, for a second time would count.
+ * Leaves out: deltas smaller than a key; sparing the sender what came from it (Enes et al., ICDE 2019); joining and leaving.
+ */
+import type { ValuesOf } from "../../../core/parameters.ts";
+import { total } from "../../../simulation/own-measures.ts";
+import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
+import { headerBytesSetting } from "../../consensus/settings.ts";
+import { stalenessMeasures } from "../../measure-shapes.ts";
+import {
+  areConsistent,
+  type CrdtRules,
+  crdtRules,
+  dataTypes,
+  hasSeen,
+  type KeyState,
+  merged,
+  stateBytes,
+  type Tag,
+  type TypeName,
+  untouched,
+} from "./types.ts";
+
+export type { CrdtRules, KeyState } from "./types.ts";
+export { crdtRules } from "./types.ts";
+
+const parameters = {
+  counter: {
+    kind: "choice",
+    choices: ["PN", "G"],
+    default: "PN",
+    meaning: "counters that count up and down, or up only in half the bytes",
+    source: "Shapiro et al., INRIA RR-7506, 2011, §3.1",
+  },
+  set: {
+    kind: "choice",
+    choices: ["OR", "LWW"],
+    default: "OR",
+    meaning: "which of a concurrent add and remove wins: the add (observed-remove), or the last writer",
+    source: "Shapiro et al., INRIA RR-7506, 2011, §3.3",
+  },
+  gossip: {
+    dimension: "time",
+    above: 0,
+    default: 0.1,
+    meaning: "time between two messages of a replica to another, drawn at random",
+  },
+  deltas: {
+    kind: "boolean",
+    default: false,
+    meaning: "sends the keys that have changed since the receiver's last acknowledgement, not all",
+    source: "Almeida et al., JPDC 2018, §4.2",
+  },
+  headerBytes: headerBytesSetting,
+} as const;
+
+type Settings = ValuesOf<typeof parameters>;
+type States = readonly (readonly [key: number, state: KeyState])[];
+
+export type CrdtMessage =
+  | { readonly kind: "states"; readonly states: States; readonly upTo: number }
+  /** Of deltas: everything up to there has been merged. */
+  | { readonly kind: "merged"; readonly upTo: number };
+
+export interface CrdtNode {
+  readonly states: Map<number, KeyState>;
+  /** By key: when it last changed, as numbers that only ever rise. */
+  readonly changes: Map<number, number>;
+  lastChange: number;
+  /** By replica: up to which change it has everything. */
+  readonly acknowledged: Map<NodeId, number>;
+  /** Keys of which it and another each had what the other lacked. */
+  crossed: number;
+  /** Bytes sent to other replicas. */
+  sent: number;
+}
+
+type Ctx = Context<Settings, CrdtMessage, CrdtRules>;
+
+function typeOf({ call }: Operation, { counter, set }: Settings): TypeName {
+  if (call === undefined) return "register";
+  return call.semantics.name === "set" ? `${set}-set` : `${counter}-counter`;
+}
+
+/** The next number of its changes: above those that it gave before a crash, for acknowledgements may still come. */
+function nextChange(node: Pick<CrdtNode, "lastChange">, ctx: Ctx): number {
+  node.lastChange = Math.max(node.lastChange + 1, Math.floor(1e6 * ctx.localTime()));
+  return node.lastChange;
+}
+
+function keep(node: CrdtNode, states: States, ctx: Ctx): void {
+  if (states.length === 0) return;
+  const change = nextChange(node, ctx);
+  for (const [key, state] of states) {
+    node.states.set(key, state);
+    node.changes.set(key, change);
+  }
+  ctx.persist(states);
+}
+
+function tagOf(state: KeyState, { id, bytes, call }: Operation, ctx: Ctx): Tag {
+  const seen = state.content.reduce<number>(
+    (latest, part) => Math.max(latest, typeof part === "number" ? 0 : part.time),
+    0,
+  );
+  return {
+    origin: ctx.self,
+    number: (state.clock[ctx.self] ?? 0) + 1,
+    time: Math.max(seen + 1, Math.floor(1e6 * ctx.wallTime())),
+    value: call === undefined ? id : Number(call.given[0]),
+    isIn: call?.name !== "remove",
+    bytes,
+  };
+}
+
+/** Place of a register's content in the order of its writers, who are ordered by time and then by number; 0 of one never written. */
+function versionOf(state: KeyState | undefined, { nodes }: Ctx): number {
+  const tag = state?.content[0];
+  return typeof tag === "object" ? tag.time * nodes + tag.origin + 1 : 0;
+}
+
+function request(node: CrdtNode, operation: Operation, ctx: Ctx): void {
+  const { key, kind, id, call } = operation;
+  const state = node.states.get(key) ?? untouched(typeOf(operation, ctx.settings));
+  const type = dataTypes[state.type];
+  if (kind === "write") {
+    const tag = tagOf(state, operation, ctx);
+    const content = type.updated(state, operation, tag, ctx.rules);
+    if (content !== state.content) {
+      const clock = Array.from({ length: Math.max(state.clock.length, ctx.self + 1) }, (_, origin) =>
+        origin === ctx.self ? tag.number : (state.clock[origin] ?? 0),
+      );
+      keep(node, [[key, { type: state.type, clock, content }]], ctx);
+    }
+  }
+  const before = type.read(state);
+  if (call !== undefined) ctx.reply(operation, id, 0, call.apply(before)[1]);
+  else ctx.reply(operation, kind === "write" ? id : (before as number), versionOf(node.states.get(key), ctx));
+}
+
+function send(node: CrdtNode, to: NodeId, message: CrdtMessage, ctx: Ctx): void {
+  // What a crash could still take back must not get about: its origin would give the same number to another update.
+  ctx.barrier();
+  ctx.send(to, message);
+  node.sent += bytes(message, ctx.settings);
+}
+
+function gossip(node: CrdtNode, ctx: Ctx): void {
+  const { deltas, gossip: interval } = ctx.settings;
+  ctx.setTimer("gossip", interval);
+  // The previous state is still in the send queue. Another one would only lengthen the queue.
+  if (ctx.backlog() > interval) return;
+  const other = ctx.random.integer(ctx.nodes - 1);
+  const to = other < ctx.self ? other : other + 1;
+  const since = deltas ? (node.acknowledged.get(to) ?? -1) : -1;
+  const states = [...node.states].filter(([key]) => (node.changes.get(key) as number) > since);
+  if (states.length > 0) send(node, to, { kind: "states", states, upTo: node.lastChange }, ctx);
+}
+
+function merge(node: CrdtNode, { states, upTo }: Of<"states">, from: NodeId, ctx: Ctx): void {
+  const news = states.flatMap(([key, theirs]) => {
+    const mine = node.states.get(key) ?? untouched(theirs.type);
+    const both = merged(mine, theirs, ctx.rules);
+    if (both !== mine && !hasSeen(theirs, mine)) node.crossed++;
+    return both === mine ? [] : [[key, both] as const];
+  });
+  keep(node, news, ctx);
+  if (ctx.settings.deltas) send(node, from, { kind: "merged", upTo }, ctx);
+}
+
+type Of<Kind extends CrdtMessage["kind"]> = Extract<CrdtMessage, { kind: Kind }>;
+
+const ofStates = (states: States): number => states.reduce((sum, [, state]) => sum + stateBytes(state), 0);
+const bytes = (message: CrdtMessage, { headerBytes }: Pick<Settings, "headerBytes">): number =>
+  headerBytes + (message.kind === "states" ? ofStates(message.states) : 0);
+
+/** Whether replicas that have seen the same updates are in the same state: all of them, or one beside the others. */
+function equalUpdatesEqualStates(nodes: readonly CrdtNode[], changed?: CrdtNode): boolean {
+  return (changed === undefined ? nodes : [changed]).every((one, i) =>
+    (changed === undefined ? nodes.slice(i + 1) : nodes).every((other) => {
+      for (const [key, state] of one.states) {
+        const beside = other.states.get(key);
+        if (beside !== undefined && !areConsistent(state, beside)) return false;
+      }
+      return true;
+    }),
+  );
+}
+
+/** Keys of which replicas have not seen the same updates. */
+function divergentKeys(nodes: readonly CrdtNode[]): number {
+  const keys = new Set(nodes.flatMap(({ states }) => [...states.keys()]));
+  return [...keys].filter((key) =>
+    nodes.some(({ states }) => {
+      const state = states.get(key);
+      return nodes.some(
+        (other) => other.states.has(key) && !hasSeen(state, other.states.get(key) as KeyState),
+      );
+    }),
+  ).length;
+}
+
+/** A moment: every replica that is up has all updates that any had at the fault. */
+function replicasAgree(atFault: readonly CrdtNode[]) {
+  const known = atFault.flatMap(({ states }) => [...states]);
+  return (nodes: readonly CrdtNode[]): boolean =>
+    nodes.every(({ states }) => known.every(([key, state]) => hasSeen(states.get(key), state)));
+}
+
+/**
+ * Replicas of counters, sets and registers that answer at once and converge.
+ * @example crdt({ network: network.lan({ nodes: 3, rtt: ms(1) }), set: "LWW", deltas: true }).settings.gossip; // => 0.1
+ */
+export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number, KeyState>, CrdtRules> = {
+  name: "crdt",
+  title: "Conflict-free replicated data types",
+  source: "Shapiro et al., Conflict-free replicated data types, SSS 2011",
+  promises: "replicas that have seen the same updates are in the same state; every replica answers at once",
+  assumes: "persisted records are durable; clients do not retry an update, which would count twice",
+  leavesOut: "deltas smaller than a key, joining and leaving",
+  parameters,
+  rules: crdtRules,
+  entry: "any",
+  answers: "eventual",
+  asksOnce: true,
+  calls: ["counter", "set"],
+  measures: {
+    ...stalenessMeasures,
+    gossipTraffic: {
+      dimension: "bandwidth",
+      title: "gossip",
+      meaning: "traffic between all replicas",
+      of: (counts, seconds) => (8 * total("sent")(counts, seconds)) / seconds,
+    },
+  },
+  durable: {
+    empty: () => new Map(),
+    store(states, record) {
+      for (const [key, state] of record as States) states.set(key, state);
+    },
+  },
+  boot(ctx, disk) {
+    if (ctx.nodes > 1) ctx.setTimer("gossip", ctx.random.uniform() * ctx.settings.gossip);
+    const node = { states: new Map(disk), lastChange: 0, acknowledged: new Map(), crossed: 0, sent: 0 };
+    const change = nextChange(node, ctx);
+    return { changes: new Map([...node.states.keys()].map((key) => [key, change])), ...node };
+  },
+  ready: () => true,
+  request,
+  timers: { gossip },
+  messages: {
+    states: merge,
+    merged(node, { upTo }, from) {
+      node.acknowledged.set(from, Math.max(upTo, node.acknowledged.get(from) ?? -1));
+    },
+  },
+  bytes,
+  recordBytes: (record, { headerBytes }) => headerBytes + ofStates(record as States),
+  always: { equalUpdatesEqualStates },
+  revision: ({ lastChange }) => lastChange,
+  sometimes: {
+    updatesCrossed: (nodes) => nodes.some(({ crossed }) => crossed > 0),
+  },
+  moments: { replicasAgree },
+  outcome: (nodes) => ({ divergentKeys: divergentKeys(nodes) }),
+  describe: ({ states }) => `${states.size} keys`,
+  counts: ({ sent }) => ({ sent }),
+};

@@ -1,0 +1,359 @@
+/**
+ * Dynamo: a store that stays up. Sloppy quorums, hinted handoff, siblings or the last writer, read repair, anti-entropy.
+ *
+ * Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, §4.3–§4.8. Of `quorum-store` it has the
+ * repairs and how versions are taken over.
+ * Promises: an acknowledged write is on W disks, at homes of its key or as hints for them; with `conflicts: "siblings"` no version is
+ * dropped that the writers of those left had not seen.
+ * Assumes: persisted records are durable; clients ask for a write once, for a second version would be its own sibling. Clients beside a
+ * node share what it has told them.
+ * Leaves out: deletes, so tombstones; virtual nodes; Merkle trees, by which anti-entropy would tell fewer versions; joining and leaving.
+ */
+import type { ValuesOf } from "../../../core/parameters.ts";
+import { majority } from "../../../core/system.ts";
+import { type OwnMeasure, partOf, perOther, total } from "../../../simulation/own-measures.ts";
+import type { Context, NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
+import { headerBytesSetting } from "../../consensus/settings.ts";
+import { stalenessMeasures } from "../../measure-shapes.ts";
+import { countSetting, timeSetting } from "../../setting-shapes.ts";
+import { checkQuorums, quorumStore } from "../quorum-store.ts";
+import { bytesOf, type Cell, repairMessagesBy, take } from "../quorum-store-repair.ts";
+import {
+  type DynamoMessage,
+  type DynamoNode,
+  type DynamoRules,
+  done,
+  forward,
+  found,
+  homesOf,
+  impatient,
+  overwritten,
+  request,
+  stored,
+  writesAreHeld,
+} from "./coordinator.ts";
+import { covers, joined, type Siblings } from "./versions.ts";
+
+export type { DynamoMessage, DynamoRules } from "./coordinator.ts";
+
+const DYNAMO = "DeCandia et al., Dynamo, SOSP 2007";
+
+const { read, write, readRepair, antiEntropy } = quorumStore.parameters;
+
+const parameters = {
+  replicas: countSetting(
+    "N: homes of each key, one after the other on the ring of nodes; 0 is 3, or all of fewer",
+    0,
+  ),
+  read,
+  write,
+  sloppy: {
+    kind: "boolean",
+    default: true,
+    meaning: "nodes that stand in for silent homes count for R and W; else they only keep hints",
+    source: `${DYNAMO}, §4.6`,
+  },
+  conflicts: {
+    kind: "choice",
+    choices: ["siblings", "last writer wins"],
+    default: "siblings",
+    meaning: "which concurrent writes are kept: all until a client has seen them, or only the last one",
+    source: `${DYNAMO}, §4.4, §6.1`,
+  },
+  coordinator: {
+    kind: "choice",
+    choices: ["home", "home for writes", "any"],
+    default: "home",
+    meaning:
+      "home: a node without a copy of the key forwards the request to the first home that answers; home for writes: it coordinates reads itself; any: writes as well",
+    source: `${DYNAMO}, §4.5, §6.4`,
+  },
+  patience: timeSetting(
+    "time without an answer after which a node is considered down; 0 is twice the longest round trip and five disk writes, at least 50 ms",
+    0,
+  ),
+  handoff: {
+    dimension: "time",
+    above: 0,
+    default: 1,
+    meaning: "time between two attempts to deliver hints, and to find out whether silent nodes are back",
+    source: `${DYNAMO}, §4.6`,
+  },
+  readRepair,
+  antiEntropy,
+  headerBytes: headerBytesSetting,
+} as const;
+
+type Settings = ValuesOf<typeof parameters>;
+type Ctx = Context<Settings, DynamoMessage, DynamoRules>;
+type Of<Kind extends DynamoMessage["kind"]> = Extract<DynamoMessage, { kind: Kind }>;
+
+/** What a disk holds, and the records that it is made of: a cell, a hint, or that hints have been delivered. */
+interface Disk {
+  readonly cells: Map<number, Siblings>;
+  readonly hints: Map<NodeId, Map<number, Siblings>>;
+}
+type DiskRecord = Siblings | { readonly home: NodeId; readonly cell: Siblings } | HandedOff;
+interface HandedOff {
+  readonly home: NodeId;
+  readonly delivered: ReadonlyMap<number, number>;
+}
+
+export const dynamoRules: DynamoRules = {
+  joined,
+  lacks: (version, other) => version !== other,
+  repairOf: (newest) => newest,
+  isHome: (node, key, { nodes, replicas }) => (node + nodes - (key % nodes)) % nodes < replicas,
+  countsFor: (home, from, { sloppy }) => (sloppy || from === home ? home : null),
+};
+
+/** Takes a cell in, and counts what is lost by it: at the first home of its key, or once for each replica. */
+function takeCounted(node: DynamoNode, cell: Cell, ctx: Parameters<typeof take>[2]): boolean {
+  const [before, now] = take(node, cell, ctx) as [Siblings | undefined, Siblings];
+  const dropped = overwritten(cell as Siblings, before, now);
+  if (dropped > 0) {
+    node.counts.dropped += dropped;
+    if (cell.key % node.settings.nodes === node.self) node.counts.lost += dropped;
+  }
+  return now !== before;
+}
+
+function put(node: DynamoNode, { id, home, cell }: Of<"put">, from: NodeId, ctx: Ctx): void {
+  let isNew = true;
+  if (home === node.self) isNew = takeCounted(node, cell, ctx);
+  else {
+    const hints = node.hints.get(home) ?? new Map<number, Siblings>();
+    node.hints.set(home, hints);
+    const hint = ctx.rules.joined(cell, hints.get(cell.key)) as Siblings;
+    hints.set(cell.key, hint);
+    ctx.persist({ home, cell: hint } satisfies DiskRecord);
+    node.counts.hinted++;
+  }
+  // It came before, and may be on its way to the disk.
+  if (!isNew) ctx.barrier();
+  ctx.send(from, { kind: "stored", id, home });
+}
+
+function get(node: DynamoNode, { id, home, key }: Of<"get">, from: NodeId, ctx: Ctx): void {
+  const cells = home === node.self ? node.cells : node.hints.get(home);
+  ctx.send(from, { kind: "found", id, home, cell: cells?.get(key) ?? null });
+}
+
+/** Tries to deliver what is kept for others, and asks after those that were silent. */
+function handoff(node: DynamoNode, ctx: Ctx): void {
+  ctx.setTimer("handoff", ctx.settings.handoff, "adaptive");
+  for (const home of new Set([...node.hints.keys(), ...node.silent]))
+    if (home !== node.self)
+      ctx.send(home, { kind: "handOff", cells: [...(node.hints.get(home)?.values() ?? [])] });
+  node.silent.delete(node.self);
+}
+
+function handOff(node: DynamoNode, { cells }: Of<"handOff">, from: NodeId, ctx: Ctx): void {
+  for (const cell of cells) takeCounted(node, cell, ctx);
+  ctx.barrier();
+  ctx.send(from, { kind: "handedOff", versions: new Map(cells.map(({ key, version }) => [key, version])) });
+}
+
+function handedOff(node: DynamoNode, { versions }: Of<"handedOff">, from: NodeId, ctx: Ctx): void {
+  node.silent.delete(from);
+  if (versions.size === 0) return;
+  forgetDelivered(node.hints, { home: from, delivered: versions });
+  ctx.persist({ home: from, delivered: versions } satisfies DiskRecord);
+}
+
+/** A hint that has changed since is still to be delivered. */
+function forgetDelivered(hints: Disk["hints"], { home, delivered }: HandedOff): void {
+  const kept = hints.get(home);
+  for (const [key, version] of delivered) if (kept?.get(key)?.version === version) kept.delete(key);
+  if (kept?.size === 0) hints.delete(home);
+}
+
+/** Compares with a node that shares keys with this one. */
+function compare(node: DynamoNode, ctx: Ctx): void {
+  const { replicas } = ctx.settings;
+  ctx.setTimer("antiEntropy", ctx.settings.antiEntropy);
+  const away = 1 + ctx.random.integer(replicas - 1);
+  const other = (node.self + (ctx.random.integer(2) === 0 ? away : ctx.nodes - away)) % ctx.nodes;
+  const shared = [...node.cells.values()].filter(({ key }) => ctx.rules.isHome(other, key, node.settings));
+  ctx.send(other, { kind: "versions", versions: new Map(shared.map(({ key, version }) => [key, version])) });
+}
+
+const repairs = repairMessagesBy<DynamoNode>((node, cell, ctx) => {
+  takeCounted(node, cell, ctx);
+  // One write has one version, whoever passes it on.
+  for (const { value, number } of (cell as Siblings).versions) ctx.claim("version", value, number);
+});
+
+const bytes = (message: DynamoMessage, { headerBytes }: Pick<Settings, "headerBytes">): number => {
+  if (message.kind === "handOff") return headerBytes + bytesOf({ kind: "repair", cells: message.cells });
+  return headerBytes + (message.kind === "get" || message.kind === "stored" ? 0 : bytesOf(message as never));
+};
+
+/** What is sent to mend replicas is counted where it arrives. */
+const counting =
+  <Message extends DynamoMessage>(
+    handler: (node: DynamoNode, message: Message, from: NodeId, ctx: Ctx) => void,
+  ) =>
+  (node: DynamoNode, message: Message, from: NodeId, ctx: Ctx): void => {
+    node.counts.repairBytes += bytes(message, ctx.settings);
+    handler(node, message, from, ctx);
+  };
+
+function boot(ctx: Ctx, disk: Disk | null): DynamoNode {
+  const { antiEntropy: every, handoff: handOffEvery, replicas } = ctx.settings;
+  if (every > 0 && replicas > 1) ctx.setTimer("antiEntropy", ctx.random.uniform() * every);
+  ctx.setTimer("handoff", ctx.random.uniform() * handOffEvery);
+  const counts = { asked: 0, answered: 0, writes: 0, answeredReads: 0, siblingsRead: 0 };
+  return {
+    self: ctx.self,
+    settings: { nodes: ctx.nodes, ...ctx.settings },
+    cells: new Map(disk?.cells),
+    hints: new Map([...(disk?.hints ?? [])].map(([home, cells]) => [home, new Map(cells)])),
+    pending: new Map(),
+    repairs: new Map(),
+    heard: new Map(),
+    told: new Map(),
+    silent: new Set(),
+    origin: ctx.random.uniform(),
+    last: 0,
+    acknowledged: null,
+    counts: { lost: 0, ...counts, dropped: 0, repairBytes: 0, hinted: 0 },
+  };
+}
+
+const agree = (nodes: readonly DynamoNode[], key: number): boolean => {
+  const homes = nodes.filter(({ self, settings }) => homesOf(key, settings).includes(self));
+  return homes.every(({ cells }) => cells.get(key)?.version === homes[0].cells.get(key)?.version);
+};
+
+/** A moment: every home that is up has, of each key, what any node had at the fault, or what came in its place. */
+function replicasAgree(atFault: readonly DynamoNode[]) {
+  const known = atFault.flatMap(({ cells, hints }) =>
+    [cells, ...hints.values()].flatMap((held) => [...held.values()]),
+  );
+  return (nodes: readonly DynamoNode[]): boolean =>
+    nodes.every(({ self, cells, settings }) =>
+      known.every(
+        ({ key, versions }) =>
+          !homesOf(key, settings).includes(self) ||
+          versions.every((version) => covers(cells.get(key), version)),
+      ),
+    );
+}
+
+const measures: Readonly<Record<string, OwnMeasure>> = {
+  ...stalenessMeasures,
+  availability: {
+    dimension: "one",
+    title: "requests answered",
+    meaning: "answers per request",
+    of: partOf("answered", "asked"),
+  },
+  siblingsPerRead: {
+    dimension: "one",
+    title: "siblings per read",
+    meaning: "concurrent versions that a read finds; 0 for a key that was never written",
+    of: perOther("siblingsRead", "answeredReads"),
+  },
+  lostUpdates: {
+    dimension: "one",
+    title: "lost updates",
+    meaning: "writes overwritten by a concurrent write, per acknowledged write",
+    of: perOther("lost", "writes"),
+  },
+  repairTraffic: {
+    dimension: "bandwidth",
+    title: "repair traffic",
+    meaning: "traffic of read repair, handoff and anti-entropy, for all nodes together",
+    of: (counts, seconds) => (8 * total("repairBytes")(counts, seconds)) / seconds,
+  },
+};
+
+function derive(given: Settings, { nodes, longestRtt, write: writing }: SystemFacts): Settings {
+  const replicas = given.replicas || Math.min(3, nodes);
+  return {
+    ...given,
+    replicas,
+    read: given.read || majority(replicas),
+    write: given.write || majority(replicas),
+    patience: given.patience || Math.max(0.05, 2 * longestRtt + 5 * writing),
+  };
+}
+
+/**
+ * Dynamo's store: it answers as long as enough nodes can be reached, no matter which, and repairs differing replicas
+ * later.
+ * @example dynamoStore({ network: network.lan({ nodes: 5, rtt: ms(1) }), conflicts: "last writer wins" }).settings.replicas; // => 3
+ */
+export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage, Disk, DynamoRules> = {
+  name: "dynamo-store",
+  title: "Dynamo: sloppy quorums and hinted handoff",
+  source: DYNAMO,
+  promises:
+    "an acknowledged write is on W disks, at homes of its key or as hints for them; no sibling is dropped unseen",
+  assumes: "persisted records are durable; clients do not retry a write",
+  leavesOut: "deletes, virtual nodes, Merkle trees, joining and leaving",
+  parameters,
+  rules: dynamoRules,
+  entry: "any",
+  answers: "eventual",
+  asksOnce: true,
+  measures,
+  derive,
+  check: checkQuorums("dynamo-store"),
+  durable: {
+    empty: () => ({ cells: new Map(), hints: new Map() }),
+    store({ cells, hints }, record) {
+      const written = record as DiskRecord;
+      if ("delivered" in written) forgetDelivered(hints, written);
+      else if ("home" in written)
+        hints.set(written.home, (hints.get(written.home) ?? new Map()).set(written.cell.key, written.cell));
+      else cells.set(written.key, written);
+    },
+  },
+  boot,
+  ready: () => true,
+  request,
+  timers: { impatient, handoff, antiEntropy: compare },
+  messages: {
+    put,
+    get,
+    stored,
+    found,
+    forward,
+    done,
+    handOff: counting(handOff),
+    handedOff: counting(handedOff),
+    repair: counting(repairs.repair),
+    versions: counting(repairs.versions),
+    cells: counting(repairs.cells),
+  },
+  bytes,
+  recordBytes(record, { headerBytes }) {
+    const written = record as DiskRecord;
+    if ("delivered" in written) return headerBytes;
+    return headerBytes + ("home" in written ? written.cell.bytes : written.bytes);
+  },
+  always: {
+    writesAreHeld,
+    siblingsAreKept: (nodes) =>
+      nodes.every(({ counts, settings }) => counts.dropped === 0 || settings.conflicts !== "siblings"),
+  },
+  sometimes: {
+    writesMet: (nodes) =>
+      nodes.some(
+        ({ counts, cells }) =>
+          counts.lost > 0 || [...cells.values()].some(({ versions }) => versions.length > 1),
+      ),
+    nodesStoodIn: (nodes) => nodes.some(({ counts }) => counts.hinted > 0),
+  },
+  moments: { replicasAgree },
+  outcome: (nodes) => ({
+    divergentKeys: [...new Set(nodes.flatMap(({ cells }) => [...cells.keys()]))].filter(
+      (key) => !agree(nodes, key),
+    ).length,
+  }),
+  describe: ({ cells, hints, pending }) =>
+    `${cells.size} keys, hints for ${hints.size} nodes, ${pending.size} operations under way`,
+  counts: ({ counts }) => counts,
+};

@@ -1,0 +1,24 @@
+/** Primary and backups under faults: linearizable where a quorum holds what is answered; each of its known bugs is caught. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { primaryBackupMutants } from "./primary-backup.mutants.ts";
+
+const protocol = protocolNamed("primary-backup");
+
+test("primary-backup: walks and fault schedules without a violation, served again after each", () => {
+  assertSafe(protocol, { walks: 10_000, schedules: 200 });
+  assertSafe(protocol, { walks: 10_000, schedules: 200, settings: { mode: "semi-synchronous" } });
+  const five = { mode: "semi-synchronous", acks: 2 };
+  assertSafe(protocol, { walks: 2000, schedules: 50, nodes: 5, settings: five });
+  for (const detector of ["nfd-e", "phi-accrual"])
+    assertSafe(protocol, { walks: 2000, schedules: 50, settings: { mode: "semi-synchronous", detector } });
+  const loose = { mode: "asynchronous", reads: "nearest" };
+  assertSafe(protocol, { walks: 2000, schedules: 50, settings: loose });
+});
+
+test("primary-backup: every known bug is caught", () => {
+  assert.equal(primaryBackupMutants.length, 6);
+  for (const mutant of primaryBackupMutants) assertCaught(mutant, { walks: 0, schedules: 400 });
+});

@@ -1,0 +1,363 @@
+/**
+ * Primary and backups: one node takes all writes and copies them to the others.
+ *
+ * Source      Alsberg and Day, "A Principle for Resilient Sharing of Distributed Resources", ICSE 1976; Budhiraja, Marzullo,
+ *             Schneider and Toueg, "The Primary-Backup Approach", in Mullender (ed.), Distributed Systems, 1993, §8.2
+ * Promises    linearizable, where a quorum holds a write before it is answered and the primary answers the reads; else how old
+ *             reads are, and which share of the acknowledged writes a failover loses, is measured
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; clocks drift within a bound
+ * Leaves out  taking a backup that is down out of the group: synchronous writes wait for it
+ *
+ * A primary copies what its own disk holds, as PostgreSQL and MySQL do: the writes of primary and backup follow each other.
+ * A backup that hears nothing for a while is promoted if a majority hears nothing either and none of them holds more, as by
+ * Redis Sentinel and in MongoDB. The old primary answers nobody once its lease has run out (Gray and Cheriton, SOSP 1989).
+ * Whoever holds writes that the new one lacks takes over its whole state, as Redis does (PSYNC); they are lost.
+ */
+
+import { DomainError } from "../../../core/errors.ts";
+import { IdSet } from "../../../core/id-set.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import { type OwnMeasure, partOf } from "../../../simulation/own-measures.ts";
+import type { NodeId, Operation, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
+import { leaderIn } from "../../consensus/in-the-end.ts";
+import { checkGroup, deriveCommon } from "../../consensus/settings.ts";
+import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
+import { deriveDetector, hear, newWatch } from "../../membership/heartbeat-watch.ts";
+import { accept, advance, beat, beginLead, confirm, repair, stepDown } from "./primary.ts";
+import { primaryBackupRules } from "./rules.ts";
+import {
+  applyUpTo,
+  type Ctx,
+  copyHistory,
+  dropHeld,
+  emptyHistory,
+  enterEpoch,
+  type History,
+  messageBytes,
+  type PrimaryBackupMessage,
+  type PrimaryBackupNode,
+  type PrimaryBackupRecord,
+  type PrimaryBackupRules,
+  parameters,
+  recordBytes,
+  type Settings,
+  storeRecord,
+  takeState,
+  takeWrite,
+  versionAt,
+} from "./state.ts";
+
+type Handlers = Protocol<
+  typeof parameters,
+  PrimaryBackupNode,
+  PrimaryBackupMessage,
+  History,
+  PrimaryBackupRules
+>;
+
+/** An epoch above another that only this node can lead. */
+const nextEpoch = (above: number, { self, nodes }: Ctx): number =>
+  (Math.floor(above / nodes) + 1) * nodes + self;
+
+const takeForPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void => {
+  // What was learned of another's heartbeats says nothing of this one's.
+  if (primary !== node.primary) node.watch = newWatch(ctx.settings);
+  node.primary = primary;
+  node.heardAt = ctx.localTime();
+};
+
+/** Whether a message is of the newest primary that this node knows of. */
+const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx): boolean => {
+  if (epoch < node.promised) {
+    ctx.send(from, { kind: "newer", epoch: node.promised });
+    return false;
+  }
+  stepDown(node);
+  if (epoch > node.promised) {
+    node.promised = epoch;
+    ctx.rules.savePromise(node, ctx);
+  }
+  takeForPrimary(node, from, ctx);
+  return true;
+};
+
+/** Seconds that the detector trusts the primary still; the failover timeout holds besides, for the primary's lease rests on it. */
+const trustLeft = ({ watch }: PrimaryBackupNode, now: number, { detector }: Settings): number =>
+  detector === "fixed-timeout" ? Number.NEGATIVE_INFINITY : watch.until - now;
+
+/** Returns the seconds for which slow transfers still explain the primary's silence. */
+const graceLeft = ({ heardAt }: PrimaryBackupNode, now: number, ctx: Ctx): number => {
+  const timeout = adaptiveTimeout(ctx.settings.failoverTimeout, ctx);
+  return timeout > ctx.settings.failoverTimeout ? heardAt + timeout - now : Number.NEGATIVE_INFINITY;
+};
+
+/** The detector hears a beat. All that it asks of numbers is that they tell when one was sent. */
+const hearBeat = (node: PrimaryBackupNode, sent: number, ctx: Ctx): void => {
+  const { settings } = ctx;
+  const sequence = sent / settings.heartbeatInterval;
+  if (settings.detector === "fixed-timeout" || sequence <= node.watch.newest) return;
+  hear(node.watch, sequence, ctx.localTime(), { detectionTimeout: settings.failoverTimeout, ...settings });
+};
+
+const stand = (node: PrimaryBackupNode, above: number, ctx: Ctx): void => {
+  node.standing = nextEpoch(above, ctx);
+  node.votes = new Set();
+  ctx.broadcast({ kind: "stand", epoch: node.standing, past: { epoch: node.epoch, end: node.end } });
+};
+
+/** Writes that this former primary has answered and the new one has not. */
+const countLost = (node: PrimaryBackupNode, next: History["machine"]): void => {
+  for (let index = node.log.first; index <= node.end; index++) {
+    const { id } = node.log.get(index) as Operation;
+    if (node.answered.has(id) && !next.applied.mayHave(id)) node.lost++;
+  }
+};
+
+const timers: Handlers["timers"] = {
+  beat(node, ctx) {
+    if (node.lead !== null) beat(node, node.lead, ctx);
+  },
+  watch(node, ctx) {
+    const { failoverTimeout } = ctx.settings;
+    const now = ctx.localTime();
+    // Each waits a little longer than the others, so that one is promoted before the next one asks.
+    const later = ctx.random.uniform() * (failoverTimeout / 2);
+    const trust = Math.max(trustLeft(node, now, ctx.settings), graceLeft(node, now, ctx));
+    const isDue = node.lead === null && trust <= 0 && ctx.rules.isSilent(node, now, ctx.settings);
+    if (isDue) stand(node, Math.max(node.promised, node.standing), ctx);
+    const silence = failoverTimeout - (now - node.heardAt);
+    const left = node.lead === null && !isDue ? Math.max(silence, trust) : failoverTimeout;
+    ctx.setTimer("watch", Math.max(0, left) + later);
+  },
+};
+
+const messages: Handlers["messages"] = {
+  ask(node, { operation }, from, ctx) {
+    if (node.lead !== null) accept(node, node.lead, operation, from, ctx);
+  },
+  answer: (_node, { operation, value, seen }, _from, ctx) => ctx.reply(operation, value, seen),
+  copy(node, { epoch, index, write }, from, ctx) {
+    if (!follow(node, epoch, from, ctx) || node.epoch !== epoch) return;
+    if (index > node.end) {
+      takeWrite(node, index, write);
+      ctx.persist({ kind: "write", index, write, held: 0 });
+      applyUpTo(node, node.end);
+    }
+    if (ctx.settings.acks > 0)
+      ctx.send(from, { kind: "have", epoch, end: node.end, sent: null, lacks: false });
+  },
+  beat(node, { epoch, since, end, sent, held }, from, ctx) {
+    if (!follow(node, epoch, from, ctx)) return;
+    hearBeat(node, sent, ctx);
+    if (node.epoch !== epoch && ctx.rules.isPrefix(node, since)) {
+      enterEpoch(node, epoch, since.end);
+      ctx.rules.savePromise(node, ctx);
+    }
+    const isOwn = node.epoch === epoch;
+    if (isOwn) dropHeld(node, held);
+    ctx.send(from, {
+      kind: "have",
+      epoch,
+      end: isOwn ? node.end : -1,
+      sent,
+      lacks: !isOwn || node.end < end,
+    });
+  },
+  have(node, { epoch, end, sent, lacks }, from, ctx) {
+    const { lead } = node;
+    if (lead === null || epoch !== node.epoch) return;
+    if (end > lead.held[from]) {
+      lead.held[from] = end;
+      advance(node, lead, ctx);
+    }
+    if (sent !== null && end >= lead.since.end) confirm(node, lead, from, sent, ctx);
+    // A beat that left before the last repair says nothing about that repair.
+    if (!lacks || sent === null || sent < lead.repairedAt[from]) return;
+    lead.repairedAt[from] = ctx.localTime();
+    repair(node, from, end, ctx);
+  },
+  state(node, { epoch, start, end, machine }, from, ctx) {
+    if (!follow(node, epoch, from, ctx) || (node.epoch === epoch && node.end >= end)) return;
+    countLost(node, machine);
+    const record = { kind: "state", epoch, start, end, machine } as const;
+    takeState(node, record);
+    node.copied++;
+    ctx.persist(record);
+    ctx.send(from, { kind: "have", epoch, end, sent: null, lacks: false });
+  },
+  stand(node, { epoch, past }, from, ctx) {
+    if (epoch <= node.promised) return ctx.send(from, { kind: "newer", epoch: node.promised });
+    const isFree = from === node.primary || ctx.rules.isSilent(node, ctx.localTime(), ctx.settings);
+    if (!isFree || !ctx.rules.hasAll(past, node)) return;
+    stepDown(node);
+    node.promised = epoch;
+    takeForPrimary(node, from, ctx);
+    ctx.rules.savePromise(node, ctx);
+    ctx.send(from, { kind: "vote", epoch });
+  },
+  vote(node, { epoch }, from, ctx) {
+    if (epoch !== node.standing) return;
+    node.votes.add(from);
+    if (node.votes.size + 1 < ctx.settings.quorum) return;
+    const since = { epoch: node.epoch, end: node.end };
+    stepDown(node);
+    node.promised = epoch;
+    enterEpoch(node, epoch, since.end);
+    ctx.rules.savePromise(node, ctx);
+    beginLead(node, since, Number.NEGATIVE_INFINITY, ctx);
+  },
+  newer(node, { epoch }, _from, ctx) {
+    if (epoch <= Math.max(node.promised, node.standing)) return;
+    // Somebody voted for a primary that was never made, or is one now: whoever holds most is asked again.
+    const stands = node.lead !== null || node.standing >= 0;
+    stepDown(node);
+    if (stands) stand(node, epoch, ctx);
+  },
+};
+
+function derive(settings: Settings, facts: SystemFacts): Settings {
+  const common = deriveCommon(settings, facts);
+  const { mode } = settings;
+  const acks = mode === "synchronous" ? facts.nodes - 1 : mode === "asynchronous" ? 0 : settings.acks;
+  // Where a detector decides, the timeout is only the lease's.
+  const beats = settings.detector === "fixed-timeout" ? 5 : 2;
+  const failoverTimeout = settings.failoverTimeout || beats * common.heartbeatInterval;
+  const { detectionTimeout: _, ...filled } = deriveDetector({
+    detectionTimeout: failoverTimeout,
+    ...common,
+    acks,
+    failoverTimeout,
+  });
+  return filled;
+}
+
+function check(settings: Settings, nodes: number): void {
+  const { mode, acks, heartbeatInterval: interval, failoverTimeout: timeout } = settings;
+  checkGroup("primary-backup", settings, nodes);
+  if (settings.detector === "nfd-s")
+    throw new DomainError(
+      'primary-backup: detector must be one that needs no synchronised clocks, got "nfd-s"',
+    );
+  if (mode === "semi-synchronous" && (acks < 1 || acks >= nodes))
+    throw new DomainError(
+      `primary-backup: acks must be >= 1 and < nodes ${nodes} where mode is semi-synchronous, got ${acks}`,
+    );
+  if (timeout <= interval)
+    throw new DomainError(
+      `primary-backup: failoverTimeout must be > heartbeatInterval ${interval} s, got ${timeout} s`,
+    );
+}
+
+function boot(ctx: Ctx, disk: History | null): PrimaryBackupNode {
+  const history = disk === null ? emptyHistory(ctx.settings) : copyHistory(disk);
+  const node: PrimaryBackupNode = {
+    id: ctx.self,
+    ...history,
+    primary: disk === null ? ctx.settings.initialLeader : -1,
+    heardAt: ctx.localTime(),
+    watch: newWatch(ctx.settings),
+    standing: -1,
+    votes: new Set(),
+    lead: null,
+    answered: new IdSet(),
+    timesLed: 0,
+    acknowledged: 0,
+    lost: 0,
+    copied: 0,
+  };
+  ctx.setTimer("watch", ctx.settings.failoverTimeout);
+  if (disk === null && node.primary === node.id)
+    beginLead(node, { epoch: node.epoch, end: 0 }, ctx.localTime(), ctx);
+  return node;
+}
+
+function request(node: PrimaryBackupNode, operation: Operation, ctx: Ctx): void {
+  const isLocal = operation.kind === "read" && ctx.settings.reads === "nearest";
+  if (isLocal) {
+    const seen = versionAt({ epoch: node.epoch, end: node.applied });
+    ctx.reply(operation, node.machine.values.get(operation.key), seen);
+  } else if (node.lead !== null) accept(node, node.lead, operation, node.id, ctx);
+  else if (node.primary >= 0) ctx.send(node.primary, { kind: "ask", operation });
+}
+
+/** A moment: all that are up follow one primary and have what any had at the fault, unless that was lost. */
+function replicasAgree(atFault: readonly PrimaryBackupNode[]) {
+  const epoch = Math.max(...atFault.map((node) => node.epoch));
+  const end = Math.max(...atFault.map((node) => (node.epoch === epoch ? node.end : 0)));
+  return (nodes: readonly PrimaryBackupNode[]): boolean =>
+    nodes.every((node) => node.epoch === nodes[0].epoch && (node.epoch > epoch || node.end >= end));
+}
+
+const measures: Readonly<Record<string, OwnMeasure>> = {
+  ...stalenessMeasures,
+  lostWrites: {
+    dimension: "one",
+    title: "lost writes",
+    isLoss: true,
+    meaning:
+      "share of the acknowledged writes that a failover has lost, counted when the old primary follows the new one",
+    of: partOf("lost", "acknowledged"),
+  },
+  ...leaderMeasures,
+};
+
+/**
+ * One primary that copies its writes to backups: synchronous, semi-synchronous or asynchronous.
+ * @example primaryBackup({ network: network.lan({ nodes: 3, rtt: ms(1) }), mode: "asynchronous" }).settings.acks; // => 0
+ */
+export const primaryBackup: Protocol<
+  typeof parameters,
+  PrimaryBackupNode,
+  PrimaryBackupMessage,
+  History,
+  PrimaryBackupRules
+> = {
+  name: "primary-backup",
+  title: "Primary and backups",
+  source: "Budhiraja, Marzullo, Schneider, Toueg, The Primary-Backup Approach, 1993",
+  promises:
+    "linearizable, where a quorum holds what is answered and reads are the primary's; else staleness and loss are measured",
+  assumes: "crash-recovery nodes; messages lost, repeated, reordered, never forged; bounded drift of clocks",
+  leavesOut: "taking a backup that is down out of the group",
+  parameters,
+  rules: primaryBackupRules,
+  entry: "any",
+  answers: ({ acks, quorum, reads }) => (acks + 1 >= quorum && reads === "primary" ? "register" : "eventual"),
+  driftBound: ({ clockDriftBound }) => clockDriftBound,
+  derive,
+  check,
+  durable: {
+    empty: emptyHistory,
+    store: (disk, record) => storeRecord(disk, record as PrimaryBackupRecord),
+  },
+  boot,
+  ready: (nodes) => nodes.some(({ lead }) => lead !== null),
+  request,
+  timers,
+  messages,
+  bytes: messageBytes,
+  recordBytes: (record, settings) => recordBytes(record as PrimaryBackupRecord, settings),
+  leads: ({ lead }) => lead !== null,
+  always: {},
+  moments: { replicasAgree },
+  sometimes: {
+    promoted: (nodes) => nodes.some(({ timesLed, epoch }) => timesLed > 0 && epoch >= nodes.length),
+    tookOverState: (nodes) => nodes.some(({ copied }) => copied > 0),
+  },
+  describe: ({ lead, epoch, end, applied }) =>
+    `${lead === null ? "backup" : "primary"} of epoch ${epoch}, ${end} writes, ${applied} applied`,
+  counts: ({ timesLed, acknowledged, lost }) => ({ timesLed, acknowledged, lost }),
+  countOn: (node, { answered }) => {
+    node.answered = answered;
+  },
+  measures,
+  outcome: (nodes, end) => ({
+    leader: leaderIn(
+      nodes,
+      end,
+      ({ lead }) => lead !== null,
+      ({ epoch }) => epoch,
+    ),
+    epoch: Math.max(...nodes.map(({ promised }) => promised)),
+  }),
+};

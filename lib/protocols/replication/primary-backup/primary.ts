@@ -1,0 +1,118 @@
+/** What the primary of `primary-backup` does: takes writes in, copies them out, answers. */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import {
+  applyUpTo,
+  type Ctx,
+  dropHeld,
+  type Lead,
+  type Position,
+  type PrimaryBackupNode,
+  takeWrite,
+  versionAt,
+} from "./state.ts";
+
+/** A primary, or who would be one, is a backup: all that it holds counts. */
+export const stepDown = (node: PrimaryBackupNode): void => {
+  node.standing = -1;
+  if (node.lead === null) return;
+  node.lead = null;
+  applyUpTo(node, node.end);
+};
+
+export const beginLead = (node: PrimaryBackupNode, since: Position, contact: number, ctx: Ctx): void => {
+  const { id, epoch, end } = node;
+  const held = new Array<number>(ctx.nodes).fill(-1);
+  held[id] = end;
+  node.lead = {
+    since,
+    held,
+    contact: new Array<number>(ctx.nodes).fill(contact),
+    repairedAt: new Array<number>(ctx.nodes).fill(Number.NEGATIVE_INFINITY),
+    confirmedAt: ctx.nodes === 1 ? Number.POSITIVE_INFINITY : contact,
+    waiting: new Map(),
+  };
+  node.primary = id;
+  node.timesLed++;
+  ctx.claim("leader", epoch, id);
+  beat(node, node.lead, ctx);
+};
+
+export const beat = (node: PrimaryBackupNode, { since, held }: Lead, ctx: Ctx): void => {
+  const { epoch } = node;
+  // Later writes still wait for the disk, and the beat would overtake them.
+  const end = held[node.id];
+  const least = Math.min(...held);
+  dropHeld(node, least);
+  ctx.broadcast({ kind: "beat", epoch, since, end, sent: ctx.localTime(), held: least });
+  ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+};
+
+export const accept = (
+  node: PrimaryBackupNode,
+  lead: Lead,
+  operation: Operation,
+  origin: NodeId,
+  ctx: Ctx,
+) => {
+  const { id, kind } = operation;
+  const { applied } = node.machine;
+  const known = lead.waiting.get(id);
+  if (known === undefined && kind === "write" && applied.forgets(id)) return;
+  const isNew = known === undefined && kind === "write" && !applied.has(id);
+  const index = isNew ? node.end + 1 : (known?.index ?? 0);
+  lead.waiting.set(id, { operation, origin, index, since: known?.since ?? ctx.localTime() });
+  if (isNew) copyOut(node, lead, index, operation, ctx);
+  else answer(node, lead, id, ctx);
+};
+
+const copyOut = (node: PrimaryBackupNode, lead: Lead, index: number, write: Operation, ctx: Ctx): void => {
+  const { epoch } = node;
+  takeWrite(node, index, write);
+  ctx.persist({ kind: "write", index, write, held: Math.min(...lead.held) });
+  ctx.broadcast({ kind: "copy", epoch, index, write });
+  ctx.send(node.id, { kind: "have", epoch, end: index, sent: null, lacks: false });
+};
+
+const answer = (node: PrimaryBackupNode, lead: Lead, id: number, ctx: Ctx): void => {
+  const waiting = lead.waiting.get(id);
+  if (waiting === undefined || waiting.index > node.applied) return;
+  if (!ctx.rules.mayAnswer(lead, waiting.since, ctx.localTime(), ctx.settings)) return;
+  const { operation, origin } = waiting;
+  lead.waiting.delete(id);
+  const value = operation.kind === "read" ? node.machine.values.get(operation.key) : id;
+  if (operation.kind === "write" && node.answered.addNew(id)) node.acknowledged++;
+  // A write that was asked for again may have been taken in by another primary: its place is not known here.
+  const isPlaced = operation.kind === "read" || waiting.index > 0;
+  const end = operation.kind === "read" ? node.applied : waiting.index;
+  const seen = isPlaced ? versionAt({ epoch: node.epoch, end }) : 0;
+  if (origin === node.id) ctx.reply(operation, value, seen);
+  else ctx.send(origin, { kind: "answer", operation, value, seen });
+};
+
+/** Applies and answers what enough nodes hold, the primary among them. */
+export const advance = (node: PrimaryBackupNode, lead: Lead, ctx: Ctx): void => {
+  const needed = ctx.rules.copiesNeeded(ctx.settings) + 1;
+  while (node.applied < lead.held[node.id]) {
+    const next = node.applied + 1;
+    if (lead.held.filter((end) => end >= next).length < needed) return;
+    const { id } = node.log.get(next) as Operation;
+    applyUpTo(node, next);
+    answer(node, lead, id, ctx);
+  }
+};
+
+/** A backup has answered a beat: whoever waited to know that this is still the primary is answered. */
+export const confirm = (node: PrimaryBackupNode, lead: Lead, from: NodeId, sent: number, ctx: Ctx): void => {
+  lead.contact[from] = Math.max(lead.contact[from], sent);
+  const others = lead.contact.filter((_, peer) => peer !== node.id).sort((a, b) => b - a);
+  lead.confirmedAt = others[ctx.settings.quorum - 2];
+  for (const id of lead.waiting.keys()) answer(node, lead, id, ctx);
+};
+
+export const repair = (node: PrimaryBackupNode, to: NodeId, end: number, ctx: Ctx): void => {
+  const { epoch, start, applied, machine, log } = node;
+  const isWhole = end < 0 || end + 1 < log.first;
+  if (isWhole) ctx.send(to, { kind: "state", epoch, start, end: applied, machine: machine.copy() });
+  for (let index = (isWhole ? applied : end) + 1; index <= node.end; index++)
+    ctx.send(to, { kind: "copy", epoch, index, write: log.get(index) as Operation });
+};

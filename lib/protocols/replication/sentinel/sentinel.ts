@@ -1,0 +1,218 @@
+/**
+ * A primary whose replicas copy it, and sentinels that replace it: Redis Sentinel.
+ *
+ * Source      Redis 7.0, src/sentinel.c and src/replication.c; Redis documentation, "High availability with Redis Sentinel"
+ * Promises    one primary for each epoch; once the sentinels have appointed another, all servers follow it
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; servers keep an append-only file
+ * Leaves out  partial resynchronisation: a replica that lacks a write is sent all data; priorities of replicas; clients' libraries,
+ *             which ask a sentinel for the primary: here the contacted node names it
+ *
+ * The primary answers before any replica has a write. One that is cut off does not know it, and goes on answering: these writes are
+ * lost when it follows the new primary (`lostWrites`). `minReplicas` makes it stop.
+ */
+import { DomainError } from "../../../core/errors.ts";
+import { majority } from "../../../core/system.ts";
+import { partOf } from "../../../simulation/own-measures.ts";
+import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
+import { leaderIn } from "../../consensus/in-the-end.ts";
+import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
+import {
+  copy,
+  emptyDisk,
+  follow,
+  held,
+  isPrimary,
+  newServer,
+  promote,
+  report,
+  serve,
+  takeData,
+} from "./server.ts";
+import {
+  type Durable,
+  messageBytes,
+  parameters,
+  recordBytes,
+  type SentinelMessage,
+  type SentinelNode,
+  type SentinelRecord,
+  type SentinelRules,
+  type ServerNode,
+  type Settings,
+} from "./state.ts";
+import { answerAsk, hearHello, hearOpinion, hearRole, newWatcher, pong, round } from "./watch.ts";
+
+export const sentinelRules: SentinelRules = {
+  mayVote: (voted, asked) => asked > voted,
+  isNext: (last, offset) => offset === last + 1,
+  votesNeeded: (sentinels, quorum) => Math.max(majority(sentinels), quorum),
+};
+
+const serversOf = (nodes: readonly SentinelNode[]): ServerNode[] =>
+  nodes.filter((node): node is ServerNode => node.kind === "server");
+
+function derive(settings: Settings, { nodes }: SystemFacts): Settings {
+  const servers = settings.servers || Math.ceil(nodes / 2);
+  return { ...settings, servers, quorum: settings.quorum || majority(nodes - servers) };
+}
+
+function check({ servers, quorum, minReplicas, downAfter }: Settings, nodes: number): void {
+  const refuse = (name: string, must: string, got: number): never => {
+    throw new DomainError(`sentinel: ${name} must be ${must}, got ${got}`);
+  };
+  if (servers < 1 || servers >= nodes)
+    refuse("servers", `>= 1 and < nodes ${nodes}, the others being sentinels`, servers);
+  if (quorum > nodes - servers) refuse("quorum", `<= sentinels ${nodes - servers}`, quorum);
+  if (minReplicas >= servers) refuse("minReplicas", `< servers ${servers}`, minReplicas);
+  if (downAfter === 0) refuse("downAfter", "> 0 s", downAfter);
+}
+
+function store(disk: Durable, record: SentinelRecord): void {
+  if (record.kind === "write") {
+    disk.offset = record.offset;
+    disk.machine.writeOnce(record.write);
+    return;
+  }
+  const { kind, ...kept } = record;
+  Object.assign(disk, kept, kind === "data" ? { machine: record.machine.copy() } : {});
+}
+
+/** Whether two servers that are equally far in one history hold the same values. */
+function isSameCopy(a: ServerNode, b: ServerNode): boolean {
+  if (a.history < 0 || a.history !== b.history || a.offset !== b.offset) return true;
+  const [values, others] = [a.machine.values.entries(), b.machine.values.entries()];
+  return (
+    values.length === others.length &&
+    values.every(([key, value], i) => key === others[i][0] && value === others[i][1])
+  );
+}
+
+/** A moment: every server that is up follows one primary, and has its data. */
+const replicasAgree = () => (nodes: readonly SentinelNode[]) =>
+  serversOf(nodes).every(
+    ({ primary, history }, _, [first]) => primary === first.primary && history === first.history,
+  );
+
+/**
+ * A primary with replicas, and sentinels that replace it when it is down, as in Redis.
+ * @example sentinel({ network: network.lan({ nodes: 6, rtt: ms(1) }) }).settings.servers; // => 3
+ */
+export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage, Durable, SentinelRules> = {
+  name: "sentinel",
+  title: "Primary with replicas and sentinels (Redis)",
+  source: "Redis 7.0, src/sentinel.c",
+  promises: "one primary for each epoch; how many writes a failover loses is measured",
+  assumes:
+    "crash-recovery nodes; messages lost, repeated, reordered, never forged; servers keep an append-only file",
+  leavesOut: "partial resynchronisation, priorities of replicas, how clients' libraries look for the primary",
+  parameters,
+  defaults: { nodes: 6 },
+  rules: sentinelRules,
+  entry: "any",
+  answers: "eventual",
+  derive,
+  check,
+  durable: { empty: emptyDisk, store: (disk, record) => store(disk, record as SentinelRecord) },
+  boot: (ctx, disk) => (ctx.self < ctx.settings.servers ? newServer(ctx, disk) : newWatcher(ctx, disk)),
+  ready: () => true,
+  request(node, operation, ctx) {
+    if (node.kind === "server") serve(node, operation, ctx);
+    else ctx.refuse(operation, node.primary);
+  },
+  timers: {
+    report(node, ctx) {
+      if (node.kind === "server") report(node, ctx);
+    },
+    round(node, ctx) {
+      if (node.kind === "sentinel") round(node, ctx);
+    },
+  },
+  messages: {
+    copy(node, message, from, ctx) {
+      if (node.kind === "server") copy(node, message, from, ctx);
+    },
+    held(node, message, from, ctx) {
+      if (node.kind === "server") held(node, message, from, ctx);
+    },
+    data(node, message, from, ctx) {
+      if (node.kind === "server") takeData(node, message, from, ctx);
+    },
+    ping: (_node, _message, from, ctx) => ctx.send(from, { kind: "pong" }),
+    pong(node, _message, from, ctx) {
+      if (node.kind === "sentinel") pong(node.servers[from], ctx.localTime());
+    },
+    info(node, _message, from, ctx) {
+      if (node.kind !== "server") return;
+      const { primary, epoch, offset } = node;
+      ctx.send(from, { kind: "role", primary, epoch, offset });
+    },
+    role(node, message, from, ctx) {
+      if (node.kind === "sentinel") hearRole(node, message, from, ctx);
+    },
+    promote(node, message, _from, ctx) {
+      if (node.kind === "server") promote(node, message, ctx);
+    },
+    follow(node, message, _from, ctx) {
+      if (node.kind === "server") follow(node, message, ctx);
+    },
+    ask(node, message, from, ctx) {
+      if (node.kind === "sentinel") answerAsk(node, message, from, ctx);
+    },
+    opinion(node, message, from, ctx) {
+      if (node.kind === "sentinel") hearOpinion(node, message, from, ctx);
+    },
+    hello(node, message, _from, ctx) {
+      if (node.kind === "sentinel") hearHello(node, message, ctx);
+    },
+    closed(node, _message, from) {
+      if (node.kind === "sentinel" && from < node.servers.length) node.servers[from].isClosed = true;
+    },
+  },
+  closed: { kind: "closed" },
+  bytes: messageBytes,
+  recordBytes: (record, settings) => recordBytes(record as SentinelRecord, settings),
+  role: (node, { servers }) => (node < servers ? "server" : "sentinel"),
+  leads: (node) => node.kind === "server" && isPrimary(node),
+  always: {
+    copiesAgree: (nodes) => {
+      const [first, ...others] = serversOf(nodes);
+      return first === undefined || others.every((other) => isSameCopy(first, other));
+    },
+  },
+  moments: { replicasAgree },
+  sometimes: {
+    replaced: (nodes) => nodes.some((node) => node.kind === "sentinel" && node.since > 0),
+    copiedAll: (nodes) => serversOf(nodes).some(({ copied }) => copied > 0),
+  },
+  describe: (node) =>
+    node.kind === "server"
+      ? `${isPrimary(node) ? "primary" : `replica of ${node.primary}`} in epoch ${node.epoch}, ${node.offset} writes`
+      : `sentinel, primary ${node.primary}${node.isDown ? " (down)" : ""}, ${node.stage === "none" ? "watches" : node.stage}`,
+  counts: (node) =>
+    node.kind === "server"
+      ? { timesLed: node.timesLed, acknowledged: node.acknowledged, lost: node.lost }
+      : { timesLed: 0, acknowledged: 0, lost: 0 },
+  countOn(node, before) {
+    if (node.kind === "server" && before.kind === "server") node.answered = before.answered;
+  },
+  measures: {
+    ...stalenessMeasures,
+    lostWrites: {
+      dimension: "one",
+      title: "lost writes",
+      isLoss: true,
+      meaning:
+        "share of the acknowledged writes that a failover has lost, counted when the old primary follows the new one",
+      of: partOf("lost", "acknowledged"),
+    },
+    ...leaderMeasures,
+  },
+  outcome: (nodes, end) => ({
+    leader: leaderIn(
+      nodes,
+      end,
+      (node) => node.kind === "server" && isPrimary(node),
+      (node) => (node.kind === "server" ? node.epoch : 0),
+    ),
+  }),
+};

@@ -1,0 +1,147 @@
+/** A server of `sentinel`: the primary answers at once and copies afterwards; a replica takes what comes. */
+
+import { StateMachine } from "../../../semantics/state-machine.ts";
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { versionAt } from "../primary-backup/state.ts";
+import type { Ctx, Durable, SentinelMessage, ServerNode } from "./state.ts";
+
+/** Seconds between two reports of a replica (Redis 7.0, src/replication.c, replicationCron). */
+const REPORT = 1;
+const NEVER = Number.NEGATIVE_INFINITY;
+const HISTORIES = 2 ** 31;
+/** Of a replica that has been sent to another primary: it has none of its data yet. */
+const NO_HISTORY = -1;
+
+type Said<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
+
+export const isPrimary = (node: ServerNode): boolean => node.primary === node.id;
+
+export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
+  ctx.setTimer("report", REPORT * ctx.random.uniform());
+  const { epoch, order, primary, history, offset, era, machine } = disk ?? emptyDisk();
+  const node: ServerNode = {
+    kind: "server",
+    ...{ id: ctx.self, epoch, order, primary, history, offset, era },
+    machine: machine.copy(),
+    reports: Array.from({ length: ctx.settings.servers }, () => ({
+      at: ctx.localTime(),
+      offset: 0,
+      due: 0,
+      checkedAt: NEVER,
+    })),
+    ...{ answered: [], timesLed: 0, acknowledged: 0, lost: 0, copied: 0 },
+  };
+  if (isPrimary(node)) lead(node, disk === null ? 0 : newHistory(ctx), ctx);
+  return node;
+}
+
+export const emptyDisk = (): Durable => ({
+  epoch: 0,
+  ...{ order: 0, primary: 0, history: 0, offset: 0, era: 0, vote: -1 },
+  machine: new StateMachine(true),
+});
+
+const newHistory = ({ random }: Ctx): number => 1 + random.integer(HISTORIES);
+
+function lead(node: ServerNode, history: number, ctx: Ctx): void {
+  Object.assign(node, { history, era: node.epoch });
+  node.timesLed++;
+  const at = ctx.localTime();
+  for (const report of node.reports) Object.assign(report, { at, offset: -1, due: 0, checkedAt: NEVER });
+  ctx.claim("leader", node.epoch, node.id);
+}
+
+const keepRole = ({ epoch, order, primary, history, era }: ServerNode, ctx: Ctx): void =>
+  ctx.persist({ kind: "role", ...{ epoch, order, primary, history, era }, vote: -1 });
+
+/** Whether enough replicas have reported lately. */
+function mayWrite({ reports, id }: ServerNode, ctx: Ctx): boolean {
+  const { minReplicas, maxLag } = ctx.settings;
+  if (minReplicas === 0) return true;
+  const since = ctx.localTime() - maxLag;
+  return reports.filter(({ at }, server) => server !== id && at >= since).length >= minReplicas;
+}
+
+export function serve(node: ServerNode, operation: Operation, ctx: Ctx): void {
+  const { kind, key, id } = operation;
+  const { applied, values } = node.machine;
+  if (kind === "read" && (isPrimary(node) || ctx.settings.reads === "nearest"))
+    ctx.reply(operation, values.get(key), versionAt({ epoch: node.era, end: node.offset }));
+  else if (!isPrimary(node)) ctx.refuse(operation, node.primary);
+  else if (applied.has(id)) ctx.reply(operation, id);
+  else if (applied.forgets(id)) return;
+  else if (mayWrite(node, ctx)) write(node, operation, ctx);
+  else ctx.refuse(operation, null);
+}
+
+/** The answer waits for nothing: neither for replicas nor for the disk. */
+function write(node: ServerNode, operation: Operation, ctx: Ctx): void {
+  const { history, era } = node;
+  const offset = ++node.offset;
+  node.machine.writeOnce(operation);
+  node.acknowledged++;
+  node.answered.push({ id: operation.id, offset });
+  ctx.reply(operation, operation.id, versionAt({ epoch: era, end: offset }));
+  for (let server = 0; server < ctx.settings.servers; server++)
+    if (server !== node.id) ctx.send(server, { kind: "copy", history, offset, write: operation });
+  ctx.persist({ kind: "write", offset, write: operation });
+}
+
+export function report(node: ServerNode, ctx: Ctx): void {
+  const { history, offset, primary } = node;
+  if (!isPrimary(node)) ctx.send(primary, { kind: "held", history, offset });
+  ctx.setTimer("report", REPORT);
+}
+
+export function copy(node: ServerNode, message: Said<"copy">, from: NodeId, ctx: Ctx): void {
+  const { history, offset, write } = message;
+  if (from !== node.primary || history !== node.history || !ctx.rules.isNext(node.offset, offset)) return;
+  node.offset = offset;
+  node.machine.writeOnce(write);
+  ctx.persist({ kind: "write", offset, write });
+}
+
+/** A replica with other data, or that has missed a write, is sent everything. */
+export function held(node: ServerNode, message: Said<"held">, from: NodeId, ctx: Ctx): void {
+  if (!isPrimary(node)) return;
+  const { id, history, offset, era, machine, reports, answered } = node;
+  const report = reports[from];
+  const isHere = message.history === history;
+  const now = ctx.localTime();
+  Object.assign(report, { at: now, offset: isHere ? message.offset : -1 });
+  // Redis does not resynchronize a replica whose writes are merely still in transit.
+  const timeout = adaptiveTimeout(REPORT, ctx);
+  if (timeout === REPORT || now - report.checkedAt >= timeout) {
+    if (report.offset < report.due)
+      ctx.send(from, { kind: "data", history, offset, era, machine: machine.copy() });
+    Object.assign(report, { due: offset, checkedAt: now });
+  }
+  const everywhere = Math.min(...reports.filter((_, server) => server !== id).map((one) => one.offset));
+  const first = answered.findIndex((one) => one.offset > everywhere);
+  answered.splice(0, first < 0 ? answered.length : first);
+}
+
+export function takeData(node: ServerNode, message: Said<"data">, from: NodeId, ctx: Ctx): void {
+  const { history, offset, era, machine } = message;
+  if (from !== node.primary || (history === node.history && offset <= node.offset)) return;
+  node.lost += node.answered.filter(({ id }) => !machine.applied.mayHave(id)).length;
+  Object.assign(node, { history, offset, era, machine: machine.copy(), answered: [] });
+  node.copied++;
+  ctx.persist({ kind: "data", history, offset, era, machine });
+}
+
+export function promote(node: ServerNode, { epoch }: Said<"promote">, ctx: Ctx): void {
+  if (epoch <= node.order) return;
+  Object.assign(node, { epoch, order: epoch, primary: node.id });
+  lead(node, newHistory(ctx), ctx);
+  keepRole(node, ctx);
+}
+
+export function follow(node: ServerNode, message: Said<"follow">, ctx: Ctx): void {
+  const { primary, epoch, order } = message;
+  if (order < node.order || primary === node.id || (primary === node.primary && epoch === node.epoch)) return;
+  Object.assign(node, { primary, epoch, order, history: NO_HISTORY });
+  keepRole(node, ctx);
+  ctx.send(primary, { kind: "held", history: NO_HISTORY, offset: node.offset });
+}

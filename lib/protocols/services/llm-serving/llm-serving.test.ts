@@ -1,0 +1,102 @@
+/** Servers of a language model: steps and tokens by hand, the formula under load, a full memory, shared prefixes. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { networks } from "../../../core/networks.ts";
+import { workload } from "../../../core/workloads.ts";
+import { models } from "../../../models/index.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { systemBuilder } from "../../system.ts";
+import { llmServing } from "./llm-serving.ts";
+
+const build = systemBuilder(llmServing);
+type Given = Omit<Parameters<typeof build>[0], "network">;
+const STEPS = { stepBase: 0.01, stepRequest: 0.001, stepContext: 0, promptToken: 1e-5 };
+
+function run(
+  servers: number,
+  load: Parameters<typeof simulateRun>[2],
+  operations: number,
+  given: Given,
+): RunResult & {
+  readonly values: Readonly<Record<string, readonly number[]>>;
+  readonly latencies: readonly number[];
+} {
+  const values: Record<string, number[]> = { firstToken: [], betweenTokens: [] };
+  const latencies: number[] = [];
+  const system = build({ network: networks.lan({ nodes: servers + 1, rtt: 0 }), ...given });
+  const result = simulateRun(erased(llmServing), system, load, {
+    ...{ seed: 1, operations, warmUp: 0 },
+    observation: (name, value) => values[name].push(value),
+    completion: (latency) => latencies.push(latency),
+  });
+  return { ...result, values, latencies };
+}
+
+const mean = (list: readonly number[]): number => list.reduce((sum, x) => sum + x, 0) / list.length;
+const near = (got: number, expected: number, tolerance = 1e-9): void =>
+  assert.ok(Math.abs(got / expected - 1) < tolerance, `${got}, expected ${expected}`);
+
+test("one request by hand: its prompt in pieces of a step's tokens, then a token per step", () => {
+  const { values, latencies } = run(1, workload.replay([0, 100]), 2, {
+    ...STEPS,
+    requests: [{ prompt: 5000, answer: 4 }],
+  });
+  // 2048 + 2048 + 904 tokens; the last piece gives the first token.
+  near(values.firstToken[0], 3 * 0.011 + 5000e-5);
+  near(latencies[0], 6 * 0.011 + 5000e-5);
+  near(mean(values.betweenTokens), 0.011);
+});
+
+test("steps, requests and answers under half the load are the formula's within 5 %", () => {
+  const arrivalRate = 8;
+  const { own, values, latencies } = run(1, workload.poisson(arrivalRate), 6000, {});
+  const law = models.batchedAnswers({ arrivalRate });
+  assert.ok(law.utilisation > 0.4 && law.utilisation < 0.6, `${law.utilisation}`);
+  near(mean(values.betweenTokens), law.stepTime, 0.05);
+  near(own.running, law.running, 0.05);
+  near(mean(latencies), law.answerTime, 0.05);
+});
+
+test("a full memory puts the latest request back, and every answer is whole all the same", () => {
+  const requests = [{ prompt: 100, answer: 300 }];
+  const { own, latencies } = run(1, workload.replay(Array.from({ length: 20 }, (_, i) => i / 100)), 20, {
+    ...{ ...STEPS, requests, memory: 1000 },
+  });
+  assert.equal(latencies.length, 20);
+  assert.ok(own.evictions > 0);
+  // A request that is longer than the memory ends when it is full.
+  const long = { ...STEPS, requests: [{ prompt: 900, answer: 200 }], memory: 1000 };
+  near(run(1, workload.replay([0, 100]), 2, long).own.tokenRate, 2, 0.05);
+});
+
+test("requests with the same prefix go to the server that has it, and read it once", () => {
+  const given = { ...STEPS, prefixes: 40, prefixTokens: 2000, memory: 60_000, prompt: 100, answer: 20 };
+  const [apart, together] = (["round-robin", "prefix"] as const).map((routing) =>
+    run(4, workload.poisson(40), 3000, { ...given, routing }),
+  );
+  assert.ok(together.own.prefixHits > 0.95 && apart.own.prefixHits < 0.9);
+  assert.ok(mean(together.values.firstToken) < 0.8 * mean(apart.values.firstToken));
+});
+
+test("a prefix is read once and held once, and a question that is asked again is not read at all", () => {
+  const given = {
+    ...STEPS,
+    routing: "prefix",
+    prefixes: 1,
+    prefixTokens: 800,
+    prompt: 101,
+    answer: 10,
+  } as const;
+  const firsts = (more: Given) =>
+    run(1, workload.replay([0, 100, 200]), 3, { ...given, ...more }).values.firstToken;
+  // 901 tokens, then 101 without the prefix, or the last one alone.
+  const step = STEPS.stepBase + STEPS.stepRequest;
+  for (const [i, tokens] of [901, 101, 101].entries()) near(firsts({})[i], step + tokens * STEPS.promptToken);
+  for (const [i, tokens] of [901, 1, 1].entries())
+    near(firsts({ questions: 1 })[i], step + (tokens === 1 ? 0 : tokens * STEPS.promptToken));
+  // Ten at once need 800 + 10 · 111 tokens together; each with its own prefix would need 9,110.
+  const together = Array.from({ length: 10 }, (_, i) => i / 1e4);
+  assert.equal(run(1, workload.replay(together), 10, { ...given, memory: 2000 }).own.evictions, 0);
+  assert.ok(run(1, workload.replay(together), 10, { ...given, memory: 1700 }).own.running < 9);
+});

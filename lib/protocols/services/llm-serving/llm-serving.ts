@@ -1,0 +1,287 @@
+/**
+ * Serving a language model: a router and servers that batch continuously.
+ *
+ * Source      Yu et al., OSDI 2022 (Orca); Kwon et al., SOSP 2023 (vLLM)
+ * Promises    every request is answered once; a server never holds more tokens than its memory
+ * Assumes     a step takes a fixed time, more for each request, each token in memory and each token of a prompt that it reads
+ * Leaves out  blocks of memory (tokens are counted one by one), speculative decoding, prompts and answers on separate servers
+ *
+ * Node 0 is the router, the others are servers. One operation is one request; its answer is complete with the last token.
+ */
+import { drawFrom } from "../../../core/data-settings.ts";
+import { distributionFrom, exponential } from "../../../core/distributions.ts";
+import { DomainError } from "../../../core/errors.ts";
+import type { ValuesOf } from "../../../core/parameters.ts";
+import { type Counts, observed, partOf, perOther } from "../../../simulation/own-measures.ts";
+import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
+import { headerBytesSetting } from "../../consensus/settings.ts";
+import { countSetting, type SettingWithDefault, timeSetting } from "../../setting-shapes.ts";
+import { gpuDemand } from "./demands.ts";
+import type { SharedPart } from "./prefix-memory.ts";
+import { type LlmRequest, LlmServer } from "./server.ts";
+
+const FIT = "fitted to measured steps of Llama-3.1-8B on an RTX PRO 6000, vLLM 0.19";
+const SMALL_GPU = "default of `vllm serve` on smaller GPUs, vllm/engine/arg_utils.py";
+
+/** Times of a token are far below a microsecond. */
+const tiny = (meaning: string, fallback: number): SettingWithDefault => timeSetting(meaning, fallback, FIT);
+
+const parameters = {
+  servers: countSetting("servers; 0: all nodes except the router", 0),
+  routing: {
+    kind: "choice",
+    choices: ["round-robin", "random", "least-requests", "least-tokens", "prefix"],
+    default: "least-requests",
+    meaning:
+      "which server gets a request: the next one, any, the one with the fewest requests or tokens, or one that has its prefix unless it is busier",
+  },
+  prompt: {
+    ...({ kind: "distribution", dimension: "one" } as const),
+    default: exponential(850),
+    meaning: "tokens of a prompt, without a shared prefix",
+  },
+  answer: {
+    ...({ kind: "distribution", dimension: "one" } as const),
+    default: exponential(200),
+    meaning: "tokens of an answer",
+  },
+  requests: {
+    kind: "table",
+    fields: {
+      prompt: countSetting("tokens of the prompt", 1, 1),
+      answer: countSetting("tokens of the answer", 1, 1),
+    },
+    default: [],
+    meaning: "recorded lengths, used in turn instead of `prompt` and `answer`",
+  },
+  prefixes: countSetting("different prefixes that prompts begin with; 0: none are shared", 0),
+  prefixTokens: countSetting("tokens of such a prefix", 0),
+  questions: countSetting(
+    "different questions that follow each prefix and are asked again; 0: all differ",
+    0,
+  ),
+  mostRunning: {
+    ...countSetting(
+      "maximum requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
+      256,
+      1,
+    ),
+    source: SMALL_GPU,
+  },
+  stepTokens: {
+    ...countSetting(
+      "maximum tokens processed per step (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
+      2048,
+      1,
+    ),
+    source: SMALL_GPU,
+  },
+  memory: { ...countSetting("tokens that a server's memory holds", 400_000, 1), max: 1e9 },
+  stepBase: tiny("time of a step, whatever it does", 0.0132),
+  stepRequest: tiny("time that each request adds to a step", 20.4e-6),
+  stepContext: tiny("time that each token in memory adds to a step", 87.8e-9),
+  promptToken: tiny("time that each token of a prompt adds to the step that reads it", 40.5e-6),
+  headerBytes: headerBytesSetting,
+} as const;
+
+const STEP_TIMES = ["stepBase", "stepRequest", "stepContext", "promptToken"] as const;
+
+export type LlmSettings = ValuesOf<typeof parameters>;
+export type LlmMessage =
+  | { readonly kind: "ask"; readonly request: LlmRequest }
+  | { readonly kind: "done"; readonly asked: Operation; readonly tokens: number };
+export type LlmContext = Context<LlmSettings, LlmMessage>;
+
+/** The router: what it has sent to each server and has not been answered. */
+interface Router {
+  readonly role: "router";
+  readonly requests: number[];
+  readonly tokens: number[];
+  next: number;
+  asked: number;
+  /** Tokens of questions that are asked again. */
+  readonly lengths: Map<number, number>;
+  /** Servers that were sent a prefix. */
+  readonly homes: Map<number, readonly number[]>;
+}
+
+interface RoutedRequest {
+  /** −1: none. */
+  readonly prefix: number;
+  readonly request: LlmRequest;
+}
+
+/** A server that is this much busier than the idlest loses its prefixes to it. */
+const MOST_AHEAD = 8;
+
+function drawn(router: Router, asked: Operation, context: LlmContext): RoutedRequest {
+  const { settings, random } = context;
+  const { requests, memory } = settings;
+  const row = requests.length === 0 ? undefined : requests[router.asked % requests.length];
+  const tokens = (law: LlmSettings["prompt"]): number => Math.max(1, Math.round(drawFrom(law, random)));
+  const [prompt, answer] =
+    row === undefined ? [tokens(settings.prompt), tokens(settings.answer)] : [row.prompt, row.answer];
+  const prefix = settings.prefixes === 0 ? -1 : random.integer(settings.prefixes);
+  const parts = prefix < 0 ? [] : sharedParts(router, prefix, prompt, context);
+  const shared = parts.reduce((sum, part) => sum + part.tokens, 0);
+  // Longer than the memory is cut, as a model does at its largest length.
+  const whole = Math.min(parts.length > 1 ? shared + 1 : prompt + shared, memory - 1);
+  const length = Math.min(answer, memory - whole);
+  const progress = { read: 0, answered: 0, now: 0, first: 0, wasEvicted: false };
+  return { prefix, request: { asked, prompt: whole, answer: length, parts, shared, ...progress } };
+}
+
+/** The prefix, and the question after it if that is asked again. The last token of a prompt is always read. */
+function sharedParts(
+  { lengths }: Router,
+  prefix: number,
+  prompt: number,
+  { settings, random }: LlmContext,
+): SharedPart[] {
+  const { prefixes, questions, memory } = settings;
+  const begin = { id: prefix, tokens: Math.min(settings.prefixTokens, memory - 2) };
+  if (questions === 0) return [begin];
+  const id = prefixes + prefix * questions + random.integer(questions);
+  const tokens = lengths.get(id) ?? Math.min(prompt - 1, memory - 2 - begin.tokens);
+  lengths.set(id, tokens);
+  return [begin, { id, tokens }];
+}
+
+const least = (values: readonly number[]): number => values.indexOf(Math.min(...values));
+
+function serverFor(router: Router, prefix: number, { settings, random }: LlmContext): number {
+  const { requests, tokens } = router;
+  if (settings.routing === "round-robin") return router.next++ % requests.length;
+  if (settings.routing === "random") return random.integer(requests.length);
+  if (settings.routing === "least-tokens") return least(tokens);
+  const idlest = least(requests);
+  if (settings.routing === "least-requests" || prefix < 0) return idlest;
+  const homes = router.homes.get(prefix) ?? [];
+  const home = homes.reduce((best, one) => (requests[one] < requests[best] ? one : best), homes[0] ?? idlest);
+  if (homes.length > 0 && requests[home] - requests[idlest] <= MOST_AHEAD) return home;
+  router.homes.set(prefix, [...homes, idlest]);
+  return idlest;
+}
+
+const sum = (nodes: readonly Counts[], name: string): number =>
+  nodes.reduce((all, counts) => all + (counts[name] ?? 0), 0);
+
+/**
+ * Servers of a language model behind a router, on any network.
+ * @example llmServing({ network: network.lan({ nodes: 3, rtt: 0 }) }).settings.stepTokens; // => 2048
+ */
+export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMessage> = {
+  name: "llm-serving",
+  title: "Serving a language model",
+  source: "Yu et al., OSDI 2022; Kwon et al., SOSP 2023",
+  promises: "every request is answered once; a server never holds more tokens than its memory",
+  assumes: "a step takes a fixed time, and more for each request and token",
+  leavesOut: "blocks of memory, speculative decoding, separate servers for prompts",
+  latencyTitle: "time to the whole answer",
+  // An answer of six times the mean length, by steps of twice their least time.
+  stay: ({ answer, stepBase }) => 12 * distributionFrom(answer).mean * stepBase,
+  demands: gpuDemand,
+  hardware: (settings) =>
+    STEP_TIMES.some((name) => settings[name] === parameters[name].default)
+      ? "one RTX PRO 6000 running Llama-3.1-8B"
+      : null,
+  callsPerRequest: () => 1,
+  resources: (node) =>
+    node.role === "server" ? [{ name: "GPU", waiting: node.waiting.length, batches: true }] : [],
+  nodeClass: (node) => (node === 0 ? "router" : "server"),
+  cacheExpiries: ({ prefixes }) => (prefixes > 0 ? [Number.POSITIVE_INFINITY] : []),
+  cachedEntries: (node) => (node.role === "server" ? node.prefixes.size : 0),
+  parameters,
+  defaults: { nodes: 2, rate: "5 1/s", keys: 1, bandwidth: "none" },
+  entry: "any",
+  answers: "none",
+  commits: false,
+  derive: (given, { nodes }) => ({ ...given, servers: given.servers || nodes - 1 }),
+  check({ servers }, nodes) {
+    if (servers < 1 || nodes !== servers + 1)
+      throw new DomainError(
+        `llm-serving: nodes must be ${Math.max(1, servers) + 1}, a router and ${Math.max(1, servers)} server${servers > 1 ? "s" : ""}, got ${nodes}`,
+      );
+  },
+  boot: ({ self, nodes }) =>
+    self > 0
+      ? new LlmServer()
+      : {
+          role: "router",
+          ...{ next: 0, asked: 0, lengths: new Map(), homes: new Map() },
+          requests: new Array<number>(nodes - 1).fill(0),
+          tokens: new Array<number>(nodes - 1).fill(0),
+        },
+  ready: () => true,
+  request(node, asked, context) {
+    if (node.role !== "router") {
+      context.refuse(asked, 0);
+      return;
+    }
+    const { prefix, request } = drawn(node, asked, context);
+    node.asked++;
+    const server = serverFor(node, prefix, context);
+    node.requests[server]++;
+    node.tokens[server] += request.prompt + request.answer;
+    context.began?.("firstToken", asked.id);
+    context.send(server + 1, { kind: "ask", request });
+  },
+  timers: { step: (node, context) => node.role === "server" && node.end(context) },
+  messages: {
+    ask: (node, { request }, _from, context) => node.role === "server" && node.take(request, context),
+    done(node, { asked, tokens }, from, context) {
+      if (node.role !== "router") return;
+      node.requests[from - 1]--;
+      node.tokens[from - 1] -= tokens;
+      context.reply(asked, asked.id);
+    },
+  },
+  bytes: (message, { headerBytes }) =>
+    headerBytes + (message.kind === "ask" ? 4 * message.request.prompt : 0),
+  role: (node) => (node === 0 ? "router" : "server"),
+  always: {},
+  sometimes: {
+    someRunTogether: (nodes) => nodes.some((node) => node.role === "server" && node.running.length > 1),
+  },
+  describe: (node) =>
+    node.role === "router"
+      ? `${node.requests.reduce((a, b) => a + b, 0)} requests sent and not answered`
+      : `${node.running.length} running, ${node.waiting.length} waiting, ${node.used} tokens in memory`,
+  counts: (node) => (node.role === "server" ? node.counts : {}),
+  measures: {
+    firstToken: observed({
+      title: "time to first token",
+      meaning: "from a request to the first token of its answer",
+    }),
+    betweenTokens: observed({
+      title: "time between tokens",
+      meaning: "from a token to the next, on average over an answer",
+    }),
+    tokenRate: {
+      ...{
+        dimension: "rate",
+        title: "tokens per second",
+        meaning: "tokens answered per second by all servers",
+      },
+      of: (nodes, seconds) => sum(nodes, "tokens") / seconds,
+    },
+    running: {
+      ...{ dimension: "one", title: "requests per step", meaning: "requests that a step serves, on average" },
+      of: perOther("inSteps", "steps"),
+    },
+    busyShare: {
+      ...{ dimension: "one", title: "servers busy", meaning: "share of the time in which a server computes" },
+      of: (nodes, seconds) => sum(nodes, "busy") / (nodes.length - 1) / seconds,
+    },
+    evictions: {
+      ...{ dimension: "one", title: "answers begun again" },
+      meaning: "times that a request lost its place in a full memory, per request",
+      of: perOther("evicted", "prompts"),
+    },
+    prefixHits: {
+      ...{ dimension: "one", title: "prefixes in memory" },
+      meaning: "share of the prompts whose prefix a server still had",
+      of: partOf("hits", "prompts"),
+    },
+  },
+};

@@ -1,0 +1,164 @@
+/**
+ * A server of a language model with continuous batching: requests join and leave between steps, and long prompts are read in pieces.
+ *
+ * Follows vLLM's scheduler. A running request whose next chunk does not fit preempts the newest running requests, possibly
+ * itself. A waiting request is admitted only if its whole prompt fits (`scheduler_reserve_full_isl`), and never in a step
+ * that preempted a request.
+ *
+ * Source: Yu et al., OSDI 2022 (Orca), §4; Kwon et al., SOSP 2023 (vLLM), §4.5; vLLM, v1/core/sched/scheduler.py.
+ */
+import type { Operation } from "../../../simulation/protocol.ts";
+import type { LlmContext, LlmSettings } from "./llm-serving.ts";
+import { PrefixMemory, type SharedPart } from "./prefix-memory.ts";
+
+/** A request at a server. */
+export interface LlmRequest {
+  readonly asked: Operation;
+  readonly prompt: number;
+  readonly answer: number;
+  /** Parts at the beginning of its prompt that it shares with others, and their tokens together. */
+  readonly parts: readonly SharedPart[];
+  readonly shared: number;
+  /** Tokens in the server's memory, and tokens answered. */
+  read: number;
+  answered: number;
+  /** Tokens that the step under way reads for it. */
+  now: number;
+  /** When it got its first token. */
+  first: number;
+  /** True if it was preempted, and must recompute its tokens. */
+  wasEvicted?: boolean;
+}
+
+/** Number of tokens that must be in the KV cache before a request can produce its next token. */
+const lengthOf = ({ prompt, answered }: LlmRequest): number => prompt + answered;
+
+/** Memory that a request needs for its next `tokens` tokens. Its shared prefix is already reserved. */
+const growthOf = ({ read, shared }: LlmRequest, tokens: number): number =>
+  Math.max(0, read + tokens - Math.max(read, shared));
+
+export class LlmServer {
+  readonly role = "server";
+  readonly waiting: LlmRequest[] = [];
+  running: LlmRequest[] = [];
+  /** Tokens that running requests look back at; a shared prefix counts for each of them. */
+  used = 0;
+  /** Tokens of running requests in memory, without shared prefixes. */
+  private own = 0;
+  readonly prefixes = new PrefixMemory();
+  private isBusy = false;
+  readonly counts = { steps: 0, inSteps: 0, tokens: 0, evicted: 0, prompts: 0, hits: 0, busy: 0 };
+
+  take(request: LlmRequest, context: LlmContext): void {
+    this.waiting.push(request);
+    if (!this.isBusy) this.begin(context);
+  }
+
+  /** Ends a step: each request that has been read to its end gets a token. */
+  end(context: LlmContext): void {
+    this.isBusy = false;
+    const now = context.localTime();
+    let hasEnded = false;
+    for (const request of this.running) {
+      if (request.now === 0) continue;
+      request.read += request.now;
+      request.now = 0;
+      if (request.read < lengthOf(request)) continue;
+      this.counts.tokens++;
+      if (request.answered++ === 0) {
+        context.ended?.("firstToken", request.asked.id);
+        request.first = now;
+      }
+      if (request.answered < request.answer) continue;
+      this.finish(request, now, context);
+      hasEnded = true;
+    }
+    if (hasEnded) this.running = this.running.filter(({ answered, answer }) => answered < answer);
+    this.begin(context);
+  }
+
+  private finish(request: LlmRequest, now: number, context: LlmContext): void {
+    if (request.answer > 1) context.observed?.("betweenTokens", (now - request.first) / (request.answer - 1));
+    this.leave(request);
+    context.send(0, { kind: "done", asked: request.asked, tokens: request.prompt + request.answer });
+  }
+
+  /** Begins the next step: one token for each request that answers, then prompts up to the limit of tokens. */
+  private begin(context: LlmContext): void {
+    const { settings } = context;
+    let budget = settings.stepTokens;
+    let prompts = 0;
+    const chunkOf = (request: LlmRequest): number => Math.min(lengthOf(request) - request.read, budget);
+    const give = (request: LlmRequest): void => {
+      request.now = chunkOf(request);
+      budget -= request.now;
+      this.used += request.now;
+      this.own += growthOf(request, request.now);
+      if (request.read < request.shared) this.prefixes.reached(request.parts, request.read + request.now);
+      if (lengthOf(request) - request.read > 1) prompts += request.now;
+    };
+    const { evicted } = this.counts;
+    for (let i = 0; i < this.running.length && budget > 0; i++) {
+      const request = this.running[i];
+      const needed = growthOf(request, chunkOf(request));
+      while (i < this.running.length && this.held + needed > settings.memory) this.evictNewest();
+      if (i < this.running.length) give(request);
+    }
+    if (this.counts.evicted === evicted) while (budget > 0 && this.canAdmit(settings)) give(this.admit());
+    if (this.running.length === 0) return;
+    this.prefixes.shrink(settings.memory - this.own);
+    this.isBusy = true;
+    const { length } = this.running;
+    const seconds =
+      settings.stepBase +
+      settings.stepRequest * length +
+      settings.stepContext * this.used +
+      settings.promptToken * prompts;
+    Object.assign(this.counts, {
+      steps: this.counts.steps + 1,
+      inSteps: this.counts.inSteps + length,
+      busy: this.counts.busy + seconds,
+    });
+    context.work("step", seconds, this);
+  }
+
+  private canAdmit({ mostRunning, memory }: LlmSettings): boolean {
+    if (this.waiting.length === 0 || this.running.length >= mostRunning) return false;
+    const [next] = this.waiting;
+    return this.held + this.prefixes.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
+  }
+
+  /** Moves the first waiting request into the batch. It skips the part of its prefix that is cached. */
+  private admit(): LlmRequest {
+    const next = this.waiting.shift() as LlmRequest;
+    next.read = this.prefixes.found(next.parts);
+    this.prefixes.use(next.parts);
+    this.used += next.read;
+    this.running.push(next);
+    if (!next.wasEvicted) {
+      this.counts.prompts++;
+      if (next.read > 0) this.counts.hits++;
+    }
+    return next;
+  }
+
+  /** Preempts the newest running request. It loses its KV cache and goes to the front of the queue. */
+  private evictNewest(): void {
+    const last = this.running.pop() as LlmRequest;
+    this.leave(last);
+    Object.assign(last, { read: 0, wasEvicted: true });
+    this.waiting.unshift(last);
+    this.counts.evicted++;
+  }
+
+  private get held(): number {
+    return this.own + this.prefixes.pinned;
+  }
+
+  /** A request gives back its memory; its prefix stays until there is no room for it. */
+  private leave({ read, parts, shared }: LlmRequest): void {
+    this.used -= read;
+    this.own -= Math.max(0, read - shared);
+    this.prefixes.release(parts);
+  }
+}

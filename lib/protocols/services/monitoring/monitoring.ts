@@ -1,0 +1,324 @@
+/**
+ * Monitoring: the delay of alerts, missed problems and false alerts.
+ *
+ * Source      Prometheus, rules/alerting.go and config/config.go; Alertmanager, dispatch/dispatch.go and notify/notify.go
+ * Promises    a problem that lasts for longer than all waits together is notified, while monitor and managers are up, unless an
+ *             earlier alert of its target is still unresolved
+ * Assumes     one rule per target, true while the target's last reading shows a problem; loops with phases of their own
+ * Leaves out  queries over a window, such as rate[5m]; silences and inhibition; what a mail or a phone adds; how peers find their places
+ *
+ * Node 0 monitors, node 1 is notified, the next ones are the managers, and all others are watched.
+ */
+import { drawFrom } from "../../../core/data-settings.ts";
+import { exponential, uniform } from "../../../core/distributions.ts";
+import { DomainError } from "../../../core/errors.ts";
+import type { ValuesOf } from "../../../core/parameters.ts";
+import { type Counts, observed, partOf, perOther } from "../../../simulation/own-measures.ts";
+import type { Context, Protocol } from "../../../simulation/protocol.ts";
+import { headerBytesSetting } from "../../consensus/settings.ts";
+import { countSetting, type SettingWithDefault, timeSetting } from "../../setting-shapes.ts";
+import { AlertManager, FIRST_MANAGER, isNews, RECEIVER, timer } from "./alert-manager.ts";
+import { AlertRules } from "./alert-rules.ts";
+
+const PROMETHEUS = "Prometheus, config/config.go and cmd/prometheus/main.go";
+const ALERTMANAGER = "Alertmanager, dispatch/route.go and cmd/alertmanager/main.go";
+
+/** A time between two rounds of a loop. */
+const period = (meaning: string, fallback: number, source: string): SettingWithDefault => ({
+  ...{ dimension: "time", above: 0, default: fallback, meaning, source },
+});
+
+const parameters = {
+  scrapeInterval: period("time between two readings of a target", 60, PROMETHEUS),
+  scrapeTimeout: period(
+    "time without an answer after which a target has no reading: its alert ends",
+    10,
+    PROMETHEUS,
+  ),
+  evaluationInterval: period("time between two evaluations of a rule", 60, PROMETHEUS),
+  hold: timeSetting("`for`: time that a rule must be true before its alert fires", 0, PROMETHEUS),
+  resendDelay: timeSetting("time after which the monitor sends a firing alert again", 60, PROMETHEUS),
+  managers: countSetting("Alertmanagers: each gets all alerts, and they share a log of notifications", 1, 1),
+  oneGroup: {
+    kind: "boolean",
+    default: false,
+    meaning: "true: alerts of all targets are notified together; false: each target is a separate group",
+  },
+  groupWait: timeSetting("time from the first alert of a group to its first notification", 30, ALERTMANAGER),
+  groupInterval: period("time between two notifications of a group that has news", 300, ALERTMANAGER),
+  repeatInterval: period("time after which a notification without news is sent again", 14_400, ALERTMANAGER),
+  peerWait: timeSetting("time that a manager gives each one before it to notify first", 15, ALERTMANAGER),
+  betweenProblems: {
+    kind: "distribution",
+    dimension: "time",
+    default: exponential(3600),
+    meaning: "time from the end of a target's problem to its next",
+  },
+  problemLength: {
+    kind: "distribution",
+    dimension: "time",
+    default: uniform(600, 1800),
+    meaning: "how long a problem lasts",
+  },
+  falseReadings: {
+    dimension: "one",
+    min: 0,
+    max: 1,
+    default: 0,
+    meaning: "share of a healthy target's readings that show a problem",
+  },
+  headerBytes: headerBytesSetting,
+} as const;
+
+export type MonitoringSettings = ValuesOf<typeof parameters>;
+
+/** A notification of one group, with the problems whose alerts are firing and those whose alerts have resolved. */
+interface Page {
+  readonly kind: "page";
+  readonly group: number;
+  readonly firing: readonly number[];
+  readonly ended: readonly number[];
+}
+
+export type MonitoringMessage =
+  | { readonly kind: "scrape" }
+  /** The number of the problem, below 0 where there is none; 0: all is well. */
+  | { readonly kind: "reading"; readonly problem: number }
+  | {
+      readonly kind: "alert";
+      readonly target: number;
+      readonly problem: number;
+      readonly isFiring: boolean;
+      /** Seconds since it began to fire. */
+      readonly age: number;
+    }
+  | Page
+  | {
+      readonly kind: "logged";
+      readonly key: number;
+      readonly firing: readonly number[];
+      readonly ended: readonly number[];
+      readonly at: number;
+    }
+  | { readonly kind: "joined" }
+  /** The receiver has read the notification. */
+  | { readonly kind: "seen"; readonly problem: number };
+
+const rules = { isNews };
+export type MonitoringContext = Context<MonitoringSettings, MonitoringMessage, typeof rules>;
+
+/** What is watched. */
+interface Target {
+  readonly role: "target";
+  /** Number of its current problem, 0 without one, and whether a notification of it was read. */
+  problem: number;
+  isSeen: boolean;
+  problems: number;
+  falseOnes: number;
+  missed: number;
+}
+
+/** The receiver of notifications; `known` maps each problem to whether it still lasts, as far as notified. */
+interface Receiver {
+  readonly role: "receiver";
+  readonly known: Map<number, boolean>;
+  /** By group, the time of its last notification. */
+  readonly lastPage: Map<number, number>;
+  pages: number;
+  repeated: number;
+  alerts: number;
+  falseAlerts: number;
+}
+
+export type MonitoringNode = AlertRules | Receiver | AlertManager | Target;
+
+/** Problems are numbered by target, so that every node can tell whose one is. */
+const MOST_PROBLEMS = 1e8;
+const targetOf = (problem: number): number => Math.floor(Math.abs(problem) / MOST_PROBLEMS);
+const watched = (context: MonitoringContext): number =>
+  context.nodes - FIRST_MANAGER - context.settings.managers;
+
+function changeHealth(node: Target, context: MonitoringContext): void {
+  const { betweenProblems, problemLength } = context.settings;
+  if (node.problem === 0) {
+    Object.assign(node, { problem: context.self * MOST_PROBLEMS + ++node.problems, isSeen: false });
+    context.began?.("alertDelay", node.problem);
+    context.setTimer("health", drawFrom(problemLength, context.random));
+  } else {
+    if (node.isSeen) context.began?.("endDelay", node.problem);
+    else node.missed++;
+    node.problem = 0;
+    context.setTimer("health", drawFrom(betweenProblems, context.random));
+  }
+}
+
+/** Records a notification. It is a repeat if it has no news and the group's repeat interval has not elapsed. */
+function read(node: Receiver, page: Page, context: MonitoringContext): void {
+  const now = context.localTime();
+  const last = node.lastPage.get(page.group) ?? Number.NEGATIVE_INFINITY;
+  let news = 0;
+  for (const problem of page.firing) {
+    if (node.known.has(problem)) continue;
+    news++;
+    node.known.set(problem, true);
+    node.alerts++;
+    if (problem < 0) node.falseAlerts++;
+    else {
+      context.ended?.("alertDelay", problem);
+      context.send(targetOf(problem), { kind: "seen", problem });
+    }
+  }
+  for (const problem of page.ended) {
+    const wasFiring = node.known.get(problem);
+    if (wasFiring === false) continue;
+    // An alert that flaps between two notifications resolves under a number that was never notified. That is news too.
+    news++;
+    node.known.set(problem, false);
+    if (wasFiring) context.ended?.("endDelay", problem);
+  }
+  node.pages++;
+  if (news === 0 && now - last < context.settings.repeatInterval) node.repeated++;
+  node.lastPage.set(page.group, now);
+}
+
+/**
+ * Prometheus and its Alertmanagers on any network.
+ * @example monitoring({ network: network.lan({ nodes: 4, rtt: 0 }) }).settings.groupWait; // => 30
+ */
+export const monitoring: Protocol<
+  typeof parameters,
+  MonitoringNode,
+  MonitoringMessage,
+  object,
+  typeof rules
+> = {
+  name: "monitoring",
+  title: "Monitoring and alerts",
+  source: PROMETHEUS,
+  promises:
+    "a problem that lasts for longer than all waits is notified while monitor and managers are up, unless an earlier alert of its target is still unresolved",
+  assumes: "one rule per target, true while its last reading shows a problem",
+  leavesOut: "queries over a window, silences and inhibition, what a mail or a phone adds",
+  parameters,
+  defaults: { nodes: 23, clients: "none", horizon: "7 d" },
+  rules,
+  entry: "any",
+  answers: "none",
+  commits: false,
+  durable: { empty: () => ({}), store: () => {} },
+  timerSets: () => MOST_TARGETS,
+  check({ managers, scrapeTimeout, scrapeInterval }, nodes) {
+    const least = FIRST_MANAGER + managers;
+    if (nodes < least || nodes >= MOST_TARGETS)
+      throw new DomainError(
+        `monitoring: nodes must be >= ${least} and < ${MOST_TARGETS}: a monitor, a receiver, ${managers} manager${managers === 1 ? "" : "s"} and targets, got ${nodes}`,
+      );
+    if (scrapeTimeout > scrapeInterval)
+      throw new DomainError(
+        `monitoring: scrapeTimeout must be <= scrapeInterval ${scrapeInterval} s, got ${scrapeTimeout} s`,
+      );
+  },
+  boot(context, durable) {
+    const { self, settings } = context;
+    if (self === 0) return new AlertRules(context, FIRST_MANAGER + settings.managers, watched(context));
+    if (self === RECEIVER)
+      return {
+        role: "receiver",
+        ...{ known: new Map(), lastPage: new Map() },
+        ...{ pages: 0, repeated: 0, alerts: 0, falseAlerts: 0 },
+      };
+    if (self < FIRST_MANAGER + settings.managers) {
+      context.setTimer("tidy", TIDY);
+      if (durable !== null)
+        for (let peer = FIRST_MANAGER; peer < FIRST_MANAGER + settings.managers; peer++)
+          if (peer !== self) context.send(peer, { kind: "joined" });
+      return new AlertManager();
+    }
+    context.setTimer("health", drawFrom(settings.betweenProblems, context.random));
+    return { role: "target", problem: 0, isSeen: false, problems: 0, falseOnes: 0, missed: 0 };
+  },
+  ready: () => true,
+  /** Clients have nothing to ask: an answer only shows that the node is up. */
+  request: (_node, operation, context) =>
+    context.reply(operation, operation.kind === "write" ? operation.id : -1),
+  timers: {
+    scrape: (node, context, set = 0) => node instanceof AlertRules && node.scrape(set, context),
+    late: (node, _context, set = 0) => node instanceof AlertRules && node.read(set, 0),
+    evaluate: (node, context, set = 0) => node instanceof AlertRules && node.evaluate(set, context),
+    flush: (node, context, set = 0) => node instanceof AlertManager && node.flush(set, context),
+    notify: (node, context, set = 0) => node instanceof AlertManager && node.notify(set, context),
+    tidy(node, context) {
+      if (node instanceof AlertManager) node.tidy(context);
+      context.setTimer("tidy", TIDY);
+    },
+    health: (node, context) => node.role === "target" && changeHealth(node, context),
+  },
+  messages: {
+    scrape(node, _message, from, context) {
+      if (node.role !== "target") return;
+      const isFalse = node.problem === 0 && context.random.uniform() < context.settings.falseReadings;
+      const problem = isFalse ? -(context.self * MOST_PROBLEMS + ++node.falseOnes) : node.problem;
+      context.send(from, { kind: "reading", problem });
+    },
+    reading(node, { problem }, from, context) {
+      if (node.role !== "monitor") return;
+      const set = from - node.first;
+      context.clearTimer(timer("late", set));
+      node.read(set, problem);
+    },
+    alert: (node, alert, _from, context) => node.role === "manager" && node.receive(alert, context),
+    page: (node, page, _from, context) => node.role === "receiver" && read(node, page, context),
+    logged: (node, logged, _from, context) => node.role === "manager" && node.learn(logged, context),
+    joined: (node, _message, from, context) => node.role === "manager" && node.greet(from, context),
+    seen(node, { problem }) {
+      if (node.role === "target" && node.problem === problem) node.isSeen = true;
+    },
+  },
+  bytes: (_message, { headerBytes }) => headerBytes,
+  role: (node, { managers }) =>
+    ["monitor", "receiver"][node] ?? (node < FIRST_MANAGER + managers ? "manager" : "target"),
+  isBilled: (node, { managers }) => node === 0 || (node >= FIRST_MANAGER && node < FIRST_MANAGER + managers),
+  always: {},
+  sometimes: {
+    somebodyNotified: (nodes) => nodes.some((node) => node.role === "receiver" && node.alerts > 0),
+  },
+  counts(node): Counts {
+    if (node.role === "receiver") {
+      const { pages, repeated, alerts, falseAlerts } = node;
+      return { pages, repeated, alerts, falseAlerts };
+    }
+    if (node.role !== "target") return {};
+    return { over: node.problems - (node.problem === 0 ? 0 : 1), missed: node.missed };
+  },
+  measures: {
+    alertDelay: observed({
+      title: "delay of an alert",
+      meaning: "from the beginning of a problem to its first notification, of those notified",
+    }),
+    endDelay: observed({
+      title: "delay of the all-clear",
+      meaning: "from the end of a notified problem to the notification that it is over",
+    }),
+    missedShare: {
+      ...{ dimension: "one", title: "problems missed" },
+      meaning:
+        "fraction of problems that end without a notification of their own, also because an earlier alert of the target was still unresolved",
+      of: partOf("missed", "over"),
+    },
+    falseAlertShare: {
+      ...{ dimension: "one", title: "false alerts" },
+      meaning: "share of the alerts notified without a problem",
+      of: partOf("falseAlerts", "alerts"),
+    },
+    repeatedPages: {
+      ...{ dimension: "one", title: "repeated notifications" },
+      meaning: "notifications without news before the repeat interval is over, per alert",
+      of: perOther("repeated", "alerts"),
+    },
+  },
+};
+
+/** A manager looks for groups without alerts so often, in seconds (dispatch/dispatch.go). */
+const TIDY = 30;
+/** Each target has timers of its own. */
+const MOST_TARGETS = 1000;

@@ -1,0 +1,183 @@
+/**
+ * Multi-Raft: keys spread over many groups, each a log of its own whose leader stands on another node.
+ *
+ * Source      Huang et al., "TiDB: A Raft-based HTAP Database", VLDB 2020, §3; gateways: Taft et al., "CockroachDB: The Resilient
+ *             Geo-Distributed SQL Database", SIGMOD 2020, §2
+ * Promises    every key is linearizable
+ * Assumes     what the log of the groups assumes
+ * Leaves out  splitting and moving groups, and heartbeats shared by the groups of two nodes; each group sends its own
+ *
+ * Any node takes a client's operation in and asks the leader of the key's group, perhaps itself. Group g stands on the nodes from
+ * g on, and the first of them leads it while nothing fails.
+ */
+import { DomainError } from "../../../core/errors.ts";
+import type { ValuesOf } from "../../../core/parameters.ts";
+import type {
+  AnyProtocol,
+  Context,
+  NodeId,
+  Operation,
+  Protocol,
+  SystemFacts,
+} from "../../../simulation/protocol.ts";
+import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
+import { busiestShare } from "../../measure-shapes.ts";
+import { Calls, Group } from "../../parts/calls.ts";
+import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
+import type { Part, PartAnswer } from "../../parts/part.ts";
+import { type Holder, type Own, partIn, type SharedDisk, withParts } from "../../parts/with-parts.ts";
+import { countSetting, timeSetting } from "../../setting-shapes.ts";
+
+const parameters = {
+  groups: countSetting("groups that the keys are spread over; 0 is one for each node", 0),
+  replicas: countSetting("nodes of each group; 0 is three, or all where there are fewer", 0),
+  log: logSetting,
+  patience: timeSetting(
+    "time without an answer after which a request is sent to another node of the group; 0 follows the longest round trip and the disk",
+    0,
+  ),
+  heartbeatInterval: heartbeatIntervalSetting,
+  electionTimeoutMin: timeSetting("shortest election timeout of the groups; 0 is their log's own choice", 0),
+  electionTimeoutMax: timeSetting("longest election timeout of the groups; 0 is twice the shortest", 0),
+  headerBytes: headerBytesSetting,
+} as const;
+
+type Settings = ValuesOf<typeof parameters>;
+
+type Answered = Omit<Extract<PartAnswer, { kind: "replied" }>, "kind" | "group">;
+
+export type MultiRaftMessage =
+  | PartAnswer
+  | { readonly kind: "askGroup"; readonly operation: Operation }
+  | ({ readonly kind: "answered" } & Answered)
+  /** Whoever was asked does not lead the group; `leader` may. */
+  | { readonly kind: "elsewhere"; readonly operation: Operation; readonly leader: NodeId | null };
+
+type Said<Kind extends MultiRaftMessage["kind"]> = Extract<MultiRaftMessage, { kind: Kind }>;
+type Ctx = Context<Settings, MultiRaftMessage>;
+
+interface MultiRaftNode extends Holder {
+  /** What this node was asked by clients, by the operation's id. */
+  readonly calls: Calls<MultiRaftMessage>;
+  readonly groups: readonly Group[];
+  /** Who asked for what this node's groups are at, by the operation's id. */
+  readonly askers: Map<number, NodeId>;
+  served: number;
+  sentOn: number;
+}
+
+const groupOf = ({ key }: Operation, { settings }: Ctx): number => key % settings.groups;
+
+const membersOf = (group: number, { replicas }: Settings, nodes: number): NodeId[] =>
+  Array.from({ length: replicas }, (_, i) => (group + i) % nodes);
+
+function boot({ settings, nodes }: Ctx, _disk: object | null, parts: readonly Part[]): MultiRaftNode {
+  const groups = Array.from({ length: settings.groups }, (_, i) => new Group(membersOf(i, settings, nodes)));
+  const calls = new Calls<MultiRaftMessage>("unanswered", settings.patience);
+  return { parts, calls, groups, askers: new Map(), served: 0, sentOn: 0 };
+}
+
+function request(node: MultiRaftNode, operation: Operation, ctx: Ctx): void {
+  const group = node.groups[groupOf(operation, ctx)];
+  if (group.to !== ctx.self) node.sentOn++;
+  node.calls.ask(operation.id, group, { kind: "askGroup", operation }, ctx);
+}
+
+function askGroup(node: MultiRaftNode, { operation }: Said<"askGroup">, from: NodeId, ctx: Ctx): void {
+  node.askers.set(operation.id, from);
+  partIn(node, groupOf(operation, ctx))?.request(operation, ctx);
+}
+
+function replied(node: MultiRaftNode, m: Said<"replied">, _from: NodeId, ctx: Ctx): void {
+  const { kind: _, group: __, ...answer } = m;
+  node.served++;
+  ctx.send(askerOf(node, m.operation, ctx), { kind: "answered", ...answer });
+}
+
+function turnedAway(node: MultiRaftNode, m: Said<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+  const { operation, leader } = m;
+  ctx.send(askerOf(node, operation, ctx), { kind: "elsewhere", operation, leader });
+}
+
+/** A group that answers twice, to one that asked twice, tells itself the second time: it has no such question open. */
+function askerOf({ askers }: MultiRaftNode, { id }: Operation, { self }: Ctx): NodeId {
+  const asker = askers.get(id) ?? self;
+  askers.delete(id);
+  return asker;
+}
+
+function answered(node: MultiRaftNode, m: Said<"answered">, _from: NodeId, ctx: Ctx): void {
+  if (node.calls.answered(m.operation.id) !== undefined) ctx.reply(m.operation, m.value, 0, m.answer);
+}
+
+function derive(settings: Settings, facts: SystemFacts): Settings {
+  const replicas = settings.replicas || Math.min(3, facts.nodes);
+  const log = logOf(LOGS, { ...settings, replicas }, facts).settings;
+  const { heartbeatInterval, electionTimeoutMin, electionTimeoutMax } = log;
+  return {
+    ...settings,
+    ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
+    groups: settings.groups || facts.nodes,
+    replicas,
+    patience: settings.patience || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
+  };
+}
+
+const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unknown> = {
+  name: "multi-raft",
+  title: "Multi-Raft: keys over many groups",
+  source: "Huang et al., TiDB, VLDB 2020, §3; Taft et al., CockroachDB, SIGMOD 2020, §2",
+  promises: "every key is linearizable",
+  assumes: "what the log of the groups assumes",
+  leavesOut: "splitting and moving groups, shared heartbeats",
+  parameters,
+  entry: "any",
+  calls: true,
+  derive,
+  check({ replicas }, nodes) {
+    if (replicas > nodes)
+      throw new DomainError(`multi-raft: replicas must be <= nodes ${nodes}, got ${replicas}`);
+  },
+  boot,
+  ready: () => true,
+  request,
+  timers: { unanswered: (node, ctx) => node.calls.look(ctx) },
+  messages: {
+    ...{ askGroup, replied, turnedAway, answered },
+    elsewhere: (node, { operation, leader }, _from, ctx) => node.calls.redirected(operation.id, leader, ctx),
+  },
+  // The value of a write goes to its group, that of a read comes from there.
+  bytes: (message, { headerBytes }) =>
+    headerBytes +
+    (message.kind === "elsewhere" || (message.operation.kind === "read") === (message.kind === "askGroup")
+      ? 0
+      : message.operation.bytes),
+  leads: ({ parts }) => parts.some(({ protocol, state }) => protocol.leads?.(state) ?? false),
+  sometimes: {
+    sentOn: (nodes) => nodes.some(({ sentOn }) => sentOn > 0),
+    severalServe: (nodes) => nodes.filter(({ served }) => served > 0).length > 1,
+  },
+  counts: ({ served }) => ({ served }),
+  measures: { busiestShare: busiestShare("served") },
+};
+
+/** Multi-Raft over some logs: those that are shipped, or a mutant's. */
+export const multiRaftOver = (
+  logs: readonly AnyProtocol[],
+): Protocol<typeof parameters, MultiRaftNode, MultiRaftMessage, SharedDisk<object>> =>
+  withParts(own, {
+    protocols: logs,
+    groups: ({ groups }) => groups,
+    inner: (settings) => logOf(logs, settings),
+    seatsOf: (node, settings, nodes) =>
+      Array.from({ length: settings.groups }, (_, group) => ({
+        group,
+        members: membersOf(group, settings, nodes),
+      })).filter(({ members }) => members.includes(node)),
+  });
+
+/**
+ * Groups of any shipped log, each with its own keys and leader; any node takes operations in.
+ * @example multiRaft({ network: network.lan({ nodes: 5, rtt: ms(1) }), groups: 20 }).settings.replicas; // => 3
+ */
+export const multiRaft = multiRaftOver(LOGS);

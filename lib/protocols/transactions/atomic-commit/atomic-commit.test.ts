@@ -1,0 +1,155 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fault } from "../../../core/faults.ts";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { atomicCommit } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+
+type Given = Omit<Parameters<typeof atomicCommit>[0], "network">;
+
+/** One coordinator for all transactions, the last node: what is counted by hand below. */
+const ONE = { coordinator: "one" } as const;
+
+/** A transaction every 100 ms at node 0, over links of 2 ms and writes of 1 ms. */
+function run(nodes: number, given: Given, operations = 20): RunResult {
+  const system = atomicCommit({
+    network: networks.lan({ nodes, oneWay: ms(2) }),
+    disk: disk.fsync(ms(1)),
+    ...given,
+  });
+  const load = workload.deterministic(10, { clients: "node 0", timeout: 30 });
+  return simulateRun(protocolNamed("atomic-commit"), system, load, { seed: 1, operations, history: "keep" });
+}
+
+const near = (value: number, expected: number, by = 1e-9): void =>
+  assert.ok(Math.abs(value - expected) < by, `${value} is not ${expected}`);
+
+test("latency by hand: four delays and three writes, and what each variant adds", () => {
+  const acceptors = { toleratedFaults: 1 };
+  for (const [variant, delays, writes, nodes, more] of [
+    ["presumed-abort", 4, 3, 4, {}],
+    ["presumed-commit", 4, 3, 4, {}],
+    ["three-phase", 6, 4, 4, {}],
+    ["paxos", 5, 3, 6, acceptors],
+    ["faster-paxos", 4, 3, 6, acceptors],
+  ] as const)
+    for (const { invoked, completed } of run(nodes, { ...ONE, variant, ...more }).history)
+      near(completed - invoked, delays * ms(2) + writes * ms(1));
+});
+
+test("the site where a transaction began coordinates it: two delays and two writes, and one phase more for three", () => {
+  for (const [variant, delays, writes] of [
+    ["two-phase", 2, 2],
+    ["presumed-abort", 2, 2],
+    ["presumed-commit", 2, 3],
+    ["three-phase", 4, 3],
+  ] as const)
+    for (const { invoked, completed } of run(4, { variant }).history)
+      near(completed - invoked, delays * ms(2) + writes * ms(1));
+});
+
+test("a site that dies stops its own transactions alone; with one coordinator for all it stops every one", () => {
+  // Each transaction writes to the two sites after its own: those of nodes 1 and 2 do without nodes 0 and 4.
+  const committedBy = (coordinator: "site" | "one"): number => {
+    const system = atomicCommit({
+      network: networks.lan({ nodes: 5, oneWay: ms(2) }),
+      ...{ participants: 2, coordinator, faults: [fault.crash({ node: "leader", at: 1 })] },
+    });
+    const load = workload.deterministic(10, { clients: "node 1", timeout: 1 });
+    const { history } = simulateRun(protocolNamed("atomic-commit"), system, load, {
+      ...{ seed: 1, operations: 60, history: "keep" },
+    });
+    return history.filter(({ outcome, invoked }) => outcome === "ok" && invoked > 1).length;
+  };
+  assert.equal(committedBy("one"), 0);
+  assert.ok(committedBy("site") > 0);
+});
+
+test("participants whose coordinator is away for long, or for good, count as blocked", () => {
+  for (const coordinator of ["one", "site"] as const)
+    for (const lasts of [15, undefined]) {
+      // Begun at 100 ms: by 106 ms all have voted, and the outcome is not on its way.
+      const faults = [fault.crash({ node: "leader", at: 0.1045, ...(lasts === undefined ? {} : { lasts }) })];
+      const system = atomicCommit({
+        network: networks.lan({ nodes: 4, oneWay: ms(2) }),
+        // Else those that have not voted abort for one that asks them.
+        ...{ disk: disk.fsync(ms(1)), coordinator, faults, cooperative: false },
+      });
+      const load = workload.deterministic(10, { clients: "node 0", timeout: 1 });
+      const { own } = simulateRun(protocolNamed("atomic-commit"), system, load, { seed: 1, operations: 50 });
+      assert.ok(own.blockedShare > 0.5, `${coordinator}, ${lasts}: ${own.blockedShare}`);
+      assert.ok(own.blockedTime > 1, `${coordinator}, ${lasts}: ${own.blockedTime} s`);
+    }
+});
+
+test("a transaction commits where all participants can", () => {
+  const { own } = run(4, { noVotes: 0.2 }, 3000);
+  near(own.abortShare, 1 - 0.8 ** 3, 4 * Math.sqrt(0.25 / 3000));
+});
+
+test("the coordinator dies while all are prepared: two-phase commit waits for it, the others do not", () => {
+  // Begun at 100 ms: by 107 ms everybody is asked, and nobody has heard the outcome.
+  const faults = [fault.crash({ node: "leader", at: 0.107, lasts: 5 })];
+  const first = (nodes: number, given: Given): number => {
+    const { history } = run(nodes, { ...ONE, faults, ...given }, 70);
+    const [{ invoked, completed }] = [...history].sort((a, b) => a.invoked - b.invoked);
+    return completed - invoked;
+  };
+  near(first(4, { variant: "presumed-abort" }), 5, 0.02);
+  near(first(4, { variant: "presumed-commit" }), 5, 0.02);
+  for (const given of [
+    { variant: "three-phase" },
+    { variant: "paxos", toleratedFaults: 1 },
+    { variant: "faster-paxos", toleratedFaults: 1 },
+  ] as const)
+    assert.ok(first(given.variant === "three-phase" ? 4 : 6, given) < 0.5, given.variant);
+});
+
+test("three-phase commit: a partition has one side commit what the other aborts", () => {
+  // At 110 ms node 0 has been told to prepare to commit, and nodes 1 and 2 have not.
+  const faults = [
+    fault.partition({
+      groups: [
+        [0, 3],
+        [1, 2],
+      ],
+      at: 0.11,
+      lasts: 5,
+    }),
+  ];
+  assert.throws(
+    () => run(4, { ...ONE, variant: "three-phase", faults }),
+    /claim outcome of 0 must stay 0, got 1/,
+  );
+  assert.ok(run(4, { ...ONE, variant: "two-phase", faults }).operations.ok > 0);
+});
+
+test("settings that cannot be together are refused", () => {
+  const refused = (nodes: number, given: Given, message: string): void =>
+    assert.throws(() => run(nodes, given), { name: "DomainError", message: `atomic-commit: ${message}` });
+  refused(
+    4,
+    { toleratedFaults: 1 },
+    "toleratedFaults must be 0 with presumed-abort, whose coordinator is one node, got 1",
+  );
+  refused(
+    4,
+    { variant: "paxos", readOnly: 0.1 },
+    "readOnly must be 0 with paxos, which has no such vote, got 0.1",
+  );
+  refused(
+    4,
+    { variant: "paxos", toleratedFaults: 1 },
+    "nodes must be >= 5, 2 participants and 3 others, got 4",
+  );
+  refused(4, { participants: 4 }, "participants must be <= 3 of 4 nodes, got 4");
+  refused(
+    4,
+    { variant: "paxos", toleratedFaults: 2, colocated: true },
+    "toleratedFaults must be <= 1 on 4 participants, got 2",
+  );
+});

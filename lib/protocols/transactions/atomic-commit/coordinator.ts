@@ -1,0 +1,165 @@
+/** The coordinator of a transaction in two-phase commit, its presumed variants, and three-phase commit. */
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { isDue } from "../../consensus/patience.ts";
+import {
+  type CommitNode,
+  type Ctx,
+  isApart,
+  participantsOf,
+  type Round,
+  type Said,
+  type Vote,
+  watch,
+  write,
+} from "./state.ts";
+
+/** Looks before it asks again, at the least; the next time it gives up who has not voted. */
+const LEAST = 2;
+
+/**
+ * The one coordinator starts. It writes that down even the first time: an empty disk does not show whether it had answered an inquiry, and a
+ * transaction that was only begun is aborted after a crash.
+ */
+export function start(node: CommitNode, ctx: Ctx): void {
+  const isFirst = node.log.incarnation === 0;
+  write(node, { what: "incarnation", transaction: node.log.incarnation + 1 }, true, ctx);
+  ctx.send(ctx.self, { kind: "recovered", incarnation: node.log.incarnation });
+  if (!isFirst) resume(node, node.log.incarnation, ctx);
+}
+
+/** After a crash: participants may ask again, and outcomes that some may not know are sent again. */
+export function resume(node: CommitNode, incarnation: number, ctx: Ctx): void {
+  ctx.broadcast({ kind: "recovered", incarnation });
+  for (const [transaction, { commits, to }] of node.log.open) {
+    const round = { operation: null, phase: "telling", votes: new Map(), looks: 0 } as const;
+    node.rounds.set(transaction, { waiting: new Set(to), ...round, commits });
+    for (const participant of to) ctx.send(participant, { kind: "decision", transaction, commits });
+  }
+  if (node.rounds.size > 0) watch(node, ctx);
+}
+
+export function begin(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx): void {
+  const { transaction, operation, prepared, incarnation } = m;
+  if (incarnation !== node.incarnation) {
+    // Sent before a crash, or by one that has not heard of it: it may have been begun, and aborted, already.
+    ctx.barrier();
+    ctx.send(from, { kind: "recovered", incarnation: node.log.incarnation });
+    return;
+  }
+  if (!node.seen.addNew(transaction)) return;
+  const round: Round = {
+    ...{ operation, phase: "voting", votes: new Map(), waiting: new Set(), commits: false, looks: 0 },
+  };
+  node.rounds.set(transaction, round);
+  node.leads = true;
+  watch(node, ctx);
+  const all = participantsOf(ctx.self, ctx);
+  const { variant } = ctx.settings;
+  if (variant === "presumed-commit")
+    write(node, { what: "collecting", transaction, to: all }, ctx.rules.isForced(variant, "collecting"), ctx);
+  for (const to of all)
+    if (to !== from || !prepared) ctx.send(to, { kind: "prepare", transaction, operation, leader: ctx.self });
+  if (prepared) countVote(node, transaction, round, from, "yes", ctx);
+}
+
+export function vote(node: CommitNode, m: Said<"vote">, from: NodeId, ctx: Ctx): void {
+  const round = node.rounds.get(m.transaction);
+  if (round?.phase === "voting") countVote(node, m.transaction, round, from, m.vote, ctx);
+  else if (m.vote === "yes") answerInquiry(node, m.transaction, from, ctx);
+}
+
+function countVote(
+  node: CommitNode,
+  transaction: number,
+  round: Round,
+  from: NodeId,
+  vote: Vote,
+  ctx: Ctx,
+  givenUp = false,
+): void {
+  if (!givenUp) round.votes.set(from, vote);
+  const commits = ctx.rules.decide([...round.votes.values()], ctx.settings.participants, givenUp);
+  if (commits === null) return;
+  if (commits && ctx.settings.variant === "three-phase") prepareToCommit(transaction, round, ctx);
+  else conclude(node, transaction, round, commits, ctx);
+}
+
+function prepareToCommit(transaction: number, round: Round, ctx: Ctx): void {
+  round.phase = "preparing to commit";
+  round.looks = 0;
+  for (const to of participantsOf(ctx.self, ctx)) {
+    round.waiting.add(to);
+    ctx.send(to, { kind: "preCommit", transaction });
+  }
+}
+
+export function preCommitted(node: CommitNode, m: Said<"preCommitted">, from: NodeId, ctx: Ctx): void {
+  const round = node.rounds.get(m.transaction);
+  if (round?.phase !== "preparing to commit") return;
+  round.waiting.delete(from);
+  if (round.waiting.size === 0) conclude(node, m.transaction, round, true, ctx);
+}
+
+/** The decision: written, and sent to all that have voted yes, or may have. */
+function conclude(node: CommitNode, transaction: number, round: Round, commits: boolean, ctx: Ctx): void {
+  const { variant } = ctx.settings;
+  const to = participantsOf(ctx.self, ctx).filter((one) => (round.votes.get(one) ?? "yes") === "yes");
+  const isAcknowledged = to.length > 0 && ctx.rules.isAcknowledged(variant, commits);
+  const what = commits ? "committing" : "aborting";
+  // An abort stands in no log where the lack of a commit says as much.
+  if (commits || variant === "two-phase")
+    write(node, { what, transaction, to: isAcknowledged ? to : [] }, ctx.rules.isForced(variant, what), ctx);
+  // The client is answered once the decision is durable.
+  if (isApart(ctx.settings)) ctx.send(ctx.self, { kind: "settledAlone", transaction, commits });
+  for (const participant of to) ctx.send(participant, { kind: "decision", transaction, commits });
+  if (!isAcknowledged) {
+    node.rounds.delete(transaction);
+    return;
+  }
+  Object.assign(round, { phase: "telling", commits, looks: 0 });
+  round.waiting.clear();
+  for (const participant of to) round.waiting.add(participant);
+}
+
+export function ack(node: CommitNode, { transaction }: Said<"ack">, from: NodeId, ctx: Ctx): void {
+  const round = node.rounds.get(transaction);
+  if (round?.phase !== "telling") return;
+  round.waiting.delete(from);
+  if (round.waiting.size > 0) return;
+  node.rounds.delete(transaction);
+  write(node, { what: "end", transaction }, ctx.rules.isForced(ctx.settings.variant, "end"), ctx);
+}
+
+/** Answers a participant in doubt with the decision; without any trace of the transaction, with what that means. */
+export function answerInquiry(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
+  const round = node.rounds.get(transaction);
+  if (round === undefined) node.seen.add(transaction); // a late `begin` must not contradict the answer
+  // Three-phase commit presumes nothing: a coordinator that is up answers with what it has written.
+  const presumed = ctx.rules.presumed(ctx.settings.variant) ?? (node.log.decided.has(transaction) || null);
+  const commits = round === undefined ? presumed : round.commits;
+  ctx.barrier();
+  if (commits !== null && (round === undefined || round.phase === "telling"))
+    ctx.send(from, { kind: "decision", transaction, commits });
+  else if (round !== undefined && ctx.settings.variant === "three-phase")
+    ctx.send(from, { kind: "state", transaction, state: "begun", recovered: false });
+}
+
+/** Asks again for what is missing, and gives up who does not vote. */
+export function lookAtRounds(node: CommitNode, ctx: Ctx): void {
+  for (const [transaction, round] of node.rounds) {
+    if (!isDue(++round.looks, LEAST)) continue;
+    const { phase, operation, votes, waiting, commits } = round;
+    ctx.barrier();
+    if (phase === "telling")
+      for (const to of waiting) ctx.send(to, { kind: "decision", transaction, commits });
+    else if (round.looks > LEAST) {
+      // Who is silent has crashed: in the last phase it will commit when it is back.
+      if (phase === "voting") countVote(node, transaction, round, ctx.self, "no", ctx, true);
+      else conclude(node, transaction, round, true, ctx);
+    } else if (phase === "preparing to commit")
+      for (const to of waiting) ctx.send(to, { kind: "preCommit", transaction });
+    else if (operation !== null)
+      for (const to of participantsOf(ctx.self, ctx))
+        if (!votes.has(to)) ctx.send(to, { kind: "prepare", transaction, operation, leader: ctx.self });
+  }
+}

@@ -1,0 +1,77 @@
+/** A participant learns the outcome of a transaction, or makes it. */
+import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
+import type { NodeId } from "../../../simulation/protocol.ts";
+import { waitsSince } from "../../overdue.ts";
+import { type CommitNode, type Ctx, type Doubt, type Said, write } from "./state.ts";
+
+export const isSettled = ({ log }: CommitNode, transaction: number): boolean =>
+  log.committed.mayHave(transaction) || log.aborted.mayHave(transaction);
+
+/** The outcome is certain, whatever this node forgets. */
+export function settle(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
+  ctx.claim("outcome", transaction, commits ? 1 : 0);
+  endDoubt(node, transaction, commits, ctx);
+  answerClient(node, transaction, commits, ctx);
+  const what = commits ? "committed" : "aborted";
+  write(node, { what, transaction }, ctx.rules.isForced(ctx.settings.variant, what), ctx);
+}
+
+/** The participant makes the outcome itself, mostly before it has voted: nobody is told before that is durable. */
+export function settleAlone(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
+  endDoubt(node, transaction, commits, ctx);
+  const forced = ctx.rules.isForced(ctx.settings.variant, "alone");
+  write(node, { what: commits ? "committed" : "aborted", transaction }, forced, ctx);
+  ctx.send(ctx.self, { kind: "settledAlone", transaction, commits });
+}
+
+export function settledAlone(node: CommitNode, m: Said<"settledAlone">, _from: NodeId, ctx: Ctx): void {
+  ctx.claim("outcome", m.transaction, m.commits ? 1 : 0);
+  answerClient(node, m.transaction, m.commits, ctx);
+}
+
+function endDoubt(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
+  const doubt = node.doubts.get(transaction);
+  node.doubts.delete(transaction);
+  if (doubt === undefined || doubt.standing === "begun") {
+    if (commits) node.unprepared++;
+    return;
+  }
+  const seconds = ctx.localTime() - doubt.since;
+  node.resolved++;
+  node.secondsInDoubt += seconds;
+  if (!isBlocked(doubt)) return;
+  node.blocked++;
+  node.secondsBlocked += seconds;
+}
+
+/** Whether a participant has asked for the outcome of its vote, and had to ask again. */
+const isBlocked = ({ standing, asked }: Doubt): boolean => standing !== "begun" && asked >= 2;
+
+/** What a node has counted; a participant that is blocked counts as long as it is. */
+export function countsOf(node: CommitNode, at?: CountedAt<unknown>): Counts {
+  const { committed, refused, forcedWrites, lazyWrites } = node;
+  const since = [...node.doubts.values()].flatMap((doubt) => (isBlocked(doubt) ? [doubt.since] : []));
+  const { waits, seconds } = waitsSince(since, at);
+  return {
+    committed,
+    ...{ aborted: refused, forcedWrites, lazyWrites },
+    resolved: node.resolved + waits,
+    secondsInDoubt: node.secondsInDoubt + seconds,
+    blocked: node.blocked + waits,
+    secondsBlocked: node.secondsBlocked + seconds,
+  };
+}
+
+/** Answers the client that asked this node for the transaction, if one did. */
+function answerClient(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
+  const operation = node.clients.get(transaction);
+  if (operation === undefined) return;
+  node.clients.delete(transaction);
+  if (commits) {
+    node.committed++;
+    ctx.reply(operation, transaction);
+  } else {
+    node.refused++;
+    ctx.refuse(operation, null);
+  }
+}

@@ -1,0 +1,16 @@
+/** Calvin under faults; each of its known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { calvinMutants } from "./calvin.mutants.ts";
+
+const protocol = protocolNamed("calvin");
+
+test("calvin: walks and fault schedules without a violation, served again after each", () => {
+  assertSafe(protocol, { walks: 20_000, schedules: 100, semantics: "transaction" });
+  assertSafe(protocol, { walks: 20_000, schedules: 100 });
+});
+
+test("calvin: every bug is caught", () => {
+  for (const mutant of calvinMutants) assertCaught(mutant, { walks: 100_000, schedules: 300 });
+});

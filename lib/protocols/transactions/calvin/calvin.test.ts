@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaignOf } from "../../../campaign/campaign.fixture.ts";
+import { cases } from "../../../cases.fixture.ts";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { calvin } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+
+const protocol = protocolNamed("calvin");
+const EPOCH = 0.01;
+
+/** One transaction at a time over three servers, links of 5 ms, writes of 1 ms. */
+function run(client: string, reads: number): RunResult {
+  const network = networks.lan({ nodes: 4, oneWay: ms(5) });
+  const system = calvin({ network, disk: disk.fsync(ms(1)), servers: 3, epoch: EPOCH });
+  const load = workload.deterministic(7.3, { clients: client, reads, keys: 3, transactionSize: 3 });
+  return simulateRun(protocol, system, load, { seed: 1, operations: 30, history: "keep" });
+}
+
+/** From the end of the epoch in which a transaction was asked for, in microseconds. */
+const latencies = ({ history }: RunResult): Set<number> =>
+  new Set(
+    history.map(({ invoked, completed }) =>
+      Math.round(1e6 * (completed - EPOCH * Math.floor(invoked / EPOCH + 1 + 1e-9))),
+    ),
+  );
+
+test("after its epoch a transaction takes a write, a way to the servers, one between them and one back", () => {
+  assert.deepEqual(latencies(run("node 3", 0)), new Set([16_000]));
+  // Who only reads is told by every server; a client beside one that writes needs no way back.
+  assert.deepEqual(latencies(run("node 3", 1)), new Set([11_000]));
+  assert.deepEqual(latencies(run("node 0", 0)), new Set([11_000]));
+});
+
+test("messages: one from every node to each an epoch; what is read goes to all that write, and once to the client", () => {
+  for (const [client, reads, each] of [
+    ["node 3", 0, 3 * 2 + 1],
+    ["node 3", 1, 3],
+  ] as const) {
+    const { messages, operations, seconds } = run(client, reads);
+    const { batch, reads: told, resend, ask } = messages.byKind;
+    const epochs = Math.floor(seconds / EPOCH + 1e-9);
+    // Those of the last epoch may still be under way; each node also tells itself.
+    assert.ok(4 * 4 * (epochs - 1) <= batch && batch <= 4 * 4 * epochs, `${batch} in ${epochs} epochs`);
+    assert.deepEqual([told, resend, ask], [each * operations.ok, 0, 0]);
+  }
+});
+
+test("the promise is kept in short campaigns", () => {
+  const { walks, schedules } = campaignOf(protocol, {
+    walks: cases(500),
+    schedules: 2,
+    semantics: "transaction",
+  });
+  assert.deepEqual([walks.violation, schedules.violation], [null, null]);
+});

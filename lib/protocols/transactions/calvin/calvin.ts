@@ -1,0 +1,135 @@
+/**
+ * Calvin: transactions whose order is agreed on before any of them begins.
+ *
+ * Source      Thomson, Diamond, Weng, Ren, Shao & Abadi, "Calvin: Fast Distributed Transactions for Partitioned Database Systems",
+ *             SIGMOD 2012, §3
+ * Promises    transactions are all or nothing, serializable in the order of time, and never aborted for others
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; keys are
+ *             known before a transaction begins
+ * Leaves out  replicas of the nodes: while one is down, all wait for it; transactions that must read to know their keys (§3.2.1);
+ *             data on slow disks (§4)
+ *
+ * Every node gathers requests for an epoch, writes them down and tells all servers. Once a server knows the requests of all nodes, it
+ * locks keys in their order, so there is no deadlock. Servers tell those that write what they have read, and each of these comes to the same
+ * result: no vote is needed. An epoch's record also has what was executed since the last one, so that little is done again after a crash.
+ */
+import type { Protocol } from "../../../simulation/protocol.ts";
+import { lockWaitMeasures } from "../../measure-shapes.ts";
+import { overdue } from "../../overdue.ts";
+import { LockTable } from "../lock-table.ts";
+import { TRANSACTION_LOAD } from "../stores.ts";
+import { type CalvinRules, calvinRules } from "./rules.ts";
+import * as scheduler from "./scheduler.ts";
+import * as sequencer from "./sequencer.ts";
+import {
+  type CalvinLog,
+  type CalvinMessage,
+  type CalvinNode,
+  type Ctx,
+  check,
+  copyOf,
+  derive,
+  type EpochRecord,
+  emptyLog,
+  enterEpoch,
+  enterExecuted,
+  type Inputs,
+  parameters,
+} from "./state.ts";
+
+function boot(ctx: Ctx, disk: CalvinLog | null): CalvinNode {
+  const log = copyOf(disk ?? emptyLog());
+  ctx.setTimer("endEpoch", ctx.settings.epoch);
+  const inputs = Array.from({ length: ctx.nodes }, (): Inputs => {
+    return { epoch: log.done, transactions: [], done: 0, askedAt: Number.NEGATIVE_INFINITY };
+  });
+  return {
+    log,
+    gathering: [],
+    asked: new Map(),
+    inputs,
+    scheduled: log.done,
+    locks: new LockTable(),
+    active: new Map(),
+    early: new Map(),
+    executed: [],
+    looked: ctx.localTime(),
+    committed: 0,
+    lockings: 0,
+    waits: 0,
+    waited: 0,
+    secondsWaited: 0,
+  };
+}
+
+/**
+ * Calvin's transactions: nodes agree on their order first, so that no transaction aborts because of another; the
+ * first nodes keep the keys.
+ * @example calvin({ network: network.lan({ nodes: 4, rtt: ms(1) }), epoch: ms(5) }).settings.servers; // => 4
+ */
+export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, CalvinLog, CalvinRules> = {
+  name: "calvin",
+  title: "Calvin: deterministic transactions",
+  source: "Thomson et al., SIGMOD 2012",
+  promises:
+    "transactions are all or nothing, serializable in the order of time, and never aborted for others",
+  assumes:
+    "messages are never forged; persisted records are durable; keys are known before a transaction begins",
+  leavesOut:
+    "replicas of the nodes: while one is down, all wait for it; transactions that must read to know their keys; data on slow disks",
+  parameters,
+  defaults: { ...TRANSACTION_LOAD, clients: "every node" },
+  rules: calvinRules,
+  entry: "any",
+  calls: ["transaction"],
+  asksOnce: true,
+  derive,
+  check,
+  durable: {
+    empty: emptyLog,
+    store(log, record) {
+      const { executed, ...epoch } = record as EpochRecord;
+      for (const one of executed) enterExecuted(log, one);
+      enterEpoch(log, epoch);
+    },
+  },
+  boot,
+  ready: () => true,
+  request: sequencer.request,
+  timers: { endEpoch: sequencer.endEpoch },
+  messages: {
+    batch: sequencer.batch,
+    resend: sequencer.resend,
+    reads(node, message, _from, ctx) {
+      scheduler.share(node, message, ctx);
+      sequencer.collect(node, message, ctx);
+    },
+    ask: scheduler.ask,
+  },
+  bytes: (message, { headerBytes }) =>
+    headerBytes + (message.kind === "batch" ? bytesOf(message.transactions) : 0),
+  recordBytes: (record, { headerBytes }) => headerBytes + bytesOf((record as EpochRecord).transactions),
+  always: {},
+  sometimes: {
+    committed: (nodes) => nodes.some(({ committed }) => committed > 0),
+  },
+  describe: ({ log, gathering, active }) =>
+    [
+      `epoch ${log.epoch + 1}`,
+      ...(gathering.length > 0 ? [`${gathering.length} gathered`] : []),
+      ...(active.size > 0 ? [`${active.size} under way here`] : []),
+    ].join(", "),
+  counts({ committed, lockings, waits, waited, secondsWaited, active }, at) {
+    const since = [...active.values()].flatMap((one) => new Array<number>(one.locksLeft).fill(one.since));
+    const late = overdue(since, at);
+    return {
+      committed,
+      ...{ lockings, waits },
+      ...{ waited: waited + late.waits, secondsWaited: secondsWaited + late.seconds },
+    };
+  },
+  measures: lockWaitMeasures,
+};
+
+const bytesOf = (transactions: readonly { readonly bytes: number }[]): number =>
+  transactions.reduce((sum, { bytes }) => sum + bytes, 0);

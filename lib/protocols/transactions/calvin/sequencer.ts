@@ -1,0 +1,151 @@
+/** Calvin's sequencer, one at every node: it gathers requests, makes them durable, and tells all servers their places. */
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { isBusy } from "../../consensus/patience.ts";
+import { serverOf, stepsOf } from "../stores.ts";
+import { schedule } from "./scheduler.ts";
+import {
+  type CalvinNode,
+  type Collector,
+  type Ctx,
+  type EpochRecord,
+  enterEpoch,
+  epochOf,
+  isWhole,
+  join,
+  placeOf,
+  type Said,
+  type Transaction,
+  UNREAD,
+  writersOf,
+} from "./state.ts";
+
+export function request(node: CalvinNode, operation: Operation): void {
+  node.gathering.push(operation);
+}
+
+export function endEpoch(node: CalvinNode, ctx: Ctx): void {
+  close(node, node.log.epoch + 1, ctx);
+}
+
+/** Gives what was gathered its places, and tells everybody, also that there was nothing. */
+function close(node: CalvinNode, epoch: number, ctx: Ctx): void {
+  const { log, executed, inputs } = node;
+  const after = log.epoch;
+  const record: EpochRecord = {
+    nodes: ctx.nodes,
+    epoch,
+    transactions: place(node, epoch, ctx),
+    executed,
+    done: lastBefore(node.active, node.scheduled, ctx),
+    settled: ctx.rules.settled(inputs.map(({ done }) => done)),
+  };
+  node.executed = [];
+  enterEpoch(log, record);
+  if (ctx.rules.isForced()) ctx.persist(record);
+  for (let to = 0; to < ctx.nodes; to++) tell(node, to, after, record.transactions, ctx);
+  if (!ctx.rules.isForced()) ctx.persist(record);
+  askAgain(node, ctx);
+  ctx.setTimer("endEpoch", ctx.settings.epoch);
+}
+
+function place(node: CalvinNode, epoch: number, ctx: Ctx): Transaction[] {
+  const since = ctx.localTime();
+  const { patience } = ctx.settings;
+  const transactions = node.gathering.map((operation, i): Transaction => {
+    const steps = stepsOf(operation);
+    const place = placeOf(epoch, ctx.self, i, ctx.nodes);
+    node.asked.set(place, { operation, steps, reads: steps.map(() => UNREAD), since, patience });
+    const bytes = operation.bytes * steps.filter(([kind]) => kind === "w").length;
+    return { place, steps, writers: writersOf(steps, ctx.settings), bytes };
+  });
+  node.gathering = [];
+  return transactions;
+}
+
+/** The last epoch of which nothing is left, where places come in order. */
+function lastBefore(left: ReadonlyMap<number, unknown>, otherwise: number, { nodes }: Ctx): number {
+  const [first] = left.keys();
+  return first === undefined ? otherwise : Math.min(otherwise, epochOf(first, nodes) - 1);
+}
+
+function tell(
+  node: CalvinNode,
+  to: NodeId,
+  after: number,
+  transactions: readonly Transaction[],
+  ctx: Ctx,
+): void {
+  const { settings } = ctx;
+  const { epoch, done } = node.log;
+  ctx.send(to, {
+    kind: "batch",
+    after,
+    epoch,
+    done: lastBefore(node.asked, done, ctx),
+    transactions: transactions.filter(({ steps }) => steps.some(([, key]) => serverOf(key, settings) === to)),
+  });
+}
+
+/** Requests of another node, or of this one. */
+export function batch(node: CalvinNode, m: Said<"batch">, from: NodeId, ctx: Ctx): void {
+  const inputs = node.inputs[from];
+  inputs.done = Math.max(inputs.done, m.done);
+  if (m.after > inputs.epoch) {
+    const now = ctx.localTime();
+    if (now - inputs.askedAt < adaptiveTimeout(ctx.settings.patience, ctx)) return;
+    inputs.askedAt = now;
+    ctx.send(from, { kind: "resend", after: inputs.epoch });
+  } else if (m.epoch > inputs.epoch) {
+    const before = inputs.epoch;
+    inputs.transactions.push(...m.transactions.filter(({ place }) => epochOf(place, ctx.nodes) > before));
+    inputs.epoch = m.epoch;
+    inputs.askedAt = Number.NEGATIVE_INFINITY;
+    schedule(node, ctx);
+  }
+  // Nobody can begin before all have ended an epoch, so whose clock is slow follows the fastest.
+  if (m.epoch > node.log.epoch) close(node, m.epoch, ctx);
+}
+
+export function resend(node: CalvinNode, { after }: Said<"resend">, from: NodeId, ctx: Ctx): void {
+  ctx.barrier();
+  tell(
+    node,
+    from,
+    after,
+    node.log.transactions.filter(({ place }) => epochOf(place, ctx.nodes) > after),
+    ctx,
+  );
+}
+
+/** Asks for reads that are long due, ever less often. */
+function askAgain(node: CalvinNode, ctx: Ctx): void {
+  const now = ctx.localTime();
+  const { patience } = ctx.settings;
+  if (now - node.looked < patience || isBusy(ctx.backlog(), patience)) return;
+  node.looked = now;
+  for (const [place, active] of node.active) if (active.locksLeft === 0) ask(place, active, now, ctx);
+  for (const [place, asked] of node.asked) ask(place, asked, now, ctx);
+}
+
+function ask(place: number, waiting: Collector, now: number, ctx: Ctx): void {
+  if (now - waiting.since < adaptiveTimeout(waiting.patience, ctx)) return;
+  waiting.since = now;
+  waiting.patience *= 2;
+  const missing = waiting.steps.filter((_, step) => waiting.reads[step] === UNREAD);
+  for (const server of new Set(missing.map(([, key]) => serverOf(key, ctx.settings))))
+    ctx.send(server, { kind: "ask", place });
+}
+
+/** What an own client's transaction has read. */
+export function collect(node: CalvinNode, { place, reads }: Said<"reads">, ctx: Ctx): void {
+  const asked = node.asked.get(place);
+  if (asked === undefined) return;
+  const { operation, reads: saw } = asked;
+  join(saw, reads);
+  if (!isWhole(saw)) return;
+  node.asked.delete(place);
+  node.committed++;
+  if (operation.call !== undefined) ctx.reply(operation, operation.id, 0, { saw });
+  else ctx.reply(operation, operation.kind === "read" ? saw[0] : operation.id);
+}

@@ -1,0 +1,233 @@
+/** Percolator's client library, which runs at the node that is asked: it keeps nothing that others could not clean up. */
+
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { isBusy } from "../../consensus/patience.ts";
+import { beginNext, rest } from "../begin-again.ts";
+import { adaptiveTimeouts, answerClient, serverOf, stepsOf } from "../stores.ts";
+import {
+  type Ctx,
+  ORACLE,
+  type PercolatorMessage,
+  type PercolatorNode,
+  type Running,
+  type Said,
+  watch,
+} from "./state.ts";
+
+const NONE: readonly number[] = [];
+
+export function request(node: PercolatorNode, operation: Operation, ctx: Ctx): void {
+  const steps = stepsOf(operation);
+  const writes: number[] = [];
+  const written: NodeId[] = [];
+  for (const step of steps) {
+    if (step[0] === "r") continue;
+    writes.push(step[1]);
+    const server = serverOf(step[1], ctx.settings);
+    if (!written.includes(server)) written.push(server);
+  }
+  const began = ctx.localTime();
+  const running: Running = {
+    operation,
+    steps,
+    writes,
+    written,
+    began,
+    attempt: operation.id,
+    start: 0,
+    oldest: 0,
+    at: 0,
+    saw: [],
+    locked: 0,
+    newer: NONE,
+    readers: NONE,
+    lives: [],
+    phase: "starting",
+    awaiting: NONE,
+    moved: began,
+  };
+  begin(node, running, ctx);
+}
+
+function begin(node: PercolatorNode, running: Running, ctx: Ctx): void {
+  node.running.set(running.attempt, running);
+  watch(node, ctx);
+  enterPhase(running, "starting", [ORACLE], ctx);
+}
+
+/** Asks nodes for what the phase needs of them. */
+function enterPhase(running: Running, phase: Running["phase"], nodes: readonly NodeId[], ctx: Ctx): void {
+  running.phase = phase;
+  running.awaiting = nodes;
+  running.moved = ctx.localTime();
+  for (const node of nodes) ctx.send(node, questionTo(running, node, ctx));
+}
+
+function questionTo(running: Running, to: NodeId, ctx: Ctx): PercolatorMessage {
+  const { attempt, start, steps, saw, phase, at, readers, newer, lives } = running;
+  switch (phase) {
+    case "starting":
+      return { kind: "begin", attempt };
+    case "reading":
+      return { kind: "get", attempt, key: steps[saw.length][1], start };
+    case "prewriting": {
+      const { writes, locked } = running;
+      if (ctx.settings.prewrites === "sequential") return prewriteOf(running, [writes[locked]]);
+      return prewriteOf(
+        running,
+        writes.filter((key) => serverOf(key, ctx.settings) === to),
+      );
+    }
+    case "ordering":
+      return { kind: "order", attempt, start, readers, newer, lives };
+    default:
+      return { kind: "commitPrimary", attempt, at, secondaries: running.written.slice(1) };
+  }
+}
+
+function prewriteOf(
+  running: Running,
+  keys: readonly number[],
+  valueBytes = running.operation.bytes,
+): PercolatorMessage {
+  const { attempt, start, oldest, written } = running;
+  const bytes = keys.length * valueBytes;
+  return { kind: "prewrite", attempt, start, oldest, keys, primary: written[0], bytes };
+}
+
+/** Locks what is written: all keys at once, or the next one. */
+function prewrite(running: Running, ctx: Ctx): void {
+  const { writes, written, locked } = running;
+  const next = ctx.settings.prewrites === "parallel" ? written : [serverOf(writes[locked], ctx.settings)];
+  enterPhase(running, "prewriting", next, ctx);
+}
+
+/** Whose answer it is, if it is one that is waited for. */
+function asked(node: PercolatorNode, attempt: number, phase: Running["phase"], from: NodeId): Running | null {
+  const running = node.running.get(attempt);
+  return running?.phase === phase && running.awaiting.includes(from) ? running : null;
+}
+
+export function begun(node: PercolatorNode, m: Said<"begun">, from: NodeId, ctx: Ctx): void {
+  const running = asked(node, m.attempt, "starting", from);
+  if (running === null) return;
+  running.start = m.start;
+  running.oldest = m.oldest;
+  read(running, ctx);
+}
+
+function read(running: Running, ctx: Ctx): void {
+  enterPhase(running, "reading", [serverOf(running.steps[running.saw.length][1], ctx.settings)], ctx);
+}
+
+export function got(node: PercolatorNode, m: Said<"got">, from: NodeId, ctx: Ctx): void {
+  const running = asked(node, m.attempt, "reading", from);
+  if (running === null || running.steps[running.saw.length][1] !== m.key) return;
+  const { saw, steps } = running;
+  saw.push(m.value);
+  if (ctx.settings.isolation === "serializable") {
+    running.newer = [...running.newer, ...m.newer];
+    running.lives = [...running.lives, [from, m.life]];
+  }
+  if (saw.length < steps.length) read(running, ctx);
+  else if (running.writes.length > 0) prewrite(running, ctx);
+  else if (ctx.settings.isolation === "serializable") enterPhase(running, "ordering", [ORACLE], ctx);
+  else answer(node, running, ctx);
+}
+
+export function prewritten(node: PercolatorNode, m: Said<"prewritten">, from: NodeId, ctx: Ctx): void {
+  const running = asked(node, m.attempt, "prewriting", from);
+  const isSequential = ctx.settings.prewrites === "sequential";
+  if (running === null || (isSequential && m.key !== running.writes[running.locked])) return;
+  if (!m.yes) {
+    restart(node, running, ctx);
+    return;
+  }
+  if (ctx.settings.isolation === "serializable") {
+    running.readers = [...running.readers, ...m.readers];
+    running.lives = [...running.lives, [from, m.life]];
+  }
+  running.awaiting = running.awaiting.filter((one) => one !== from);
+  if (isSequential && ++running.locked < running.writes.length) prewrite(running, ctx);
+  else if (running.awaiting.length === 0) enterPhase(running, "ordering", [ORACLE], ctx);
+}
+
+export function ordered(
+  node: PercolatorNode,
+  { attempt, at }: Said<"ordered">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const running = asked(node, attempt, "ordering", from);
+  if (running === null) return;
+  running.at = at;
+  if (at === 0) restart(node, running, ctx);
+  else if (running.writes.length === 0) answer(node, running, ctx);
+  else enterPhase(running, "committing", running.written.slice(0, 1), ctx);
+}
+
+export function committed(node: PercolatorNode, m: Said<"committed">, from: NodeId, ctx: Ctx): void {
+  const { attempt } = m;
+  const running = asked(node, attempt, "committing", from);
+  if (running === null) return;
+  if (!m.yes) {
+    restart(node, running, ctx);
+    return;
+  }
+  answer(node, running, ctx);
+  for (const server of running.written.slice(1))
+    ctx.send(server, { kind: "commit", attempt, at: running.at });
+}
+
+function answer(node: PercolatorNode, { attempt, operation, saw }: Running, ctx: Ctx): void {
+  node.running.delete(attempt);
+  node.committed++;
+  answerClient(operation, saw, attempt, ctx);
+}
+
+export function tooOld(node: PercolatorNode, { attempt }: Said<"tooOld">, from: NodeId, ctx: Ctx): void {
+  const running = asked(node, attempt, "reading", from);
+  if (running !== null) restart(node, running, ctx);
+}
+
+function end(node: PercolatorNode, running: Running, ctx: Ctx): void {
+  const { attempt, phase, start } = running;
+  node.running.delete(attempt);
+  if (phase === "starting" || phase === "reading") return;
+  for (const server of running.written) ctx.send(server, { kind: "rollback", attempt, start });
+}
+
+/** Begins again after a while, with a new snapshot. */
+function restart(node: PercolatorNode, running: Running, ctx: Ctx): void {
+  node.restarts++;
+  end(node, running, ctx);
+  running.saw = [];
+  running.locked = 0;
+  running.newer = NONE;
+  running.readers = NONE;
+  running.lives = [];
+  running.phase = "resting";
+  rest(node.resting, running, ctx);
+}
+
+export const restartNext = (node: PercolatorNode, ctx: Ctx): void =>
+  beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
+
+/** Asks again where an answer is long due, and gives up what takes too long. Whether the primary has committed, only it knows. */
+export function lookAtRunning(node: PercolatorNode, ctx: Ctx): void {
+  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
+  if (isBusy(ctx.backlog(), patience)) return;
+  const now = ctx.localTime();
+  for (const running of [...node.running.values()]) {
+    const isLate = now - running.began >= transactionTimeout;
+    if (isLate && running.phase !== "committing") {
+      end(node, running, ctx);
+      ctx.refuse(running.operation, null);
+      continue;
+    }
+    // A heartbeat keeps the primary lock from being cleaned up. The server already has the value.
+    if (running.locked > 0 && running.phase !== "committing")
+      ctx.send(running.written[0], prewriteOf(running, running.writes.slice(0, 1), 0));
+    if (now - running.moved >= patience) enterPhase(running, running.phase, running.awaiting, ctx);
+  }
+}

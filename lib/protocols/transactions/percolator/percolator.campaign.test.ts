@@ -1,0 +1,21 @@
+/** Percolator under faults: snapshots, and serializable ones; each of its known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { percolatorMutants } from "./percolator.mutants.ts";
+
+const protocol = protocolNamed("percolator");
+
+test("percolator: walks and fault schedules without a violation, served again after each", () => {
+  for (const isolation of ["snapshot", "serializable"]) {
+    assertSafe(protocol, {
+      ...{ walks: 20_000, schedules: 100, semantics: "transaction" },
+      settings: { isolation },
+    });
+    assertSafe(protocol, { walks: 20_000, schedules: 100, settings: { isolation } });
+  }
+});
+
+test("percolator: every bug is caught", () => {
+  for (const mutant of percolatorMutants) assertCaught(mutant, { walks: 100_000, schedules: 300 });
+});

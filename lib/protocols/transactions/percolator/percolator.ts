@@ -1,0 +1,162 @@
+/**
+ * Percolator: transactions on snapshots, over a table that knows only rows.
+ *
+ * Source      Peng & Dabek, "Large-scale Incremental Processing Using Distributed Transactions and Notifications", OSDI 2010, §2.2
+ *             and 2.3; serializable as in Cahill, Röhm & Fekete, "Serializable Isolation for Snapshot Databases", SIGMOD 2008, with
+ *             the timestamp oracle as the judge
+ * Promises    a transaction reads what had been committed when it began, and of two that write one key at once one aborts;
+ *             serializable ones are so
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a client
+ *             that asks again begins another transaction
+ * Leaves out  the table's own replicas, notifications, predicates and ranges
+ *
+ * The first node gives timestamps. All locks of a transaction point to its primary one: who turns that into a version has committed, and
+ * whoever finds a lock that nobody tends asks the primary and cleans up. What a transaction writes it has read before.
+ */
+import { perOther } from "../../../simulation/own-measures.ts";
+import type { Protocol } from "../../../simulation/protocol.ts";
+import { anomalyShareMeasure, restartsMeasure } from "../../measure-shapes.ts";
+import { TRANSACTION_LOAD } from "../stores.ts";
+import { begin, order, reserved } from "../timestamp-oracle.ts";
+import * as client from "./client.ts";
+import { type PercolatorRules, percolatorRules } from "./rules.ts";
+import * as server from "./server.ts";
+import {
+  type Ctx,
+  check,
+  copyOf,
+  derive,
+  emptyLog,
+  enter,
+  newestIn,
+  type PercolatorLog,
+  type PercolatorMessage,
+  type PercolatorNode,
+  type PercolatorRecord,
+  parameters,
+  watch,
+} from "./state.ts";
+
+function boot(ctx: Ctx, disk: PercolatorLog | null): PercolatorNode {
+  const log = copyOf(disk ?? emptyLog());
+  // Spelled out: walks boot nodes by the thousand.
+  const node: PercolatorNode = {
+    log,
+    life: ctx.localTime(),
+    locks: new Map(),
+    since: new Map(),
+    waiting: new Map(),
+    readers: new Map(),
+    storing: new Map(),
+    heard: [],
+    latest: newestIn(log),
+    looked: 0,
+    running: new Map(),
+    resting: [],
+    isWatching: false,
+    clock: log.ceiling,
+    reserved: log.ceiling,
+    floor: log.ceiling,
+    known: new Map(),
+    active: new Map(),
+    lives: new Map(),
+    committed: 0,
+    restarts: 0,
+    reads: 0,
+    waits: 0,
+  };
+  for (const [attempt, prewrite] of log.prewrites) server.hold(node, attempt, prewrite, ctx);
+  if (log.outcomes.size > 0) watch(node, ctx);
+  return node;
+}
+
+function look(node: PercolatorNode, ctx: Ctx): void {
+  node.isWatching = false;
+  server.lookAtLocks(node, ctx);
+  client.lookAtRunning(node, ctx);
+  const isAwaited = server.tellAgain(node, ctx);
+  if (isAwaited || node.since.size + node.running.size > 0) watch(node, ctx);
+}
+
+/**
+ * Percolator's transactions; the first nodes keep the keys, and the very first gives the timestamps.
+ * @example percolator({ network: network.lan({ nodes: 4, rtt: ms(1) }), isolation: "serializable" }).settings.servers; // => 4
+ */
+export const percolator: Protocol<
+  typeof parameters,
+  PercolatorNode,
+  PercolatorMessage,
+  PercolatorLog,
+  PercolatorRules
+> = {
+  name: "percolator",
+  title: "Percolator: snapshot isolation",
+  source: "Peng & Dabek, OSDI 2010; Cahill, Röhm & Fekete, SIGMOD 2008",
+  promises:
+    "a transaction reads what had been committed when it began, and of two that write one key at once one aborts; serializable ones are so",
+  assumes:
+    "messages are never forged; persisted records are durable; a client that retries begins a new transaction",
+  leavesOut: "the table's own replicas, notifications, predicates and ranges",
+  parameters,
+  defaults: { ...TRANSACTION_LOAD, clients: "every node" },
+  rules: percolatorRules,
+  entry: "any",
+  refuses: true,
+  calls: ["transaction"],
+  isolation: ({ isolation }) => (isolation === "serializable" ? "strict-serializable" : "strong-snapshot"),
+  asksOnce: true,
+  derive,
+  check,
+  durable: { empty: emptyLog, store: (log, record) => enter(log, record as PercolatorRecord) },
+  boot,
+  ready: () => true,
+  request: client.request,
+  timers: { look, restart: client.restartNext },
+  messages: {
+    begin,
+    order,
+    reserved,
+    get: server.get,
+    prewrite: server.prewrite,
+    commitPrimary: server.commitPrimary,
+    stored: server.stored,
+    commit: server.commit,
+    settled: server.settled,
+    rollback: server.rollback,
+    inquire: server.inquire,
+    begun: client.begun,
+    got: client.got,
+    prewritten: client.prewritten,
+    ordered: client.ordered,
+    committed: client.committed,
+    tooOld: client.tooOld,
+  },
+  bytes: (message, { headerBytes }) => headerBytes + (message.kind === "prewrite" ? message.bytes : 0),
+  recordBytes: (_record, { headerBytes }) => headerBytes,
+  always: {},
+  sometimes: {
+    committed: (nodes) => nodes.some(({ committed }) => committed > 0),
+    restarted: (nodes) => nodes.some(({ restarts }) => restarts > 0),
+    waitedToRead: (nodes) => nodes.some(({ waits }) => waits > 0),
+  },
+  describe: ({ running, log, clock }) =>
+    [
+      ...(clock > 0 ? [`gave ${clock}`] : []),
+      ...[...running].map(([attempt, { phase }]) => `${phase} ${Math.floor(attempt)}`),
+      ...(log.prewrites.size > 0 ? [`${log.prewrites.size} locked here`] : []),
+    ].join(", ") || "idle",
+  counts({ committed, restarts, reads, waits, waiting }, at) {
+    const blocked = at === undefined ? 0 : [...waiting.values()].reduce((sum, { length }) => sum + length, 0);
+    return { committed, restarts, reads: reads + blocked, waits };
+  },
+  measures: {
+    restarts: restartsMeasure,
+    anomalyShare: anomalyShareMeasure,
+    readWaitShare: {
+      dimension: "one",
+      title: "reads that waited",
+      meaning: "how often a read had to wait for a transaction that had locked its key, for each read",
+      of: perOther("waits", "reads"),
+    },
+  },
+};

@@ -1,0 +1,13 @@
+/** Sagas under faults: none stays half done; each of their known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { sagaMutants } from "./saga.mutants.ts";
+
+test("saga: walks and fault schedules without a violation, served again after each", () => {
+  assertSafe(protocolNamed("saga"), { walks: 20_000, schedules: 100 });
+});
+
+test("saga: every bug is caught", () => {
+  for (const mutant of sagaMutants) assertCaught(mutant, { walks: 100_000, schedules: 300 });
+});

@@ -1,0 +1,33 @@
+/**
+ * Sagas with one rule broken at a time.
+ *
+ * Sources: Garcia-Molina & Salem, SIGMOD 1987, §4, for what is undone and what the log says; "Seata", documentation of its TCC mode, for a
+ * step that comes after its own compensation (there "suspension").
+ */
+import type { Mutant } from "../../../simulation/mutant.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { saga } from "./saga.ts";
+import { type SagaRules, sagaRules } from "./state.ts";
+
+const PAPER = "Garcia-Molina & Salem, SIGMOD 1987, §4";
+
+function mutant(id: string, name: string, source: string, patch: Partial<SagaRules>, nodes = 3): Mutant {
+  const protocol = erased({ ...saga, rules: { ...sagaRules, ...patch } });
+  return { id, name, source, kind: "safety", nodes, settings: {}, protocol };
+}
+
+export const sagaMutants: readonly Mutant[] = [
+  mutant("G1", "step-left-standing", PAPER, { lastToUndo: (failed) => failed - 2 }),
+  mutant("G2", "late-answer-counted", PAPER, {
+    isAwaited: ({ undoes }, _service, undone) => undoes === undone,
+  }),
+  // Of fewer services more of the requests that come late are for a step that was undone.
+  mutant(
+    "G3",
+    "step-after-its-compensation",
+    "Seata, TCC mode: suspension",
+    { remembersUndone: () => false },
+    2,
+  ),
+  mutant("G4", "end-not-logged-before-answer", PAPER, { isForced: () => false }),
+];

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaignOf } from "../../../campaign/campaign.fixture.ts";
+import type { FaultSpec } from "../../../core/fault-types.ts";
+import { fault } from "../../../core/faults.ts";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { saga } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+
+const protocol = protocolNamed("saga");
+
+/** Three services, links of 5 ms, writes of 1 ms, steps of 20 ms that take 30 ms to undo, the client beside a fourth node. */
+function run(failureShare: number, faults: readonly FaultSpec[] = []): RunResult {
+  const system = saga({
+    ...{ network: networks.lan({ nodes: 4, oneWay: ms(5) }), disk: disk.fsync(ms(1)), services: 3 },
+    ...{ stepTime: ms(20), compensationTime: ms(30), failureShare, faults },
+  });
+  const load = workload.deterministic(2, { clients: "node 3", reads: 0, timeout: 60 });
+  return simulateRun(protocol, system, load, { seed: 1, operations: 60, history: "keep" });
+}
+
+const timesOf = ({ history }: RunResult, outcome: string): number[] =>
+  [
+    ...new Set(
+      history
+        .filter((one) => one.outcome === outcome)
+        .map(({ invoked, completed }) => Math.round(1e3 * (completed - invoked))),
+    ),
+  ].sort((a, b) => a - b);
+
+test("each step takes a round trip, its work and a write; so does undoing it, back from the one that failed", () => {
+  const [step, undo, write] = [10 + 20 + 1, 10 + 30 + 1, 1];
+  assert.deepEqual(timesOf(run(0), "ok"), [3 * step + 2 * write]);
+  const some = run(0.4);
+  assert.deepEqual(timesOf(some, "ok"), [3 * step + 2 * write]);
+  assert.deepEqual(
+    timesOf(some, "failed"),
+    [1, 2, 3].map((failed) => write + failed * step + (failed - 1) * undo),
+  );
+});
+
+test("a service that stands still ends its step later by that", () => {
+  // The second one is at the step of the saga that began at 1 s from 1.037 to 1.057 s.
+  const paused = run(0, [fault.pause({ node: 1, at: 1.047, lasts: 1 })]);
+  assert.ok(timesOf(paused, "ok").includes(3 * 31 + 2 + 1000));
+});
+
+test("two messages a step, and nothing more where all succeed", () => {
+  const { messages, operations } = run(0);
+  assert.equal(messages.sent, 2 * 3 * operations.ok);
+});
+
+test("no saga stays half done in short campaigns", () => {
+  const { walks, schedules } = campaignOf(protocol, { walks: 500, schedules: 5 });
+  assert.deepEqual([walks.violation, schedules.violation], [null, null]);
+});

@@ -1,0 +1,227 @@
+/**
+ * Sagas: long transactions as steps at several services, each committed at once, and undone backwards when a later one fails.
+ *
+ * Source      Garcia-Molina & Salem, "Sagas", SIGMOD 1987, §2 and 4: backward recovery
+ * Promises    eventually all steps of a saga are kept, or none; until then others see half of it
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a step can be
+ *             undone whatever has come after it
+ * Leaves out  what the steps do, and what others make of half a saga; save-points and forward recovery (§5); steps side by side (§7)
+ *
+ * Any node coordinates what its client asks for. It writes down that a saga has begun and that it has ended: after a crash all that has not
+ * ended is undone, also where it is not known whether a step was done.
+ */
+import { perOther, shareOf } from "../../../simulation/own-measures.ts";
+import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
+import { isBusy } from "../../consensus/patience.ts";
+import { waitsSince } from "../../overdue.ts";
+import { act, finish } from "./service.ts";
+import {
+  type Ctx,
+  check,
+  copyOf,
+  derive,
+  emptyLog,
+  enter,
+  parameters,
+  type Running,
+  type SagaLog,
+  type SagaMessage,
+  type SagaNode,
+  type SagaRecord,
+  type SagaRules,
+  type Said,
+  sagaRules,
+  stands,
+  write,
+} from "./state.ts";
+
+function boot(ctx: Ctx, disk: SagaLog | null): SagaNode {
+  const node: SagaNode = {
+    isService: ctx.self < ctx.settings.services,
+    ...{ log: copyOf(disk ?? emptyLog()) },
+    ...{ running: new Map(), working: [], outcomes: [], isWatching: false },
+    ...{ ended: 0, committed: 0, compensated: 0, secondsTaken: 0, secondsHalfDone: 0 },
+  };
+  for (const saga of node.log.open) begin(node, saga, null, ctx);
+  return node;
+}
+
+function request(node: SagaNode, operation: Operation, ctx: Ctx): void {
+  write(node, { what: "begun", saga: operation.id }, ctx);
+  begin(node, operation.id, operation, ctx);
+}
+
+/** From the first step on; where nobody knows how far it came, back from the last. */
+function begin(node: SagaNode, saga: number, operation: Operation | null, ctx: Ctx): void {
+  const now = ctx.localTime();
+  const undoes = operation === null;
+  const at = undoes ? ctx.settings.services - 1 : 0;
+  const running: Running = { operation, undoes, at, began: now, firstDone: now, moved: now };
+  node.running.set(saga, running);
+  ask(node, saga, running, ctx);
+}
+
+function ask(node: SagaNode, saga: number, running: Running, ctx: Ctx): void {
+  running.moved = ctx.localTime();
+  ctx.send(running.at, { kind: "act", saga, undoes: running.undoes });
+  if (!node.isWatching) ctx.setTimer("look", ctx.settings.patience);
+  node.isWatching = true;
+}
+
+function acted(node: SagaNode, m: Said<"acted">, from: NodeId, ctx: Ctx): void {
+  const { saga, undoes } = m;
+  const running = node.running.get(saga);
+  if (running === undefined || !ctx.rules.isAwaited(running, from, undoes)) return;
+  if (running.undoes) running.at--;
+  else if (m.stands) {
+    if (running.at === 0) running.firstDone = ctx.localTime();
+    running.at++;
+  } else {
+    running.undoes = true;
+    running.at = ctx.rules.lastToUndo(running.at);
+  }
+  if (running.at < 0) compensated(node, saga, running, ctx);
+  else if (running.at < ctx.settings.services) ask(node, saga, running, ctx);
+  else commit(node, saga, ctx);
+}
+
+function commit(node: SagaNode, saga: number, ctx: Ctx): void {
+  if (ctx.rules.isForced()) write(node, { what: "ended", saga }, ctx);
+  ctx.send(ctx.self, { kind: "committed", saga });
+}
+
+function committed(node: SagaNode, { saga }: Said<"committed">, _from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(saga);
+  if (running === undefined) return;
+  end(node, saga, running, true, ctx);
+  if (running.operation !== null) ctx.reply(running.operation, saga);
+}
+
+function compensated(node: SagaNode, saga: number, running: Running, ctx: Ctx): void {
+  end(node, saga, running, false, ctx);
+  if (running.operation !== null) ctx.refuse(running.operation, null);
+  // Should this be lost, all is undone once more, which changes nothing.
+  write(node, { what: "ended", saga }, ctx);
+}
+
+/** Outcomes that invariants look at. */
+const LAST = 4;
+
+function end(node: SagaNode, saga: number, running: Running, isCommitted: boolean, ctx: Ctx): void {
+  node.running.delete(saga);
+  ctx.claim("outcome", saga, isCommitted ? 1 : 0);
+  node.outcomes.push({ saga, committed: isCommitted });
+  if (node.outcomes.length > LAST) node.outcomes.shift();
+  if (running.operation === null) return;
+  const now = ctx.localTime();
+  node.ended++;
+  node[isCommitted ? "committed" : "compensated"]++;
+  node.secondsTaken += now - running.began;
+  // Where the first step failed there was nothing to see.
+  if (running.firstDone > running.began) node.secondsHalfDone += now - running.firstDone;
+}
+
+function look(node: SagaNode, ctx: Ctx): void {
+  node.isWatching = false;
+  const { patience, services } = ctx.settings;
+  const now = ctx.localTime();
+  const isWaiting = isBusy(ctx.backlog(), patience);
+  for (const [saga, running] of node.running)
+    if (!isWaiting && running.at < services && now - running.moved >= patience) ask(node, saga, running, ctx);
+  if (node.running.size > 0 && !node.isWatching) {
+    node.isWatching = true;
+    ctx.setTimer("look", patience);
+  }
+}
+
+/** Whether the services stand by what a coordinator said of its last sagas. */
+const areWhole = (nodes: readonly SagaNode[]): boolean =>
+  nodes.every(({ outcomes }) =>
+    outcomes.every(({ saga, committed }) =>
+      nodes.every(({ isService, log }) => !isService || stands(log, saga) === committed),
+    ),
+  );
+
+/**
+ * Sagas: one step at each service; if one fails, the steps before it are undone in reverse order.
+ * @example saga({ network: network.lan({ nodes: 4, rtt: ms(1) }), failureShare: 0.02 }).settings.services; // => 4
+ */
+export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, SagaRules> = {
+  name: "saga",
+  title: "Sagas",
+  source: "Garcia-Molina & Salem, SIGMOD 1987",
+  promises: "eventually all steps of a saga are kept, or none; until then others see half of it",
+  assumes:
+    "messages are never forged; persisted records are durable; a step can be undone whatever came after it",
+  leavesOut:
+    "what the steps do, and what others make of half a saga; save-points and forward recovery; steps side by side",
+  parameters,
+  rules: sagaRules,
+  entry: "any",
+  refuses: true,
+  answers: "none",
+  asksOnce: true,
+  derive,
+  check,
+  durable: { empty: emptyLog, store: (log, record) => enter(log, record as SagaRecord) },
+  boot,
+  ready: () => true,
+  request,
+  timers: { look, finish },
+  messages: { act, acted, committed },
+  bytes: (_message, { headerBytes }) => headerBytes,
+  recordBytes: (_record, { headerBytes }) => headerBytes,
+  always: { allOrNothing: areWhole },
+  sometimes: {
+    committed: (nodes) => nodes.some(({ committed }) => committed > 0),
+    compensated: (nodes) => nodes.some(({ compensated }) => compensated > 0),
+  },
+  describe: ({ running, working }) =>
+    [
+      ...[...running].map(
+        ([saga, { at, undoes }]) => `${undoes ? "undoes" : "does"} step ${at + 1} of ${saga}`,
+      ),
+      ...(working.length > 0 ? [`works at ${working.length}`] : []),
+    ].join(", ") || "idle",
+  counts: ({ ended, committed, compensated, secondsTaken, secondsHalfDone, running }, at) => {
+    // Each service may do its step and undo it.
+    const longest = at === undefined ? 0 : 2 * at.settings.services * at.settings.patience;
+    const stuck = [...running.values()].filter(
+      ({ operation, began }) => operation !== null && at !== undefined && at.now - began > longest,
+    );
+    const whole = waitsSince(
+      stuck.map(({ began }) => began),
+      at,
+    );
+    const halfDone = waitsSince(
+      stuck.flatMap(({ began, firstDone }) => (firstDone > began ? [firstDone] : [])),
+      at,
+    );
+    return {
+      ended: ended + whole.waits,
+      ...{ committed, compensated },
+      secondsTaken: secondsTaken + whole.seconds,
+      secondsHalfDone: secondsHalfDone + halfDone.seconds,
+    };
+  },
+  measures: {
+    sagaTime: {
+      dimension: "time",
+      title: "time of a saga",
+      meaning: "mean time until all steps of a saga are done, or undone again",
+      of: perOther("secondsTaken", "ended"),
+    },
+    compensatedShare: {
+      dimension: "one",
+      title: "share undone",
+      meaning: "share of the sagas in which a step failed, and those before it were undone",
+      of: shareOf("compensated", "committed"),
+    },
+    halfDoneTime: {
+      dimension: "time",
+      title: "time half done",
+      meaning: "mean time in which others can see some steps of a saga and not all, over all sagas",
+      of: perOther("secondsHalfDone", "ended"),
+    },
+  },
+};

@@ -1,0 +1,228 @@
+/** Spanner's client library, which runs at the node that is asked: it reads from the groups' leaders, and asks them to commit. */
+
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { beginNext, rest } from "../begin-again.ts";
+import { adaptiveTimeouts, answerClient, stepsOf } from "../stores.ts";
+import {
+  askGroup,
+  type Ctx,
+  groupOf,
+  nextSerial,
+  type Running,
+  type Said,
+  type SpannerNode,
+  timeAt,
+  UNLOCKED,
+  watch,
+} from "./state.ts";
+
+export function request(node: SpannerNode, operation: Operation, ctx: Ctx): void {
+  const running: Running = {
+    operation,
+    steps: stepsOf(operation),
+    began: ctx.localTime(),
+    attempt: operation.id,
+    saw: [],
+    tickets: new Map(),
+    phase: "reading",
+    calls: new Set(),
+    moved: 0,
+  };
+  begin(node, running, ctx);
+}
+
+function begin(node: SpannerNode, running: Running, ctx: Ctx): void {
+  running.phase = "reading";
+  node.running.set(running.attempt, running);
+  watch(node, ctx);
+  if (running.steps.every(([kind]) => kind === "r")) lookAll(node, running, ctx);
+  else if (running.operation.call === undefined) commit(node, running, ctx);
+  else readNext(node, running, ctx);
+}
+
+/** The groups of its keys, or of those that it writes, after some that are known. */
+function groupsOf(
+  { steps }: Running,
+  { settings }: Ctx,
+  written = false,
+  known: readonly number[] = [],
+): number[] {
+  const groups = known.slice();
+  for (const [kind, key] of steps) {
+    const group = groupOf(key, settings);
+    if (!(written && kind === "r") && !groups.includes(group)) groups.push(group);
+  }
+  return groups;
+}
+
+/** Who only reads takes no locks: it reads everything as it was at one time (§4.2.2). */
+function lookAll(node: SpannerNode, running: Running, ctx: Ctx): void {
+  const time = timeAt(node, ctx);
+  if (time === null) {
+    node.running.delete(running.attempt);
+    ctx.refuse(running.operation, null);
+    return;
+  }
+  running.phase = "looking";
+  const { attempt, steps } = running;
+  const at = ctx.rules.readAt(time);
+  for (const group of groupsOf(running, ctx)) {
+    const keys = steps.flatMap(([, key]) => (groupOf(key, ctx.settings) === group ? [key] : []));
+    const call = nextSerial(node, ctx);
+    running.calls.add(askGroup(node, { kind: "readAt", attempt, group, keys, at, call }, ctx));
+  }
+}
+
+/** Whose answer it is, if it is one that is waited for. */
+function answered(node: SpannerNode, attempt: number, call: number): Running | null {
+  node.calls.answered(call);
+  const running = node.running.get(attempt);
+  return running?.calls.delete(call) ? running : null;
+}
+
+export function wasAt(node: SpannerNode, m: Said<"wasAt">, _from: NodeId, ctx: Ctx): void {
+  const running = answered(node, m.attempt, m.call);
+  if (running === null) return;
+  const { values } = m;
+  if (values === null) {
+    restart(node, running, ctx);
+    return;
+  }
+  running.steps.forEach(([, key], step) => {
+    const place = m.keys.indexOf(key);
+    if (place >= 0) running.saw[step] = values[place];
+  });
+  if (running.calls.size === 0) answer(node, running, ctx);
+}
+
+function readNext(node: SpannerNode, running: Running, ctx: Ctx): void {
+  const { attempt, steps, saw } = running;
+  const [kind, key] = steps[saw.length];
+  const group = groupOf(key, ctx.settings);
+  const call = nextSerial(node, ctx);
+  const writes = kind === "w" && ctx.settings.writeLocks === "read";
+  const m = { kind: "access", attempt, group, key, writes, call } as const;
+  running.calls.add(askGroup(node, m, ctx));
+}
+
+export function accessed(node: SpannerNode, m: Said<"accessed">, _from: NodeId, ctx: Ctx): void {
+  const running = answered(node, m.attempt, m.call);
+  if (running === null) return;
+  const { steps, saw, tickets } = running;
+  const group = groupOf(steps[saw.length][1], ctx.settings);
+  saw.push(m.value);
+  // Later ones are others where the leader has forgotten the transaction, or is another; it then refuses the first.
+  if (!tickets.has(group)) tickets.set(group, m.ticket);
+  if (saw.length < steps.length) readNext(node, running, ctx);
+  else commit(node, running, ctx);
+}
+
+/** Asks all groups at once to promise; the first one that is written to decides (§4.2.1). */
+function commit(node: SpannerNode, running: Running, ctx: Ctx): void {
+  const { attempt, steps, tickets, operation } = running;
+  running.phase = "committing";
+  running.moved = ctx.localTime();
+  const since = timeAt(node, ctx)?.earliest ?? Number.NEGATIVE_INFINITY;
+  const participants = groupsOf(running, ctx, false, groupsOf(running, ctx, true));
+  for (const group of participants) {
+    const touched = steps.flatMap(([kind, key]) =>
+      groupOf(key, ctx.settings) === group ? [{ key, writes: kind === "w" }] : [],
+    );
+    const bytes = operation.bytes * touched.filter(({ writes }) => writes).length;
+    const ticket = tickets.get(group) ?? UNLOCKED;
+    const call = nextSerial(node, ctx);
+    const m = {
+      kind: "beginCommit",
+      attempt,
+      group,
+      ticket,
+      touched,
+      participants,
+      since,
+      bytes,
+      call,
+    } as const;
+    running.calls.add(askGroup(node, m, ctx));
+  }
+}
+
+/** The group that decides has done so. */
+export function ended(node: SpannerNode, { attempt, commits }: Said<"ended">, _from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(attempt);
+  if (running?.phase !== "committing") return;
+  if (!commits) {
+    restart(node, running, ctx);
+    return;
+  }
+  node.commits++;
+  node.secondsCommitting += ctx.localTime() - running.moved;
+  answer(node, running, ctx);
+}
+
+function answer(node: SpannerNode, running: Running, ctx: Ctx): void {
+  const { attempt, operation, saw } = running;
+  close(node, running);
+  node.committed++;
+  answerClient(operation, saw, attempt, ctx);
+}
+
+function close(node: SpannerNode, running: Running): void {
+  node.running.delete(running.attempt);
+  for (const call of running.calls) node.calls.answered(call);
+  running.calls.clear();
+}
+
+/** All groups forget an attempt that has not committed. */
+function end(node: SpannerNode, running: Running, ctx: Ctx): void {
+  const { attempt, phase } = running;
+  close(node, running);
+  if (phase === "looking") return;
+  for (const group of groupsOf(running, ctx))
+    ctx.send(node.groups[group].to, { kind: "forget", attempt, group });
+}
+
+function restart(node: SpannerNode, running: Running, ctx: Ctx): void {
+  node.restarts++;
+  end(node, running, ctx);
+  running.saw = [];
+  running.tickets = new Map();
+  running.phase = "resting";
+  rest(node.resting, running, ctx);
+}
+
+export const restartNext = (node: SpannerNode, ctx: Ctx): void =>
+  beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
+
+/** An older transaction needs its locks. Once it has asked for its commit, it ends only where it still waits for locks itself. */
+export function abort(node: SpannerNode, { attempt }: Said<"abort">, _from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(attempt);
+  if (running?.phase === "reading") restart(node, running, ctx);
+  else if (running?.phase === "committing")
+    for (const group of groupsOf(running, ctx))
+      ctx.send(node.groups[group].to, { kind: "withdraw", attempt, group });
+}
+
+/** A leader has heard nothing of it for a while. */
+export function inquire(node: SpannerNode, m: Said<"inquire">, from: NodeId, ctx: Ctx): void {
+  const { attempt, group } = m;
+  ctx.send(from, { kind: node.running.has(attempt) ? "alive" : "forget", attempt, group });
+}
+
+/** Gives up what does not get its locks, and what nobody can tell the outcome of. */
+export function lookAtRunning(node: SpannerNode, ctx: Ctx): void {
+  const now = ctx.localTime();
+  const { transactionTimeout } = adaptiveTimeouts(ctx);
+  const { leaderLease } = ctx.settings;
+  for (const running of [...node.running.values()]) {
+    if (running.phase === "committing") {
+      // A new leader may have to wait for the end of another's lease.
+      if (now - running.moved < leaderLease + transactionTimeout) continue;
+      node.commits++;
+      node.secondsCommitting += now - running.moved;
+      close(node, running);
+    } else if (now - running.began >= transactionTimeout) {
+      end(node, running, ctx);
+      ctx.refuse(running.operation, null);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+/** Reads of a leader's keys as they were at a time, without locks (Corbett et al., OSDI 2012, §4.1.3 and §4.2.2). */
+import type { TimeInterval } from "../../../simulation/protocol.ts";
+import { enter } from "./leader.ts";
+import { type Version, versionAt } from "./log.ts";
+import {
+  type Asked,
+  type Ctx,
+  hasPassed,
+  type Said,
+  type SpannerNode,
+  type Tenure,
+  timeAt,
+} from "./state.ts";
+
+/** Seconds after which a clock surely shows another time. */
+const SHORTEST = 1e-9;
+
+/** Looks again once a timestamp should have passed. */
+export function lookAfter(stamp: number, time: TimeInterval, ctx: Ctx): void {
+  ctx.setTimer("passed", Math.max(stamp - time.earliest, SHORTEST));
+}
+
+/** Whether somebody is about to write what is read, perhaps at an earlier time. */
+const isAwaited = ({ visitors }: Tenure, { m }: Asked<Said<"readAt">>, ctx: Ctx): boolean =>
+  [...visitors.values()].some(
+    ({ standing, low, keys }) =>
+      standing !== "running" && ctx.rules.mustWait(low, m.at) && m.keys.some((key) => keys.get(key)),
+  );
+
+export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"readAt">>, ctx: Ctx): void {
+  const { m, from } = asked;
+  const { state } = tenure;
+  // Whoever commits from now on does so later.
+  tenure.floor = Math.max(tenure.floor, m.at);
+  const time = timeAt(node, ctx);
+  const isLeased = ctx.rules.isLeased(m.at, state.until);
+  if (time === null || !isLeased || isAwaited(tenure, asked, ctx)) {
+    tenure.reads.set(m.call, asked);
+    if (isLeased || tenure.extends) return;
+    tenure.extends = true;
+    enter(node, tenure, { what: "lease" }, ctx);
+    return;
+  }
+  const versions = m.keys.map((key) => versionAt(state, key, m.at));
+  const known = versions.filter((version): version is Version => version !== null);
+  const newest = Math.max(...known.map(({ at }) => at));
+  if (!hasPassed(newest, time, ctx)) {
+    // It has been committed, but others may still read at an earlier time.
+    tenure.reads.set(m.call, asked);
+    lookAfter(newest, time, ctx);
+    return;
+  }
+  const values = known.length < versions.length ? null : known.map(({ value }) => value);
+  ctx.send(from, { kind: "wasAt", attempt: m.attempt, call: m.call, keys: m.keys, values });
+}
+
+/** Something has changed: those that waited look again. */
+export function readAgain(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
+  const { reads } = tenure;
+  if (reads.size === 0) return;
+  const waiting = [...reads.values()];
+  reads.clear();
+  for (const asked of waiting) readAt(node, tenure, asked, ctx);
+}

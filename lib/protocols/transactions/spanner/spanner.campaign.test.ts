@@ -1,0 +1,31 @@
+/** Spanner under faults: externally consistent over every log, with clocks that drift; each of its known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { spannerMutants } from "./spanner.mutants.ts";
+
+const protocol = protocolNamed("spanner");
+const semantics = "transaction";
+
+test("spanner: walks and fault schedules without a violation, served again after each", () => {
+  assertSafe(protocol, { walks: 5000, schedules: 100, semantics });
+  assertSafe(protocol, {
+    walks: 5000,
+    schedules: 100,
+    settings: { maxDrift: 0.1, pollInterval: 1 },
+    semantics,
+  });
+  // Who has one key at a time never begins again, and a few schedules show few of the events.
+  const some = { ...protocol, sometimes: {} };
+  assertSafe(some, { walks: 5000, schedules: 100 });
+  assertSafe(some, {
+    ...{ walks: 5000, schedules: 100, semantics },
+    settings: { maxDrift: 0.5, pollInterval: 1, replicas: 1, wait: false },
+  });
+  for (const log of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"])
+    assertSafe(some, { walks: 2000, schedules: 30, nodes: 7, settings: { log }, semantics });
+});
+
+test("spanner: every bug is caught", () => {
+  for (const mutant of spannerMutants) assertCaught(mutant, { walks: 100_000, schedules: 300 });
+});

@@ -1,0 +1,150 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { campaignOf } from "../../../campaign/campaign.fixture.ts";
+import { cases } from "../../../cases.fixture.ts";
+import { isolationViolation } from "../../../checkers/transaction-rows.ts";
+import { fault } from "../../../core/faults.ts";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { spanner } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+import { mutantNamed } from "../../mutants.ts";
+
+const protocol = protocolNamed("spanner");
+type Given = Omit<Parameters<typeof spanner>[0], "network">;
+
+/** One transaction at a time, links of 5 ms, writes of 1 ms, the client beside the first leader, clocks that are exact. */
+function run(
+  nodes: number,
+  given: Given,
+  load: Partial<Parameters<typeof workload.deterministic>[1]>,
+): RunResult {
+  const network = networks.lan({ nodes, oneWay: ms(5) });
+  const system = spanner({ network, disk: disk.fsync(ms(1)), leastDelay: ms(5), maxDrift: 0, ...given });
+  const asked = workload.deterministic(5, { clients: "node 0", ...load });
+  return simulateRun(protocol, system, asked, { seed: 1, operations: 20, history: "keep" });
+}
+
+/** In microseconds; the very first transaction also waits for the leaders to begin their reign. */
+const latencies = ({ history }: RunResult): Set<number> =>
+  new Set(history.slice(1).map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked))));
+
+test("one group: a commit takes its log's round trip and write, whatever it has read beside the leader", () => {
+  const one = { groups: 1 } as const;
+  assert.deepEqual(latencies(run(4, one, { keys: 1 })), new Set([11_000]));
+  assert.deepEqual(latencies(run(4, one, { keys: 3, transactionSize: 3 })), new Set([11_000]));
+  assert.deepEqual(latencies(run(4, one, { keys: 3, transactionSize: 3, reads: 1 })), new Set([0]));
+});
+
+test("two groups: a round trip to read, one to ask and promise, and both logs one after the other", () => {
+  const two = { keys: 2, transactionSize: 2 };
+  assert.deepEqual(latencies(run(7, {}, two)), new Set([42_000]));
+  assert.deepEqual(latencies(run(7, {}, { ...two, reads: 1 })), new Set([10_000]));
+  const { messages, operations } = run(7, {}, two);
+  const { access, beginCommit, promised, ended, decide } = messages.byKind;
+  assert.deepEqual(
+    // The run ends with the last answer, before the other group hears of it.
+    [access, beginCommit, promised, ended, decide + 1],
+    [2, 2, 1, 1, 1].map((each) => each * operations.ok),
+  );
+});
+
+test("who led a group once asks for nothing more: idle groups stay as quiet after a leader was cut off", () => {
+  const faults = [fault.isolation({ node: 3, at: 1, lasts: 3 })];
+  const system = spanner({
+    ...{ network: networks.lan({ nodes: 7, rtt: ms(4) }), disk: disk.fsync(ms(1)) },
+    ...{ leaderLease: 0.5, faults },
+  });
+  const promisesAsked = (end: number): number => {
+    const times = [...Array.from({ length: 600 }, (_, i) => 0.5 + i / 300), end];
+    const asked = { clients: ["node 0", "node 3"], keys: 40, transactionSize: 3, timeout: 8 };
+    const load = workload.replay(times, { ...asked, reads: 0 });
+    return simulateRun(protocol, system, load, { seed: 5, operations: 601 }).messages.byKind.promised;
+  };
+  assert.equal(promisesAsked(100), promisesAsked(20));
+});
+
+test("commit wait and the log's write overlap: the longer one counts", () => {
+  // Nothing is known of the way to the time server and back, 10 ms.
+  const alone = { groups: 1, replicas: 1, leastDelay: 0 };
+  for (const [fsync, expected] of [
+    [1, 10_000],
+    [15, 15_000],
+  ])
+    assert.deepEqual(
+      latencies(run(2, { ...alone, disk: disk.fsync(ms(fsync)) }, { keys: 1 })),
+      new Set([expected]),
+    );
+});
+
+/** Two groups whose leaders' clocks run apart by as much as they may. */
+function apart(mutant: string | null, seed: number, wait = true): RunResult {
+  const system = spanner({
+    network: networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.5 }),
+    ...{ groups: 2, replicas: 1, maxDrift: 0.1, pollInterval: 1, wait },
+    faults: [fault.clock({ node: 0, at: 0, drift: 0.1 }), fault.clock({ node: 1, at: 0, drift: -0.1 })],
+  });
+  const load = workload.poisson(50, { transactionSize: 2, keys: 4, reads: 0.5 });
+  const run = mutant === null ? protocol : mutantNamed("spanner", mutant).protocol;
+  return simulateRun(run, system, load, { seed, operations: 400, history: "keep" });
+}
+
+test("without commit wait transactions are still as if one came after the other, but not in the order of time", () => {
+  for (const seed of [1, 2, 3]) {
+    assert.equal(isolationViolation(apart(null, seed).history, "strict-serializable"), null);
+    const { history } = apart("SP1", seed);
+    assert.equal(isolationViolation(history, "serializable"), null);
+    assert.match(isolationViolation(history, "strict-serializable") ?? "", /^stale read/);
+    // The same by a setting, which promises no more.
+    assert.deepEqual(apart(null, seed, false).history, history);
+  }
+});
+
+test("write locks come with the commit: two that have read the same keys cannot both write them", () => {
+  const restartsWith = (writeLocks: "commit" | "read"): readonly [number, number] => {
+    const system = spanner({
+      ...{ network: networks.lan({ nodes: 4, rtt: ms(2) }), groups: 1, servers: 3, wait: false, writeLocks },
+    });
+    const load = workload.poisson(60, { clients: "node 3", keys: 4, transactionSize: 2, reads: 0 });
+    const run = simulateRun(protocol, system, load, {
+      seed: 1,
+      warmUp: 100,
+      operations: 8000,
+      history: "keep",
+    });
+    const latency =
+      run.history.reduce((sum, row) => sum + row.completed - row.invoked, 0) / run.history.length;
+    return [run.own.restarts, 1000 * latency];
+  };
+  // A separate program that knows only locks, ages and delays counted 0.243 restarts and 11.57 ± 0.06 ms in 264,000 transactions. Of these,
+  // 0.2 ms are log writes of aborts: a leader tells the client that a commit has failed once the log says so.
+  const [restarts, latency] = restartsWith("commit");
+  assert.ok(Math.abs(restarts - 0.243) < 0.02, `${restarts} restarts`);
+  assert.ok(Math.abs(latency - 11.57) < 0.4, `${latency} ms`);
+  assert.ok(Math.abs(restartsWith("read")[0] - 0.034) < 0.01);
+});
+
+test("settings that do not fit the nodes are refused", () => {
+  const network = networks.lan({ nodes: 4, rtt: ms(1) });
+  assert.throws(() => spanner({ network, servers: 4 }), {
+    name: "DomainError",
+    message: "spanner: nodes must be > servers 4, one the time server, got 4",
+  });
+  assert.throws(() => spanner({ network, replicas: 4 }), {
+    name: "DomainError",
+    message: "spanner: replicas must be <= servers 3, got 4",
+  });
+});
+
+test("every log keeps its promise in short campaigns, without commit wait a lesser one", () => {
+  const some = { walks: cases(500), schedules: 1, semantics: "transaction" };
+  const logs = ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"].map((log) => ({ log }));
+  for (const settings of [...logs, { wait: false, maxDrift: 0.1, pollInterval: 1 }]) {
+    const nodes = "log" in settings ? 4 : 3;
+    const { walks, schedules } = campaignOf(protocol, { ...some, nodes, settings });
+    assert.deepEqual([walks.violation, schedules.violation], [null, null], JSON.stringify(settings));
+  }
+});

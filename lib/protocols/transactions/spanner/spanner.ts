@@ -1,0 +1,237 @@
+/**
+ * Spanner's transactions: locks at the leaders of replicated groups, two-phase commit between them, timestamps in the order of time.
+ *
+ * Source      Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, §4; wound-wait: Rosenkrantz, Stearns & Lewis,
+ *             TODS 3(2), 1978
+ * Promises    transactions are all or nothing, and as if one came after the other in the order of time (external consistency); those that only
+ *             read take no locks
+ * Assumes     what the log and the clocks assume: no clock drifts more than `maxDrift`, and the time server is right
+ * Leaves out  reads at replicas that do not lead, and at times long past; schema changes; moving keys between groups
+ *
+ * Each group keeps a log by any shipped protocol. A client asks any node, which reads from the groups' leaders key by key, as a program
+ * does that looks at what it has read, and then asks all groups at once to commit. Keys are locked shared when they are read, and those
+ * that are written alone with the commit (`writeLocks`). The last node is the time server.
+ */
+
+import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import { perOther } from "../../../simulation/own-measures.ts";
+import { erased, type Protocol, type SystemFacts } from "../../../simulation/protocol.ts";
+import { clockMeasures } from "../../../simulation/timed/clock-judge.ts";
+import { clockSync } from "../../clocks/clock-sync.ts";
+import { restartsMeasure } from "../../measure-shapes.ts";
+import { overdue } from "../../overdue.ts";
+import { Calls, Group } from "../../parts/calls.ts";
+import { LOGS, logOf } from "../../parts/logs.ts";
+import type { Part } from "../../parts/part.ts";
+import { type Own, type SharedDisk, settingsOfPart, withParts } from "../../parts/with-parts.ts";
+import { LockTable } from "../lock-table.ts";
+import { TRANSACTION_LOAD } from "../stores.ts";
+import * as client from "./client.ts";
+import { stepDown } from "./leader.ts";
+import { EMPTY } from "./log.ts";
+import { type SpannerRules, spannerRules } from "./rules.ts";
+import * as server from "./server.ts";
+import {
+  type Ctx,
+  check,
+  derive,
+  keptTime,
+  membersOf,
+  parameters,
+  type SpannerMessage,
+  type SpannerNode,
+  type Tenure,
+  timeAt,
+  watch,
+} from "./state.ts";
+import { alive } from "./visitors.ts";
+
+/** Questions asked in a second are fewer, so a node's next life begins with others. */
+const QUESTIONS_A_SECOND = 1e6;
+
+// Spelled out, both: walks boot nodes by the thousand.
+const tenureOf = (part: Part): Tenure => ({
+  part,
+  group: part.group,
+  phase: "idle",
+  token: 0,
+  state: EMPTY,
+  last: 0,
+  floor: 0,
+  locks: new LockTable(),
+  visitors: new Map(),
+  deadlocks: 0,
+  waiting: new Map(),
+  reads: new Map(),
+  untold: new Map(),
+  finished: [],
+  unanswered: 0,
+  moved: 0,
+  extends: false,
+});
+
+function boot(ctx: Ctx, _disk: object | null, parts: readonly Part[]): SpannerNode {
+  const { settings, self } = ctx;
+  return {
+    parts,
+    isTimeServer: self === settings.servers,
+    calls: new Calls("askAgain", settings.patience),
+    groups: Array.from({ length: settings.groups }, (_, i) => new Group(membersOf(i, settings))),
+    tenures: new Map(parts.slice(0, -1).map((part) => [part.group, tenureOf(part)])),
+    serial: Math.ceil(ctx.localTime() * QUESTIONS_A_SECOND),
+    running: new Map(),
+    resting: [],
+    isWatching: false,
+    committed: 0,
+    restarts: 0,
+    reigns: 0,
+    recovered: 0,
+    commits: 0,
+    secondsCommitting: 0,
+  };
+}
+
+function look(node: SpannerNode, ctx: Ctx): void {
+  node.isWatching = false;
+  client.lookAtRunning(node, ctx);
+  let isBusy = node.running.size > 0;
+  for (const tenure of node.tenures.values()) {
+    // Whoever does not hear of its own log may not lead it any more.
+    const isSilent =
+      tenure.unanswered > 0 &&
+      ctx.localTime() - tenure.moved >= 2 * adaptiveTimeout(ctx.settings.patience, ctx);
+    if (isSilent) stepDown(node, tenure);
+    else server.lookAtVisitors(node, tenure, ctx);
+    isBusy ||= tenure.visitors.size + tenure.unanswered > 0;
+  }
+  if (isBusy) watch(node, ctx);
+}
+
+const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRules> = {
+  name: "spanner",
+  title: "Spanner: transactions over replicated groups, in the order of time",
+  source: "Corbett et al., OSDI 2012, §4; Rosenkrantz, Stearns & Lewis, TODS 1978",
+  promises:
+    "transactions are all or nothing, and as if one came after the other in the order of time; those that only read take no locks",
+  assumes: "what the log assumes; no clock drifts more than `maxDrift`, and the time server is right",
+  leavesOut: "reads at other replicas than the leader and at times long past; moving keys between groups",
+  parameters,
+  // Its clocks grow less certain for half a minute, and its commits slower with them: a run must last longer than that.
+  defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
+  rules: spannerRules,
+  entry: "any",
+  refuses: true,
+  calls: ["transaction"],
+  isolation: ({ wait }) => (wait ? "strict-serializable" : "serializable"),
+  asksOnce: true,
+  derive,
+  check,
+  boot,
+  ready: (nodes) => nodes.every((node) => node.isTimeServer || keptTime(node) !== null),
+  request: client.request,
+  timers: {
+    look,
+    passed: server.passed,
+    restart: client.restartNext,
+    askAgain: (node, ctx) => node.calls.look(ctx),
+  },
+  messages: {
+    access: server.leadership.question,
+    readAt: server.leadership.question,
+    beginCommit: server.leadership.question,
+    promised: server.leadership.question,
+    decide: server.leadership.question,
+    replied: server.leadership.replied,
+    turnedAway: server.leadership.turnedAway,
+    decided: server.decided,
+    forget: server.forget,
+    alive,
+    accessed: client.accessed,
+    wasAt: client.wasAt,
+    ended: client.ended,
+    abort: client.abort,
+    withdraw: server.withdraw,
+    inquire: client.inquire,
+    elsewhere: (node, { call, leader }, _from, ctx) => node.calls.redirected(call, leader, ctx),
+  },
+  bytes: (message, { headerBytes }) => headerBytes + (message.kind === "beginCommit" ? message.bytes : 0),
+  leads: ({ parts }) => parts.some(({ protocol, state }) => protocol.leads?.(state) ?? false),
+  clocks: {
+    read: timeAt,
+    driftBound: (node, { maxDrift, servers }) => (node === servers ? 0 : maxDrift),
+  },
+  sometimes: {
+    committed: (nodes) => nodes.some(({ commits }) => commits > 0),
+    restarted: (nodes) => nodes.some(({ restarts }) => restarts > 0),
+    recovered: (nodes) => nodes.some(({ recovered }) => recovered > 0),
+  },
+  describe: ({ running, tenures }) =>
+    [
+      ...[...running].map(([attempt, { phase }]) => `${phase} ${Math.floor(attempt)}`),
+      ...[...tenures.values()].flatMap(({ group, phase, visitors }) =>
+        phase === "idle" ? [] : [`${phase} over group ${group} with ${visitors.size}`],
+      ),
+    ].join(", ") || "idle",
+  counts({ committed, restarts, commits, secondsCommitting, running }, at) {
+    const since = [...running.values()].flatMap(({ phase, moved }) =>
+      phase === "committing" ? [moved] : [],
+    );
+    const late = overdue(since, at);
+    return {
+      committed,
+      ...{ restarts },
+      ...{ commits: commits + late.waits, secondsCommitting: secondsCommitting + late.seconds },
+    };
+  },
+  measures: {
+    restarts: restartsMeasure,
+    commitTime: {
+      dimension: "time",
+      title: "time to commit",
+      meaning:
+        "mean time from when a transaction has read all that it wants, and asks for its commit, until it has it",
+      of: perOther("secondsCommitting", "commits"),
+    },
+    ...clockMeasures,
+  },
+};
+
+/** What the clocks' settings do not depend on. */
+const CLOCKS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
+
+type Spanner = Protocol<typeof parameters, SpannerNode, SpannerMessage, SharedDisk<object>, SpannerRules>;
+
+/** Spanner's transactions by some rules: `spannerRules`, or a mutant's. */
+export const spannerBy = (rules: SpannerRules): Spanner =>
+  withParts(
+    { ...own, rules },
+    {
+      protocols: [...LOGS, erased(clockSync)],
+      groups: ({ groups }) => groups + 1,
+      inner: (settings, group) =>
+        group < settings.groups
+          ? logOf(LOGS, settings)
+          : {
+              protocol: erased(clockSync),
+              settings: settingsOfPart(erased(clockSync), { ...settings, servers: 1 }, CLOCKS),
+            },
+      seatsOf(node, settings, nodes) {
+        const { groups, servers } = settings;
+        const others = Array.from({ length: nodes }, (_, other) => other).filter(
+          (other) => other !== servers,
+        );
+        const seats = Array.from({ length: groups }, (_, group) => ({
+          group,
+          members: membersOf(group, settings),
+        }));
+        const clocks = { group: groups, members: [servers, ...others] };
+        return [...seats.filter(({ members }) => members.includes(node)), clocks];
+      },
+    },
+  );
+
+/**
+ * Transactions over replicated groups, in the order of time; the last node is the time server.
+ * @example spanner({ network: network.lan({ nodes: 7, rtt: ms(1) }), groups: 2 }).settings.replicas; // => 3
+ */
+export const spanner = spannerBy(spannerRules);

@@ -1,0 +1,243 @@
+/** A transaction's coordinator, the node that its client asks: it goes from key to key, and then commits at all servers or at none. */
+
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { isBusy } from "../../consensus/patience.ts";
+import { beginNext, rest } from "../begin-again.ts";
+import { adaptiveTimeouts, answerClient, serverOf, stepsOf } from "../stores.ts";
+import {
+  type Ctx,
+  force,
+  type Running,
+  type Said,
+  type StoreMessage,
+  type StoreNode,
+  type Touched,
+  watch,
+} from "./state.ts";
+
+const NOBODY: readonly NodeId[] = [];
+const NOTHING: readonly Touched[] = [];
+
+/** A client's operation: many steps, or one where it reads or writes a value. */
+export function request(node: StoreNode, operation: Operation, ctx: Ctx): void {
+  const steps = stepsOf(operation);
+  const began = ctx.localTime();
+  const running: Running = {
+    operation,
+    steps,
+    attempt: operation.id,
+    saw: [],
+    servers: [],
+    tickets: [],
+    phase: "reading",
+    awaiting: NOBODY,
+    began,
+    moved: began,
+  };
+  begin(node, running, ctx);
+}
+
+function begin(node: StoreNode, running: Running, ctx: Ctx): void {
+  node.running.set(running.attempt, running);
+  running.phase = "reading";
+  watch(node, ctx);
+  askNext(running, ctx);
+}
+
+const askNext = (running: Running, ctx: Ctx): void =>
+  ask(running, [serverOf(running.steps[running.saw.length][1], ctx.settings)], ctx);
+
+/** Asks servers for what the phase needs of them. */
+function ask(running: Running, servers: readonly NodeId[], ctx: Ctx): void {
+  running.awaiting = servers;
+  running.moved = ctx.localTime();
+  for (const server of servers) ctx.send(server, questionTo(running, server, ctx));
+}
+
+function questionTo(running: Running, server: NodeId, { settings, rules }: Ctx): StoreMessage {
+  const { attempt, steps, saw, phase, servers, tickets, operation } = running;
+  if (phase === "reading") {
+    const [kind, key] = steps[saw.length];
+    return { kind: "access", attempt, key, mode: rules.mode(settings, kind === "w", steps.length === 1) };
+  }
+  if (phase === "validating")
+    return { kind: "validate", attempt, touched: touchedAt(running, server, settings) };
+  const alone = servers.length === 1;
+  let written = 0;
+  for (const [kind, key] of steps) if (kind === "w" && serverOf(key, settings) === server) written++;
+  return {
+    kind: "prepare",
+    attempt,
+    touched: settings.concurrency === "locking" ? NOTHING : touchedAt(running, server, settings, !alone),
+    alone,
+    ticket: tickets[servers.indexOf(server)],
+    bytes: written * operation.bytes,
+  };
+}
+
+/** What a server has not locked for the transaction: all, or what is written. */
+function touchedAt(
+  { steps, saw }: Running,
+  server: NodeId,
+  settings: Ctx["settings"],
+  writtenOnly = false,
+): Touched[] {
+  const touched: Touched[] = [];
+  for (const [i, [kind, key]] of steps.entries())
+    if (serverOf(key, settings) === server && (kind === "w" || !writtenOnly))
+      touched.push({ key, writes: kind === "w", saw: saw[i] });
+  return touched;
+}
+
+export function accessed(node: StoreNode, m: Said<"accessed">, from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(m.attempt);
+  if (running?.phase !== "reading" || running.steps[running.saw.length][1] !== m.key) return;
+  const { steps, saw, servers, tickets } = running;
+  const mode = ctx.rules.mode(ctx.settings, steps[saw.length][0] === "w", steps.length === 1);
+  saw.push(m.value);
+  // Later ones are others where the server has forgotten the transaction; it then refuses the first.
+  if (mode !== "brief" && mode !== "dirty" && !servers.includes(from)) {
+    servers.push(from);
+    tickets.push(m.ticket);
+  }
+  if (saw.length < steps.length) askNext(running, ctx);
+  else prepareAll(node, running, ctx);
+}
+
+/** The servers where something is written. */
+const writtenBy = ({ steps, servers }: Running, { settings }: Ctx): NodeId[] =>
+  servers.filter((server) => steps.some(([kind, key]) => kind === "w" && serverOf(key, settings) === server));
+
+function prepareAll(node: StoreNode, running: Running, ctx: Ctx): void {
+  const { servers } = running;
+  const written = ctx.settings.concurrency === "locking" ? servers : writtenBy(running, ctx);
+  if (servers.length === 0) commit(node, running, ctx);
+  else if (written.length === 0) validateAll(node, running, ctx);
+  else {
+    running.phase = "preparing";
+    ask(running, servers.length === 1 ? servers : written, ctx);
+  }
+}
+
+/** Optimistic: what was only read is looked at again once all that is written is locked, so two cannot miss each other. */
+function validateAll(node: StoreNode, running: Running, ctx: Ctx): void {
+  const { servers, steps, phase } = running;
+  const read = servers.filter((server) =>
+    steps.some(([kind, key]) => kind === "r" && serverOf(key, ctx.settings) === server),
+  );
+  const wasAlone = phase === "preparing" && servers.length === 1;
+  if (ctx.settings.concurrency === "locking" || read.length === 0 || wasAlone) commit(node, running, ctx);
+  else {
+    running.phase = "validating";
+    ask(running, read, ctx);
+  }
+}
+
+export function vote(node: StoreNode, m: Said<"vote">, from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(m.attempt);
+  if (running === undefined || !running.awaiting.includes(from)) return;
+  if (!ctx.rules.isAwaited(m, running.phase)) return;
+  if (!ctx.rules.allows(m.yes)) {
+    node.conflicts++;
+    restart(node, running, ctx);
+    return;
+  }
+  running.awaiting = running.awaiting.length === 1 ? NOBODY : running.awaiting.filter((one) => one !== from);
+  if (running.awaiting.length > 0) return;
+  if (running.phase === "preparing") validateAll(node, running, ctx);
+  else commit(node, running, ctx);
+}
+
+function commit(node: StoreNode, running: Running, ctx: Ctx): void {
+  const { attempt, servers, operation, saw } = running;
+  node.running.delete(attempt);
+  node.committed++;
+  const to = servers.length <= 1 ? NOBODY : writtenBy(running, ctx);
+  if (to.length > 0) {
+    node.log.open.set(attempt, to);
+    const record = { what: "committing", attempt, to } as const;
+    if (ctx.rules.isForced("committing")) force(node, record, ctx);
+    else node.tail.push(record);
+  }
+  answerClient(operation, saw, attempt, ctx);
+  for (const server of to) ctx.send(server, { kind: "decide", attempt, commits: true });
+}
+
+/** All servers forget an attempt that has not committed. */
+function end(node: StoreNode, { attempt, servers, awaiting }: Running, ctx: Ctx): void {
+  node.running.delete(attempt);
+  for (const server of new Set([...servers, ...awaiting]))
+    ctx.send(server, { kind: "decide", attempt, commits: false });
+}
+
+/** Gives everything back, and begins again after a while, as old as it was. */
+function restart(node: StoreNode, running: Running, ctx: Ctx): void {
+  node.restarts++;
+  end(node, running, ctx);
+  running.saw = [];
+  running.servers = [];
+  running.tickets = [];
+  running.phase = "resting";
+  rest(node.resting, running, ctx);
+}
+
+export const restartNext = (node: StoreNode, ctx: Ctx): void =>
+  beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
+
+/** A server wants it to end. Once it is being prepared it waits for nobody any more, and will end soon. */
+export function abort(node: StoreNode, { attempt }: Said<"abort">, _from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(attempt);
+  if (running?.phase === "reading") restart(node, running, ctx);
+}
+
+export function decided(node: StoreNode, { attempt }: Said<"decided">, from: NodeId): void {
+  const left = node.log.open.get(attempt)?.filter((server) => server !== from);
+  if (left === undefined) return;
+  if (left.length > 0) node.log.open.set(attempt, left);
+  else {
+    node.log.open.delete(attempt);
+    node.tail.push({ what: "ended", attempt });
+  }
+}
+
+/** Of what nobody here knows anything, nothing was committed. */
+export function inquire(node: StoreNode, { attempt }: Said<"inquire">, from: NodeId, ctx: Ctx): void {
+  ctx.barrier();
+  if (node.running.has(attempt)) ctx.send(from, { kind: "alive", attempt });
+  else ctx.send(from, { kind: "decide", attempt, commits: node.log.open.has(attempt) });
+}
+
+/** Follows who waits for whom: to where that one waits itself. */
+export function probe(node: StoreNode, { attempt, path }: Said<"probe">, _from: NodeId, ctx: Ctx): void {
+  const running = node.running.get(attempt);
+  if (running?.phase !== "reading") return;
+  for (const server of running.awaiting) ctx.send(server, { kind: "chase", attempt, path });
+}
+
+/** Asks again where an answer is long due. */
+export function lookAtRunning(node: StoreNode, ctx: Ctx): void {
+  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
+  if (isBusy(ctx.backlog(), patience)) return;
+  const now = ctx.localTime();
+  for (const running of [...node.running.values()]) {
+    // A server that commits alone may have done so; of all others nobody commits until this node says so.
+    const isOpen = running.phase !== "preparing" || running.servers.length > 1;
+    if (isOpen && now - running.began >= transactionTimeout) {
+      end(node, running, ctx);
+      ctx.refuse(running.operation, null);
+      continue;
+    }
+    if (now - running.moved < patience) continue;
+    ctx.barrier();
+    ask(running, running.awaiting, ctx);
+  }
+  tellOpen(node, ctx);
+}
+
+/** Tells servers again what was committed, until they have said that they know. */
+export function tellOpen(node: StoreNode, ctx: Ctx): void {
+  for (const [attempt, servers] of node.log.open) {
+    ctx.barrier();
+    for (const server of servers) ctx.send(server, { kind: "decide", attempt, commits: true });
+  }
+}

@@ -1,0 +1,27 @@
+/** The store of transactions under faults: isolated as it says by every scheme; each of its known bugs is caught. */
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { transactionStoreMutants } from "./transaction-store.mutants.ts";
+
+const protocol = protocolNamed("transaction-store");
+const some = { walks: 20_000, schedules: 100, semantics: "transaction" };
+
+test("transaction-store: walks and fault schedules without a violation, served again after each", () => {
+  for (const deadlocks of ["wound-wait", "wait-die", "detection", "lock-timeout"])
+    assertSafe(protocol, { ...some, settings: { deadlocks } });
+  // Of three keys that transactions touch in a campaign two are at one server, or each at another.
+  for (const servers of [2, 3])
+    assertSafe(protocol, { ...some, settings: { concurrency: "optimistic", servers } });
+  for (const isolation of ["read-committed", "read-uncommitted"])
+    assertSafe(protocol, { ...some, settings: { isolation } });
+});
+
+test("transaction-store: a register where clients read and write values", () => {
+  for (const concurrency of ["locking", "optimistic"])
+    assertSafe(protocol, { walks: 20_000, schedules: 100, settings: { concurrency } });
+});
+
+test("transaction-store: every bug is caught", () => {
+  for (const mutant of transactionStoreMutants) assertCaught(mutant, { walks: 100_000, schedules: 300 });
+});

@@ -1,0 +1,42 @@
+/**
+ * The store of transactions with one rule broken at a time.
+ *
+ * Sources: Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995, for what goes wrong without locks to the end; Kung &
+ * Robinson, TODS 1981, §3, for what a look at the end must compare; Mohan, Lindsay & Obermarck, TODS 1986, §2, for what is forced.
+ */
+import type { Mutant } from "../../../simulation/mutant.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { type StoreRules, storeRules } from "./rules.ts";
+import { transactionStore } from "./transaction-store.ts";
+
+const LOCKS = "Berenson et al., SIGMOD 1995, §2";
+const VALIDATION = "Kung & Robinson, TODS 6(2), 1981, §3";
+const FORCED = "Mohan, Lindsay & Obermarck, TODS 11(4), 1986, §2";
+
+function mutant(
+  id: string,
+  name: string,
+  source: string,
+  patch: Partial<StoreRules>,
+  settings: Mutant["settings"] = {},
+): Mutant {
+  const protocol = erased({ ...transactionStore, rules: { ...storeRules, ...patch } });
+  return { id, name, source, kind: "safety", settings, protocol, semantics: "transaction" };
+}
+
+const OPTIMISTIC = { concurrency: "optimistic" } as const;
+/** So that one of them keeps several keys of a transaction. */
+const TWO = { ...OPTIMISTIC, servers: 2 } as const;
+
+export const transactionStoreMutants: readonly Mutant[] = [
+  mutant("X1", "early-lock-release", LOCKS, {
+    mode: (settings, writes, single) => (writes ? storeRules.mode(settings, writes, single) : "brief"),
+  }),
+  mutant("X2", "vote-without-locks", LOCKS, { mayPrepare: () => true }),
+  mutant("X3", "lost-update", VALIDATION, { isUnchanged: () => true }, OPTIMISTIC),
+  mutant("X4", "write-skew", VALIDATION, { minds: () => false }, OPTIMISTIC),
+  mutant("X5", "no-counted-as-yes", FORCED, { allows: () => true }, OPTIMISTIC),
+  mutant("X8", "late-vote-counted", VALIDATION, { isAwaited: (_vote, phase) => phase !== "reading" }, TWO),
+  mutant("X6", "vote-without-prepare-record", FORCED, { isForced: (what) => what !== "prepared" }),
+  mutant("X7", "decision-not-logged-before-send", FORCED, { isForced: (what) => what !== "committing" }),
+];

@@ -1,0 +1,151 @@
+/**
+ * A store of transactions: keys on several servers, locks or a look at the end, and two-phase commit.
+ *
+ * Source      Eswaran, Gray, Lorie & Traiger, "The Notions of Consistency and Predicate Locks", CACM 19(11), 1976; Kung & Robinson,
+ *             "On Optimistic Methods for Concurrency Control", TODS 6(2), 1981, in two rounds where there are several servers, as
+ *             Dragojević et al., "No compromises", SOSP 2015, §4; commit with presumed abort, Mohan, Lindsay & Obermarck, TODS 1986
+ * Promises    transactions are all or nothing, and isolated as the setting says; serializable ones also in the order of time
+ * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a client
+ *             that asks again begins another transaction
+ * Leaves out  predicates and ranges; replicas of the servers
+ *
+ * A client asks any node, which coordinates: it goes from key to key, one answer after the other, as a program does that looks at
+ * what it has read. What a transaction writes it has read before. Who aborts begins again after a while, as old as it was.
+ */
+
+import type { Protocol } from "../../../simulation/protocol.ts";
+import { anomalyShareMeasure, lockWaitMeasures, restartsMeasure } from "../../measure-shapes.ts";
+import { overdue } from "../../overdue.ts";
+import { chase, lockTimeout } from "../deadlocks.ts";
+import { LockTable } from "../lock-table.ts";
+import { TRANSACTION_LOAD } from "../stores.ts";
+import * as coordinator from "./coordinator.ts";
+import { type StoreRules, storeRules } from "./rules.ts";
+import * as server from "./server.ts";
+import {
+  type Ctx,
+  check,
+  copyOf,
+  derive,
+  emptyLog,
+  enter,
+  type Forced,
+  parameters,
+  type StoreLog,
+  type StoreMessage,
+  type StoreNode,
+  watch,
+} from "./state.ts";
+
+/** Tickets given out in a second are fewer, so a node's next life begins with others. */
+const TICKETS_A_SECOND = 1e6;
+
+function boot(ctx: Ctx, disk: StoreLog | null): StoreNode {
+  const node: StoreNode = {
+    log: copyOf(disk ?? emptyLog()),
+    tail: [],
+    nextTicket: Math.ceil(ctx.localTime() * TICKETS_A_SECOND),
+    locks: new LockTable(),
+    visitors: new Map(),
+    running: new Map(),
+    resting: [],
+    isTiming: false,
+    isWatching: false,
+    committed: 0,
+    restarts: 0,
+    deadlocks: 0,
+    conflicts: 0,
+    lockings: 0,
+    waits: 0,
+    waited: 0,
+    secondsWaited: 0,
+  };
+  server.recoverVisitors(node, ctx);
+  coordinator.tellOpen(node, ctx);
+  if (node.log.open.size > 0) watch(node, ctx);
+  return node;
+}
+
+function look(node: StoreNode, ctx: Ctx): void {
+  node.isWatching = false;
+  server.lookAtVisitors(node, ctx);
+  coordinator.lookAtRunning(node, ctx);
+  if (node.visitors.size + node.running.size + node.log.open.size > 0) watch(node, ctx);
+}
+
+/**
+ * A store of transactions on several keys; the first nodes keep them.
+ * @example transactionStore({ network: network.lan({ nodes: 4, rtt: ms(1) }), concurrency: "optimistic" }).settings.servers; // => 4
+ */
+export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessage, StoreLog, StoreRules> = {
+  name: "transaction-store",
+  title: "A store of transactions: locking and optimistic",
+  source:
+    "Eswaran et al., CACM 1976; Kung & Robinson, TODS 1981; Rosenkrantz, Stearns & Lewis, TODS 1978; Mohan, Lindsay & Obermarck, TODS 1986",
+  promises: "transactions are all or nothing, and isolated as the setting says",
+  assumes:
+    "messages are never forged; persisted records are durable; a client that retries begins a new transaction",
+  leavesOut: "predicates and ranges; replicas of the servers",
+  parameters,
+  defaults: { ...TRANSACTION_LOAD, clients: "every node" },
+  rules: storeRules,
+  entry: "any",
+  refuses: true,
+  calls: ["transaction"],
+  isolation: ({ isolation }) => (isolation === "serializable" ? "strict-serializable" : isolation),
+  asksOnce: true,
+  derive,
+  check,
+  durable: {
+    empty: emptyLog,
+    store(log, record) {
+      for (const one of (record as Forced).records) enter(log, one);
+    },
+  },
+  boot,
+  ready: () => true,
+  request: coordinator.request,
+  timers: { look, lockTimeout, restart: coordinator.restartNext },
+  messages: {
+    access: server.access,
+    prepare: server.prepare,
+    validate: server.validate,
+    decide: server.decide,
+    stored: server.stored,
+    alive: server.alive,
+    chase,
+    accessed: coordinator.accessed,
+    vote: coordinator.vote,
+    abort: coordinator.abort,
+    decided: coordinator.decided,
+    inquire: coordinator.inquire,
+    probe: coordinator.probe,
+  },
+  bytes: (message, { headerBytes }) => headerBytes + (message.kind === "prepare" ? message.bytes : 0),
+  recordBytes: (record, { headerBytes }) => headerBytes * (record as Forced).records.length,
+  always: {},
+  sometimes: {
+    committed: (nodes) => nodes.some(({ committed }) => committed > 0),
+    restarted: (nodes) => nodes.some(({ restarts }) => restarts > 0),
+  },
+  describe: ({ running, visitors, resting }) =>
+    [
+      ...[...running].map(
+        ([attempt, { phase, saw }]) => `${phase} ${Math.floor(attempt)} after ${saw.length}`,
+      ),
+      ...[...visitors].map(([attempt, { standing }]) => `${standing} ${Math.floor(attempt)} here`),
+      ...(resting.length > 0 ? [`${resting.length} wait to restart`] : []),
+    ].join(", ") || "idle",
+  counts({ committed, restarts, deadlocks, lockings, waits, waited, secondsWaited, ...node }, at) {
+    const since: number[] = [];
+    for (const [attempt, visitor] of node.visitors)
+      if (node.locks.waitsFor(attempt) !== undefined) since.push(visitor.waitsSince);
+    const late = overdue(since, at);
+    return {
+      committed,
+      ...{ restarts, deadlocks, lockings, waits },
+      ...{ waited: waited + late.waits, secondsWaited: secondsWaited + late.seconds },
+    };
+  },
+  measures: { restarts: restartsMeasure, anomalyShare: anomalyShareMeasure, ...lockWaitMeasures },
+};

@@ -1,0 +1,115 @@
+/** The coordinator of two-phase commit: it gathers votes, decides, and tells until everybody has written it down. */
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import {
+  type Ctx,
+  type Decision,
+  type Decisions,
+  participantsOf,
+  remember,
+  type Said,
+  type TwoPhaseNode,
+  ticketOf,
+} from "./state.ts";
+
+/** After a crash: who has not written a decision down is told it again, who waits for one may ask. */
+export function recover(node: TwoPhaseNode, disk: Decisions, ctx: Ctx): void {
+  node.decisions.committed.merge(disk.committed);
+  node.decisions.aborted.merge(disk.aborted);
+  for (const [transaction, decision] of disk.unfinished) node.decisions.unfinished.set(transaction, decision);
+  ctx.broadcast({ kind: "recovered" });
+  for (const [transaction, decision] of disk.unfinished) tell(node, transaction, decision, ctx);
+}
+
+function tell(node: TwoPhaseNode, transaction: number, { commits, participants }: Decision, ctx: Ctx): void {
+  node.unlogged.set(transaction, new Set(participants));
+  for (const participant of participants) {
+    const ticket = ticketOf(transaction, participant, ctx);
+    node.calls.ask(ticket, node.groups[participant], { kind: "decision", transaction, commits }, ctx);
+  }
+}
+
+function decide(node: TwoPhaseNode, transaction: number, decision: Decision, ctx: Ctx): void {
+  node.votes.delete(transaction);
+  const record = { transaction, ...decision, finished: node.finished };
+  node.finished = [];
+  remember(node.decisions, record);
+  ctx.persist(record);
+  const client = node.begun.get(transaction);
+  if (client !== undefined) {
+    node.begun.delete(transaction);
+    if (decision.commits) ctx.reply(client, transaction);
+    else ctx.refuse(client, null);
+  }
+  tell(node, transaction, decision, ctx);
+}
+
+/** Tells who asks again what was decided; false where nothing was. */
+function repeat({ decisions }: TwoPhaseNode, transaction: number, to: NodeId, ctx: Ctx): boolean {
+  const commits = decisions.committed.has(transaction);
+  if (!commits && !decisions.aborted.mayHave(transaction)) return false;
+  ctx.barrier();
+  ctx.send(to, { kind: "decision", transaction, commits });
+  return true;
+}
+
+/** Asks the participants for their votes, except one that has voted. */
+function askForVotes(node: TwoPhaseNode, operation: Operation, voted: number | null, ctx: Ctx): void {
+  const transaction = operation.id;
+  const participants = participantsOf(operation, ctx);
+  node.votes.set(transaction, { participants, yes: new Set() });
+  for (const other of participants) {
+    if (other === voted) continue;
+    const ticket = ticketOf(transaction, other, ctx);
+    node.calls.ask(ticket, node.groups[other], { kind: "askVote", transaction, operation }, ctx);
+  }
+}
+
+/** A client's transaction, coordinated by the node that was asked. */
+export function begin(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
+  node.leads = true;
+  node.begun.set(operation.id, operation);
+  askForVotes(node, operation, null, ctx);
+}
+
+/** A participant wants to commit, and so has voted yes. */
+export function beginCommit(node: TwoPhaseNode, m: Said<"beginCommit">, from: NodeId, ctx: Ctx): void {
+  const { transaction, participant, operation } = m;
+  if (repeat(node, transaction, from, ctx)) return;
+  if (!node.votes.has(transaction)) askForVotes(node, operation, participant, ctx);
+  countVote(node, { transaction, participant, commits: true }, ctx);
+}
+
+export function castVote(node: TwoPhaseNode, m: Said<"castVote">, from: NodeId, ctx: Ctx): void {
+  if (repeat(node, m.transaction, from, ctx)) return;
+  if (node.votes.has(m.transaction)) {
+    node.calls.answered(ticketOf(m.transaction, m.participant, ctx));
+    countVote(node, m, ctx);
+  } else {
+    // A crash has made it forget that it had begun, and with whom.
+    decide(node, m.transaction, { commits: false, participants: [...node.groups.keys()] }, ctx);
+  }
+}
+
+function countVote(node: TwoPhaseNode, m: Omit<Said<"castVote">, "kind">, ctx: Ctx): void {
+  const { participants, yes } = node.votes.get(m.transaction) as { participants: number[]; yes: Set<number> };
+  if (m.commits) yes.add(m.participant);
+  const commits = ctx.rules.decide(yes.size, m.commits ? 0 : 1, participants.length);
+  if (commits !== null) decide(node, m.transaction, { commits, participants }, ctx);
+}
+
+/** A participant has logged the decision. */
+export function done(node: TwoPhaseNode, m: Said<"done">, _from: NodeId, ctx: Ctx): void {
+  const unlogged = node.unlogged.get(m.transaction);
+  if (unlogged === undefined) return;
+  node.calls.answered(ticketOf(m.transaction, m.participant, ctx));
+  unlogged.delete(m.participant);
+  if (unlogged.size > 0) return;
+  node.unlogged.delete(m.transaction);
+  node.decisions.unfinished.delete(m.transaction);
+  node.finished.push(m.transaction);
+}
+
+/** Whoever was asked does not lead its participant. */
+export function elsewhere(node: TwoPhaseNode, m: Said<"elsewhere">, _from: NodeId, ctx: Ctx): void {
+  node.calls.redirected(ticketOf(m.transaction, m.participant, ctx), m.leader, ctx);
+}

@@ -1,0 +1,181 @@
+/**
+ * A participant of two-phase commit: what it votes and what it is told stands in its log before it says so.
+ *
+ * The log holds a register of each transaction: written when it is prepared and again when it is decided. Whoever leads the
+ * log next finds there what the one before it had promised.
+ */
+import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
+import type { NodeId, Operation } from "../../../simulation/protocol.ts";
+import { lotsOf } from "../../lots.ts";
+import { waitsSince } from "../../overdue.ts";
+import { Group } from "../../parts/calls.ts";
+import { begin } from "./coordinator.ts";
+import {
+  type Ctx,
+  coordinatorOf,
+  groupsIn,
+  isBySite,
+  membersOf,
+  participantsOf,
+  type Said,
+  type TwoPhaseNode,
+  voteTicket,
+} from "./state.ts";
+
+/** Ids of what is written to the log, two for each transaction; what it is asked before a decision has that one's id. */
+const [PREPARE, DECIDE, STEPS] = [0, 1, 2];
+/** Registers: used again when so many later transactions have come. */
+const REGISTERS = 1 << 10;
+/** What is claimed of a vote: that it was cast, and that the log knows nothing of it. */
+const [YES, LOST] = [1, 0];
+
+/** Asks the node's log about a transaction; `of` is the client's operation, where it is known. */
+function askLog(
+  { parts }: TwoPhaseNode,
+  step: number,
+  kind: Operation["kind"],
+  transaction: number,
+  ctx: Ctx,
+  of?: Operation,
+): void {
+  const [id, key] = [transaction * STEPS + step, transaction % REGISTERS];
+  parts[0].request({ bytes: 0, client: 0, handle: -1, ...of, kind, id, key }, ctx);
+}
+
+/** One vote of one participant, in claims and lots. */
+const voteOf = ({ parts }: TwoPhaseNode, transaction: number, { nodes, settings }: Ctx): number =>
+  transaction * groupsIn(nodes, settings) + parts[0].group;
+
+/** Whether a participant cannot commit: the same whoever of its nodes is asked, and however often. */
+function isUnable(node: TwoPhaseNode, transaction: number, ctx: Ctx): boolean {
+  if (ctx.settings.noVotes === 0) return false;
+  const unable = lotsOf(ctx, voteOf(node, transaction, ctx)).uniform() < ctx.settings.noVotes;
+  if (unable) ctx.claim("outcome", transaction, 0);
+  return unable;
+}
+
+function voteYes(node: TwoPhaseNode, transaction: number, ctx: Ctx): void {
+  const coordinator = coordinatorOf(node, transaction, ctx);
+  if (coordinator === null) return;
+  const participant = node.parts[0].group;
+  ctx.claim("vote", voteOf(node, transaction, ctx), YES);
+  if (!node.prepared.has(transaction)) node.prepared.set(transaction, ctx.localTime());
+  const operation = node.clients.get(transaction);
+  node.calls.ask(
+    voteTicket(transaction),
+    new Group([coordinator]),
+    operation === undefined
+      ? { kind: "castVote", transaction, participant, commits: true }
+      : { kind: "beginCommit", transaction, participant, operation },
+    ctx,
+  );
+}
+
+function prepare(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
+  const { protocol, state } = node.parts[0];
+  if (ctx.rules.mayVoteYes(false) && protocol.leads?.(state)) voteYes(node, operation.id, ctx);
+  askLog(node, PREPARE, "write", operation.id, ctx, operation);
+}
+
+function answerClient(node: TwoPhaseNode, transaction: number, commits: boolean, ctx: Ctx): void {
+  const operation = node.clients.get(transaction);
+  if (operation === undefined) return;
+  node.clients.delete(transaction);
+  if (commits) ctx.reply(operation, operation.id);
+  else ctx.refuse(operation, null);
+}
+
+/** A client's transaction: this participant asks for the commit. Alone it needs nobody's vote, and commits by its log. */
+export function request(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
+  const participants = participantsOf(operation, ctx);
+  const { id, kind } = operation;
+  if (isBySite(ctx.settings) && kind === "write" && participants.length > 1) begin(node, operation, ctx);
+  else if (!participants.includes(node.parts[0]?.group))
+    ctx.refuse(operation, node.groups[participants[0]]?.to ?? membersOf(ctx.settings, participants[0])[0]);
+  else if (kind === "write" && isUnable(node, id, ctx)) ctx.refuse(operation, null);
+  else {
+    node.clients.set(id, operation);
+    if (kind === "read" || participants.length === 1) askLog(node, DECIDE, kind, id, ctx, operation);
+    else prepare(node, operation, ctx);
+  }
+}
+
+/** What a node has counted; a participant that is blocked counts as long as it is. */
+export function countsOf(
+  { blocked, resolved, secondsBlocked, prepared, calls }: TwoPhaseNode,
+  at?: CountedAt<unknown>,
+): Counts {
+  const since = [...prepared].flatMap(([transaction, cast]) =>
+    calls.isOverdue(voteTicket(transaction)) ? [cast] : [],
+  );
+  const { waits, seconds } = waitsSince(since, at);
+  return { blocked: blocked + waits, resolved: resolved + waits, secondsBlocked: secondsBlocked + seconds };
+}
+
+export function askVote(node: TwoPhaseNode, { operation }: Said<"askVote">, from: NodeId, ctx: Ctx): void {
+  const [transaction, participant] = [operation.id, node.parts[0].group];
+  if (isBySite(ctx.settings)) node.coordinators.set(transaction, from);
+  if (isUnable(node, transaction, ctx))
+    ctx.send(from, { kind: "castVote", transaction, participant, commits: false });
+  else prepare(node, operation, ctx);
+}
+
+export function decision(node: TwoPhaseNode, m: Said<"decision">, from: NodeId, ctx: Ctx): void {
+  const { transaction, commits } = m;
+  if (isBySite(ctx.settings)) node.coordinators.set(transaction, from);
+  ctx.claim("outcome", transaction, commits ? 1 : 0);
+  const call = node.calls.answered(voteTicket(transaction));
+  const since = node.prepared.get(transaction);
+  if (call !== undefined && since !== undefined) {
+    node.resolved++;
+    if (call.again) {
+      node.blocked++;
+      node.secondsBlocked += ctx.localTime() - since;
+    }
+  }
+  answerClient(node, transaction, commits, ctx);
+  if (commits) node.committed++;
+  else node.aborted++;
+  // What another node of this participant has prepared is looked up before it is carried out.
+  askLog(node, DECIDE, commits && since === undefined ? "read" : "write", transaction, ctx);
+}
+
+/** The last that this node has to say of a transaction. */
+function tellCoordinator(node: TwoPhaseNode, message: Said<"done" | "elsewhere">, ctx: Ctx): void {
+  const coordinator = coordinatorOf(node, message.transaction, ctx);
+  if (coordinator !== null) ctx.send(coordinator, message);
+  node.coordinators.delete(message.transaction);
+}
+
+/** The log has done what it was asked for. */
+export function replied(node: TwoPhaseNode, m: Said<"replied">, _from: NodeId, ctx: Ctx): void {
+  const { operation, value, group: participant } = m;
+  const transaction = Math.floor(operation.id / STEPS);
+  if (operation.id % STEPS === PREPARE) {
+    if (ctx.rules.mayVoteYes(true)) voteYes(node, transaction, ctx);
+  } else if (ctx.settings.participants === 1 || node.clients.get(transaction)?.kind === "read") {
+    if (operation.kind === "write") node.committed++;
+    answerClient(node, transaction, true, ctx);
+  } else if (operation.kind === "write") {
+    node.prepared.delete(transaction);
+    tellCoordinator(node, { kind: "done", transaction, participant }, ctx);
+  } else {
+    node.recalled++;
+    if (value < transaction * STEPS) ctx.claim("vote", voteOf(node, transaction, ctx), LOST);
+    askLog(node, DECIDE, "write", transaction, ctx);
+  }
+}
+
+/** Another node leads the log. */
+export function turnedAway(node: TwoPhaseNode, m: Said<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+  const { operation, leader, group: participant } = m;
+  const transaction = Math.floor(operation.id / STEPS);
+  const client = node.clients.get(transaction);
+  if (operation.id % STEPS === DECIDE) node.prepared.delete(transaction);
+  if (client !== undefined) {
+    node.clients.delete(transaction);
+    ctx.refuse(client, leader);
+    return;
+  }
+  tellCoordinator(node, { kind: "elsewhere", transaction, participant, leader }, ctx);
+}

@@ -1,0 +1,20 @@
+/** Two-phase commit under faults: one outcome for all, nobody blocked for ever; each of its known bugs is caught, and its logs'. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
+import { protocolNamed } from "../../index.ts";
+import { twoPhaseCommitMutants } from "./two-phase-commit.mutants.ts";
+
+const protocol = protocolNamed("two-phase-commit");
+
+test("two-phase-commit: walks and fault schedules without a violation, served again after each", () => {
+  assertSafe(protocol, { walks: 20_000, schedules: 200 });
+  assertSafe(protocol, { walks: 10_000, schedules: 100, nodes: 4, settings: { noVotes: 0.3 } });
+  for (const log of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"])
+    assertSafe(protocol, { walks: 4000, schedules: 60, nodes: 7, settings: { replicas: 3, log } });
+});
+
+test("two-phase-commit: every bug is caught, those of the logs inside too", () => {
+  assert.ok(twoPhaseCommitMutants.length >= 7);
+  for (const mutant of twoPhaseCommitMutants) assertCaught(mutant, { walks: 20_000, schedules: 100 });
+});

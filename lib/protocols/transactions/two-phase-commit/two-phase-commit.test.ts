@@ -1,0 +1,169 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fault } from "../../../core/faults.ts";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
+import { twoPhaseCommit } from "../../builders.ts";
+import { protocolNamed } from "../../index.ts";
+
+type Given = Omit<Parameters<typeof twoPhaseCommit>[0], "network">;
+
+/** One transaction at a time, links of 5 ms, writes of 1 ms, the client beside the first participant. */
+function run(nodes: number, given: Given = {}, operations = 20): RunResult {
+  const system = twoPhaseCommit({
+    network: networks.lan({ nodes, oneWay: ms(5) }),
+    disk: disk.fsync(ms(1)),
+    coordinator: "one",
+    ...given,
+  });
+  const load = workload.deterministic(10, { clients: "node 0", timeout: 30 });
+  return simulateRun(protocolNamed("two-phase-commit"), system, load, {
+    seed: 1,
+    operations,
+    history: "keep",
+  });
+}
+
+const latencies = ({ history }: RunResult): number[] =>
+  history.map(({ invoked, completed }) => completed - invoked);
+
+const near = (value: number, expected: number): void =>
+  assert.ok(Math.abs(value - expected) < 1e-9, `${value} is not ${expected}`);
+
+test("3N - 1 messages commit a transaction of N participants (Gray and Lamport 2006, §3), and N more end it", () => {
+  // As many participants as there are groups, and fewer.
+  for (const [participants, groups] of [
+    [2, 2],
+    [5, 5],
+    [2, 5],
+    [3, 20],
+  ]) {
+    const { messages, operations } = run(groups + 1, { participants });
+    const { beginCommit, askVote, castVote, decision, done } = messages.byKind;
+    // The run ends with the last answer: the other participants' decisions are on their way by then.
+    const last = participants - 1;
+    assert.equal(beginCommit + askVote + castVote + decision + last, operations.ok * (3 * participants - 1));
+    assert.equal(done + participants, operations.ok * participants);
+  }
+});
+
+test("a transaction takes four delays and three writes, each of them waited for", () => {
+  for (const latency of latencies(run(4))) near(latency, 4 * 0.005 + 3 * 0.001);
+});
+
+test("the site that is asked coordinates: two delays, a write of the slowest vote and one of the decision", () => {
+  const site = run(4, { coordinator: "site" });
+  for (const latency of latencies(site)) near(latency, 2 * 0.005 + 2 * 0.001);
+  // 3(N - 1) messages and N - 1 acknowledgements; the run ends before the last two of these.
+  assert.equal(site.messages.sent + 2, site.operations.ok * 8);
+});
+
+test("a dead site stops only its own transactions; one coordinator for all stops everything", () => {
+  const answered = (coordinator: "site" | "one", node: number): number => {
+    const faults = [fault.crash({ node, at: 1 })];
+    const { operations } = run(5, { coordinator, faults }, 100);
+    return operations.ok;
+  };
+  assert.equal(answered("site", 4), 100);
+  assert.ok(answered("one", 4) <= 10);
+});
+
+test("participants that have voted for a site that crashed learn the outcome when it is back", () => {
+  const faults = [fault.crash({ node: 4, at: 1.008, lasts: 2 })];
+  const load = workload.deterministic(10, { clients: "node 4", timeout: 5 });
+  const system = twoPhaseCommit({ network: networks.lan({ nodes: 5, oneWay: ms(5) }), faults });
+  const { own } = simulateRun(protocolNamed("two-phase-commit"), system, load, { seed: 1, operations: 60 });
+  // The four votes on one transaction, until 3.008 s; the other 59 are coordinated by nodes that are up.
+  assert.ok(Math.abs(own.blockedShare - 1 / 60) < 1e-3, `${own.blockedShare}`);
+  assert.ok(Math.abs(own.blockedTime - 2) < 0.02, `${own.blockedTime}`);
+});
+
+test("a participant alone commits in one phase: one entry in its log, and nobody else hears of it", () => {
+  for (const groups of [1, 4]) {
+    const alone = run(groups + 1, { participants: 1 });
+    for (const latency of latencies(alone)) near(latency, 0.001);
+    assert.equal(alone.messages.sent, 0);
+    // And the leader of each log has written its term, and an entry that begins it.
+    assert.equal(alone.diskWrites, alone.operations.ok + 2 * groups);
+  }
+  for (const latency of latencies(run(7, { replicas: 3, participants: 1 }))) near(latency, 2 * 0.005 + 0.001);
+});
+
+test("a client that asks a group without its key is sent on to that group", () => {
+  const system = twoPhaseCommit({
+    network: networks.lan({ nodes: 5, oneWay: ms(5) }),
+    participants: 1,
+    coordinator: "one",
+  });
+  const load = workload.deterministic(10, { clients: "node 0", keys: 4 });
+  const { history } = simulateRun(protocolNamed("two-phase-commit"), system, load, {
+    seed: 1,
+    operations: 100,
+    history: "keep",
+  });
+  for (const [i, { key, invoked, completed }] of history.entries()) {
+    // It goes on asking the group that answered last: each group has one node, and the client stands beside the first.
+    const asked = i === 0 ? 0 : history[i - 1].key;
+    const trips = (asked === 0 ? 0 : 1) + (key === asked || key === 0 ? 0 : 1);
+    near(completed - invoked, trips * 0.01);
+  }
+});
+
+test("a replicated participant adds a round trip of its log before each vote", () => {
+  for (const log of ["raft", "multi-paxos", "flexible-paxos", "zab"] as const)
+    for (const latency of latencies(run(7, { replicas: 3, log }))) near(latency, 8 * 0.005 + 3 * 0.001);
+});
+
+test("each participant writes twice and the coordinator once", () => {
+  const { diskWrites, operations } = run(4, {}, 200);
+  assert.ok(Math.abs(diskWrites / operations.ok - 7) < 0.1, `${diskWrites / operations.ok}`);
+});
+
+test("a transaction commits where all participants can: (1 - q)^N of them", () => {
+  const { operations } = run(4, { noVotes: 0.2 }, 3000);
+  const expected = 0.8 ** 3;
+  const error = Math.sqrt((expected * (1 - expected)) / 3000);
+  assert.ok(Math.abs(operations.ok / 3000 - expected) < 4 * error, `${operations.ok}`);
+});
+
+test("while the coordinator is down, who has voted yes is blocked until it is back", () => {
+  const blocked = run(4, { faults: [fault.crash({ node: "leader", at: 1.01, lasts: 2 })] }, 60);
+  // All three have voted on one transaction. Of those begun meanwhile, one every 100 ms, one participant has; the last two
+  // have not lost patience by then. Once the coordinator is back a commit takes 27 ms more.
+  const begun = Array.from({ length: 18 }, (_, i) => 2.01 - 0.1 * (i + 1) + 0.027);
+  const waits = [2.01, 2.01, 2.01, ...begun];
+  const mean = waits.reduce((sum, wait) => sum + wait, 0) / waits.length;
+  assert.ok(Math.abs(blocked.own.blockedTime - mean) < 0.01, `${blocked.own.blockedTime} is not ${mean}`);
+  assert.ok(Math.abs(blocked.own.blockedShare - waits.length / 180) < 0.01, `${blocked.own.blockedShare}`);
+  assert.equal(run(4).own.blockedShare, 0);
+});
+
+test("a participant that loses its leader between vote and decision finds the vote in its log", () => {
+  const faults = [fault.crash({ node: 3, at: 0.16, lasts: 1 })];
+  const { history, seen } = run(7, { replicas: 3, faults }, 40);
+  assert.ok(history.every(({ outcome }) => outcome === "ok"));
+  assert.ok(seen.includes("voteRecalled"));
+});
+
+test("nodes that do not add up are refused", () => {
+  const refused = (nodes: number, given: Given, message: string): void =>
+    assert.throws(() => run(nodes, given), { name: "DomainError", message });
+  refused(
+    3,
+    { replicas: 3 },
+    "two-phase-commit: nodes must be > replicas 3, one of them the coordinator, got 3",
+  );
+  refused(
+    6,
+    { replicas: 3 },
+    "two-phase-commit: nodes must be a multiple of replicas 3 and the coordinator, got 6",
+  );
+  refused(
+    4,
+    { participants: 4 },
+    "two-phase-commit: participants must be <= 3, the groups of 4 nodes, got 4",
+  );
+});

@@ -1,0 +1,205 @@
+/** Journals: what is written down is not simulated again, and the study ends with the same bytes. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { cases } from "../../cases.fixture.ts";
+import { randomStreams } from "../../core/random.ts";
+import { ms } from "../../core/units.ts";
+import { workload } from "../../core/workloads.ts";
+import { network } from "../../input/rtt-matrix.ts";
+import { raft } from "../../protocols/builders.ts";
+import { type Executor, inThisThread } from "../../runs/executor.ts";
+import { study } from "../study.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "protolab journal "));
+after(() => rmSync(folder, { recursive: true }));
+
+const load = study<{ rate: number }>({
+  name: "journalled",
+  system: raft({ network: network.lan({ nodes: 3, rtt: ms(10) }) }),
+  workload: (p) => workload.poisson(p.rate),
+}).sweep({ rate: [10, 20, 40] });
+
+/** The rows as text, how many replications were simulated for them, and what was told. */
+async function ran(journal: string | undefined, seed = 1, meanwhile = (): void => {}) {
+  let simulated = 0;
+  const told: string[] = [];
+  const counting: Executor = {
+    workers: 1,
+    run(work, task, signal) {
+      simulated += task.seeds.length;
+      meanwhile();
+      return inThisThread.run(work, task, signal);
+    },
+  };
+  const options = { seed, minReplications: 5, maxReplications: 8, operations: 200, precision: 0.001 };
+  const result = await load.runWith(
+    {
+      ...options,
+      warmUp: { rule: "fixed", operations: 100 },
+      progress: false,
+      warn: (line) => told.push(line),
+      ...(journal === undefined ? {} : { journal }),
+    },
+    counting,
+  );
+  return { rows: JSON.stringify(result.rows), simulated, told };
+}
+
+test("what was cut anywhere, also in a line, goes on to the same bytes; what is whole is not simulated again", async () => {
+  const plain = await ran(undefined);
+  const journal = join(folder, "deep", "a.journal");
+  const first = await ran(journal);
+  assert.deepEqual(first, plain);
+  const found = { rows: plain.rows, simulated: 0, told: [] };
+  assert.deepEqual(await ran(journal), found);
+  const whole = readFileSync(journal);
+  const lines = whole.toString("utf8").split("\n");
+  assert.equal(lines.length - 2, plain.simulated); // the header, and nothing after the last line's end
+  for (const share of [0.0005, 0.05, 0.3, 0.62, 0.999]) {
+    writeFileSync(journal, whole);
+    truncateSync(journal, Math.floor(share * whole.length));
+    const again = await ran(journal);
+    assert.equal(again.rows, plain.rows);
+    assert.ok(again.simulated > 0 && again.simulated < plain.simulated + (share < 0.1 ? 1 : 0));
+    assert.deepEqual(await ran(journal), found);
+  }
+  // Another seed finds nothing, and spoils nothing.
+  assert.equal((await ran(journal, 2)).simulated, (await ran(undefined, 2)).simulated);
+  assert.equal((await ran(journal)).simulated, 0);
+});
+
+/** A journal's text with another name of the code. */
+const ofOtherCode = (text: string): string => text.replaceAll(/code worker-\w+/g, "code worker-0");
+
+/** A journal of format 1, as the release wrote it: without checksums. */
+const ofFormat1 = (text: string): string =>
+  text.replace("journal 2", "journal 1").replaceAll(/^(\S{43}) [0-9a-f]{8} /gm, "$1 ");
+
+test("what other code has simulated is simulated again, told in a line, and kept", async () => {
+  const path = join(folder, "other.journal");
+  const { simulated, rows } = await ran(path);
+  const other = ofOtherCode(ofFormat1(readFileSync(path, "latin1")));
+  writeFileSync(path, other);
+  assert.deepEqual(await ran(path), {
+    rows,
+    simulated,
+    told: [
+      `${path}: ${simulated} replications of another version of the simulator are simulated again, since numbers may differ; the file keeps both`,
+    ],
+  });
+  const both = readFileSync(path, "latin1");
+  assert.ok(both.startsWith(other));
+  // Each version finds its own.
+  assert.equal((await ran(path)).simulated, 0);
+  assert.equal(readFileSync(path, "latin1"), both);
+});
+
+test("a journal of format 1 by the same code goes on where it was", async () => {
+  const path = join(folder, "old.journal");
+  const { simulated, rows } = await ran(path);
+  const old = ofFormat1(readFileSync(path, "latin1"));
+  writeFileSync(path, old);
+  assert.deepEqual(await ran(path), { rows, simulated: 0, told: [] });
+  // Killed in the middle of its sixth line: five replications are there.
+  const lines = old.split("\n");
+  const cut = `${lines.slice(0, 6).join("\n")}\n${lines[6].slice(0, 100)}`;
+  writeFileSync(path, cut);
+  assert.deepEqual(await ran(path), { rows, simulated: simulated - 5, told: [] });
+  assert.ok(readFileSync(path, "latin1").startsWith(cut));
+  assert.deepEqual(await ran(path), { rows, simulated: 0, told: [] });
+});
+
+test("a bit that flips costs the replications of a turn or two, and never gives a wrong row", async () => {
+  const path = join(folder, "damaged.journal");
+  const { rows } = await ran(path);
+  const whole = readFileSync(path);
+  const [bytes, tried] = [whole.indexOf("\n") + 1, cases(whole.indexOf("\n") + 1)];
+  const draws = randomStreams(31).stream("flips");
+  const bits = [
+    ...Array.from({ length: cases(200) }, () => Math.floor(draws.uniform() * 8 * whole.length)),
+    // The first line, whole in campaigns.
+    ...Array.from({ length: tried }, (_, i) => Math.floor((i * bytes) / tried)).map(
+      (byte) => 8 * byte + (byte % 8),
+    ),
+  ];
+  const refused: string[] = [];
+  for (const bit of bits) {
+    const damaged = Buffer.from(whole);
+    damaged[bit >> 3] ^= 1 << (bit & 7);
+    writeFileSync(path, damaged);
+    const again = await ran(path).catch((error: Error) => void refused.push(error.message));
+    if (again === undefined) continue;
+    assert.equal(again.rows, rows, `bit ${bit}`);
+    assert.ok(again.simulated <= 10, `bit ${bit}: ${again.simulated}`);
+    if (again.simulated > 0 && bit < 8 * (whole.length - 1))
+      assert.match(
+        again.told.join("\n"),
+        /^\S.*damaged\.journal: [12] lines? damaged: those replications are simulated again$/,
+      );
+  }
+  // Another number of the format may be that of a later version.
+  assert.ok(refused.length <= 1, refused.join("\n"));
+  for (const message of refused) assert.match(message, /^.*damaged\.journal:1: format must be .*$/);
+});
+
+test("where the first line of a section is damaged, its replications still tell whose they are", async () => {
+  const path = join(folder, "sections.journal");
+  const { rows } = await ran(path);
+  const [header, ...lines] = readFileSync(path, "latin1").split("\n");
+  for (const first of [
+    [header, ofOtherCode(header).replace("j", "k")],
+    [ofOtherCode(header), header.replace("j", "k")],
+    [header.replace("j", "k")],
+  ]) {
+    writeFileSync(path, [...first, ...lines].join("\n"));
+    const { simulated, rows: found } = await ran(path);
+    assert.deepEqual([found, simulated], [rows, 0]);
+  }
+  // Damaged lines of other code are not this code's.
+  writeFileSync(
+    path,
+    [ofOtherCode(header).replace("j", "k"), ...lines].join("\n").replaceAll(/^(\S{43}) ./gm, "$1 g"),
+  );
+  assert.equal((await ran(path)).simulated, lines.length - 1);
+});
+
+test("a file that is no journal, or of a later version, is refused and left alone", async () => {
+  const path = join(folder, "b.journal");
+  const refuse = async (text: string, message: string): Promise<void> => {
+    writeFileSync(path, text);
+    await assert.rejects(ran(path), { name: "DataError", message: `${path}:${message}` });
+    assert.equal(readFileSync(path, "utf8"), text);
+  };
+  const none = "1: journal must be a journal of a study; name another file, or delete it";
+  // Files named by mistake keep their last line too, and their only one.
+  for (const text of ["rate,latency\n", "rate,latency\n1,2", "all of my notes"]) await refuse(text, none);
+  await refuse(
+    "protolab journal 2, code a\nprotolab journal 3, code b\nwhatever\n",
+    "2: format must be at most 2, which this version reads, got 3: a later Protolab wrote this file",
+  );
+  const inside = join(folder, "a folder");
+  mkdirSync(inside);
+  await assert.rejects(ran(inside), { name: "DataError", message: `${inside}: journal must be a file` });
+  await assert.rejects(ran(""), {
+    name: "DomainError",
+    message: 'study: journal must be the path of a file, got ""',
+  });
+});
+
+test("a journal that can no longer be written is told once, and the study goes on", async () => {
+  const path = join(folder, "lost.journal");
+  const { rows } = await ran(undefined);
+  const lost = await ran(path, 1, () => {
+    rmSync(path, { recursive: true });
+    mkdirSync(path);
+  });
+  assert.equal(lost.rows, rows);
+  assert.equal(lost.told.length, 1);
+  assert.match(
+    lost.told[0],
+    /lost\.journal: cannot be written \(EISDIR: .*\); the study continues without it$/,
+  );
+});

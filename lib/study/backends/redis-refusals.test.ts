@@ -1,0 +1,140 @@
+/** A Redis that answers, and refuses: what studies and workers say, at the start and later. */
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { setTimeout as wait } from "node:timers/promises";
+import { networks } from "../../core/networks.ts";
+import { workload } from "../../core/workloads.ts";
+import { raft } from "../../protocols/builders.ts";
+import { runRetrying } from "../../runs/executor.ts";
+import { NO_REDIS, type TestRedis, testRedis } from "../../runs/redis.fixture.ts";
+import { onRedis } from "../../runs/redis.ts";
+import { type Connection, connectRedis, redisPackages } from "../../runs/redis-client.ts";
+import { serveRedis } from "../../runs/redis-worker.ts";
+import { replications } from "../estimation/replication.ts";
+import type { ReplicationTask } from "../estimation/task.ts";
+import { study } from "../study.ts";
+
+const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
+const load = study({ system, workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200] });
+const asked = { seed: 7, operations: 300, progress: false } as const;
+
+/** A server with these settings, and an administrator's connection to it, while something runs. */
+async function withRedis<Result>(
+  settings: readonly string[],
+  work: (redis: TestRedis, admin: Connection["client"]) => Promise<Result>,
+): Promise<Result> {
+  const redis = await testRedis("", settings);
+  const { client, end } = await connectRedis("test", redis.url, redisPackages("test"));
+  try {
+    return await work(redis, client);
+  } finally {
+    end();
+    await redis.end();
+  }
+}
+
+/** Both ends refuse to begin, with these words after the address. */
+async function refuseToBegin(url: string, words: string): Promise<void> {
+  const shown = url.replace(/\/\/.*@/, "//");
+  const refusal = (who: string) => ({ name: "DataError", message: `${who}: ${shown} refuses: ${words}` });
+  await assert.rejects(load.run({ ...asked, on: url, warn: assert.fail }), refusal("study"));
+  const options = {
+    threads: 1,
+    modules: ["lib/study/estimation/worker"],
+    signal: AbortSignal.timeout(20_000),
+  };
+  await assert.rejects(serveRedis(url, options), refusal("worker"));
+}
+
+describe("a Redis that refuses", { skip: NO_REDIS }, () => {
+  test("memory full, at the start", () =>
+    withRedis(["--maxmemory", "1mb"], async (redis, admin) => {
+      await admin.set("much", "x".repeat(200_000)).catch(() => {});
+      const words = "OOM command not allowed when used memory > 'maxmemory'";
+      await refuseToBegin(redis.url, `${words}; free memory there, or raise maxmemory`);
+      assert.deepEqual(await admin.keys("protolab:*"), []);
+    }));
+
+  test("a replica that only reads", () =>
+    withRedis([], (primary) =>
+      withRedis(["--replicaof", "127.0.0.1", new URL(primary.url).port], async (redis, admin) => {
+        while (!/master_link_status:up/.test(await admin.info("replication"))) await wait(50);
+        const words = "READONLY You can't write against a read only replica";
+        await refuseToBegin(redis.url, `${words}; this is a replica: give the address of the primary`);
+      }),
+    ));
+
+  test("a Cluster, with and without its slots", () =>
+    withRedis(["--cluster-enabled", "yes"], async (redis, admin) => {
+      const help = "a Redis Cluster cannot keep the queue: use a Redis without Cluster";
+      await refuseToBegin(redis.url, `CLUSTERDOWN Hash slot not served; ${help}`);
+      await admin.call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+      while (!/cluster_state:ok/.test(String(await admin.call("CLUSTER", "INFO")))) await wait(50);
+      await refuseToBegin(redis.url, `CROSSSLOT Keys in request don't hash to the same slot; ${help}`);
+    }));
+
+  test("a user without INFO, and one without the keys", () =>
+    withRedis([], async (redis, admin) => {
+      const as = (user: string): string => redis.url.replace("//", `//${user}:pass@`);
+      await admin.call("ACL", "SETUSER", "some", "on", ">pass", "~*", "+@all", "-info");
+      await refuseToBegin(
+        as("some"),
+        "NOPERM this user has no permissions to run the 'info' command; allow it: ACL SETUSER some +info",
+      );
+      await admin.call("ACL", "SETUSER", "other", "on", ">pass", "~other:*", "+@all");
+      await refuseToBegin(
+        as("other"),
+        "NOPERM this user has no permissions to access one of the keys used as arguments; allow them: ACL SETUSER other ~protolab:*",
+      );
+      await admin.call("ACL", "SETUSER", "other", "resetkeys", "~protolab:*", "-@admin");
+      const lines: string[] = [];
+      await (await onRedis(as("other"), replications, (line) => lines.push(line))).close();
+      assert.match(lines.join("\n"), /^study: no worker is at \S+; start some, .*$/);
+    }));
+
+  test("memory that is full later: said once, over when there is room, else the study ends", () =>
+    withRedis([], async (redis, admin) => {
+      const [lines, said]: [string[], string[]] = [[], []];
+      const stop = new AbortController();
+      const serving = serveRedis(redis.url, {
+        ...{ threads: 1, modules: ["lib/study/estimation/worker"], signal: stop.signal },
+        say: (line) => said.push(line),
+      });
+      while (said.length === 0) await wait(20);
+      const place = await onRedis(redis.url, replications, (line) => lines.push(line));
+      await admin.config("SET", "maxmemory", "1");
+      while (lines.length === 0 || said.length < 2) await wait(50);
+      const before = /total_commands_processed:(\d+)/;
+      const count = async (): Promise<number> => Number(before.exec(await admin.info())?.[1]);
+      const begun = await count();
+      await wait(1000);
+      assert.ok((await count()) - begun < 100, "calls in a second while Redis refuses");
+      await admin.config("SET", "maxmemory", "0");
+      while (lines.length < 2) await wait(50);
+      await place.close();
+      const last: string[] = [];
+      const brief = await onRedis(redis.url, replications, (line) => last.push(line), 1000);
+      await admin.config("SET", "maxmemory", "1");
+      const task = { kind: "measure", point: "{}", first: 0, seeds: [1] } as unknown as ReplicationTask;
+      await assert.rejects(runRetrying(brief, replications, task), {
+        name: "WorkerError",
+        message: /^study: redis:\S+ refuses: OOM .*; free memory there, or raise maxmemory for 1 s$/,
+      });
+      await brief.close();
+      stop.abort();
+      await serving;
+      const at = redis.url;
+      const words = `${at} refuses: OOM command not allowed when used memory > 'maxmemory'; free memory there, or raise maxmemory; trying again`;
+      assert.deepEqual(lines, [`study: ${words} for 60 s`, `study: ${at} accepts work again`]);
+      assert.deepEqual(last, [`study: ${words} for 1 s`]);
+      assert.deepEqual(said.slice(1), [`${words} every 5 s`]);
+    }));
+
+  test("a server that may delete queued work is reported", () =>
+    withRedis(["--maxmemory-policy", "allkeys-lru"], async ({ url }) => {
+      const lines: string[] = [];
+      const place = await onRedis(url, replications, (line) => lines.push(line));
+      await place.close();
+      assert.match(lines[0], /^study: \S+ deletes data when .* CONFIG SET maxmemory-policy noeviction$/);
+    }));
+});

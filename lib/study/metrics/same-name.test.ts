@@ -1,0 +1,41 @@
+/** Protocols may mean different things by one name of a measure: each is shown in its own words. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { networks } from "../../core/networks.ts";
+import { workload } from "../../core/workloads.ts";
+import { quorumStore } from "../../protocols/builders.ts";
+import { defineProtocol } from "../../protocols/define-protocol.ts";
+import { study } from "../study.ts";
+
+const chain = defineProtocol({
+  name: "block-chain",
+  boot: () => ({ blocks: 0 }),
+  request: (node, operation, context) => {
+    node.blocks++;
+    context.reply(operation, operation.id);
+  },
+  messages: {},
+  answers: "none",
+  counts: ({ blocks }) => ({ blocks }),
+  measures: {
+    staleShare: { dimension: "time", title: "stale blocks", meaning: "age of a block", of: () => 0.25 },
+  },
+});
+
+test("a protocol's own measure has its own title, unit and meaning, whatever another calls so", async () => {
+  const network = networks.lan({ nodes: 3, rtt: 0.001 });
+  const run = {
+    seed: 1,
+    operations: 100,
+    minReplications: 5,
+    maxReplications: 5,
+    workers: 1,
+    warmUp: { rule: "fixed", operations: 100 },
+  } as const;
+  const shown = async (system: ReturnType<typeof chain>): Promise<string> => {
+    const result = await study({ system, workload: workload.poisson(50, { reads: 0.5 }) }).run(run);
+    return result.table({ measures: ["staleShare"] }).toString();
+  };
+  assert.match(await shown(chain({ network })), /^stale blocks \[ms\]/);
+  assert.match(await shown(quorumStore({ network })), /^ *stale reads/);
+});

@@ -1,0 +1,76 @@
+/** What real servers have: several workers, any law of service, and a balancer that checks their health. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { mixture } from "../../../core/distributions.ts";
+import { fault } from "../../../core/faults.ts";
+import { workload } from "../../../core/workloads.ts";
+import { network } from "../../../input/rtt-matrix.ts";
+import { models } from "../../../models/index.ts";
+import { balancer } from "../../../protocols/builders.ts";
+import { verdict } from "../../../statistics/verdict.ts";
+import { balanced, measure, quantile } from "./balancing.fixture.ts";
+
+test("servers with four workers, chosen at random, are M/M/4 each", () => {
+  const system = balanced(4, { policy: "random", workers: 4 });
+  const { time, times, runs } = measure(system, 12, { operations: 12_000, replications: 6 });
+  const truth = models.mmc({ arrivalRate: 3, serviceTime: 1, servers: 4 });
+  assert.equal(verdict(time, truth.responseTime, 0.04), "agrees", `${time.mean} ${truth.responseTime}`);
+  const p99 = quantile(times, 0.99);
+  assert.ok(Math.abs(p99 / truth.responseTimeQuantile - 1) < 0.06, `${p99} ${truth.responseTimeQuantile}`);
+  const busy = runs[0].utilisation.cpu.reduce((sum, share) => sum + share, 0) / 4;
+  assert.ok(Math.abs(busy - 0.75) < 0.03, `${busy}`);
+});
+
+test("a service law of 95 % short and 5 % long requests is M/G/1 at each server", () => {
+  const service = mixture([
+    { weight: 0.95, of: 0.5 },
+    { weight: 0.05, of: 10.5 },
+  ]);
+  const system = balanced(2, { policy: "random", serviceTime: service });
+  const { time } = measure(system, 0.8, { operations: 20_000, replications: 10 });
+  const { responseTime } = models.mg1({ arrivalRate: 0.4, serviceTime: 1, serviceScv: service.scv });
+  assert.equal(verdict(time, responseTime, 0.1), "agrees", `${time.mean} ${responseTime}`);
+  const text = balancer({
+    network: network.lan({ nodes: 3, rtt: 0 }),
+    serviceTime: "mixture(95 % 500 ms, 5 % 10.5 s)",
+  });
+  assert.equal(text.settings.serviceTime, 1);
+  assert.equal(
+    text.settings.serviceTimeLaw,
+    '{"distribution":"mixture","parts":[{"weight":95,"of":{"distribution":"deterministic","value":0.5}},{"weight":5,"of":{"distribution":"deterministic","value":10.5}}]}',
+  );
+});
+
+test("a law of service leaves no room for another spread, and must have a mean", () => {
+  const given = { network: network.lan({ nodes: 3, rtt: 0 }) };
+  assert.throws(
+    () => balancer({ ...given, serviceTime: "exponential(mean=1 ms)", serviceScv: 4 }),
+    /^DomainError: balancer: serviceScv must have a mean serviceTime to have an effect, got 4$/,
+  );
+  assert.throws(
+    () => balancer({ ...given, serviceTime: "pareto(minimum=1 ms, shape=1)" }),
+    /mean of serviceTime must be > 0 s, got Infinity/,
+  );
+});
+
+test("silent servers are found after 5 to 6 check intervals; until then their share of the requests fails", () => {
+  const load = workload.deterministic(100, { timeout: 3 });
+  const failedAfter = (at: number): { readonly failed: number; readonly left: number } => {
+    const system = balancer({
+      network: network.lan({ nodes: 9, rtt: 0 }),
+      policy: "round-robin",
+      serviceTime: 0.01,
+      checkInterval: 1,
+      faults: [fault.crash({ node: 8, at })],
+    });
+    const { runs } = measure(system, 0, { operations: 2400, replications: 2, load });
+    const failed = runs.reduce((sum, { operations }) => sum + operations.unknown, 0) / runs.length;
+    return { failed, left: (8 * failed) / 100 };
+  };
+  for (const phase of [0.1, 0.5, 0.9]) {
+    const { left } = failedAfter(5 + phase);
+    // HAProxy took 5.0 to 5.8 s with checks a second apart: the rest of an interval and five whole ones.
+    assert.ok(Math.abs(left - (6 - phase)) < 0.25, `${phase}: ${left} s`);
+  }
+  assert.ok(failedAfter(0).left < 1.2, "its first check decides alone");
+});

@@ -1,0 +1,157 @@
+/**
+ * Elections simulated beside their formulas.
+ *
+ * Stated beforehand: ranges of at least ten request delays (the candidate's write and a link), as Ongaro (2014, ch. 9)
+ * recommends, and one below; then the formula lies inside the simulation's interval, of which all that are asked for
+ * hold together with probability 0.99, for election time, unavailability and split votes.
+ *
+ * With several times as many elections the formula comes out slow, about 1 % where links take long. One assumption breaks:
+ * after a split vote it starts all timers a mean latency after the first timeout (Ongaro 2014, ch. 9), but a candidate's
+ * own timer starts when it stands. That this explains all of it is shown below, by a count that does both.
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { uniform } from "../../../core/distributions.ts";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import { RandomStream } from "../../../core/random.ts";
+import type { SystemSpec } from "../../../core/system.ts";
+import { models } from "../../../models/index.ts";
+import { raft } from "../../../protocols/builders.ts";
+import { simultaneousLevel } from "../../../statistics/interval.ts";
+import { compareElections, electionInputs } from "../../special/election-models.ts";
+import { elections } from "../../special/elections.ts";
+
+interface Regime {
+  readonly name: string;
+  readonly oneWay: ReturnType<typeof uniform>;
+  readonly fsync: number | null;
+  /** Shortest and longest timeout, in milliseconds. */
+  readonly ranges: readonly (readonly [number, number])[];
+}
+
+const REGIMES: readonly Regime[] = [
+  {
+    name: "LAN",
+    oneWay: uniform(1e-4, 3e-4),
+    fsync: 0.002,
+    ranges: [
+      [25, 50],
+      [50, 100],
+      [100, 200],
+      [150, 200],
+      [150, 300],
+    ],
+  },
+  {
+    name: "WAN",
+    oneWay: uniform(0.03, 0.04),
+    fsync: null,
+    ranges: [
+      [300, 600],
+      [400, 800],
+      [500, 1000],
+      [750, 1500],
+      [1000, 3000],
+    ],
+  },
+];
+
+function group(regime: Regime, nodes: number, [min, max]: readonly [number, number]): SystemSpec {
+  return raft({
+    network: networks.lan({ nodes, oneWay: regime.oneWay }),
+    disk: regime.fsync === null ? null : disk.fsync(regime.fsync),
+    electionTimeoutMin: min / 1e3,
+    electionTimeoutMax: max / 1e3,
+    heartbeatInterval: min / 2e3,
+  });
+}
+
+const SIZES = [3, 5, 7];
+const ASKED = ["electionTime", "unavailability", "firstSplit"];
+const LEVEL = simultaneousLevel(0.99, ASKED.length * SIZES.length * REGIMES.length * 5);
+
+for (const regime of REGIMES) {
+  for (const nodes of SIZES) {
+    test(`election time and unavailability as by formula: ${regime.name}, ${nodes} nodes, five ranges`, () => {
+      for (const range of regime.ranges) {
+        const result = elections({ system: group(regime, nodes, range), elections: 1000, seed: 9 });
+        for (const { measure, simulated, predicted, inside } of compareElections(result, { level: LEVEL })) {
+          if (!ASKED.includes(measure)) continue;
+          const { mean, low, high } = simulated;
+          assert.ok(
+            inside,
+            `${range.join("-")} ms ${measure}: ${predicted}, simulated ${mean}: ${low} … ${high}`,
+          );
+          // So narrow that a formula without the heartbeat's phase (a quarter off) or without its votes would be seen.
+          const width = (high - low) / mean;
+          assert.ok(
+            measure === "firstSplit" || width < 0.2,
+            `${range.join("-")} ms ${measure}: too wide, ${width}`,
+          );
+        }
+      }
+    });
+  }
+}
+
+/**
+ * Mean election of three servers of which two are left, by counting: either wins unless the other has stood when its request
+ * arrives. Their timers start anew when they stand, or, as the formula has it, when the first request arrives.
+ */
+function countedMean(min: number, max: number, whenStanding: boolean): { mean: number; error: number } {
+  const random = new RandomStream(1, 2, 3, 4);
+  random.restart(5);
+  const between = (low: number, high: number): number => low + (high - low) * random.uniform();
+  const latency = (): number => between(0.03, 0.04);
+  const timer = (): number => between(min, max);
+  const count = 200_000;
+  let [sum, squares] = [0, 0];
+  for (let i = 0; i < count; i++) {
+    const lastHeartbeat = -between(0, min / 2);
+    let timers = [lastHeartbeat + latency() + timer(), lastHeartbeat + latency() + timer()];
+    for (;;) {
+      const [first, second] = [Math.min(...timers), Math.max(...timers)];
+      const asked = first + latency();
+      if (asked < second) {
+        const time = asked + latency();
+        sum += time;
+        squares += time * time;
+        break;
+      }
+      timers = whenStanding ? [first + timer(), second + timer()] : [asked + timer(), asked + timer()];
+    }
+  }
+  const mean = sum / count;
+  return { mean, error: Math.sqrt((squares / count - mean * mean) / count) };
+}
+
+test("the formula is slow by what starting all timers together costs, and by nothing else", () => {
+  for (const [min, max, least, most] of [
+    [0.3, 0.6, 0.01, 0.02],
+    [0.5, 1, 0.003, 0.008],
+  ] as const) {
+    const inputs = electionInputs(group(REGIMES[1], 3, [1e3 * min, 1e3 * max]));
+    const formula = models.electionTime(inputs).electionTime;
+    const [together, apart] = [countedMean(min, max, false), countedMean(min, max, true)];
+    assert.ok(Math.abs(formula - together.mean) < 4 * together.error, `${formula}, counted ${together.mean}`);
+    const slow = formula / apart.mean - 1;
+    assert.ok(slow > least && slow < most, `slow by ${slow}`);
+  }
+});
+
+test("where the range is four latencies, the formula is too slow: candidates' timers do not wait for requests", () => {
+  const wan = { ...REGIMES[1], oneWay: uniform(0.03, 0.04) };
+  const result = elections({ system: group(wan, 3, [300, 450]), elections: 4000, seed: 9 });
+  const [time] = compareElections(result, { level: 0.99 });
+  // The formula starts all timers one latency after the first timeout. With two servers a split vote means that both
+  // stand, and either's timer starts when it stands: at most one latency earlier, and p/(1 − p) times an election.
+  const { splitVote, expectedTerms } = models.electionTime(electionInputs(result.system));
+  assert.ok(splitVote > 0.35 && !time.inside && time.error < 0, `${time.error}`);
+  const { mean } = countedMean(0.3, 0.45, true);
+  assert.ok(time.simulated.low < mean && mean < time.simulated.high, `${mean}`);
+  assert.ok(
+    time.predicted - time.simulated.high < (expectedTerms - 1) * 0.035,
+    "by more than the reason explains",
+  );
+});

@@ -1,0 +1,184 @@
+/**
+ * The leader's model against the engine where its terms are hard to get right: disks that write in step or let votes go in
+ * bursts, links that keep order or none, arrivals on and off. Tolerances are stated before the runs.
+ */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { exponential } from "../../../core/distributions.ts";
+import { cpu, disk } from "../../../core/machines.ts";
+import { ms, us } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { network } from "../../../input/rtt-matrix.ts";
+import { models } from "../../../models/index.ts";
+import { flexiblePaxos, multiPaxos, raft } from "../../../protocols/builders.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import type { StudyRow } from "../../results/row.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+/** Every compared measure of every point agrees. */
+function assertAgrees({ rows }: { readonly rows: readonly StudyRow<object>[] }): void {
+  for (const { point, comparisons } of rows)
+    for (const { measure, verdict, error } of comparisons)
+      assert.equal(verdict, "agrees", `${JSON.stringify(point)} ${measure}: error ${error}`);
+}
+
+test("disks in step: mean and p99 of the commit latency within 5 %", async () => {
+  const result = await study({
+    title: "constant fsync",
+    system: ({ nodes }: { readonly nodes: number; readonly rate: number }) =>
+      multiPaxos({ network: network.lan({ nodes, rtt: us(500), jitter: 0.3 }), disk: disk.fsync(ms(2)) }),
+    workload: ({ rate }) => workload.poisson(rate),
+  })
+    .sweep({ nodes: [3, 5], rate: [100, 500, 2000] })
+    .compareWith(models.leaderCommitLatency, {
+      tolerance: 0.05,
+      map: { commitLatency: "commitLatency", "commitLatency.p99": "commitLatencyP99" },
+    })
+    .run({ seed: 1, precision: 0.02, operations: 4000, progress: false });
+  assertAgrees(result);
+});
+
+test("disks on links where messages overtake: nobody overtakes at a disk, so that only jitter makes answers wait", async () => {
+  // Unequal links, disks of any spread: where waits were those of independent delays, the mean was a quarter too high.
+  const disks = {
+    lognormal: disk.fsync({ p50: ms(1), p99: ms(5) }),
+    exponential: disk.fsync(exponential(0.002)),
+    constant: disk.fsync(ms(1)),
+  };
+  const result = await study({
+    title: "disks and datagrams",
+    system: ({
+      fsync,
+      jitter,
+    }: {
+      readonly fsync: keyof typeof disks;
+      readonly jitter: number;
+      readonly rate: number;
+    }) =>
+      multiPaxos({
+        network: network.star({ rtts: [0.005, 0.006, 0.01, 0.02], order: "datagram", jitter }),
+        disk: disks[fsync],
+      }),
+    workload: ({ rate }) => workload.poisson(rate),
+  })
+    .sweep({ fsync: ["lognormal", "exponential", "constant"], jitter: [0, 0.3], rate: [200, 3000] })
+    .compareWith(models.leaderCommitLatency, { tolerance: 0.05 })
+    .run({ seed: 1, precision: 0.02, operations: 6000, progress: false });
+  assertAgrees(result);
+});
+
+test("votes leave a disk in bursts, and wait for one another at the leader's processor", async () => {
+  // Twelve votes of one write, 50 us each: with votes taken to come one by one the mean was 13 % too low.
+  const disks = { exponential: disk.fsync(exponential(0.002)), constant: disk.fsync(ms(2)) };
+  const result = await study({
+    title: "bursts of votes",
+    system: ({
+      fsync,
+      rtts,
+    }: {
+      readonly fsync: keyof typeof disks;
+      readonly rtts: string;
+      readonly rate: number;
+    }) =>
+      multiPaxos({
+        network: network.star({ rtts: rtts.split(" ").map((text) => Number(text) / 1e3) }),
+        cpu: cpu({ receive: us(50), send: us(10) }),
+        disk: disks[fsync],
+      }),
+    workload: ({ rate }) => workload.poisson(rate),
+  })
+    .sweep({
+      fsync: ["exponential", "constant"],
+      rtts: ["1 1.2", "0.5 0.5", "5 6 10 20"],
+      rate: [300, 1500, 2500],
+    })
+    .compareWith(models.leaderCommitLatency, { tolerance: 0.05 })
+    .run({ seed: 1, precision: 0.02, operations: 6000, progress: false });
+  assertAgrees(result);
+});
+
+test("links that keep order under heavy jitter: what was held back behind one message goes on together with it", async () => {
+  // With messages taken to enter the way back one by one the mean was up to 4 % too low.
+  const disks = { none: {}, exponential: { disk: disk.fsync(exponential(0.002)) } };
+  const result = await study({
+    title: "order under jitter",
+    system: ({
+      fsync,
+      jitter,
+    }: {
+      readonly fsync: keyof typeof disks;
+      readonly jitter: number;
+      readonly rate: number;
+    }) => multiPaxos({ network: network.star({ rtts: [0.02, 0.03], jitter }), ...disks[fsync] }),
+    workload: ({ rate }) => workload.poisson(rate),
+  })
+    .sweep({ fsync: ["none", "exponential"], jitter: [0.1, 0.4], rate: [200, 1000] })
+    .compareWith(models.leaderCommitLatency, { tolerance: 0.025 })
+    .run({ seed: 1, precision: 0.01, operations: 6000, progress: false });
+  assertAgrees(result);
+});
+
+test("bursts: nobody waits longer than if the burst went on for ever", async () => {
+  // By two moments of the gaps alone G/G/1 is four, eight and forty times too high here.
+  const result = await study({
+    title: "bursts",
+    system: ({
+      fsync,
+    }: {
+      readonly fsync: number;
+      readonly rate: number;
+      readonly on: number;
+      readonly off: number;
+    }) =>
+      multiPaxos({
+        network: network.star({ rtts: [0.001, 0.0012] }),
+        cpu: cpu({ receive: us(50), send: us(10) }),
+        ...(fsync > 0 ? { disk: disk.fsync(fsync) } : {}),
+      }),
+    workload: ({ rate, on, off }) => workload.onOff(rate, { on, off }),
+  })
+    .sweep({ fsync: [0, 0.002] })
+    .zip({ rate: [1500, 1500, 1000, 1500], on: [0.01, 0.1, 0.1, 1], off: [0.01, 0.1, 0.3, 1] })
+    .compareWith(models.leaderCommitLatency, { tolerance: 0.05, map: { commitLatency: "commitLatency" } })
+    .run({ seed: 1, precision: 0.01, operations: 10_000, progress: false });
+  assertAgrees(result);
+  for (const { comparisons } of result.rows)
+    assert.ok(comparisons[0].notRepresented.includes("overload in bursts"));
+});
+
+test("Flexible Paxos: commits wait for the votes of phase 2, of few nodes or of nearly all", async () => {
+  const result = await study({
+    title: "quorums of phase 2",
+    system: ({ quorum, order }: { readonly quorum: number; readonly order: "stream" | "datagram" }) =>
+      flexiblePaxos({
+        quorum,
+        network: network.lan({ nodes: 7, rtt: ms(10), jitter: 0.4, order }),
+        cpu: cpu({ receive: us(20), send: us(10) }),
+      }),
+    workload: () => workload.poisson(500),
+  })
+    .sweep({ quorum: [2, 3, 6], order: ["stream", "datagram"] })
+    .compareWith(models.leaderCommitLatency, { tolerance: 0.05 })
+    .run({ seed: 1, precision: 0.01, operations: 4000, progress: false });
+  assertAgrees(result);
+});
+
+test("nodes that do not vote: Raft's hear nothing, those of Multi-Paxos learn, which the model does not know", async () => {
+  const system = { network: network.lan({ nodes: 7, rtt: ms(10), jitter: 0.4 }), members: 3 };
+  const load = () => workload.poisson(500);
+  const result = await study({
+    system: () => raft({ ...system, cpu: cpu({ receive: us(20) }) }),
+    workload: load,
+  })
+    .compareWith(models.leaderCommitLatency, { tolerance: 0.05 })
+    .run({ seed: 1, precision: 0.01, operations: 4000, progress: false });
+  assertAgrees(result);
+  await assert.rejects(
+    study({ system: () => multiPaxos(system), workload: load })
+      .compareWith(models.leaderCommitLatency, { tolerance: 0.05 })
+      .run({ seed: 1, progress: false }),
+    /leaderCommitLatency: members must be all 7 nodes, got 3 \(those that only learn are not in the model\)/,
+  );
+});

@@ -1,0 +1,17 @@
+/** The quality of detectors by simulation and formula, where mistakes are frequent; the campaign has the whole grid. */
+import { after, test } from "node:test";
+import { few } from "../../../cases.fixture.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { assertAgrees, type Detector, TOLERANCE } from "./failure-detector.fixture.ts";
+
+after(closeWorkers);
+
+const UNTIL = { "fixed-timeout": 1.3, "nfd-s": 0.3, "nfd-e": 0.3, "phi-accrual": 2 } as const;
+
+for (const detector of few(Object.keys(TOLERANCE) as Detector[]))
+  test(`${detector}: mistakes, their length and accuracy within ${100 * TOLERANCE[detector]} %`, () =>
+    assertAgrees(
+      detector,
+      { loss: [0.05, 0.3], jitter: [0.15], until: [UNTIL[detector]] },
+      { horizon: "4 h", maxReplications: 15, workers: 1 },
+    ));

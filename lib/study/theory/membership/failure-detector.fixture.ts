@@ -1,0 +1,56 @@
+/** Detectors in the simulation beside the formula, over loss, jitter and the time until which a heartbeat buys trust. */
+import assert from "node:assert/strict";
+import { exponential } from "../../../core/distributions.ts";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { models } from "../../../models/index.ts";
+import { failureDetector } from "../../../protocols/builders.ts";
+import type { RunOptions } from "../../options.ts";
+import { study } from "../../study.ts";
+
+/** Stated before the first run. φ's estimate of a deviation on a thousand intervals is the rougher the more are lost. */
+export const TOLERANCE = {
+  "fixed-timeout": 0.05,
+  "nfd-s": 0.05,
+  "nfd-e": 0.05,
+  "phi-accrual": 0.15,
+} as const;
+export type Detector = keyof typeof TOLERANCE;
+
+const SETTING = {
+  "fixed-timeout": "detectionTimeout",
+  "nfd-s": "margin",
+  "nfd-e": "margin",
+  "phi-accrual": "threshold",
+} as const;
+const MEASURES = ["mistakeRate", "mistakeDuration", "queryAccuracy", "messageRate"];
+
+/** Every measure of every point must agree, but at points that are known to be missed: there the reason has a test of its own. */
+export async function assertAgrees(
+  detector: Detector,
+  grid: { readonly loss: number[]; readonly jitter: number[]; readonly until: number[] },
+  options: Omit<RunOptions, "seed">,
+  isMissed: (point: Readonly<Record<string, number>>) => boolean = () => false,
+): Promise<void> {
+  const result = await study({
+    system: ({ loss, jitter, until }) =>
+      failureDetector({
+        network: networks.lan({ nodes: 2, oneWay: exponential(jitter), order: "datagram" }),
+        faults: [fault.loss({ probability: loss })],
+        detector,
+        [SETTING[detector]]: until,
+      }),
+  })
+    .sweep(grid)
+    .compareWith(models.failureDetectorQuality, {
+      tolerance: TOLERANCE[detector],
+      map: Object.fromEntries(MEASURES.map((name) => [name, name])),
+    })
+    .run({ seed: 1, precision: 0.02, progress: false, ...options });
+  const all = result.rows.flatMap(({ point, comparisons }) => comparisons.map((one) => ({ point, ...one })));
+  assert.equal(all.length, result.rows.length * MEASURES.length);
+  assert.deepEqual(
+    all.filter(({ verdict, point }) => verdict !== "agrees" && !isMissed(point)),
+    [],
+  );
+}

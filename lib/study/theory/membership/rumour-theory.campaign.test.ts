@@ -1,0 +1,36 @@
+/** Rumours from a hundred nodes to a million: the law over the decades, and what a node costs. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { networks } from "../../../core/networks.ts";
+import { rumourSpread } from "../../../models/membership/rumour-spread.ts";
+import { gossip } from "../../../protocols/builders.ts";
+import { protocolNamed } from "../../../protocols/index.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+
+for (const [nodes, runs] of [
+  [100, 1000],
+  [1000, 200],
+  [10_000, 50],
+  [100_000, 5],
+  [1_000_000, 1],
+] as const)
+  test(`${nodes} nodes: everybody knows when the law says, within a tenth and chance`, (t) => {
+    const system = gossip({ network: networks.lan({ nodes, rtt: 1e-3 }) });
+    const before = process.cpuUsage();
+    let [time, messages, sent] = [0, 0, 0];
+    for (let seed = 0; seed < runs; seed++) {
+      const run = simulateRun(protocolNamed("gossip"), system, null, { seed });
+      time += run.own.untilAllKnow / runs;
+      messages += run.own.messagesPerNode / runs;
+      sent += run.messages.sent;
+    }
+    const { user, system: kernel } = process.cpuUsage(before);
+    const law = rumourSpread({ nodes });
+    const chance = 5 / Math.sqrt(runs);
+    const near = (mean: number, by: number): boolean => Math.abs(mean - by) <= 0.1 * by + chance;
+    assert.ok(near(time, law.untilAllKnow), `${time} s, by the law ${law.untilAllKnow}`);
+    assert.ok(near(messages, law.messagesPerNode), `${messages}, by the law ${law.messagesPerNode}`);
+    t.diagnostic(
+      `${((user + kernel) / sent).toFixed(2)} us a message, ${((user + kernel) / 1e6).toFixed(1)} s of processor time`,
+    );
+  });

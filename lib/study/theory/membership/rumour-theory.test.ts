@@ -1,0 +1,90 @@
+/** Rumours in the simulation and by the formulas, over the decades; tolerances stated before the first run. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { thorough } from "../../../cases.fixture.ts";
+import { networks } from "../../../core/networks.ts";
+import { rumourRounds } from "../../../models/membership/rumour-rounds.ts";
+import { rumourSpread } from "../../../models/membership/rumour-spread.ts";
+import { gossip as gossipOn } from "../../../protocols/builders.ts";
+import { gossip } from "../../../protocols/membership/gossip.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { erased } from "../../../simulation/protocol.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { replicationInterval } from "../../../statistics/interval.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+const lan = (nodes: number) => networks.lan({ nodes, rtt: 1e-4 });
+
+thorough(
+  "even rounds are ahead of the law by some half a round: within 5 % of a thousand nodes, not of a hundred",
+  async () => {
+    const result = await study({ system: (p) => gossipOn({ network: lan(p.nodes) }) })
+      .sweep({ nodes: [100, 1000] })
+      .compareWith(rumourSpread, { tolerance: 0.05, map: { untilAllKnow: "untilAllKnow" } })
+      .run({ seed: 1, precision: 0.015, workers: 1, progress: false });
+    for (const { measures, comparisons, point } of result.rows) {
+      const { low = 0, high = 0 } = measures.untilAllKnow ?? {};
+      const law = comparisons[0].prediction ?? 0;
+      assert.equal(comparisons[0].verdict === "agrees", point.nodes === 1000, `${point.nodes} nodes`);
+      assert.ok(
+        high < law + 0.1 && low > law - 1,
+        `${point.nodes} nodes: ${low} to ${high}, by the law ${law}`,
+      );
+    }
+  },
+);
+
+type Ctx = Parameters<typeof gossip.boot>[0];
+
+/** The same context, but that a round lasts an exponential time. */
+const atRandom = (ctx: Ctx): Ctx => ({
+  ...{ self: ctx.self, nodes: ctx.nodes, settings: ctx.settings, random: ctx.random },
+  ...({ send: (to, message) => ctx.send(to, message) } as Ctx),
+  setTimer: (name) => ctx.setTimer(name, -Math.log(1 - ctx.random.uniform()) * ctx.settings.round),
+});
+
+thorough(
+  "what is left of the difference is the evenness of rounds: calls at random moments follow the law",
+  () => {
+    const random = erased({
+      ...gossip,
+      boot: (ctx, disk) => gossip.boot(atRandom(ctx), disk),
+      timers: { round: (node, ctx) => gossip.timers.round(node, atRandom(ctx)) },
+      messages: {
+        ...gossip.messages,
+        rumour: (node, message, from, ctx) => gossip.messages.rumour(node, message, from, atRandom(ctx)),
+      },
+    });
+    const nodes = 50;
+    const system = gossipOn({ network: lan(nodes) });
+    const runs = Array.from({ length: 500 }, (_, seed) => simulateRun(random, system, null, { seed }).own);
+    const law = rumourSpread({ nodes });
+    for (const name of ["untilAllKnow", "untilHalfKnow", "messagesPerNode"] as const) {
+      const { low, high } = replicationInterval(
+        runs.map((own) => own[name]),
+        0.9999,
+      );
+      assert.ok(low <= law[name] && law[name] <= high, `${name}: ${low} to ${high}, by the law ${law[name]}`);
+    }
+  },
+);
+
+test("rounds together: push and pull take as many as the formula says", () => {
+  for (const [nodes, runs] of [
+    [100, 60],
+    [4000, 12],
+  ]) {
+    const rounds = rumourRounds({ nodes });
+    for (const mode of ["push", "pull"] as const) {
+      const system = gossipOn({ network: lan(nodes), mode, aligned: true });
+      const times = Array.from({ length: runs }, (_, seed) =>
+        Math.round(simulateRun(erased(gossip), system, null, { seed }).own.untilAllKnow),
+      );
+      const { low, high } = replicationInterval(times, 0.9999);
+      const expected = rounds[`${mode}Rounds`];
+      assert.ok(low <= expected && expected <= high, `${mode}: ${low} to ${high}, formula ${expected}`);
+    }
+  }
+});

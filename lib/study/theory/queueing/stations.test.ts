@@ -1,0 +1,55 @@
+/** Stations: measures of their own beside a formula, and settings that are refused; `stations-theory` tries all kinds. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { thorough } from "../../../cases.fixture.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { network } from "../../../input/rtt-matrix.ts";
+import { models } from "../../../models/index.ts";
+import { station } from "../../../protocols/builders.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+const SERVICE = ms(1);
+const served = (settings: object) =>
+  station({ network: network.lan({ nodes: 1, rtt: 0 }), serviceTime: SERVICE, ...settings });
+
+thorough(
+  "a bounded queue is M/M/c/K: who is refused, and how long the others take, past saturation",
+  async () => {
+    const result = await study({
+      title: "bounded",
+      system: served({ servers: 2, places: 6 }),
+      workload: workload.poisson(2 / SERVICE),
+    })
+      .compareWith(models.mmck, {
+        tolerance: 0.05,
+        map: { refusedShare: "blocking", commitLatency: "responseTime" },
+        inputs: () => ({ arrivalRate: 2 / SERVICE, serviceTime: SERVICE, servers: 2, capacity: 6 }),
+      })
+      .run({
+        ...{ seed: 11, precision: 0.02, operations: 5000, workers: 1, progress: false },
+        measure: ["refusedShare", "commitLatency"],
+      });
+    assert.deepEqual(
+      result.rows[0].comparisons.map(({ measure, verdict }) => [measure, verdict]),
+      [
+        ["refusedShare", "agrees"],
+        ["commitLatency", "agrees"],
+      ],
+    );
+  },
+);
+
+test("settings that could not move a station's result are refused, with what they need", () => {
+  const bare = (settings: object) => () =>
+    station({ network: network.lan({ nodes: 1, rtt: 0 }), ...settings });
+  assert.throws(bare({ discipline: "sharing" }), {
+    name: "DomainError",
+    message: 'station: discipline must have a serviceTime to have an effect, got "sharing"',
+  });
+  assert.throws(bare({ servers: 3 }), /servers must have a serviceTime to have an effect, got 3/);
+  assert.throws(() => served({ servers: 4, places: 3 }), /places must be >= servers 4, got 3/);
+});

@@ -1,0 +1,86 @@
+/** How long replicas need to agree after a partition, and what their comparisons cost: formula and simulation. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { few } from "../../../cases.fixture.ts";
+import { fault } from "../../../core/faults.ts";
+import { ms, perSecond } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { network } from "../../../input/rtt-matrix.ts";
+import { models } from "../../../models/index.ts";
+import { crdt, dynamoStore } from "../../../protocols/builders.ts";
+import { protocolNamed } from "../../../protocols/index.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { study } from "../../study.ts";
+
+/** Stated before the run, for all figures here. */
+const TOLERANCE = 0.1;
+const interval = 0.1;
+const sides: Readonly<Record<string, readonly number[][]>> = {
+  "1 | 1": [[0], [1]],
+  "2 | 3": [
+    [0, 1],
+    [2, 3, 4],
+  ],
+};
+const sizeOf = (parted: string): number => sides[parted].flat().length;
+const lan = (nodes: number) => network.lan({ nodes, rtt: ms(0.01) });
+
+function storeOf(store: string, nodes: number, more: object = {}) {
+  const given = { network: lan(nodes), ...more };
+  if (store === "crdt") return crdt({ ...given, gossip: interval });
+  return dynamoStore({ ...given, replicas: nodes, read: 1, write: 1, antiEntropy: interval });
+}
+
+test("the time until replicas agree is that of the Markov chain, with an answer and without", async () => {
+  const { rows } = await study({
+    system: ({ parted, store }: { parted: string; store: string }) =>
+      storeOf(store, sizeOf(parted), {
+        faults: [fault.partition({ groups: sides[parted], at: 1, lasts: 30 })],
+      }),
+    // A write every 2 s, the last 1 s before the end: within a side all is known by then.
+    workload: ({ parted }) => {
+      const clients = Array.from({ length: sizeOf(parted) }, (_, node) => `node ${node}`);
+      return workload.deterministic(perSecond(0.5), { clients, timeout: 0.9 });
+    },
+  })
+    .sweep({ parted: few(Object.keys(sides)), store: ["crdt", "dynamo-store"] })
+    .compareWith(models.antiEntropyRepair, {
+      tolerance: TOLERANCE,
+      map: { replicasAgreeAfterPartitionEnd: "agreedAfter" },
+      inputs: ({ parted, store }) => ({
+        replicas: sizeOf(parted),
+        here: sides[parted][0].length,
+        interval,
+        answered: store === "crdt" ? 0 : 1,
+      }),
+    })
+    .run({
+      ...{ seed: 1, operations: 18, warmUp: { rule: "fixed", operations: 0 }, workers: 1, progress: false },
+      ...{ maxReplications: 150, precision: 0.08, measure: "replicasAgreeAfterPartitionEnd" },
+    });
+  assert.ok(rows.length >= 2);
+  for (const { key, comparisons } of rows) {
+    const [{ verdict, error, prediction }] = comparisons;
+    assert.ok(error !== null, `${key}: nothing was measured`);
+    assert.notEqual(verdict, "differs", `${key}: formula ${prediction}, simulation off by ${error}`);
+  }
+});
+
+test("comparisons cost a message of all keys from each replica in an interval", () => {
+  const [replicas, keys, payload] = [3, 20, 100];
+  const load = workload.poisson(200, { reads: 0.5, keys, payload, clients: ["node 0", "node 1", "node 2"] });
+  const traffic = (store: string, measure: string): number =>
+    simulateRun(protocolNamed(store), storeOf(store, replicas), load, {
+      seed: 1,
+      warmUp: 1000,
+      operations: 4000,
+    }).own[measure];
+  const formula = (keyBytes: number): number =>
+    models.antiEntropyRepair({ replicas, here: 1, interval, keys, keyBytes }).traffic;
+  // A register tells its key, what it has seen of three origins, its tag and its value; a store a key and a version.
+  for (const [measured, predicted] of [
+    [traffic("crdt", "gossipTraffic"), formula(8 * (1 + 3 + 4) + payload)],
+    [traffic("dynamo-store", "repairTraffic"), formula(16)],
+  ])
+    assert.ok(Math.abs(measured / predicted - 1) < TOLERANCE, `simulation ${measured}, formula ${predicted}`);
+});

@@ -1,0 +1,41 @@
+/** The formula of primary and backups beside its simulation, in each mode, asked at the primary and elsewhere. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { exponential } from "../../../core/distributions.ts";
+import { cpu, disk } from "../../../core/machines.ts";
+import { ms, us } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { network } from "../../../input/rtt-matrix.ts";
+import { models } from "../../../models/index.ts";
+import { primaryBackup } from "../../../protocols/builders.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+/** Stated before the run, as for the other models by message flows. */
+const TOLERANCE = 0.05;
+const MODES = ["asynchronous", "semi-synchronous", "synchronous"] as const;
+
+test(`latency within ${100 * TOLERANCE} % in every mode`, async () => {
+  const result = await study({
+    title: "primary and backups",
+    system: (p: { mode: (typeof MODES)[number]; asked: number }) =>
+      primaryBackup({
+        network: network.star({ rtts: [ms(6), ms(24), ms(12), ms(18)], jitter: 0.1 }),
+        cpu: cpu({ receive: us(50), send: us(10) }),
+        disk: disk.fsync(exponential(0.002)),
+        mode: p.mode,
+      }),
+    workload: (p) => workload.poisson(200, { clients: `node ${p.asked}` }),
+  })
+    .sweep({ mode: [...MODES], asked: [0, 2] })
+    .compareWith(models.primaryBackupLatency, {
+      tolerance: TOLERANCE,
+      map: { commitLatency: "commitLatency" },
+    })
+    .run({ seed: 1, operations: 2000, precision: 0.02, workers: 1, progress: false });
+  assert.equal(result.rows.length, 6);
+  for (const { point, comparisons } of result.rows)
+    assert.equal(comparisons[0].verdict, "agrees", `${JSON.stringify(point)}: error ${comparisons[0].error}`);
+});

@@ -1,0 +1,69 @@
+/** A failover by each detector, beside the formula: detect, promote, redirect. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { few } from "../../../cases.fixture.ts";
+import { uniform } from "../../../core/distributions.ts";
+import { fault } from "../../../core/faults.ts";
+import { networks } from "../../../core/networks.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { models } from "../../../models/index.ts";
+import { primaryBackup } from "../../../protocols/builders.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+/** Stated before the first run. */
+const TOLERANCE = 0.1;
+const [interval, oneWay] = [0.1, 0.001];
+
+/** By detector: its settings, and how long after a heartbeat it trusts the primary. */
+const DETECTORS = {
+  "fixed-timeout": { settings: { failoverTimeout: 0.5 }, patience: 0 },
+  "nfd-e": { settings: { failoverTimeout: 0.2, margin: 0.4 }, patience: 0.5 },
+  // φ = 1 is 1.2816 deviations above the mean.
+  "phi-accrual": {
+    settings: { failoverTimeout: 0.2, threshold: 1, minDeviation: 0.2 },
+    patience: 0.1 + 1.2816 * 0.2,
+  },
+} as const;
+type Name = keyof typeof DETECTORS;
+
+test(`clients are served again when the formula says, within ${100 * TOLERANCE} %, whichever detector decides`, async () => {
+  const faults = [fault.crash({ node: 0, mttf: uniform(5, 5 + interval), mttr: "1 h" })];
+  const result = await study({
+    title: "failover",
+    system: (p: { readonly detector: Name }) =>
+      primaryBackup({
+        network: networks.lan({ nodes: 3, oneWay }),
+        mode: "semi-synchronous",
+        heartbeatInterval: interval,
+        faults,
+        detector: p.detector,
+        ...DETECTORS[p.detector].settings,
+      }),
+    workload: workload.poisson(200, { clients: "node 1", timeout: ms(100) }),
+  })
+    .sweep({ detector: few(Object.keys(DETECTORS) as Name[], 2) })
+    .compareWith(models.primaryFailover, {
+      tolerance: TOLERANCE,
+      map: { everyoneServedAfterCrash: "unavailable" },
+      inputs: ({ detector }) => ({
+        nodes: 3,
+        heartbeatInterval: interval,
+        failoverTimeout: DETECTORS[detector].settings.failoverTimeout,
+        patience: DETECTORS[detector].patience,
+        oneWay,
+        nextRequest: 1 / 200,
+        answer: 3 * oneWay,
+      }),
+    })
+    .run({ seed: 1, operations: 1500, precision: 0.03, workers: 1, progress: false });
+  for (const { point, comparisons, measures } of result.rows)
+    assert.equal(
+      comparisons[0].verdict,
+      "agrees",
+      `${point.detector}: ${measures.everyoneServedAfterCrash?.mean}, by the formula ${comparisons[0].prediction}`,
+    );
+});

@@ -1,0 +1,60 @@
+/** Replicated registers beside their formulas: tolerances stated before the run. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { exponential } from "../../../core/distributions.ts";
+import { cpu, disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import type { SystemSpec, WorkloadSpec } from "../../../core/system.ts";
+import { ms, us } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import type { AnyModel } from "../../../formula/model.ts";
+import { models } from "../../../models/index.ts";
+import { abd, chain, craq } from "../../../protocols/builders.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+/** Stated before the run, for loads up to half of what the busiest processor can take. */
+const TOLERANCE = 0.03;
+
+const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_, i) => `node ${i}`);
+const machines = { cpu: cpu({ receive: us(20), send: us(10) }) };
+
+async function assertAgrees(model: unknown, system: SystemSpec, load: WorkloadSpec): Promise<void> {
+  const result = await study({ title: "registers", system, workload: load })
+    .compareWith(model as AnyModel, { tolerance: TOLERANCE, map: { commitLatency: "commitLatency" } })
+    .run({ seed: 1, operations: 4000, precision: 0.01, workers: 1, progress: false });
+  const [{ verdict, error }] = result.rows[0].comparisons;
+  assert.equal(verdict, "agrees", `error ${error}`);
+}
+
+test(`ABD: reads and writes within ${100 * TOLERANCE} %, with and without write-back, jitter and disks`, async () => {
+  const lan = networks.lan({ nodes: 5, rtt: ms(2), jitter: 0.3, order: "datagram" });
+  const load = (rate: number, reads: number) =>
+    workload.poisson(rate, { reads, keys: 1_000_000, clients: everywhere(5) });
+  await assertAgrees(models.abdCommitLatency, abd({ network: lan, ...machines }), load(5000, 0.5));
+  await assertAgrees(
+    models.abdCommitLatency,
+    abd({ network: lan, ...machines, disk: disk.fsync(exponential(0.001)), writeBack: "if needed" }),
+    load(1000, 0.5),
+  );
+});
+
+test(`chains and CRAQ: updates and queries within ${100 * TOLERANCE} %, at any node`, async () => {
+  const network = networks.lan({ nodes: 5, rtt: ms(2), jitter: 0.1 });
+  const load = (rate: number) =>
+    workload.poisson(rate, { reads: 0.5, keys: 1_000_000, clients: everywhere(4) });
+  const disks = { disk: disk.fsync(exponential(0.0005)) };
+  await assertAgrees(models.chainCommitLatency, chain({ network, ...machines }), load(5000));
+  await assertAgrees(
+    models.chainCommitLatency,
+    chain({ network, ...machines, ...disks, replicas: 3 }),
+    load(500),
+  );
+  await assertAgrees(
+    models.craqCommitLatency,
+    craq({ network, ...machines, replicas: 3, chains: 4 }),
+    load(8000),
+  );
+});

@@ -1,0 +1,90 @@
+/** Formulas beside simulations, in brief: the campaigns `*-theory` and `random-systems` try them on many systems. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { exponential } from "../../core/distributions.ts";
+import { cpu, disk } from "../../core/machines.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
+import { ms, us } from "../../core/units.ts";
+import { workload } from "../../core/workloads.ts";
+import { network } from "../../input/rtt-matrix.ts";
+import { modelIndex, modelNamed } from "../../models/index.ts";
+import { epaxos, raft, zab } from "../../protocols/builders.ts";
+import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
+import { systemBuilder } from "../../protocols/system.ts";
+import { closeWorkers } from "../../runs/threads.ts";
+import { study } from "../study.ts";
+
+after(closeWorkers);
+
+test("a model says whose systems it reads: it reads those, and refuses others with the reason", () => {
+  const net = network.lan({ nodes: 5, rtt: ms(1) });
+  const machine = { network: net, cpu: cpu({ receive: us(10) }) } as never;
+  const systems = [...protocolIndex.values()].map((one) => systemBuilder(one));
+  const load = workload.poisson(1);
+  // What a model's assumptions ask for beyond the defaults.
+  const asked: Readonly<Record<string, readonly [settings: object, load: WorkloadSpec]>> = {
+    quorumStaleness: [{ replicas: 3 }, workload.poisson(1, { clients: "node 4" })],
+    chainThroughput: [{ queryTime: "1 ms", updateTime: "1 ms" }, load],
+    rumourResidue: [{ removal: "coin" }, load],
+    logCommitLatency: [{}, workload.poisson(1, { clients: "node 3" })],
+    certifiedRounds: [{ noDelay: true }, load],
+  };
+  for (const model of modelIndex.values()) {
+    const { id, reads, fromSystem } = model;
+    assert.equal(reads === undefined, fromSystem === undefined, id);
+    if (reads === undefined) continue;
+    for (const name of reads) protocolNamed(name);
+    for (const build of systems) {
+      let system: SystemSpec;
+      try {
+        system = build({ ...(machine as object), ...asked[id]?.[0] } as never);
+      } catch {
+        continue; // of those that must be told more, no model reads any
+      }
+      if (reads.includes(system.protocol))
+        assert.ok(model.evaluate(fromSystem?.(system, asked[id]?.[1] ?? load) ?? {}).stable, id);
+      else
+        assert.throws(() => fromSystem?.(system, load), {
+          name: "DomainError",
+          message: new RegExp(`: protocol must be .*${reads[0]}.*, got "${system.protocol}"$`),
+        });
+    }
+  }
+  // Every protocol that replicates a log has one.
+  for (const name of [
+    "raft",
+    "multi-paxos",
+    "flexible-paxos",
+    "epaxos",
+    "zab",
+    "mencius",
+    "fast-paxos",
+    "pig-paxos",
+  ])
+    assert.ok(
+      [...modelIndex.values()].some(({ reads }) => reads?.includes(name)),
+      name,
+    );
+});
+
+/** A system of each kind: one leader's log, one that any server takes requests for, one without a leader. */
+const system = {
+  network: network.lan({ nodes: 5, rtt: ms(10), jitter: 0.1 }),
+  cpu: cpu({ receive: us(50), send: us(10) }),
+  disk: disk.fsync(exponential(0.002)),
+};
+const kinds = [
+  ["leaderCommitLatency", raft(system)],
+  ["zabCommitLatency", zab(system)],
+  ["leaderlessCommitLatency", epaxos(system)],
+] as const;
+
+for (const [name, of] of kinds)
+  test(`${name} within 5 % of the simulation`, async () => {
+    const load = workload.poisson(500, { keys: 1_000_000, clients: ["node 0"] });
+    const result = await study({ title: name, system: of, workload: load })
+      .compareWith(modelNamed(name), { tolerance: 0.05, map: { commitLatency: "commitLatency" } })
+      .run({ seed: 1, precision: 0.02, operations: 2000, workers: 1, progress: false });
+    const [{ verdict, error }] = result.rows[0].comparisons;
+    assert.equal(verdict, "agrees", `error ${error}`);
+  });

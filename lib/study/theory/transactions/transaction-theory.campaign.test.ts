@@ -1,0 +1,100 @@
+/** Formulas of transactions under contention against the simulated store, message by message. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { disk } from "../../../core/machines.ts";
+import { networks } from "../../../core/networks.ts";
+import type { WorkloadSpec } from "../../../core/system.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { models } from "../../../models/index.ts";
+import { calvin, saga, transactionStore } from "../../../protocols/builders.ts";
+import { protocolNamed } from "../../../protocols/index.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+
+const near = (value: number, expected: number, relative: number, what: string): void =>
+  assert.ok(Math.abs(value - expected) <= relative * expected, `${what}: ${value} is not ${expected}`);
+
+const load = { transactionSize: 6, keys: 900 } as const;
+const arrivalRate = 80;
+
+/** Clients beside a node that keeps no keys: every access is a round trip of 10 ms. */
+function simulate(concurrency: "locking" | "optimistic") {
+  const network = networks.lan({ nodes: 4, oneWay: ms(5) });
+  const scheme = concurrency === "locking" ? { deadlocks: "detection" as const } : {};
+  const system = transactionStore({ network, disk: disk.fsync(ms(1)), servers: 3, concurrency, ...scheme });
+  const arrivals = workload.poisson(arrivalRate, { ...load, clients: "node 3", reads: 0 });
+  const settings = { seed: 3, operations: 8000, history: "keep" } as const;
+  const { history, own } = simulateRun(protocolNamed("transaction-store"), system, arrivals, settings);
+  const times = history.map(({ invoked, completed }) => completed - invoked).filter(Number.isFinite);
+  return { own, latency: times.reduce((a, b) => a + b, 0) / times.length };
+}
+
+// From the request to prepare at a server: its write, the vote, the coordinator's write, the decision.
+const { holdTime, executionTime } = models.lockHoldTime({
+  ...{ transactionSize: load.transactionSize, roundTrip: ms(10), commitTime: ms(12) },
+});
+const given = { ...load, arrivalRate, holdTime, executionTime };
+
+test("locking: latency within 2 %, locks that are waited for within 10 % of the simulated store's", () => {
+  const { own, latency } = simulate("locking");
+  const formula = models.twoPhaseLocking(given);
+  near(formula.commitLatency, latency, 0.02, "latency");
+  near(formula.blockingProbability, own.lockWaitShare, 0.1, "waits");
+});
+
+test("optimistic: tries within 5 % of the simulated store's", () => {
+  const { own } = simulate("optimistic");
+  near(models.optimisticControl(given).attempts, 1 + own.restarts, 0.05, "tries");
+});
+
+test("the wait for a lock is that of those who got it: the others gave up after the timeout", () => {
+  const network = networks.lan({ nodes: 2, oneWay: ms(5) });
+  const system = transactionStore({
+    ...{ network, disk: disk.fsync(ms(11)), servers: 1, restartDelay: ms(50) },
+    ...{ deadlocks: "lock-timeout", lockTimeout: ms(5) },
+  });
+  // Beside the server a transaction holds the one key for a write of 11 ms. Who comes in the last 5 of them gets it.
+  const arrivals = workload.poisson(10, { clients: "node 0", reads: 0, keys: 1 });
+  const { own } = simulateRun(protocolNamed("transaction-store"), system, arrivals, {
+    ...{ seed: 1, operations: 20_000, history: "off" },
+  });
+  near(own.lockWait, 0.0025, 0.1, "wait");
+});
+
+/** All transactions write the same two keys, one at each of two nodes, which tell one another what they have read. */
+function simulateCalvin(asked: (where: typeof HOT) => WorkloadSpec, operations: number) {
+  const system = calvin({ network: networks.lan({ nodes: 2, oneWay: ms(1) }) });
+  return simulateRun(protocolNamed("calvin"), system, asked(HOT), { seed: 3, operations, history: "keep" });
+}
+const HOT = { clients: ["node 0", "node 1"], reads: 0, keys: 2, transactionSize: 2 } as const;
+const ordered = { agreementTime: ms(1), holdTime: ms(1), hotShare: 1 };
+
+test("deterministic order: latency within 3 % of the simulated one, at half the load that the hottest key bears", () => {
+  const { history } = simulateCalvin((where) => workload.poisson(500, where), 40_000);
+  const mean = history.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / history.length;
+  near(models.deterministicOrder({ arrivalRate: 500, ...ordered }).commitLatency, mean, 0.03, "latency");
+});
+
+test("deterministic order: many clients get as much done as the hottest key bears, within 1 %, and none in vain", () => {
+  const { throughput, operations } = simulateCalvin((where) => workload.closed(100, where), 10_000);
+  near(models.deterministicOrder({ arrivalRate: 1, ...ordered }).throughputMax, throughput, 0.01, "most");
+  assert.equal(operations.failed + operations.unknown, 0);
+});
+
+test("sagas: time, share undone and time half done within 2 % of the simulated ones", () => {
+  const [services, failureShare, roundTrip] = [4, 0.2, ms(2)];
+  const [stepTime, compensationTime] = [ms(8), ms(18)];
+  const network = networks.lan({ nodes: services + 1, rtt: roundTrip });
+  const system = saga({ network, services, failureShare, stepTime, compensationTime });
+  const load = workload.poisson(100, { clients: "node 4", reads: 0 });
+  const { own } = simulateRun(protocolNamed("saga"), system, load, { seed: 3, operations: 40_000 });
+  const each = (value: number): number[] => Array.from({ length: services }, () => value);
+  const formula = models.saga({
+    ...{ stepTimes: each(stepTime + roundTrip), failureShares: each(failureShare) },
+    compensationTimes: each(compensationTime + roundTrip),
+  });
+  near(formula.sagaTime, own.sagaTime, 0.02, "time");
+  near(1 - formula.commitShare, own.compensatedShare, 0.02, "undone");
+  // From the first step's end on, unless that one fails.
+  near(formula.sagaTime - stepTime - roundTrip, own.halfDoneTime, 0.02, "half done");
+});

@@ -1,0 +1,76 @@
+/** Two-phase commit's formula beside its simulation: a small grid of sizes and places. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { few } from "../../../cases.fixture.ts";
+import { disk } from "../../../core/machines.ts";
+import { ms } from "../../../core/units.ts";
+import { workload } from "../../../core/workloads.ts";
+import { network } from "../../../input/rtt-matrix.ts";
+import { models } from "../../../models/index.ts";
+import { twoPhaseCommit } from "../../../protocols/builders.ts";
+import { protocolNamed } from "../../../protocols/index.ts";
+import { closeWorkers } from "../../../runs/threads.ts";
+import { simulateRun } from "../../../simulation/timed/run.ts";
+import { study } from "../../study.ts";
+
+after(closeWorkers);
+
+/** Stated before the run: at a load under which hardly anything waits the formula is exact but for that. */
+const TOLERANCE = 0.02;
+const load = workload.poisson(2, { clients: "node 0" });
+
+test(`latency within ${100 * TOLERANCE} %, on a LAN and over the Atlantic`, async () => {
+  const result = await study({
+    title: "two-phase commit",
+    system: (p: { participants: number; replicas: number; place: string; coordinator: "site" | "one" }) => {
+      const { participants, replicas, place, coordinator } = p;
+      // Every other node stands elsewhere: groups reach over both places.
+      const rtts = Array.from({ length: participants * replicas }, (_, i) =>
+        place === "far" && i % 2 === 0 ? ms(80) : ms(2),
+      );
+      return twoPhaseCommit({
+        network: network.star({ rtts }),
+        disk: disk.fsync(ms(1)),
+        ...{ participants, replicas, coordinator },
+      });
+    },
+    workload: load,
+  })
+    .sweep({
+      participants: few([4, 2]),
+      replicas: few([3, 1]),
+      place: ["near", "far"],
+      coordinator: ["site", "one"],
+    })
+    .compareWith(models.twoPhaseCommitLatency, {
+      tolerance: TOLERANCE,
+      map: { commitLatency: "commitLatency" },
+    })
+    .run({ seed: 1, operations: 200, precision: 0.02, workers: 1, progress: false });
+  assert.ok(result.rows.length >= 2);
+  for (const { point, comparisons } of result.rows)
+    assert.equal(comparisons[0].verdict, "agrees", `${JSON.stringify(point)}: error ${comparisons[0].error}`);
+});
+
+test("messages of a transaction, its entries in the logs among them: within 1 %, heartbeats and the last ones", () => {
+  // Of many keys, so that no log is idle: only those send heartbeats.
+  const many = workload.poisson(2000, { clients: "node 0", keys: 30 });
+  for (const [log, participants, coordinator] of [
+    ["raft", 3, "one"],
+    ["raft", 2, "site"],
+    ["raft", 1, "site"],
+    ["zab", 3, "site"],
+  ] as const) {
+    const nodes = { network: network.lan({ nodes: 10, rtt: ms(1) }), replicas: 3 };
+    const system = twoPhaseCommit({ ...nodes, log, participants, coordinator });
+    const run = simulateRun(protocolNamed(system.protocol), system, many, { seed: 1, operations: 4000 });
+    const { messagesInAll } = models.twoPhaseCommitLatency(
+      models.twoPhaseCommitLatency.fromSystem?.(system, many) as never,
+    );
+    const sent = run.messages.sent / run.operations.issued;
+    assert.ok(
+      Math.abs(sent / messagesInAll - 1) < 0.01,
+      `${log}, ${participants}: ${sent} is not ${messagesInAll}`,
+    );
+  }
+});
