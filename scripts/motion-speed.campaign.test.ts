@@ -42,7 +42,11 @@ const MEASURE = `(async () => {
 test("sixty pictures a second", { skip: found === undefined ? "no browser found" : false }, async (t) => {
   const { outputFiles } = await loadEsbuild().build({
     entryPoints: [SCENE],
-    ...{ bundle: true, format: "iife", globalName: "motion", write: false, logLevel: "silent" },
+    bundle: true,
+    format: "iife",
+    globalName: "motion",
+    write: false,
+    logLevel: "silent",
   });
   const browser = await chromium.launch({ executablePath: found?.path ?? "", args: ["--no-sandbox"] });
   try {

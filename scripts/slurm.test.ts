@@ -223,7 +223,12 @@ test("more parts than an array may have are several arrays", async () => {
     mkdirSync(at(name, "parts"), { recursive: true });
     const unfinished = Array.from({ length: most }, (_, i) => i + 1);
     return submitParts({
-      ...{ folder: at(name), name: "many", unfinished, parts: most, atOnce: undefined, words: [] },
+      folder: at(name),
+      name: "many",
+      unfinished,
+      parts: most,
+      atOnce: undefined,
+      words: [],
       warn: assert.fail,
       ...more,
     });

@@ -115,8 +115,15 @@ function triedUntilCaught(
     const upTo = { walks: Math.ceil(share * all.walks), schedules: Math.ceil(share * all.schedules) };
     const part = (kind: "walks" | "schedules") =>
       runPart({
-        ...{ protocol: protocol.name, mutant: id, nodes, settings, stopAtFirst: true },
-        ...{ walks: 0, schedules: 0, from: done[kind], [kind]: upTo[kind] - done[kind] },
+        protocol: protocol.name,
+        mutant: id,
+        nodes,
+        settings,
+        stopAtFirst: true,
+        walks: 0,
+        schedules: 0,
+        from: done[kind],
+        [kind]: upTo[kind] - done[kind],
       })[kind];
     const walks = part("walks");
     if (walks.first !== null) return { caught: `walk ${walks.first}`, stuck };

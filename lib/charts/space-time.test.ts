@@ -143,8 +143,11 @@ test("lost messages end in a cross: on their way, or at the receiver that was do
   const lost = { ...MESSAGE, arrived: null, handled: null, fate: "lost" } as const;
   const svg = spaceTime(
     window([
-      ...[MESSAGE, lost, { ...MESSAGE, handled: null, fate: "receiver down" } as const],
-      ...[{ ...lost, fate: "cut" } as const, { ...lost, fate: "receiver down" } as const],
+      MESSAGE,
+      lost,
+      { ...MESSAGE, handled: null, fate: "receiver down" } as const,
+      { ...lost, fate: "cut" } as const,
+      { ...lost, fate: "receiver down" } as const,
     ]),
   ).svg();
   const { x, y } = scalesOf(svg, ["a", "b"]);

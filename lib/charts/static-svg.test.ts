@@ -34,7 +34,9 @@ test("every builder's figure becomes well-formed SVG, the same bytes each time",
 
 test("on a page points show their values when the pointer rests on them", () => {
   const figure = seriesFigure({
-    ...{ title: "T", x: { name: "rate", dimension: "rate" }, y: { name: "latency", dimension: "time" } },
+    title: "T",
+    x: { name: "rate", dimension: "rate" },
+    y: { name: "latency", dimension: "time" },
     series: [{ simulated: [{ x: 10, y: 0.02, low: 0.019, high: 0.021 }] }],
   });
   const svg = svgWithTips(figure);

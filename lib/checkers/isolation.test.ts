@@ -119,7 +119,12 @@ const blind = (
   completed: number,
   ...accesses: Access[]
 ): CheckedTransaction => ({
-  ...{ id, client: id, invoked, completed, outcome: "ok", accesses },
+  id,
+  client: id,
+  invoked,
+  completed,
+  outcome: "ok",
+  accesses,
 });
 
 test("nothing judged is no pass: too many orders, and nobody who took part", () => {

@@ -47,7 +47,10 @@ test("small histories, fed row by row or all at once: as trying every order says
     const shape = {
       operations: 1 + stream.integer(i % 4 === 0 ? 5 : 7),
       keys: 1 + stream.integer(2),
-      ...{ grid: i % 3 === 0 ? 0 : 12, failed: 0.1, unknown: 0.2, length: 0.4 },
+      grid: i % 3 === 0 ? 0 : 12,
+      failed: 0.1,
+      unknown: 0.2,
+      length: 0.4,
     };
     const history = (i % 2 === 0 ? wildHistory : nearlyTrueHistory)(stream, shape);
     const expected = bruteForceLinearizable(history);

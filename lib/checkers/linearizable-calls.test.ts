@@ -119,8 +119,15 @@ function historyOf(
   atOnce = false,
 ): CalledOperation[] {
   return rows.map(([call, given, answer], id) => ({
-    ...{ id, client: id, kind: "write", key: 0, value: id, outcome: "ok", answer },
-    ...{ invoked: atOnce ? 0 : 2 * id, completed: atOnce ? 1 : 2 * id + 1 },
+    id,
+    client: id,
+    kind: "write",
+    key: 0,
+    value: id,
+    outcome: "ok",
+    answer,
+    invoked: atOnce ? 0 : 2 * id,
+    completed: atOnce ? 1 : 2 * id + 1,
     call: semanticsOf(name).call(call, ...given),
   }));
 }

@@ -168,8 +168,14 @@ test("the search gives up at its limit of steps, and says so", () => {
 
 test("what cannot be judged is refused", () => {
   const row: CheckedOperation = {
-    ...{ id: 4, client: 0, kind: "write", key: 0, value: 4 },
-    ...{ invoked: 2, completed: 3, outcome: "ok" },
+    id: 4,
+    client: 0,
+    kind: "write",
+    key: 0,
+    value: 4,
+    invoked: 2,
+    completed: 3,
+    outcome: "ok",
   };
   const refused = (history: CheckedOperation[], message: string) =>
     assert.throws(() => linearizable(history), { name: "DomainError", message });

@@ -10,7 +10,13 @@ const calls = semanticsOf("transaction");
 
 /** A transaction that takes its second of the history. */
 const row = (id: number, steps: readonly Step[], answer?: TransactionAnswer): CalledOperation => ({
-  ...{ id, client: id, kind: "write", key: 0, value: id, invoked: id, completed: id + 0.5 },
+  id,
+  client: id,
+  kind: "write",
+  key: 0,
+  value: id,
+  invoked: id,
+  completed: id + 0.5,
   outcome: answer === undefined ? "unknown" : "ok",
   call: calls.call("transact", ...steps),
   ...(answer === undefined ? {} : { answer: { ...answer } }),

@@ -72,7 +72,7 @@ function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["f
   const size = (name: "payload" | "overhead", least: object): number =>
     checkNumber(where, `framing.${name}`, parseQuantity(`${where}: framing.${name}`, given[name], "size"), {
       dimension: "size",
-      ...{ meaning: "bytes" },
+      meaning: "bytes",
       ...least,
     });
   return { payload: size("payload", { above: 0 }), overhead: size("overhead", { min: 0 }) };

@@ -122,15 +122,29 @@ export interface Service {
 }
 
 const CALL = [
-  ...["call", "timeout", "retries", "backoff", "budget", "pool", "breaker", "deadline", "optional", "byKey"],
-  ...["hedge", "reads"],
+  "call",
+  "timeout",
+  "retries",
+  "backoff",
+  "budget",
+  "pool",
+  "breaker",
+  "deadline",
+  "optional",
+  "byKey",
+  "hedge",
+  "reads",
 ];
 const SERVICE = ["steps", "servers", "workers", "queue", "shed", "async", "at"];
 const STORE = ["store", "servers", "settings", "at"];
 const STEPS = ["work", "call", "calls", "cache", "queue"];
 
 const count = (min: number): NumberParameter => ({
-  ...{ dimension: "one", integer: true, min, max: 1e6, meaning: "count" },
+  dimension: "one",
+  integer: true,
+  min,
+  max: 1e6,
+  meaning: "count",
 });
 const TIME: NumberParameter = { dimension: "time", min: 0, meaning: "time" };
 const POSITIVE: NumberParameter = { dimension: "time", above: 0, meaning: "time" };
@@ -175,7 +189,11 @@ class Reader {
     return {
       name,
       servers: this.number(`${name}.servers`, given.servers, count(1), 3),
-      ...{ workers: limit, queue: limit, shed: limit, async: true, steps: [] },
+      workers: limit,
+      queue: limit,
+      shed: limit,
+      async: true,
+      steps: [],
       at: this.place(name, given.at),
       store: { protocol: String(protocol), settings },
     };

@@ -20,30 +20,49 @@ const fieldsOf = <Spec extends object>(fields: Readonly<Record<keyof Spec, true>
   Object.keys(fields);
 
 const NETWORK = fieldsOf<NetworkSpec>({
-  ...{ sites: true, placement: true, oneWay: true, egress: true, ingress: true, order: true },
-  ...{ framing: true, notes: true },
+  sites: true,
+  placement: true,
+  oneWay: true,
+  egress: true,
+  ingress: true,
+  order: true,
+  framing: true,
+  notes: true,
 });
 const CPU = fieldsOf<CpuSpec>({
-  ...{ receive: true, send: true, perByte: true, cores: true },
-  ...{ request: true, reply: true, delay: true, requestDelay: true },
+  receive: true,
+  send: true,
+  perByte: true,
+  cores: true,
+  request: true,
+  reply: true,
+  delay: true,
+  requestDelay: true,
 });
 const DISK = fieldsOf<DiskSpec>({ fsync: true, bandwidth: true });
 const MACHINE = fieldsOf<NodeMachine>({ nodes: true, cpu: true, disk: true, bandwidth: true });
 const SYSTEM = fieldsOf<SystemSpec>({
-  ...{
-    protocol: true,
-    settings: true,
-    network: true,
-    cpu: true,
-    disk: true,
-    machines: true,
-    faults: true,
-    prices: true,
-  },
+  protocol: true,
+  settings: true,
+  network: true,
+  cpu: true,
+  disk: true,
+  machines: true,
+  faults: true,
+  prices: true,
 });
 const WORKLOAD = fieldsOf<WorkloadSpec>({
-  ...{ arrivals: true, payload: true, reads: true, keys: true, popularity: true, clients: true },
-  ...{ timeout: true, retry: true, semantics: true, transactionSize: true, roles: true },
+  arrivals: true,
+  payload: true,
+  reads: true,
+  keys: true,
+  popularity: true,
+  clients: true,
+  timeout: true,
+  retry: true,
+  semantics: true,
+  transactionSize: true,
+  roles: true,
 });
 const ARRIVALS: Readonly<Record<ArrivalSpec["process"], readonly string[]>> = {
   poisson: ["rate"],

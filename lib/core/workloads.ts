@@ -149,7 +149,9 @@ function transactions({ transactionSize, semantics, keys, popularity }: Workload
   const there = keys ?? (popularity === undefined ? 1 : keysOf(popularity));
   checkNumber("workload", "transactionSize", transactionSize, {
     dimension: "one",
-    ...{ integer: true, min: 1, max: Math.min(there, MOST_STEPS) },
+    integer: true,
+    min: 1,
+    max: Math.min(there, MOST_STEPS),
     meaning: "keys of a transaction",
   });
   return { semantics: TRANSACTION, transactionSize };
@@ -190,7 +192,9 @@ function scheduleOf(
     every === undefined
       ? null
       : checkNumber(where, "every", parseQuantity(`${where}: every`, every, "time"), {
-          ...{ dimension: "time", above: end, meaning: "cycle" },
+          dimension: "time",
+          above: end,
+          meaning: "cycle",
         });
   if (cycle === null && last === 0)
     throw new DomainError(

@@ -61,8 +61,15 @@ async function intervalOf(
     ...(load === null ? {} : { workload: load }),
   }).runWith(
     {
-      ...{ seed, signal, measure, quantiles: [], progress: false, ...length },
-      ...{ minReplications: RUNS, maxReplications: RUNS, histories: measure === "staleShare" },
+      seed,
+      signal,
+      measure,
+      quantiles: [],
+      progress: false,
+      ...length,
+      minReplications: RUNS,
+      maxReplications: RUNS,
+      histories: measure === "staleShare",
     },
     executor,
   );
@@ -72,7 +79,10 @@ async function intervalOf(
 function summary({ measure, level, truth: exact }: CountedCase, given: readonly Given[]): CountedCoverage {
   const truth = exact ?? given.reduce((sum, { mean }) => sum + mean, 0) / given.length;
   return {
-    ...{ measure, level, truth, isExact: exact !== null },
+    measure,
+    level,
+    truth,
+    isExact: exact !== null,
     ...countCovered(given, truth),
     noneSeen: given.filter(({ mean }) => mean === 0).length,
     operations: RUNS * OPERATIONS[level],

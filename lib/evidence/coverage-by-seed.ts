@@ -65,7 +65,10 @@ export function coverageCsv<Row extends { readonly covered: number; readonly int
   meanings: Readonly<Record<keyof Row & string, string>>,
 ): string {
   const column = (name: string, meaning: string, values: readonly unknown[]): DataColumn => ({
-    ...{ name, meaning, unit: "", type: typeof values[0] === "string" ? "text" : "number" },
+    name,
+    meaning,
+    unit: "",
+    type: typeof values[0] === "string" ? "text" : "number",
     values: values.map((value) => (typeof value === "boolean" ? Number(value) : (value as number | string))),
   });
   const shares = rows.map(({ covered, intervals }) => proportionInterval(covered, intervals));

@@ -3,8 +3,20 @@ import { refuseStray, refuseUnknown } from "../core/errors.ts";
 import type { AnyDefinition } from "./model-program.ts";
 
 const FIELDS = [
-  ...["id", "title", "cites", "assumes", "ignores", "inputs", "outputs", "between", "functions"],
-  ...["equations", "requires", "stable", "fromSystem", "reads"],
+  "id",
+  "title",
+  "cites",
+  "assumes",
+  "ignores",
+  "inputs",
+  "outputs",
+  "between",
+  "functions",
+  "equations",
+  "requires",
+  "stable",
+  "fromSystem",
+  "reads",
 ];
 const WORDS = ["tex", "meaning", "source"];
 const INPUT_FIELDS: Readonly<Record<string, readonly string[]>> = {

@@ -22,7 +22,8 @@ export const fioLog: Format = (path, text, unit = NS) => {
     if (value !== undefined) byDirection[Number(direction)].push(Number(value) / unit);
   }
   return {
-    ...{ tool: "fio's log", kind: "direction" },
+    tool: "fio's log",
+    kind: "direction",
     measurements: DIRECTIONS.flatMap((name, i) =>
       byDirection[i].length === 0 ? [] : [{ name, read: () => ({ values: byDirection[i], notes: [] }) }],
     ),

@@ -116,7 +116,8 @@ export const percentileTable: Format = (_path, given, unit) => {
   if (tables.length === 0) return undefined;
   const names = numbered(tables.map(({ title }) => title));
   return {
-    ...{ tool: "HdrHistogram percentiles", kind: "table" },
+    tool: "HdrHistogram percentiles",
+    kind: "table",
     measurements: tables.map(({ recorded }, i) => ({ name: names[i], read: () => recorded })),
     ...(names.includes(CORRECTED) ? { usual: CORRECTED } : {}),
   };

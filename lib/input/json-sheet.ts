@@ -54,8 +54,13 @@ const jsonSheet = (
   rows: readonly SheetRow[],
   every = (): Iterable<SheetRow> => rows,
 ): Sheet => ({
-  ...{ path, rows, every, separator: "json", notes: ["JSON"] },
-  ...{ comments: [], totals: [] },
+  path,
+  rows,
+  every,
+  separator: "json",
+  notes: ["JSON"],
+  comments: [],
+  totals: [],
 });
 
 const isFields = (value: unknown): value is Fields =>

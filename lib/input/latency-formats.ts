@@ -61,7 +61,8 @@ const loadGenerator: Format = (_path, text) => {
   if (found.length === 0) return undefined;
   const names = numbered(found.map(({ name }) => name));
   return {
-    ...{ tool: found[0].tool, kind: "run" },
+    tool: found[0].tool,
+    kind: "run",
     measurements: found.map(({ recorded }, i) => ({ name: names[i], read: () => recorded })),
   };
 };
@@ -110,6 +111,15 @@ function heyRun(text: string): Run | undefined {
 
 /** In this order: a tool's JSON may hold a histogram log as a text. */
 const FORMATS: readonly Format[] = [
-  ...[prometheusAnswer, toolJson, prometheusMetrics, histogramLog, percentileTable, fioLog, pings],
-  ...[loadGenerator, ...namedQuantiles, namedTimes, timesInLines],
+  prometheusAnswer,
+  toolJson,
+  prometheusMetrics,
+  histogramLog,
+  percentileTable,
+  fioLog,
+  pings,
+  loadGenerator,
+  ...namedQuantiles,
+  namedTimes,
+  timesInLines,
 ];

@@ -70,7 +70,8 @@ export function latencyTable(
       `${sheet.path}: unit of column ${show(name)} must be given, for ${distribution.quantile(0.5) * MS} ms would be too long: ${sheet.path}#us or #ns`,
     );
   return {
-    ...{ distribution, count },
+    distribution,
+    count,
     notes: [
       ...(table.width === 1 ? [] : [`column ${show(name)}`]),
       ...notes,

@@ -61,7 +61,11 @@ test("fio, as text and as JSON", () => {
         write: {
           slat_ns: { min: 1, max: 9, mean: 2, stddev: 1, N: 500 },
           [key]: {
-            ...{ min: 1e6 * factor, max: 50e6 * factor, mean: 5e6 * factor, stddev: 1e6 * factor, N: 500 },
+            min: 1e6 * factor,
+            max: 50e6 * factor,
+            mean: 5e6 * factor,
+            stddev: 1e6 * factor,
+            N: 500,
             percentile: Object.fromEntries(
               Object.entries(percentile).map(([name, time]) => [name, time * factor]),
             ),
@@ -171,7 +175,11 @@ Totals      78391.78         0.00     71264.40         4.11259         4.00000  
   assert.deepEqual(times(text).slice(1, 3), [4, 20]);
   assert.deepEqual(times(text, "#gets").slice(1, 3), [3, 15]);
   const command = (p50: number, p99: number) => ({
-    ...{ Count: 1200, "Ops/sec": 5, "Average Latency": 4.4, "Min Latency": 1, "Max Latency": 50 },
+    Count: 1200,
+    "Ops/sec": 5,
+    "Average Latency": 4.4,
+    "Min Latency": 1,
+    "Max Latency": 50,
     "Time-Serie": { 0: { "p50.00": 1, "p99.00": 2 } },
     "Percentile Latencies": { "p50.00": p50, "p99.00": p99, "p99.90": 40 },
   });
@@ -345,8 +353,13 @@ test("texts that name times, whatever wrote them", () => {
   assert.deepEqual(times(jmeter), [1200, 4, 20, 50]);
   const both = (total: number): object => ({ total, ok: total, ko: 0 });
   const gatling = {
-    ...{ name: "All Requests", numberOfRequests: both(1200), maxResponseTime: both(50) },
-    ...{ percentiles1: both(4), percentiles2: both(6), percentiles3: both(9), percentiles4: both(20) },
+    name: "All Requests",
+    numberOfRequests: both(1200),
+    maxResponseTime: both(50),
+    percentiles1: both(4),
+    percentiles2: both(6),
+    percentiles3: both(9),
+    percentiles4: both(20),
   };
   assert.deepEqual(times(JSON.stringify(gatling)), [1200, 4, 20, 50]);
   refused(

@@ -101,7 +101,8 @@ export const namedTimes: Format = (_path, whole, given) => {
   if (chosen.length === 0) return undefined;
   const names = numbered(chosen.map(({ title }) => title));
   return {
-    ...{ tool: "times by name", kind: "section" },
+    tool: "times by name",
+    kind: "section",
     measurements: chosen.map(({ recorded }, i) => ({ name: names[i], read: (): Recorded => recorded })),
   };
 };

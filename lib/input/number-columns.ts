@@ -115,7 +115,10 @@ export function numberTable(
   const body = rows.slice(first).filter((row) => !isHeader(row));
   const widths = body.slice(0, SAMPLE).map(({ cells }) => cells.length);
   return {
-    ...{ sheet, names, body, line: rows[Math.max(0, first - 1)].line },
+    sheet,
+    names,
+    body,
+    line: rows[Math.max(0, first - 1)].line,
     // The upper one of two rows of names may have the unit: `latency_us` above `mean`.
     unit: unitStated(said) ?? unitIn(said.filter(isTimeName).flatMap(wordsOf)),
     width: names.length > 0 ? Math.max(names.length, ...widths) : (usualOf(widths) ?? 1),

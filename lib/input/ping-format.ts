@@ -65,7 +65,8 @@ export const pings: Format = (path, text) => {
     throw new DataError(`${path}: ping must have answers, got none from ${show(silent)}`);
   if (measured.length === 0) return undefined;
   return {
-    ...{ tool: "ping", kind: "host" },
+    tool: "ping",
+    kind: "host",
     measurements: measured.map(([name, host]) => ({ name, read: () => recordedOf(host) })),
   };
 };

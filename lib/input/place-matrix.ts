@@ -81,7 +81,11 @@ export function placeMatrix(sheet: Sheet): Layout | undefined {
       checkWidth(sheet.path, row, names.length);
       const from = places.get(row) ?? "";
       return columns.map(({ at, to }) => ({
-        ...{ from, to, text: row.cells[at] ?? "", line: row.line, column: to },
+        from,
+        to,
+        text: row.cells[at] ?? "",
+        line: row.line,
+        column: to,
       }));
     });
     const said = [names[start], ...textsAbove(sheet, i)];

@@ -27,7 +27,8 @@ export function quantileTable(sheet: Sheet, unit: number | undefined): ToolOutpu
   const names = numbered(found.map(({ name }) => name));
   const usual = names[found.findIndex(({ isOverall }) => isOverall)];
   return {
-    ...{ tool: "a table of quantiles", kind: "row" },
+    tool: "a table of quantiles",
+    kind: "row",
     measurements: found.map(
       ({ stated }, i): Measurement => ({ name: names[i], read: () => read(sheet, stated, unit) }),
     ),
@@ -63,7 +64,10 @@ function inColumns(sheet: Sheet): Found[] | undefined {
         name: textsOf(row),
         isOverall: row.cells.some((cell) => OVERALL.test(cell)),
         stated: columns.map((column) => ({
-          ...{ name: nameOfStatistic(statistics[column] ?? "count"), row, column, title: names[column] },
+          name: nameOfStatistic(statistics[column] ?? "count"),
+          row,
+          column,
+          title: names[column],
         })),
       }));
 }
@@ -89,7 +93,9 @@ function inRows(sheet: Sheet): Found[] | undefined {
     const [time] = header.length > 2 ? timeColumns(others) : [1 - column];
     if (time === undefined) return undefined;
     const stated = below.map((row, i) => ({
-      ...{ name: nameOfStatistic(statistics[i] ?? "count"), row, column: time },
+      name: nameOfStatistic(statistics[i] ?? "count"),
+      row,
+      column: time,
       title: `${header[time] ?? ""} ${row.cells[column]}`,
     }));
     return [{ name: "", isOverall: false, stated }];

@@ -114,7 +114,10 @@ test("what a batch costs can be asked", async () => {
       serviceScv: 0,
     });
     const { rows } = await study({ system, workload: workload.replay(instants) }).run({
-      ...{ seed: 1, workers: 1, minReplications: 5, maxReplications: 5 },
+      seed: 1,
+      workers: 1,
+      minReplications: 5,
+      maxReplications: 5,
       ...options,
     });
     return rows[0];

@@ -32,7 +32,10 @@ test("each tool's column of the response time, in its unit, and that of the arri
     `response-time,DNS+dialup,Response-read,status-code,offset\n${lines((i) => `0.02${i},0.001,0.0001,200,${i / 4}`)}`,
     lines((i) =>
       JSON.stringify({
-        ...{ attack: "a", seq: i, code: 200, timestamp: `2026-10-01T09:00:00.${i * 25}0Z` },
+        attack: "a",
+        seq: i,
+        code: 200,
+        timestamp: `2026-10-01T09:00:00.${i * 25}0Z`,
         latency: 20_000_000 + i * 1_000_000,
       }),
     ).replace(".00Z", ".000Z"),

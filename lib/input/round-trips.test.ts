@@ -404,7 +404,11 @@ thorough("a file of 500 places is read in seconds, whatever else the machine doe
 test("the provenance of a study says what was guessed", async () => {
   const system = raft({ network: networkOf(GERMAN) });
   const result = await study({ system, workload: workload.poisson(1) }).run({
-    ...{ seed: 1, workers: 1, minReplications: 5, maxReplications: 5, operations: 20 },
+    seed: 1,
+    workers: 1,
+    minReplications: 5,
+    maxReplications: 5,
+    operations: 20,
   });
   assert.match(String(result.table()), /network's file: decimal commas/);
   await result.export(join(folder, "out"), { formats: ["json", "html"] });

@@ -74,7 +74,10 @@ export function sheetOf(source: TextSource): Sheet {
   const plain = parted === "commas" || rows.every(({ cells }) => cells.length === 1);
   const last = rows[rows.length - 1].line;
   return {
-    ...{ path, separator, rows, totals },
+    path,
+    separator,
+    rows,
+    totals,
     comments: [...comments, ...takeUnits(rows)],
     notes: [
       ...(plain ? [] : [`columns parted by ${parted}`]),

@@ -30,7 +30,10 @@ interface Tool {
 const totals = (names: readonly string[]): string | undefined => names.find((name) => name === "Totals");
 
 const GATLING = {
-  ...{ name: "Gatling", unit: 1e3, kind: "request", help: "its usual settings" },
+  name: "Gatling",
+  unit: 1e3,
+  kind: "request",
+  help: "its usual settings",
   usual: (names: readonly string[]): string | undefined => names[0],
   note: "percentiles 50, 75, 95 and 99, as Gatling has them unless it is set otherwise",
 };
@@ -84,9 +87,15 @@ const isPart = (key: string): boolean => LISTS.test(key) || key === "values";
 
 /** Gatling numbers its percentiles, and has each statistic of all, of good and of failed requests. */
 const GATLING_NAMES: Readonly<Record<string, string>> = {
-  ...{ percentiles1: "50%", percentiles2: "75%", percentiles3: "95%", percentiles4: "99%" },
-  ...{ minResponseTime: "min", maxResponseTime: "max", meanResponseTime: "mean" },
-  ...{ standardDeviation: "stddev", numberOfRequests: "count" },
+  percentiles1: "50%",
+  percentiles2: "75%",
+  percentiles3: "95%",
+  percentiles4: "99%",
+  minResponseTime: "min",
+  maxResponseTime: "max",
+  meanResponseTime: "mean",
+  standardDeviation: "stddev",
+  numberOfRequests: "count",
 };
 
 function numbersOf(value: Fields, isList: boolean): Entry[] {
@@ -141,7 +150,8 @@ export const toolJson: Format = (path, text, given) => {
   const names = numbered(shortNames(all.map((one) => one.path)));
   const usual = tool?.usual?.(names);
   return {
-    ...{ tool: tool?.name ?? "quantiles in JSON", kind: tool?.kind ?? "measurement" },
+    tool: tool?.name ?? "quantiles in JSON",
+    kind: tool?.kind ?? "measurement",
     measurements: all.map(({ path: keys, entries }, i) => ({
       name: names[i],
       read: () => {

@@ -17,8 +17,17 @@ test("the worker draws and simulates where no code may be made of text", async (
   const { performance, setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
   const { TextEncoder, AbortController, URLSearchParams, btoa, console } = globalThis;
   const page = {
-    ...{ self, performance, setTimeout, clearTimeout, setInterval, clearInterval },
-    ...{ TextEncoder, AbortController, URLSearchParams, btoa, console },
+    self,
+    performance,
+    setTimeout,
+    clearTimeout,
+    setInterval,
+    clearInterval,
+    TextEncoder,
+    AbortController,
+    URLSearchParams,
+    btoa,
+    console,
   };
   // Each look at a global of such a context is a call: the simulation would take thirty seconds of them.
   const found =

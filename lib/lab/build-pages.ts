@@ -94,10 +94,17 @@ export async function makePages(
       entryPoints: entries.map((entry) => join(HERE, entry)),
       absWorkingDir: ROOT,
       outdir: join(PAGES_FOLDER, "out"),
-      ...{ bundle: true, minify: true, format: "esm", platform: "browser", target: "es2022" },
+      bundle: true,
+      minify: true,
+      format: "esm",
+      platform: "browser",
+      target: "es2022",
       // A worker loads as a script in a third less time than as a module.
       banner: { js: '"use strict";' },
-      ...{ metafile: true, write: false, logLevel: "silent", legalComments: "none" },
+      metafile: true,
+      write: false,
+      logLevel: "silent",
+      legalComments: "none",
       plugins: [{ name: "prepared-parts", setup: withPreparedParts }],
     })
     .catch((error: Error) => {

@@ -37,7 +37,9 @@ export function sized(state: ExploreState, signal: AbortSignal): Promise<SizingA
     {
       meet: `responseTime${need.isTail ? ".p99" : ""} <= ${need.limit}`,
       ...(need.survives && what !== undefined ? { survive: `1 ${what}` } : {}),
-      ...{ seed, signal, progress: false },
+      seed,
+      signal,
+      progress: false,
     },
   );
 }

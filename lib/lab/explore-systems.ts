@@ -24,9 +24,19 @@ import { measuredRoundTrips } from "./measured-regions.ts";
 
 /** The formulas, which the page's worker has ready: it can read no other. */
 export const EXPLORED_MODELS: readonly ComparableModel[] = [
-  ...[leaderCommitLatency, leaderlessCommitLatency, fastPaxosCommitLatency, menciusCommitLatency],
-  ...[pigPaxosCommitLatency, zabCommitLatency, mmc, abdCommitLatency, chainCommitLatency, craqCommitLatency],
-  ...[primaryBackupLatency, balancedLatency, retryThreshold],
+  leaderCommitLatency,
+  leaderlessCommitLatency,
+  fastPaxosCommitLatency,
+  menciusCommitLatency,
+  pigPaxosCommitLatency,
+  zabCommitLatency,
+  mmc,
+  abdCommitLatency,
+  chainCommitLatency,
+  craqCommitLatency,
+  primaryBackupLatency,
+  balancedLatency,
+  retryThreshold,
 ];
 
 /** A system with what is asked of its formula. */

@@ -70,7 +70,12 @@ export function placement({ place, nodes }: Values): Readonly<Record<string, num
 
 const MACHINES: readonly Knob[] = [
   {
-    ...{ name: "place", label: "Location", dimension: "one", min: 0, max: 0, start: "here" },
+    name: "place",
+    label: "Location",
+    dimension: "one",
+    min: 0,
+    max: 0,
+    start: "here",
     choices: Object.fromEntries(Object.entries(PLACES).map(([id, { label }]) => [id, label])),
   },
   { name: "nodes", label: "Nodes", dimension: "one", min: 3, max: 15, start: "5", whole: true },
@@ -96,7 +101,12 @@ const QUEUE: readonly Knob[] = [
 const [SERVERS, SERVICE] = QUEUE;
 const BALANCER: readonly Knob[] = [
   {
-    ...{ name: "policy", label: "Policy", dimension: "one", min: 0, max: 0, start: "d-choices" },
+    name: "policy",
+    label: "Policy",
+    dimension: "one",
+    min: 0,
+    max: 0,
+    start: "d-choices",
     choices: {
       random: "Random",
       "round-robin": "Round robin",
@@ -107,7 +117,12 @@ const BALANCER: readonly Knob[] = [
   { ...SERVERS, min: 2 },
   SERVICE,
   {
-    ...{ name: "spread", label: "Service times", dimension: "one", min: 0, max: 0, start: "1" },
+    name: "spread",
+    label: "Service times",
+    dimension: "one",
+    min: 0,
+    max: 0,
+    start: "1",
     choices: {
       0: "All the same",
       1: "Exponential",
@@ -115,7 +130,12 @@ const BALANCER: readonly Knob[] = [
     },
   },
   {
-    ...{ name: "shows", label: "Response time", dimension: "one", min: 0, max: 0, start: "mean" },
+    name: "shows",
+    label: "Response time",
+    dimension: "one",
+    min: 0,
+    max: 0,
+    start: "mean",
     choices: { mean: "Mean", p99: "99th percentile" },
   },
 ];
@@ -146,7 +166,12 @@ export const STORM: readonly Knob[] = [
   { name: "load", label: "Load in %", dimension: "one", min: 10, max: 95, start: "30", whole: true },
   { name: "retries", label: "Retries", dimension: "one", min: 0, max: 5, start: "2", whole: true },
   {
-    ...{ name: "budget", label: "Retry budget", dimension: "one", min: 0, max: 0, start: "none" },
+    name: "budget",
+    label: "Retry budget",
+    dimension: "one",
+    min: 0,
+    max: 0,
+    start: "none",
     choices: { none: "No limit", "0.1": "One retry per ten requests" },
   },
 ];
@@ -165,19 +190,33 @@ export function healthChecks(values: Values): Readonly<Record<string, number>> {
 }
 
 const replicated = (id: string, title: string, builder: string, model: string): ExploredSystem => ({
-  ...{ id, title, builder, model, knobs: MACHINES, measure: "commit latency" },
+  id,
+  title,
+  builder,
+  model,
+  knobs: MACHINES,
+  measure: "commit latency",
   question: `How long does a write take in ${title}?`,
 });
 
 export const EXPLORED: readonly ExploredSystem[] = [
   replicated("raft", "Raft", "raft", "leaderCommitLatency"),
   {
-    ...{ id: "mmc", title: "M/M/c queue", builder: "station", model: "mmc", knobs: QUEUE },
-    ...{ question: "How long does a request take at several servers?", measure: "response time" },
+    id: "mmc",
+    title: "M/M/c queue",
+    builder: "station",
+    model: "mmc",
+    knobs: QUEUE,
+    question: "How long does a request take at several servers?",
+    measure: "response time",
   },
   {
-    ...{ id: "balancer", title: "load balancer", builder: "balancer", model: "balancedLatency" },
-    ...{ question: "How long does a request take behind a load balancer?", measure: "response time" },
+    id: "balancer",
+    title: "load balancer",
+    builder: "balancer",
+    model: "balancedLatency",
+    question: "How long does a request take behind a load balancer?",
+    measure: "response time",
     knobs: BALANCER,
   },
   replicated("multi-paxos", "Multi-Paxos", "multiPaxos", "leaderCommitLatency"),

@@ -26,7 +26,8 @@ let sizing = new AbortController();
 let latest = 0;
 /** Short runs under little load: their interval shows while the whole ones are simulated. */
 const SHORT = {
-  ...{ operations: 200, warmUp: { rule: "fixed", operations: 40 } },
+  operations: 200,
+  warmUp: { rule: "fixed", operations: 40 },
   precision: TOLERANCE,
 } as const;
 

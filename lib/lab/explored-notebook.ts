@@ -19,7 +19,9 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   // What is chosen stands in the code, and so do the nodes of each region.
   const left = [
     "place",
-    ...["policy", "spread", "shows"],
+    "policy",
+    "spread",
+    "shows",
     ...(values["place"] === undefined || placement(values) === null ? [] : ["nodes"]),
   ];
   const line = ({ name, whole }: Knob): string =>

@@ -46,7 +46,9 @@ export function motion(state: ExploreState, broken: readonly WatchedFault[]): Sp
     system,
     patientLoad(state, rate, SHORTEST).load,
     {
-      ...{ seed: state.seed, operations: Math.ceil(rate * to) + 10, maxSeconds: to },
+      seed: state.seed,
+      operations: Math.ceil(rate * to) + 10,
+      maxSeconds: to,
       record: { from: 0, to },
     },
   );

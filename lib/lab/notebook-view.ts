@@ -22,7 +22,10 @@ export function viewOf(notebook: Notebook, folder: string): CellView[] {
     const { id, cell_type: type, source, metadata } = cell;
     const isCode = cell.cell_type === "code";
     return {
-      ...{ id, type, source: joined(source), tags: metadata.tags ?? [] },
+      id,
+      type,
+      source: joined(source),
+      tags: metadata.tags ?? [],
       html: isCode ? outputsHtml(cell.outputs) : type === "markdown" ? markdown.render(cell as never) : "",
       count: isCode ? cell.execution_count : null,
       outOfDate: isCode && isOutOfDate(cell),

@@ -5,15 +5,17 @@ import type { Knob } from "./explore-table.ts";
 
 /** Calls that make a quantity: its dimension, and one of it in SI. */
 const CALLS: Readonly<Record<string, readonly [Dimension, number]>> = {
-  ...{ seconds: ["time", 1], ms: ["time", 1e-3], us: ["time", 1e-6] },
-  ...{
-    bytes: ["size", 1],
-    kB: ["size", 1e3],
-    MB: ["size", 1e6],
-    KiB: ["size", 1024],
-    MiB: ["size", 1024 ** 2],
-  },
-  ...{ Mbps: ["bandwidth", 1e6], Gbps: ["bandwidth", 1e9], perSecond: ["rate", 1] },
+  seconds: ["time", 1],
+  ms: ["time", 1e-3],
+  us: ["time", 1e-6],
+  bytes: ["size", 1],
+  kB: ["size", 1e3],
+  MB: ["size", 1e6],
+  KiB: ["size", 1024],
+  MiB: ["size", 1024 ** 2],
+  Mbps: ["bandwidth", 1e6],
+  Gbps: ["bandwidth", 1e9],
+  perSecond: ["rate", 1],
 };
 const NUMBER = String.raw`(?:\d[\d_]*\.?\d*|\.\d+)(?:e[+-]?\d+)?`;
 const QUANTITY = new RegExp(`^(?:(\\w+)\\()?(${NUMBER})\\)?$`, "i");
@@ -71,7 +73,12 @@ export function parameterKnob({ name, value, meaning }: Declared): ParameterKnob
   if (number === 0 && !whole) return null;
   const [min, max] = rangeOf(meaning, number * size, dimension, whole);
   const knob: Knob = {
-    ...{ name, dimension, min, max, start: "", ...(whole ? { whole } : {}) },
+    name,
+    dimension,
+    min,
+    max,
+    start: "",
+    ...(whole ? { whole } : {}),
     label: meaning === "" ? labelOf(name) : `${labelOf(name)} (${meaning})`,
   };
   const text = dimension === "one" ? String(number) : formatQuantity(number * size, dimension);

@@ -110,8 +110,13 @@ test("a tab with an old cookie that drops its connection while it is refused lea
   const { port, host } = new URL(lab.address);
   const upgrade = [
     "GET /api/live?path=queue.ipynb HTTP/1.1",
-    ...[`Host: ${host}`, `Origin: http://${host}`, "Cookie: protolab=old", "Connection: Upgrade"],
-    ...["Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="],
+    `Host: ${host}`,
+    `Origin: http://${host}`,
+    "Cookie: protolab=old",
+    "Connection: Upgrade",
+    "Upgrade: websocket",
+    "Sec-WebSocket-Version: 13",
+    "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
   ].join("\r\n");
   for (const text of [`${upgrade}\r\n\r\n`, "GET / HTTP/1.1\r\nHost: "]) {
     for (let tab = 0; tab < 10; tab++) {

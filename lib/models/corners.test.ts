@@ -51,7 +51,11 @@ test("what cannot be is refused in the user's words", () => {
   refused(
     () =>
       models.replicationConflicts({
-        ...{ nodes: 100, arrivalRate: 100, transactionSize: 10, actionTime: 0.01, keys: 1000 },
+        nodes: 100,
+        arrivalRate: 100,
+        transactionSize: 10,
+        actionTime: 0.01,
+        keys: 1000,
       }),
     "replicationConflicts: waiting 5 must be <= 1",
   );
@@ -63,7 +67,12 @@ test("edges whose answer is known", () => {
   const links = [1, 2].map(() => ({ out: "5 ms", back: "5 ms" }));
   // A leader that needs no other vote does not wait for its port, however slow that is.
   const alone = models.leaderCommitLatency({
-    ...{ links, quorum: 1, arrivalRate: 10, payload: 100, egressPerByte: 3e-4, cpuReceive: 0.001 },
+    links,
+    quorum: 1,
+    arrivalRate: 10,
+    payload: 100,
+    egressPerByte: 3e-4,
+    cpuReceive: 0.001,
   });
   near(alone.commitLatencyP50, 0.001, 0.01);
   // Cores so many that waits are too short to square.
@@ -73,7 +82,8 @@ test("edges whose answer is known", () => {
   near(
     models.batchedCommitLatency({ ...batch, leader: { links, arrivalRate: "100 1/s" } }).commitLatency,
     models.batchedCommitLatency({
-      ...{ ...batch, leader: { links: links.map(() => ({ out: 0.005, back: 0.005 })), arrivalRate: 100 } },
+      ...batch,
+      leader: { links: links.map(() => ({ out: 0.005, back: 0.005 })), arrivalRate: 100 },
     }).commitLatency,
     1e-12,
   );

@@ -42,12 +42,10 @@ function restored(parent: Remembering, key: string): unknown {
   if (value !== null && typeof value === "object")
     for (const inner of Object.keys(value))
       Object.defineProperty(value, inner, {
-        ...{
-          value: restored(value as Remembering, inner),
-          enumerable: true,
-          configurable: true,
-          writable: true,
-        },
+        value: restored(value as Remembering, inner),
+        enumerable: true,
+        configurable: true,
+        writable: true,
       });
   return value;
 }

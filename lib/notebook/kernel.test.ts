@@ -189,7 +189,9 @@ describe("a kernel", { timeout: 600_000 }, () => {
     const reply = await kernel.request("execute_request", { code, silent: false, user_expressions });
     const { sum, object, none, wrong } = reply["user_expressions"] as Record<string, WireContent>;
     const text = (value: string): WireContent => ({
-      ...{ status: "ok", data: { "text/plain": value }, metadata: {} },
+      status: "ok",
+      data: { "text/plain": value },
+      metadata: {},
     });
     assert.deepEqual([sum, object, none], [text("42"), text("{ seen: 41 }"), text("undefined")]);
     assert.deepEqual([wrong["status"], wrong["evalue"]], ["error", "Cannot find name 'nope'."]);

@@ -62,7 +62,13 @@ export interface RunOptions {
 }
 
 const RUN_KEYS = [
-  ...["parameters", "output", "cellTimeout", "grace", "signal", "onProgress", "environment"],
+  "parameters",
+  "output",
+  "cellTimeout",
+  "grace",
+  "signal",
+  "onProgress",
+  "environment",
   "record",
 ];
 

@@ -13,7 +13,11 @@ test("a mark survives the file, whatever the order of keys and the spelling of n
   const path = join(folder, "a.ipynb");
   const data = { "text/plain": "1\n2", "application/json": { z: 1e-7, a: [1e21, 0.5] } };
   const cell: CodeCell = {
-    ...{ cell_type: "code", id: "a", source: "1", execution_count: 1, metadata: {} },
+    cell_type: "code",
+    id: "a",
+    source: "1",
+    execution_count: 1,
+    metadata: {},
     outputs: [{ output_type: "execute_result", metadata: {}, data, execution_count: 1 }],
   };
   const saved = (isOld: boolean): boolean => {
@@ -34,7 +38,11 @@ test("a report says what was computed from a file that has changed since", () =>
   const rows = join(folder, "rows.csv");
   writeFileSync(rows, "1");
   const cell: CodeCell = {
-    ...{ cell_type: "code", id: "a", source: "1", execution_count: 1, metadata: {} },
+    cell_type: "code",
+    id: "a",
+    source: "1",
+    execution_count: 1,
+    metadata: {},
     outputs: [{ output_type: "stream", name: "stdout", text: "1" }],
   };
   const cells = [withFiles(cell, statesOf([rows], folder))];

@@ -179,7 +179,8 @@ test("attributes that plotly 3 has removed are renamed, or named below the chart
       { y: [1], error_y: { array: [1], opacity: 0.5 } },
     ],
     layout: {
-      ...{ xaxis: { autotick: false, dtick: 2 }, yaxis: { autotick: true, tickmode: "array" } },
+      xaxis: { autotick: false, dtick: 2 },
+      yaxis: { autotick: true, tickmode: "array" },
       annotations: [{ text: "a", ref: "paper", yref: "y" }],
     },
   };
@@ -197,7 +198,8 @@ test("attributes that plotly 3 has removed are renamed, or named below the chart
   });
   assert.deepEqual(surface, { type: "surface", z: [[1]], cmin: 0, cmax: 5 });
   assert.deepEqual(layout, {
-    ...{ xaxis: { tickmode: "linear", dtick: 2 }, yaxis: { tickmode: "array" } },
+    xaxis: { tickmode: "linear", dtick: 2 },
+    yaxis: { tickmode: "array" },
     annotations: [{ text: "a", xref: "paper", yref: "y" }],
   });
   assert.match(html, /has no transforms: all data is shown[^<]*<\/p><p[^>]*>[^<]*no opacity of error bars/);
@@ -281,7 +283,9 @@ test("a model's equations are folded with their symbols; other formulas are not"
 
 test("a run with other parameters says for which ones its texts were written", () => {
   const notebook: Notebook = {
-    ...{ nbformat: 4, nbformat_minor: 5, metadata: {} },
+    nbformat: 4,
+    nbformat_minor: 5,
+    metadata: {},
     cells: [
       text("# How long?\n\n**Answer.** Five nodes take 2.0 ms."),
       text("## Parameters\n\nTry 40000."),

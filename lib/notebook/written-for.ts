@@ -22,8 +22,17 @@ export interface ChangedParameter {
 
 /** Calls such as `ms(20)` by the unit that people write. */
 const UNITS: Readonly<Record<string, string>> = {
-  ...{ seconds: "s", ms: "ms", us: "us", bytes: "B", KiB: "KiB", MiB: "MiB", kB: "kB", MB: "MB" },
-  ...{ Mbps: "Mbit/s", Gbps: "Gbit/s", perSecond: "1/s" },
+  seconds: "s",
+  ms: "ms",
+  us: "us",
+  bytes: "B",
+  KiB: "KiB",
+  MiB: "MiB",
+  kB: "kB",
+  MB: "MB",
+  Mbps: "Mbit/s",
+  Gbps: "Gbit/s",
+  perSecond: "1/s",
 };
 
 function readable(text: string, kind: ParameterKind): string {

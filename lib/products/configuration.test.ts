@@ -14,7 +14,8 @@ test("ordinary configuration files are read, whatever else they have", () => {
       "# The number of milliseconds of each tick\r\ntickTime=3000\r\ndataDir=/x\r\nsyncLimit=8\r\n",
     ),
     {
-      ...{ tickTime: "3000", syncLimit: "8" },
+      tickTime: "3000",
+      syncLimit: "8",
     },
   );
   assert.deepEqual(
@@ -35,7 +36,8 @@ test("ordinary configuration files are read, whatever else they have", () => {
   assert.deepEqual(
     read("prometheus", "global:\n  scrape_interval: 15s # default 1m\n  evaluation_interval: 1m\n"),
     {
-      ...{ scrape_interval: "15s", evaluation_interval: "1 min" },
+      scrape_interval: "15s",
+      evaluation_interval: "1 min",
     },
   );
   const backend =

@@ -12,17 +12,16 @@ export const etcd: Product = {
   protocol: "raft",
   settings: {
     "heartbeat-interval": {
-      ...{
-        meaning: "time between two heartbeats of the leader",
-        default: "100 ms",
-        unit: "ms",
-        source: FLAGS,
-      },
+      meaning: "time between two heartbeats of the leader",
+      default: "100 ms",
+      unit: "ms",
+      source: FLAGS,
       as: (value) => ({ heartbeatInterval: value, tick: value }),
     },
     "election-timeout": {
       meaning: "time without a heartbeat after which a member may stand for election, at least",
-      ...{ default: "1000 ms", unit: "ms" },
+      default: "1000 ms",
+      unit: "ms",
       source: `${FLAGS}; etcd/raft, Config.ElectionTick: drawn from 10 to 19 ticks`,
       as: (value) => {
         const least = parseQuantity("etcd: election-timeout", value, "time");
@@ -37,14 +36,14 @@ export const etcd: Product = {
     },
   },
   costs: {
-    ...{
-      cpuReceive: "12 us",
-      cpuSend: "12 us",
-      cpuRequest: "54 us",
-      cpuReply: "23 us",
-      cpuPerByte: "8.2e-9 s/B",
-    },
-    ...{ cpuDelay: "0.187 ms", requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)", batchMax: "1000" },
+    cpuReceive: "12 us",
+    cpuSend: "12 us",
+    cpuRequest: "54 us",
+    cpuReply: "23 us",
+    cpuPerByte: "8.2e-9 s/B",
+    cpuDelay: "0.187 ms",
+    requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)",
+    batchMax: "1000",
   },
   calibration: serverCalibration(
     "benchmark put --clients=1 --conns=1 --total=5000",

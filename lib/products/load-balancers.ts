@@ -8,7 +8,10 @@ const MEASURED =
   "18 of 18 means and medians within 10 %, 15 of 18 99th percentiles: eight servers at 50 to 89 % load (npx protolab reproduce load_balancers_measured)";
 
 const check = (meaning: string, fallback: string, as: string): ProductSetting => ({
-  ...{ meaning, default: fallback, source: `${HAPROXY}, 5.2`, as },
+  meaning,
+  default: fallback,
+  source: `${HAPROXY}, 5.2`,
+  as,
 });
 
 export const haproxy: Product = {

@@ -16,21 +16,27 @@ test("defaults are those of the manuals, each with its source", () => {
   });
   assert.deepEqual(defaults, [
     ["etcd", "heartbeat-interval=100 ms", "election-timeout=1000 ms", "pre-vote=true"],
-    [
-      ...["haproxy", "balance=roundrobin", "inter=2 s", "fall=3", "rise=2"],
-      ...["redispatch=off", "abortonclose=off"],
-    ],
+    ["haproxy", "balance=roundrobin", "inter=2 s", "fall=3", "rise=2", "redispatch=off", "abortonclose=off"],
     ["nats", "sync_interval=2m"],
     ["nginx", "upstream=round_robin"],
     ["postgres", "synchronous_commit=on", "synchronous_standby_names=undefined"],
     [
-      ...["prometheus", "scrape_interval=60 s", "scrape_timeout=10 s", "evaluation_interval=60 s", "for=0 s"],
-      ...["group_wait=30 s", "group_interval=5 min", "repeat_interval=4 h"],
+      "prometheus",
+      "scrape_interval=60 s",
+      "scrape_timeout=10 s",
+      "evaluation_interval=60 s",
+      "for=0 s",
+      "group_wait=30 s",
+      "group_interval=5 min",
+      "repeat_interval=4 h",
     ],
     ["rabbitmq"],
     [
-      ...["redis-sentinel", "down-after-milliseconds=30000", "failover-timeout=180000"],
-      ...["min-replicas-to-write=0", "min-replicas-max-lag=10"],
+      "redis-sentinel",
+      "down-after-milliseconds=30000",
+      "failover-timeout=180000",
+      "min-replicas-to-write=0",
+      "min-replicas-max-lag=10",
     ],
     ["zookeeper", "tickTime=2000", "syncLimit=5"],
   ]);

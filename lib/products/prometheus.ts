@@ -5,7 +5,10 @@ const PROMETHEUS = "Prometheus, config/config.go";
 const ALERTMANAGER = "Alertmanager, dispatch/route.go";
 
 const setting = (meaning: string, fallback: string, as: string, source: string): ProductSetting => ({
-  ...{ meaning, default: fallback, source, as },
+  meaning,
+  default: fallback,
+  source,
+  as,
 });
 
 export const prometheus: Product = {

@@ -12,7 +12,9 @@ const time = (
   ...[meaning, fallback, as, source]: readonly [string, string, string, string]
 ): Readonly<Record<string, ProductSetting>> => ({
   [name]: {
-    ...{ meaning, default: fallback, source },
+    meaning,
+    default: fallback,
+    source,
     as: (value): Assignments => {
       const text = /^[\d.]+$/.test(value) ? `${value} ${unit}` : value;
       return { [as]: `${parseQuantity(`redis-sentinel: ${name}`, text, "time")} s` };
@@ -38,7 +40,9 @@ export const redisSentinel: Product = {
     ),
     "min-replicas-to-write": {
       meaning: "replicas that must have reported lately, or the primary refuses writes",
-      ...{ default: "0", source: SERVER, as: "minReplicas" },
+      default: "0",
+      source: SERVER,
+      as: "minReplicas",
     },
     ...time(
       ["min-replicas-max-lag", "s"],
@@ -47,7 +51,10 @@ export const redisSentinel: Product = {
     ),
   },
   costs: {
-    ...{ cpuRequest: "11 us", cpuReply: "1 us", cpuSend: "1 us", cpuReceive: "2 us" },
+    cpuRequest: "11 us",
+    cpuReply: "1 us",
+    cpuSend: "1 us",
+    cpuReceive: "2 us",
     requestDelay: "19 us",
   },
   calibration: serverCalibration(

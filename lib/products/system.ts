@@ -18,8 +18,14 @@ export type ProductGiven = Machines & Readonly<Record<string, unknown>>;
 
 /** Names of a processor's costs among the settings of a simulation. */
 const PROCESSOR: Readonly<Record<string, keyof CpuOptions>> = {
-  ...{ cpuReceive: "receive", cpuSend: "send", cpuRequest: "request", cpuReply: "reply" },
-  ...{ cpuPerByte: "perByte", cpuDelay: "delay", requestDelay: "requestDelay", cores: "cores" },
+  cpuReceive: "receive",
+  cpuSend: "send",
+  cpuRequest: "request",
+  cpuReply: "reply",
+  cpuPerByte: "perByte",
+  cpuDelay: "delay",
+  requestDelay: "requestDelay",
+  cores: "cores",
 };
 
 /** A system that runs the product. */

@@ -148,9 +148,28 @@ const CALLED = [
 ] as const;
 const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
 const KEYS = [
-  ...["name", ...FUNCTIONS, ...TABLES, ...CALLED, "parameters", "defaults", "rules", "entry", "answers"],
-  ...["durable", "measures", "clocks", "commits", "refuses", "scans", "asksOnce", "calls", "readsPayload"],
-  ...["mutants", "walkLength", "conditions", ...TEXTS],
+  "name",
+  ...FUNCTIONS,
+  ...TABLES,
+  ...CALLED,
+  "parameters",
+  "defaults",
+  "rules",
+  "entry",
+  "answers",
+  "durable",
+  "measures",
+  "clocks",
+  "commits",
+  "refuses",
+  "scans",
+  "asksOnce",
+  "calls",
+  "readsPayload",
+  "mutants",
+  "walkLength",
+  "conditions",
+  ...TEXTS,
 ];
 
 type AnyDefinition = ProtocolDefinition<ParameterTable, object, MessageShape, object, object>;
@@ -206,8 +225,17 @@ const WORDS = {
 /** What a setting may say, by its kind. */
 const SETTING_FIELDS = {
   number: [
-    ...["kind", "dimension", "meaning", "default", "integer", "min", "above", "max", "below"],
-    ...["tex", "source"],
+    "kind",
+    "dimension",
+    "meaning",
+    "default",
+    "integer",
+    "min",
+    "above",
+    "max",
+    "below",
+    "tex",
+    "source",
   ],
   boolean: ["kind", "meaning", "default", "source"],
   choice: ["kind", "choices", "meaning", "default", "source"],

@@ -32,7 +32,10 @@ function run(protocol: AnyProtocol, { nodes, rate, loss }: Edge): RunResult | nu
   try {
     const system = buildSystem(protocol, { network, cpu: cpu({ receive: "5 us", send: "5 us" }), faults });
     return simulateRun(protocol, system, workload.poisson(rate, { payload: 1024, timeout: 1 }), {
-      ...{ seed: 1, operations: OPERATIONS, warmUp: 10, maxSeconds: (20 * OPERATIONS) / rate },
+      seed: 1,
+      operations: OPERATIONS,
+      warmUp: 10,
+      maxSeconds: (20 * OPERATIONS) / rate,
     });
   } catch (error) {
     if (error instanceof LimitError && rate > 1e5) return null;

@@ -18,7 +18,12 @@ import { buildSystem } from "./system.ts";
 const lan = (nodes: number) => networks.lan({ nodes, rtt: "1 ms" });
 const LOAD = workload.poisson(100);
 const BRIEF = {
-  ...{ seed: 1, workers: 1, progress: false, operations: 100, minReplications: 5, maxReplications: 5 },
+  seed: 1,
+  workers: 1,
+  progress: false,
+  operations: 100,
+  minReplications: 5,
+  maxReplications: 5,
   warmUp: { rule: "fixed", operations: 20 },
 } as const;
 
@@ -184,7 +189,9 @@ test("a day warns of idle settings", async () => {
   const { warnings } = await simulateDay({
     system: build("balancer", { reconnects: 2 }, 3),
     workload: workload.schedule(points, { every: "24 h" }),
-    ...{ seed: 1, workers: 1, progress: false },
+    seed: 1,
+    workers: 1,
+    progress: false,
   });
   assert.match(warnings.at(-1)?.message ?? "", /^balancer: reconnects has no effect/);
 });

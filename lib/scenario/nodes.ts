@@ -7,8 +7,22 @@ import type { Settings } from "./setting-texts.ts";
 
 /** Settings that count nodes, of any protocol. */
 const COUNTS = [
-  ...["servers", "dispatchers", "routers", "startServers", "scaleFrom", "fastServers", "fanOut", "choices"],
-  ...["replicas", "groups", "members", "masters", "services", "participants", "toleratedFaults", "acks"],
+  "servers",
+  "dispatchers",
+  "routers",
+  "startServers",
+  "scaleFrom",
+  "fastServers",
+  "fanOut",
+  "choices",
+  "replicas",
+  "groups",
+  "members",
+  "masters",
+  "services",
+  "participants",
+  "toleratedFaults",
+  "acks",
 ];
 
 /** Why a protocol refuses these settings on a given number of nodes; null where it takes them. */
@@ -34,7 +48,8 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, usual: number): n
     return parameter === undefined ? [] : [Number(own[name] ?? parameter.default)];
   });
   const sums = given.flatMap((a) => [
-    ...[a, a + 1],
+    a,
+    a + 1,
     ...all.flatMap((b) => [a + b, a + b + 1, a * b, a * b + 1, a + 2 * b + 1, b + 2 * a + 1]),
   ]);
   const counts = [...new Set(sums)].filter((n) => Number.isInteger(n) && n >= 1 && n <= 1e6);

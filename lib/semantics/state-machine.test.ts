@@ -32,7 +32,7 @@ test("a call whose answer follows from the state is told anew, and nothing is re
     const machine = new StateMachine();
     const writes = [1, 2].map((id) => {
       const call = tallies(told).call("add", id);
-      return { ...{ id, key: 0, bytes: 0, client: 0, handle: -1 }, kind: "write" as const, call };
+      return { id, key: 0, bytes: 0, client: 0, handle: -1, kind: "write" as const, call };
     });
     for (const write of writes) machine.writeOnce(write);
     assert.equal(machine.calls?.answers.size, remembered);

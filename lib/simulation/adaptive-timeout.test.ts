@@ -18,8 +18,16 @@ const LINKS = { network: networks.lan({ nodes: 3, rtt: 0, bandwidth: 8e6 }) };
 function firingTimes(machines: Machines, bytes: number, period = 1e3, adaptive = true): number[] {
   const times: number[] = [];
   const protocol: Protocol<Record<string, never>, object, Message> = {
-    ...{ name: "sender", title: "", source: "", promises: "", assumes: "", leavesOut: "" },
-    ...{ parameters: {}, entry: "any", always: {}, sometimes: {} },
+    name: "sender",
+    title: "",
+    source: "",
+    promises: "",
+    assumes: "",
+    leavesOut: "",
+    parameters: {},
+    entry: "any",
+    always: {},
+    sometimes: {},
     boot(context) {
       context.setTimer("timeout", 1, adaptive ? "adaptive" : undefined);
       if (context.self === 0) context.setTimer("send", 0);

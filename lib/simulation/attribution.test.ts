@@ -106,7 +106,10 @@ for (const [what, given] of STATIONS)
     const protocol = protocolNamed("station");
     const system = buildSystem(protocol, {
       network: networks.lan({ nodes: 2, rtt: ms(2) }),
-      ...{ serviceTime: ms(10), readTime: ms(5), serviceScv: 0, ...given },
+      serviceTime: ms(10),
+      readTime: ms(5),
+      serviceScv: 0,
+      ...given,
     } as never);
     const { readTime, serviceTime, onward } = system.settings;
     let [waited, stays] = [0, 0];

@@ -11,9 +11,19 @@ import type { AnyProtocol } from "./protocol.ts";
 
 /** Measures that every protocol has, whose names no other can have. */
 export const COMMON_MEASURES: readonly string[] = [
-  ...["commitLatency", "clientLatency", "responseTime", "throughput", "messagesPerOperation"],
-  ...["cpuUtilisation", "cpuUtilisationMax", "egressUtilisation", "egressUtilisationMax"],
-  ...["diskUtilisation", "diskUtilisationMax", "unansweredShare", "failedShare"],
+  "commitLatency",
+  "clientLatency",
+  "responseTime",
+  "throughput",
+  "messagesPerOperation",
+  "cpuUtilisation",
+  "cpuUtilisationMax",
+  "egressUtilisation",
+  "egressUtilisationMax",
+  "diskUtilisation",
+  "diskUtilisationMax",
+  "unansweredShare",
+  "failedShare",
 ];
 
 /** What one node has counted since it started, by name. */

@@ -57,7 +57,9 @@ test("a message sent again is handled when it has come, not when the one before 
 test("what is committed has the number of the write that is answered, not of its place in the log", () => {
   const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
   const { trace } = simulateRun(protocolNamed("raft"), system, workload.poisson(100), {
-    ...{ seed: 1, operations: 20, record: { from: 0, to: 1 } },
+    seed: 1,
+    operations: 20,
+    record: { from: 0, to: 1 },
   });
   const labels = (kind: string): string[] =>
     (trace?.marks ?? []).filter((mark) => mark.kind === kind).map(({ label }) => label);

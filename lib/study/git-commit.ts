@@ -21,7 +21,10 @@ function environment(): NodeJS.ProcessEnv {
 export function askGit(folder: string, ...words: readonly string[]): string | undefined {
   try {
     return execFileSync("git", words, {
-      ...{ cwd: folder, env: environment(), encoding: "utf8", timeout: PATIENCE },
+      cwd: folder,
+      env: environment(),
+      encoding: "utf8",
+      timeout: PATIENCE,
       stdio: ["ignore", "pipe", "ignore"],
     }).trim();
   } catch {

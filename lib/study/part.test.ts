@@ -8,7 +8,11 @@ import { planPoints } from "./plan.ts";
 import { mm1Study, raftSystem } from "./study.fixture.ts";
 
 const OPTIONS = {
-  ...{ seed: 1, operations: 500, maxReplications: 5, workers: 1, progress: false },
+  seed: 1,
+  operations: 500,
+  maxReplications: 5,
+  workers: 1,
+  progress: false,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 

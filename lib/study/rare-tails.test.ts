@@ -63,7 +63,11 @@ async function coveredBy(law: ReturnType<typeof rarely>, rate: number, seeds: nu
   for (let seed = 1; seed <= seeds; seed++) {
     const [{ measures, precisionReached }] = (
       await study({ system, workload: workload.poisson(rate) }).run({
-        ...{ seed, minOperations: 500, histories: false, workers: 1, progress: false },
+        seed,
+        minOperations: 500,
+        histories: false,
+        workers: 1,
+        progress: false,
       })
     ).rows;
     const { low, high } = measures.clientLatency ?? assert.fail(`seed ${seed}`);
@@ -83,7 +87,11 @@ test("1 ms, but half a second once in 3,333 requests: 1.188 ms", async () => {
 /** A point of at most ten replications. */
 async function few(system: SystemSpec, load: WorkloadSpec, options: Partial<RunOptions> = {}) {
   const result = await study({ system, workload: load }).run({
-    ...{ seed: 1, operations: 2000, maxReplications: 10, workers: 1, progress: false },
+    seed: 1,
+    operations: 2000,
+    maxReplications: 10,
+    workers: 1,
+    progress: false,
     ...options,
   });
   return result.rows[0];

@@ -39,12 +39,18 @@ test("an autoscaled fleet is billed by its machine time", () => {
 
 test("an autoscaler pays for a server from the moment it is ordered", () => {
   const system = build.balancer({
-    ...{ network: lan(11), serviceTime: "10 ms", serviceScv: 0 },
-    ...{ scaleInterval: "10 s", scaleTarget: 0.5, scaleFrom: 1, scaleDelay: "1 min" },
+    network: lan(11),
+    serviceTime: "10 ms",
+    serviceScv: 0,
+    scaleInterval: "10 s",
+    scaleTarget: 0.5,
+    scaleFrom: 1,
+    scaleDelay: "1 min",
   });
   // One server at 90% is joined by a second after 10 s: 10 + 2 × 20 machine-seconds.
   const { own } = simulateRun(protocolNamed("balancer"), system, workload.deterministic(90), {
-    ...{ seed: 1, operations: 2700 },
+    seed: 1,
+    operations: 2700,
   });
   assert.equal(Math.round(own["machineTime"]), 50);
 });

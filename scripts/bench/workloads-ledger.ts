@@ -8,7 +8,11 @@ const mean = { of: "share of the batches answered", expected: 1 };
 export const validators: Workload = {
   name: "validators",
   title: "a simulated minute of 100 validators with 10^5 transactions per second, in batches",
-  ...{ unit: "ms", size: 100, operations: 1, mean, reading: "time" },
+  unit: "ms",
+  size: 100,
+  operations: 1,
+  mean,
+  reading: "time",
   engines: PROTOCOLS.map((name) => ours(name, "validators.ts", name, 1)),
   limit: { name: "limit of 10 s", value: 10_000 },
 };
@@ -16,7 +20,9 @@ export const validators: Workload = {
 export const validatorMessages: Workload = {
   name: "validator-messages",
   title: "messages of Byzantine consensus in groups of 4 and of 100",
-  ...{ unit: "messages/s", size: 100, mean },
+  unit: "messages/s",
+  size: 100,
+  mean,
   engines: PROTOCOLS.flatMap((name) =>
     [4, 100].map((nodes) => ours(`${name}, ${nodes} nodes`, "validators.ts", `${name}/${nodes}`, 6e5)),
   ),

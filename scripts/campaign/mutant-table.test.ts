@@ -45,9 +45,17 @@ test("every bug against safety was caught, and nothing was found of those said t
 
 test("a rate that is halved fails, by walks, by schedules and by whom nobody serves; chance does not", () => {
   const before: MutantRow = {
-    ...{ protocol: "raft", id: "R2", name: "vote-not-persisted", class: "safety" },
-    ...{ walks: 200_000, walkFirst: 0, walkRate: 0.01 },
-    ...{ schedules: 20_000, scheduleFirst: 0, scheduleRate: 0.05, stuckRate: 0.1 },
+    protocol: "raft",
+    id: "R2",
+    name: "vote-not-persisted",
+    class: "safety",
+    walks: 200_000,
+    walkFirst: 0,
+    walkRate: 0.01,
+    schedules: 20_000,
+    scheduleFirst: 0,
+    scheduleRate: 0.05,
+    stuckRate: 0.1,
   };
   assert.deepEqual(fallen([before], [before]), []);
   assert.deepEqual(fallen([before], [{ ...before, walkRate: 0.0051 }]), []);

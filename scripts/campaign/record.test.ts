@@ -12,7 +12,12 @@ after(() => rmSync(folder, { recursive: true }));
 
 const part = (name: string, sources = "1"): CampaignPart => ({ name, file: `${name}.test.ts`, sources });
 const tried = (name: string, minute: string, more: Partial<TriedPart> = {}): TriedPart => ({
-  ...{ part: name, tried: minute, sources: "1", walks: "20+5", schedules: "2", outcome: "passed" },
+  part: name,
+  tried: minute,
+  sources: "1",
+  walks: "20+5",
+  schedules: "2",
+  outcome: "passed",
   ...more,
 });
 

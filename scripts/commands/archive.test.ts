@@ -48,8 +48,15 @@ test("a study's imports, their imports, and the tables that it reads come along"
   assert.deepEqual(
     new Set(names),
     new Set([
-      ...["README.md", "deep/rate.ts", "load.ts", "package.json", "protolab-1.tgz"],
-      ...["report/provenance.json", "report/rows.csv", "rtt.csv", "study.ts"],
+      "README.md",
+      "deep/rate.ts",
+      "load.ts",
+      "package.json",
+      "protolab-1.tgz",
+      "report/provenance.json",
+      "report/rows.csv",
+      "rtt.csv",
+      "study.ts",
     ]),
   );
   assert.match(

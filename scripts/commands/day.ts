@@ -43,8 +43,15 @@ export async function day(terminal: Terminal, given: string, flags: DayFlags): P
   const time = (option: "within" | "piece" | "before") =>
     flags[option] === undefined ? {} : { [option]: flags[option] };
   const answer = await simulateDay({
-    ...{ system, workload, seed, signal: terminal.signal },
-    ...{ ...number("requests"), ...number("effort"), ...time("within"), ...time("piece"), ...time("before") },
+    system,
+    workload,
+    seed,
+    signal: terminal.signal,
+    ...number("requests"),
+    ...number("effort"),
+    ...time("within"),
+    ...time("piece"),
+    ...time("before"),
     ...(workers === undefined ? {} : { workers }),
     onProgress: ({ done, total }) =>
       progress.update(done / total, `${input.protocol.name}: run ${done} of ${total}`),

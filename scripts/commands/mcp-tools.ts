@@ -85,12 +85,10 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     },
     required: ["system", "find", "meet"],
     words: (given) => [
-      ...[
-        "size",
-        String(given["system"]),
-        ...listed(given["find"], "--find"),
-        ...listed(given["meet"], "--meet"),
-      ],
+      "size",
+      String(given["system"]),
+      ...listed(given["find"], "--find"),
+      ...listed(given["meet"], "--meet"),
       ...listed(given["survive"], "--survive"),
       ...(given["machine"] === undefined ? [] : ["--machine", String(given["machine"])]),
       ...scenario(given),

@@ -231,8 +231,14 @@ test("a file named as a topic or in a design is rejected before it is imported",
 test("no argument of any tool imports a file or passes a flag", async (t) => {
   const { file, wasImported } = markerModule(t);
   const valid: Record<string, unknown> = {
-    ...{ system: "raft", formula: "mm1", inputs: {}, vary: { nothing: "1:2" }, settings: { nothing: 1 } },
-    ...{ designs: ["nodes=3", "nodes=5"], find: ["nodes=3:5"], meet: ["clientLatency <= 1 s"] },
+    system: "raft",
+    formula: "mm1",
+    inputs: {},
+    vary: { nothing: "1:2" },
+    settings: { nothing: 1 },
+    designs: ["nodes=3", "nodes=5"],
+    find: ["nodes=3:5"],
+    meet: ["clientLatency <= 1 s"],
   };
   for (const { name, inputSchema } of (await client.listTools()).tools) {
     const properties = Object.entries(inputSchema.properties ?? {}) as [string, { type: string }][];

@@ -219,7 +219,8 @@ function clientConfig(
   timeLimit: string | undefined,
 ): object {
   const args = [
-    ...[PROGRAM, "mcp"],
+    PROGRAM,
+    "mcp",
     ...(folder === undefined ? [] : ["--folder", folder]),
     ...[...files.values()].flatMap((path) => ["--allow", path]),
     ...(timeLimit === undefined ? [] : ["--time-limit", timeLimit]),

@@ -43,9 +43,18 @@ function productJson({
   measured,
 }: Product): object {
   return {
-    ...{ name, title, version, protocol, costs, costsSource, measured },
+    name,
+    title,
+    version,
+    protocol,
+    costs,
+    costsSource,
+    measured,
     settings: Object.entries(settings).map(([key, { meaning, default: fallback, source }]) => ({
-      ...{ name: key, meaning, default: fallback ?? null, source },
+      name: key,
+      meaning,
+      default: fallback ?? null,
+      source,
     })),
   };
 }

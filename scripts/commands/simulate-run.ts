@@ -267,7 +267,10 @@ const counted = (
 
 /** A number of each run; what is never below 0 has no interval below 0. */
 const plain = (name: string, title: string, values: readonly number[]): ShownMeasure => ({
-  ...{ name, title, dimension: "one", unit: "1" },
+  name,
+  title,
+  dimension: "one",
+  unit: "1",
   estimate: meanInterval(values, DEFAULT_LEVEL),
   quantiles: {},
 });

@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { dirname, posix } from "node:path";
 import { test } from "node:test";
-import { codeOnly, type Source, sources } from "./sources.ts";
+import { codeLines, codeOnly, type Source, sources } from "./sources.ts";
 
 /** Room → rooms it may import besides itself. */
 const DOORS: Readonly<Record<string, readonly string[]>> = {
@@ -25,25 +25,34 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   products: ["core", "protocols"],
   campaign: ["core", "simulation", "protocols", "checkers", "runs"],
   study: [
-    ...[
-      "core",
-      "semantics",
-      "simulation",
-      "protocols",
-      "formula",
-      "models",
-      "statistics",
-      "checkers",
-      "charts",
-    ],
-    ...["runs", "input", "campaign"],
+    "core",
+    "semantics",
+    "simulation",
+    "protocols",
+    "formula",
+    "models",
+    "statistics",
+    "checkers",
+    "charts",
+    "runs",
+    "input",
+    "campaign",
   ],
   scenario: ["core", "simulation", "protocols", "products", "input", "study"],
   evidence: ["core", "simulation", "protocols", "products", "models", "statistics", "runs", "input", "study"],
   notebook: ["core", "formula", "runs", "input", "study", "charts"],
   lab: [
-    ...["core", "formula", "models", "simulation", "protocols", "statistics", "charts", "runs", "study"],
-    ...["input", "notebook"],
+    "core",
+    "formula",
+    "models",
+    "simulation",
+    "protocols",
+    "statistics",
+    "charts",
+    "runs",
+    "study",
+    "input",
+    "notebook",
   ],
 };
 
@@ -137,8 +146,8 @@ test("files are kebab-case and short enough to read from top to bottom", () => {
     );
     // What is made from the code has a part for each protocol, and nobody reads it.
     if (source.path.endsWith(".test.ts") || source.text.includes("and not in git")) continue;
-    const lines = source.text.split("\n").length;
-    assert.ok(lines <= 420, `${source.path} has ${lines} lines: it is two things`);
+    const lines = codeLines(source.text);
+    assert.ok(lines <= 400, `${source.path} has ${lines} lines of code, more than 400: split it`);
   }
 });
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import ts from "typescript";
-import { sources } from "./sources.ts";
+import { codeLines, sources } from "./sources.ts";
 
 const LIMIT = 70;
 
@@ -26,8 +26,7 @@ function longFunctions(path: string, text: string): [string, number][] {
   const visit = (node: ts.Node, outer: string): void => {
     const own = (node as ts.NamedDeclaration).name?.getText(file) ?? outer;
     if (ts.isFunctionLike(node) && (node as ts.FunctionLikeDeclaration).body !== undefined) {
-      const line = (at: number): number => file.getLineAndCharacterOfPosition(at).line;
-      const lines = line(node.end) - line(node.getStart(file)) + 1;
+      const lines = codeLines(node.getText(file));
       if (lines > LIMIT) found.push([`${path} ${own}`, lines]);
     }
     ts.forEachChild(node, (child) => visit(child, own));

@@ -28,3 +28,7 @@ export function codeOnly(text: string): string {
     .replace(/'(?:[^'\\\n]|\\.)*'/g, "''")
     .replace(/`(?:[^`\\]|\\.)*`/g, "``");
 }
+
+/** Counts the lines that are not comments, so that a length limit never discourages documentation. */
+export const codeLines = (text: string): number =>
+  text.split("\n").filter((line) => !/^\s*(?:\/\/|\/\*|\*(?:\s|\/|$))/.test(line)).length;

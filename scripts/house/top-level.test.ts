@@ -5,17 +5,19 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 const STATED = [
-  ...[
-    "notebooks",
-    "lib",
-    "data",
-    "scripts",
-    "package.json",
-    "package-lock.json",
-    "tsconfig.json",
-    "biome.json",
-  ],
-  ...["README.md", "LICENSE", "CHANGELOG.md", "CONTRIBUTING.md", "docs"],
+  "notebooks",
+  "lib",
+  "data",
+  "scripts",
+  "package.json",
+  "package-lock.json",
+  "tsconfig.json",
+  "biome.json",
+  "README.md",
+  "LICENSE",
+  "CHANGELOG.md",
+  "CONTRIBUTING.md",
+  "docs",
 ];
 const tracked = spawnSync("git", ["ls-files"], {
   cwd: fileURLToPath(new URL("../../", import.meta.url)),

@@ -114,13 +114,26 @@ function otherValues(parameter: Parameter, current: number | boolean | string): 
 
 /** Changes of the machines and of the load. Each one takes away something that settings may depend on, or adds it. */
 const MACHINES: readonly Scenario["set"][] = [
-  ...[{ nodes: "1" }, { nodes: "2" }, { nodes: "3" }],
-  ...[{ fsync: "none" }, { diskBandwidth: "10 Mbit/s" }, { bandwidth: "none" }, { bandwidth: "1 Mbit/s" }],
-  ...[{ cpuReceive: "0 s", cpuSend: "0 s" }, { cpuPerByte: "1e-7 s/B" }, { jitter: "0" }, { rtt: "40 ms" }],
+  { nodes: "1" },
+  { nodes: "2" },
+  { nodes: "3" },
+  { fsync: "none" },
+  { diskBandwidth: "10 Mbit/s" },
+  { bandwidth: "none" },
+  { bandwidth: "1 Mbit/s" },
+  { cpuReceive: "0 s", cpuSend: "0 s" },
+  { cpuPerByte: "1e-7 s/B" },
+  { jitter: "0" },
+  { rtt: "40 ms" },
 ] as readonly Scenario["set"][];
 const LOADS = [
-  ...[{ readShare: "0" }, { readShare: "1" }, { keys: "4" }, { clients: "leader" }, { clients: "lan" }],
-  ...[{ retry: "20 ms" }, { payload: "30 kB" }],
+  { readShare: "0" },
+  { readShare: "1" },
+  { keys: "4" },
+  { clients: "leader" },
+  { clients: "lan" },
+  { retry: "20 ms" },
+  { payload: "30 kB" },
 ] as readonly Scenario["set"][];
 
 /** A random mix of machines, load, faults, and up to two of the system's own settings. */

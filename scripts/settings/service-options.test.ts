@@ -10,15 +10,17 @@ type Options = Record<string, unknown>;
 type Graph = Record<string, Options & { steps: Options[] }>;
 
 const CALL: Options = {
-  ...{
-    timeout: "4 ms",
-    retries: 2,
-    backoff: "2 ms",
-    budget: 0.01,
-    pool: 2,
-    breaker: { after: 2, for: "20 ms" },
-  },
-  ...{ deadline: true, optional: true, byKey: true, hedge: "3 ms", reads: true },
+  timeout: "4 ms",
+  retries: 2,
+  backoff: "2 ms",
+  budget: 0.01,
+  pool: 2,
+  breaker: { after: 2, for: "20 ms" },
+  deadline: true,
+  optional: true,
+  byKey: true,
+  hedge: "3 ms",
+  reads: true,
 };
 const SERVICE: Options = { servers: 2, workers: 3, queue: 1, shed: "2 ms", async: true };
 const WORK = { work: "2 ms" };

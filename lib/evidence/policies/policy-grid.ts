@@ -26,10 +26,7 @@ export interface PolicyGridOptions {
   readonly progress?: (fraction: number, text: string) => void;
 }
 
-const KEYS = [
-  ...["policies", "servers", "loads", "effort", "messages", "workers", "on", "signal"],
-  "progress",
-];
+const KEYS = ["policies", "servers", "loads", "effort", "messages", "workers", "on", "signal", "progress"];
 
 /**
  * Compares balancing policies with their theory, and with each other where one is said to wait less.

@@ -18,8 +18,11 @@ const [SERVERS, SERVICE] = [10, 0.05];
 function secondsAbove(rise: number, scaleDelay: number, seed: number): number {
   const system = build({
     network: networks.lan({ nodes: 2 * SERVERS + 1, rtt: 0 }),
-    ...{ policy: "least-connections", autoscaler: "kubernetes", serviceTime: SERVICE },
-    ...{ scaleFrom: SERVERS, scaleDelay },
+    policy: "least-connections",
+    autoscaler: "kubernetes",
+    serviceTime: SERVICE,
+    scaleFrom: SERVERS,
+    scaleDelay,
   });
   const [before, after] = [0.6, 0.9].map((load) => (load * SERVERS) / SERVICE);
   const points = [

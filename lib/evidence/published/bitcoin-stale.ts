@@ -60,8 +60,13 @@ async function staleBlocks(
   const network = networkOf(withOthers);
   const links = withOthers ? { links: 1, minerLinks: network.placement.length - 1 } : {};
   const system = build({
-    ...{ network, interval, blockBytes, betweenMiners, ...links },
-    ...{ miners: MINERS.flat(), checkTime: CHECK_TIME * blockBytes },
+    network,
+    interval,
+    blockBytes,
+    betweenMiners,
+    ...links,
+    miners: MINERS.flat(),
+    checkTime: CHECK_TIME * blockBytes,
   });
   const shares: number[] = [];
   for (let run = 0; run < RUNS; run++) {

@@ -29,8 +29,12 @@ export const gfsRecovery: Reproduction = {
     const row = cases.table.rows[0];
     const [blocks, streams] = [Number(row.chunks), Number(row.clonings_at_once)];
     const given = {
-      ...{ blocks, streams, blockBytes: (Number(row.GB) * 1e9) / blocks },
-      ...{ streamRate: Number(row.MB_per_s_each) * 8e6, heartbeat: 3, deadAfter: 30 },
+      blocks,
+      streams,
+      blockBytes: (Number(row.GB) * 1e9) / blocks,
+      streamRate: Number(row.MB_per_s_each) * 8e6,
+      heartbeat: 3,
+      deadAfter: 30,
     };
     const least = Math.round(models.blockRecovery({ ...given, liveNodes: 226 }).copyTime);
     const exact = cases.tolerance("exact on the cap");
@@ -62,8 +66,12 @@ export const hdfsYahoo: Reproduction = {
     cases.formula("a lost node", "time for the orders, formula [s]", bound, orderTime, tolerance);
     // 9.8 PB on 3500 nodes make 52 MB a copy; the disks read at the rate of DFSIO.
     const given = {
-      ...{ blocks: published("replicas on a node") / 10, blockBytes: 52e6, racks: 9, deadAfter: 30 },
-      ...{ streamRate: 1e9, diskRate: published("DFSIO read") * 8e6 },
+      blocks: published("replicas on a node") / 10,
+      blockBytes: 52e6,
+      racks: 9,
+      deadAfter: 30,
+      streamRate: 1e9,
+      diskRate: published("DFSIO read") * 8e6,
     };
     const time = await overRuns(context, (seed) => recovery(350, 1e9, given, seed));
     cases.simulated(
@@ -98,7 +106,10 @@ export const gfsPipelineBandwidth: Reproduction = {
           share: 1 / clients,
         }));
         const load = workload.closed(clients, {
-          ...{ clients: places, payload, keys: 1000, reads: operation === "read" ? 1 : 0 },
+          clients: places,
+          payload,
+          keys: 1000,
+          reads: operation === "read" ? 1 : 0,
         });
         const system = build({ network, ...given });
         const rate = await overRuns(context, (seed) => {

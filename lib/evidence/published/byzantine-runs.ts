@@ -23,7 +23,10 @@ export function inRegions(
     .slice(0, nodes)
     .map((region, i) => [region, Math.ceil((nodes - i) / regions.length)]);
   return network.fromRttMatrix("data/published/wan_rtt_aws14.csv", {
-    ...{ place: Object.fromEntries(counts), interleave, jitter: 0.05, bandwidth: `${gigabits} Gbit/s` },
+    place: Object.fromEntries(counts),
+    interleave,
+    jitter: 0.05,
+    bandwidth: `${gigabits} Gbit/s`,
   });
 }
 

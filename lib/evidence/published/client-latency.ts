@@ -18,13 +18,21 @@ export async function clientLatency(
   operations: number,
 ): Promise<Readonly<Record<"mean" | "median" | "p99", Estimate>>> {
   const { rows } = await study({ system, workload: load }).run({
-    ...{ seed, workers, signal, progress: false, precision: 0.02, quantiles: [0.5, 0.99] },
-    ...{ operations, measure: "clientLatency" },
+    seed,
+    workers,
+    signal,
+    progress: false,
+    precision: 0.02,
+    quantiles: [0.5, 0.99],
+    operations,
+    measure: "clientLatency",
   });
   const found = rows[0].measures.clientLatency;
   if (found === null || found === undefined) throw new Error(`${system.protocol}: no steady state`);
   const inMs = ({ mean, low, high }: Estimate): Estimate => ({
-    ...{ mean: 1000 * mean, low: 1000 * low, high: 1000 * high },
+    mean: 1000 * mean,
+    low: 1000 * low,
+    high: 1000 * high,
   });
   return { mean: inMs(found), median: inMs(found.quantiles.p50), p99: inMs(found.quantiles.p99) };
 }

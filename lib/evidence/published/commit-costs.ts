@@ -25,9 +25,14 @@ type Protocol = keyof typeof VARIANTS;
 
 /** The expressions of the table. */
 const EXPRESSIONS: Readonly<Record<string, number>> = {
-  ...{ "3N-1": 3 * N - 1, "3N-3": 3 * N - 3, "N+1": N + 1, "N+F+1": N + F + 1 },
-  ...{ "(N+1)(F+3)-4": (N + 1) * (F + 3) - 4, "N(F+3)-3": N * (F + 3) - 3 },
-  ...{ "N(2F+3)-1": N * (2 * F + 3) - 1, "(N-1)(2F+3)": (N - 1) * (2 * F + 3) },
+  "3N-1": 3 * N - 1,
+  "3N-3": 3 * N - 3,
+  "N+1": N + 1,
+  "N+F+1": N + F + 1,
+  "(N+1)(F+3)-4": (N + 1) * (F + 3) - 4,
+  "N(F+3)-3": N * (F + 3) - 3,
+  "N(2F+3)-1": N * (2 * F + 3) - 1,
+  "(N-1)(2F+3)": (N - 1) * (2 * F + 3),
 };
 
 /** Seconds between two transactions, of which the first is counted. */
@@ -39,12 +44,18 @@ function simulated(protocol: Protocol, colocated: boolean): { messages: number; 
   const toleratedFaults = variant === "two-phase" ? 0 : F;
   const nodes = N + (colocated ? 0 : 2 * toleratedFaults + 1);
   const system = atomicCommit({
-    ...{ network: networks.lan({ nodes, oneWay: 1 }), disk: disk.fsync(1e-9) },
-    ...{ variant, toleratedFaults, colocated, coordinator: "one" },
+    network: networks.lan({ nodes, oneWay: 1 }),
+    disk: disk.fsync(1e-9),
+    variant,
+    toleratedFaults,
+    colocated,
+    coordinator: "one",
   });
   const load = workload.deterministic(1 / APART, { clients: "node 0", timeout: APART / 2 });
   const { trace } = simulateRun(protocolNamed("atomic-commit"), system, load, {
-    ...{ seed: 1, operations: 2, record: { from: 0, to: 2 * APART - 1 } },
+    seed: 1,
+    operations: 2,
+    record: { from: 0, to: 2 * APART - 1 },
   });
   // The paper counts neither the client's messages nor those by which a coordinator learns that it may forget.
   const messages = (trace?.messages ?? []).filter(
@@ -74,7 +85,9 @@ export const commitCosts: Reproduction = {
         return value;
       };
       const costs = models.commitCosts({
-        ...{ variant: VARIANTS[protocol], participants: N, toleratedFaults: F },
+        variant: VARIANTS[protocol],
+        participants: N,
+        toleratedFaults: F,
         colocated: colocated ? "yes" : "no",
       });
       const counted = simulated(protocol, colocated);

@@ -21,7 +21,12 @@ export const craqThroughput: Reproduction = {
       const [reads, writes] = [1, 0].map(
         (share) =>
           models.chainThroughput({
-            ...{ replicas, answering, reads: share, queryTime, updateTime: applyTime, applyTime },
+            replicas,
+            answering,
+            reads: share,
+            queryTime,
+            updateTime: applyTime,
+            applyTime,
           }).throughput,
       );
       const queries = "queries, formula [1/s]";

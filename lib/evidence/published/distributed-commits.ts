@@ -81,14 +81,14 @@ function simulatedCommits(
   context: ReproduceContext,
 ): Interval {
   const system = build({
-    ...{
-      network: networks.lan({ nodes: SERVERS + 2, rtt: ROUND_TRIP }),
-      servers: SERVERS,
-      groups: participants,
-    },
+    network: networks.lan({ nodes: SERVERS + 2, rtt: ROUND_TRIP }),
+    servers: SERVERS,
+    groups: participants,
     disk: disk.fsync(law),
     // Leaders that nobody takes for failed, however slow a disk.
-    ...{ heartbeatInterval: 1, electionTimeoutMin: 5, patience: 2 },
+    heartbeatInterval: 1,
+    electionTimeoutMin: 5,
+    patience: 2,
   });
   const size = { keys: participants, transactionSize: participants };
   const load = workload.closed(1, { clients: `node ${SERVERS + 1}`, ...size });
@@ -168,7 +168,10 @@ export const percolatorOverhead: Reproduction = {
     const rowOf = (op: string) => cases.table.rows.find((row) => row.op === op);
     const [reads, writes] = ["read", "write"].map((op) => Number(rowOf(op)?.bigtable_per_s));
     const { storageReads, storageWrites } = models.commitRounds({
-      ...{ protocol: "percolator", writes: 1, roundTrip: 0, writeTime: 0 },
+      protocol: "percolator",
+      writes: 1,
+      roundTrip: 0,
+      writeTime: 0,
     });
     cases.formula(
       "transactions of one write",

@@ -30,7 +30,10 @@ function withoutLists(minutes: readonly number[], paused: number, seed: number):
     services(description, { rtt: 0, faults }),
     load,
     {
-      ...{ seed, operations: 85 * SERVERS, history: "keep", warmUp: 0 },
+      seed,
+      operations: 85 * SERVERS,
+      history: "keep",
+      warmUp: 0,
     },
   );
   return minutes.map((minute) => {

@@ -188,7 +188,10 @@ function interfering(
     context.signal.throwIfAborted();
     const operations = 3000 * context.effort;
     const { history } = simulateRun(protocolNamed("epaxos"), system, load, {
-      ...{ seed: context.seed + i, warmUp: 300, operations, history: "keep" },
+      seed: context.seed + i,
+      warmUp: 300,
+      operations,
+      history: "keep",
     });
     const medians = SITES.map((_, site) => {
       const own = history.filter((row) => row.outcome === "ok" && Math.floor(row.client / users) === site);

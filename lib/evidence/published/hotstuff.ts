@@ -40,7 +40,8 @@ function latencies(
 ): Promise<Interval[]> {
   const regions = inRegions(FIVE_REGIONS, nodes);
   const settings = {
-    ...{ viewTimeout: 5, chain: kind === "timed batches" ? 2 : 3 },
+    viewTimeout: 5,
+    chain: kind === "timed batches" ? 2 : 3,
     ...(kind === "leader" ? {} : ({ spread: "everyone", noDelay: false } as const)),
     // A batch is sealed every 100 ms: half of that passes until its first burst.
     batchDelay: kind === "timed batches" ? 0.1 - 1 / BURSTS : 0,

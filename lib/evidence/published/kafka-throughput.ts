@@ -43,7 +43,11 @@ async function rateOf(given: SetUp, seed: number, signal: AbortSignal) {
   const system = build({
     network: networks.lan({ nodes: 4, rtt: 1e-4, bandwidth }),
     cpu: cpu({ receive: 0, request: recordTime, delay }),
-    ...{ partitions, replicas, acks, batchSize: BATCH, consumers: 0 },
+    partitions,
+    replicas,
+    acks,
+    batchSize: BATCH,
+    consumers: 0,
   });
   const payload = recordBytes + OVERHEAD;
   const load = workload.closed(WAITING, { payload, keys: partitions, clients: "node 3" });

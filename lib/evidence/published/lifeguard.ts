@@ -29,7 +29,9 @@ const CONFIGURATIONS: Readonly<Record<string, object>> = {
 const groupOf = (configuration: string, more: object = {}) =>
   swim({
     network: networks.lan({ nodes: 128, rtt: 1e-3 }),
-    ...{ suspicionMultiplier: 5, gossipInterval: 0.2, piggyback: 20 },
+    suspicionMultiplier: 5,
+    gossipInterval: 0.2,
+    piggyback: 20,
     ...CONFIGURATIONS[configuration],
     ...more,
   });

@@ -15,12 +15,19 @@ const build = systemBuilder(llmServing);
 const SERVERS = 8;
 /** Nothing here is fitted to the table. */
 const QWEN = {
-  ...{ prefixes: 150, prefixTokens: 6000, questions: 5, prompt: 1200, answer: 1000 },
-  ...{ mostRunning: 1024, stepTokens: 8192 },
+  prefixes: 150,
+  prefixTokens: 6000,
+  questions: 5,
+  prompt: 1200,
+  answer: 1000,
+  mostRunning: 1024,
+  stepTokens: 8192,
   // 15,928 tokens per second of a prompt, as measured for the router (llm-d, configuration-matrix.md).
   promptToken: 61e-6,
   // Reading the weights (65.5 GB) and 262 kB per token in memory from two cards of 3.35 TB/s, at the 83 % that kernels reach.
-  ...{ stepBase: 15e-3, stepRequest: 22e-6, stepContext: 46.5e-9 },
+  stepBase: 15e-3,
+  stepRequest: 22e-6,
+  stepContext: 46.5e-9,
   // Nine tenths of two cards of 80 GB, less the weights.
   memory: 320_000,
 };
@@ -52,7 +59,10 @@ function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, 
   });
   const times: number[] = [];
   simulateRun(protocolNamed("llm-serving"), system, workload.replay([...first, ...asked]), {
-    ...{ seed, warmUp: first.length, operations: asked.length, history: "off" },
+    seed,
+    warmUp: first.length,
+    operations: asked.length,
+    history: "off",
     observation: (name, value) => name === "firstToken" && times.push(value),
   });
   times.sort((a, b) => a - b);

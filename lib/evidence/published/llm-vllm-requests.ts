@@ -47,14 +47,18 @@ function simulated(
 ) {
   const system = build({
     network: networks.lan({ nodes: run.servers + 1, rtt: 0 }),
-    ...{ mostRunning: 128, ...run.steps },
+    mostRunning: 128,
+    ...run.steps,
     requests: rows.map((row) => ({ prompt: Number(row["prompt"]), answer: Number(row["answer"]) })),
   });
   const first: number[] = [];
   // Some arrive in the same millisecond; the log has them in order.
   const arrivals = rows.map((row, i) => Number(row["arrival_s"]) + i * 1e-7);
   const { history } = simulateRun(protocolNamed("llm-serving"), system, workload.replay(arrivals), {
-    ...{ seed: 1, operations: rows.length, warmUp: 0, history: "keep" },
+    seed: 1,
+    operations: rows.length,
+    warmUp: 0,
+    history: "keep",
     observation: (name, value) => name === "firstToken" && first.push(1000 * value),
   });
   const done = [...history]

@@ -35,7 +35,9 @@ async function sort(
   { seed, signal }: Pick<ReproduceContext, "seed" | "signal">,
 ): Promise<{ readonly maps: Interval; readonly total: Interval }> {
   const system = build({
-    ...{ network: networks.lan({ nodes: WORKERS + 1, rtt: 0.001 }), startUp: 60, secondAttempts },
+    network: networks.lan({ nodes: WORKERS + 1, rtt: 0.001 }),
+    startUp: 60,
+    secondAttempts,
     stages: [
       { tasks: 15_000, duration: around(MAP) },
       { tasks: 4000, duration: around(REDUCE), after: [1] },
@@ -50,7 +52,8 @@ async function sort(
   const totals: number[] = [];
   for (let run = 0; run < RUNS; run++) {
     const result = simulateRun(protocolNamed("job-scheduler"), system, load, {
-      ...{ seed: seed + run, operations: 1 },
+      seed: seed + run,
+      operations: 1,
     });
     maps.push(60 + result.own.firstStageTime);
     totals.push(1 / result.throughput);

@@ -22,7 +22,9 @@ async function meanTime(
 ): Promise<Interval> {
   const held = { tasks: slots, duration: exponential(1) };
   const system = build({
-    ...{ network: networks.lan({ nodes: slots + 1, rtt: 0 }), secondAttempts: false, heartbeat: 10 },
+    network: networks.lan({ nodes: slots + 1, rtt: 0 }),
+    secondAttempts: false,
+    heartbeat: 10,
     stages: work === 0 ? [held] : [held, { tasks: Math.round(work / PIECE), duration: PIECE }],
   });
   const load = workload.closed(1, { clients: "node 0" });

@@ -43,10 +43,18 @@ type Row = keyof typeof ROWS;
 
 /** What the table's formulas come to; ranges are none. Times in T, without the time inside. */
 const FORMULAS: Readonly<Record<string, number>> = {
-  ...{ "3(N-1)": 3 * (NODES - 1), "2(N-1)": 2 * (NODES - 1), N: NODES, "N (0 if holder)": NODES },
-  ...{ "3(K-1)": 3 * (QUORUM - 1), "5(K-1)": 5 * (QUORUM - 1) },
-  ...{ T: 1, "2T": 2, "T*log(N)/2": Math.log2(NODES) / 2 },
-  ...{ "2T+E": 2, "T*log N + E": Math.log2(NODES), "avg N*T/2 + E": NODES / 2 },
+  "3(N-1)": 3 * (NODES - 1),
+  "2(N-1)": 2 * (NODES - 1),
+  N: NODES,
+  "N (0 if holder)": NODES,
+  "3(K-1)": 3 * (QUORUM - 1),
+  "5(K-1)": 5 * (QUORUM - 1),
+  T: 1,
+  "2T": 2,
+  "T*log(N)/2": Math.log2(NODES) / 2,
+  "2T+E": 2,
+  "T*log N + E": Math.log2(NODES),
+  "avg N*T/2 + E": NODES / 2,
 };
 
 const NOTES: Readonly<Record<string, string>> = {

@@ -17,8 +17,19 @@ import { Cases, eachOverRuns, type Reproduction } from "./case.ts";
 const REGIONS: Readonly<Record<string, readonly string[]>> = {
   "eu-us": ["us-east-1", "ca-central-1", "eu-central-1", "eu-west-2", "eu-west-3", "ap-northeast-1"],
   global: [
-    ...["us-west-1", "us-west-2", "ca-central-1", "eu-central-1", "eu-west-1", "eu-west-2", "eu-west-3"],
-    ...["eu-north-1", "ap-south-1", "ap-southeast-1", "ap-southeast-2", "ap-northeast-1", "ap-northeast-2"],
+    "us-west-1",
+    "us-west-2",
+    "ca-central-1",
+    "eu-central-1",
+    "eu-west-1",
+    "eu-west-2",
+    "eu-west-3",
+    "eu-north-1",
+    "ap-south-1",
+    "ap-southeast-1",
+    "ap-southeast-2",
+    "ap-northeast-1",
+    "ap-northeast-2",
   ],
 };
 /** Bursts per second at each node. */
@@ -42,7 +53,9 @@ export const bftWanMysticeti: Reproduction = {
     for (const [i, row] of cases.table.rows.entries()) {
       const [nodes, dead, offered] = [Number(row.nodes), Number(row.faults), Number(row.offered_tx_s)];
       const system = systemBuilder(mysticeti)({
-        ...{ network: inRegions(REGIONS[row.regions], nodes), roundDelay: 0, leaderTimeout: 1 },
+        network: inRegions(REGIONS[row.regions], nodes),
+        roundDelay: 0,
+        leaderTimeout: 1,
         faults: Array.from({ length: dead }, (_, node) => fault.crash({ node, at: 0, killed: true })),
       });
       const rate = BURSTS * (nodes - dead);

@@ -25,7 +25,9 @@ interface Setup {
 function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext): Promise<Interval[]> {
   const system = build({
     network: inRegions(FIVE_REGIONS, nodes, { interleave: false, gigabits: 10 * workers }),
-    ...{ rule: "tusk", batchSize: 500e3 * workers, proposesAgain: false },
+    rule: "tusk",
+    batchSize: 500e3 * workers,
+    proposesAgain: false,
   });
   const rate = BURSTS * nodes;
   const load = workload.poisson(rate, {
@@ -38,7 +40,10 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
   const seconds = Math.min(30, Math.max(6, 200 / nodes));
   return eachOverRuns(context, (seed) => {
     const run = simulateRun(erased(narwhal), system, load, {
-      ...{ seed, warmUp: 4 * rate, operations: seconds * rate, history: "keep" },
+      seed,
+      warmUp: 4 * rate,
+      operations: seconds * rate,
+      history: "keep",
     });
     return [MS * run.own.orderTime, MS * mean(latenciesOf(run))];
   });

@@ -16,7 +16,9 @@ function inLaboratory(handling: number, payload: number, seed: number): number {
   const system = systemBuilder(pbft)({
     network: lan,
     cpu: cpu({ receive: handling, send: handling }),
-    ...{ signTime: 0, verifyTime: 0, viewTimeout: 10 },
+    signTime: 0,
+    verifyTime: 0,
+    viewTimeout: 10,
   });
   const load = workload.closed(1, { clients: ["LAN"], payload });
   const run = simulateRun(erased(pbft), system, load, { seed, warmUp: 10, operations: 200, history: "keep" });

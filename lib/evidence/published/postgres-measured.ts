@@ -23,7 +23,10 @@ export const postgresMeasured: Reproduction = {
           ? {}
           : { synchronous_standby_names: `ANY ${row.standby === "s1" ? 1 : 2} (*)` };
       const system = products.postgres({
-        ...{ network, disk: disk.fsync(ms(Number(row.wal_sync_ms))), synchronous_commit: level, ...waits },
+        network,
+        disk: disk.fsync(ms(Number(row.wal_sync_ms))),
+        synchronous_commit: level,
+        ...waits,
       });
       const { median, p99 } = await clientLatency(
         system,

@@ -27,7 +27,8 @@ async function meanOf(
   for (let run = 0; run < RUNS; run++) {
     const values: number[] = [];
     simulateRun(protocolNamed("monitoring"), system, null, {
-      ...{ seed: seed + run, maxSeconds: 1300 },
+      seed: seed + run,
+      maxSeconds: 1300,
       observation: (name, value) => name === measure && values.push(value),
     });
     means.push(values.reduce((sum, value) => sum + value, 0) / values.length);
@@ -79,9 +80,13 @@ export const prometheusMeasured: Reproduction = {
       const [scrapeInterval, evaluationInterval] = [Number(row.scrape_s), Number(row.eval_s)];
       const name = `every ${scrapeInterval} s and ${evaluationInterval} s`;
       const given = {
-        ...{ scrapeInterval, evaluationInterval, scrapeTimeout: scrapeInterval },
-        ...{ hold: Number(row.for_s), groupWait: Number(row.group_wait_s) },
-        ...{ groupInterval: Number(row.group_interval_s), problemLength: uniform(45, 75) },
+        scrapeInterval,
+        evaluationInterval,
+        scrapeTimeout: scrapeInterval,
+        hold: Number(row.for_s),
+        groupWait: Number(row.group_wait_s),
+        groupInterval: Number(row.group_interval_s),
+        problemLength: uniform(45, 75),
         betweenProblems: exponential(300),
       };
       const delay = await meanOf("alertDelay", given, { seed, signal });

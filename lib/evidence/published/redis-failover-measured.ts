@@ -24,7 +24,9 @@ function outage(isCut: boolean, downAfter: string, rtt: number, run: number): nu
     : fault.crash({ node: 0, at, killed: true });
   const system = products.redisSentinel({
     network: networks.lan({ nodes: 6, rtt }),
-    ...{ "down-after-milliseconds": downAfter, "failover-timeout": "6000", faults: [failure] },
+    "down-after-milliseconds": downAfter,
+    "failover-timeout": "6000",
+    faults: [failure],
   });
   const moment = isCut ? "leaderStandsAfterPartition" : "leaderStandsAfterCrash";
   const options = { seed: run, maxSeconds: 60, moments: [moment] };

@@ -32,8 +32,15 @@ test("a table that is no table is refused with file and line", () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-reproduced-"));
   const path = join(folder, "r.csv");
   const one: ReproducedCase = {
-    ...{ table: "t", case: "n 3, q 2", measure: "wait [s]", published: 7.25 },
-    ...{ ours: 7, low: 6.5, high: 7.5, tolerance: 1, verdict: "agrees" },
+    table: "t",
+    case: "n 3, q 2",
+    measure: "wait [s]",
+    published: 7.25,
+    ours: 7,
+    low: 6.5,
+    high: 7.5,
+    tolerance: 1,
+    verdict: "agrees",
   };
   const refuses = (from: string, to: string, message: RegExp): void => {
     writeFileSync(path, reproducedTable([one]).replace(from, to));

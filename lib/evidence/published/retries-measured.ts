@@ -16,8 +16,13 @@ const moment = "recoveredAfterPause";
 function recovers(retries: number, load: number, abortonclose: string, seed: number): boolean {
   const rate = load * CAPACITY;
   const system = products.haproxy({
-    ...{ network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }), balance: "leastconn", abortonclose },
-    ...{ serviceTime: "exponential(mean=40 ms)", tryTimeout: "400 ms", retries, checkInterval: "0 s" },
+    network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }),
+    balance: "leastconn",
+    abortonclose,
+    serviceTime: "exponential(mean=40 ms)",
+    tryTimeout: "400 ms",
+    retries,
+    checkInterval: "0 s",
     faults: Array.from({ length: SERVERS }, (_, i) => fault.pause({ node: i + 1, at: 15, lasts: 2 })),
   });
   const options = { seed, operations: Math.round(77 * rate), history: "off", moments: [moment] } as const;

@@ -21,7 +21,11 @@ function recovers(
   const rate = (load * SERVERS) / SERVICE;
   const system = build({
     network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }),
-    ...{ policy: "round-robin", serviceTime: SERVICE, serviceScv: 0, tryTimeout: 10 * SERVICE, ...given },
+    policy: "round-robin",
+    serviceTime: SERVICE,
+    serviceScv: 0,
+    tryTimeout: 10 * SERVICE,
+    ...given,
     faults: Array.from({ length: SERVERS }, (_, i) => fault.pause({ node: i + 1, at: 5, lasts: 1 })),
   });
   const name = "recoveredAfterPause";

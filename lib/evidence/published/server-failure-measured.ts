@@ -19,7 +19,9 @@ type Row = Readonly<Record<string, string | number>>;
 function failures({ failure, redispatch, inter_s: inter }: Row, seed: number): number {
   const killed = failure === "killed";
   const system = products.haproxy({
-    ...{ network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }), inter: `${inter} s`, redispatch },
+    network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }),
+    inter: `${inter} s`,
+    redispatch,
     // Four attempts to connect, of a second each.
     ...(killed ? {} : { tryTimeout: "4 s" }),
     serviceTime: "exponential(mean=40 ms)",
@@ -27,7 +29,9 @@ function failures({ failure, redispatch, inter_s: inter }: Row, seed: number): n
   });
   const load = workload.poisson(RATE, { timeout: "30 s" });
   const { history } = simulateRun(protocolNamed("balancer"), system, load, {
-    ...{ seed, operations: 20 * RATE, history: "keep" },
+    seed,
+    operations: 20 * RATE,
+    history: "keep",
   });
   return history.filter(({ outcome }) => outcome === "failed").length;
 }

@@ -69,7 +69,9 @@ function simulatedWrites(
   const means = Array.from({ length: REPLICATIONS }, (_, i) => {
     context.signal.throwIfAborted();
     const { own } = simulateRun(protocolNamed("spanner"), system, load, {
-      ...{ seed: context.seed + i, warmUp: 100, operations: 6000 * context.effort },
+      seed: context.seed + i,
+      warmUp: 100,
+      operations: 6000 * context.effort,
     });
     return 1000 * (own.commitTime + write);
   });

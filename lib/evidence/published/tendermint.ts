@@ -27,7 +27,8 @@ const SUSTAINED = 400;
 function measured(delay: number, checkTime: number, offered: number, seed: number): number[] {
   const system = systemBuilder(tendermint)({
     network: networks.lan({ nodes: 10, rtt: 2 * delay }),
-    ...{ checkTime: BUNDLE * checkTime, blockLimit: MEMPOOL / BUNDLE },
+    checkTime: BUNDLE * checkTime,
+    blockLimit: MEMPOOL / BUNDLE,
   });
   const rate = offered / BUNDLE;
   const run = simulateRun(
@@ -35,7 +36,10 @@ function measured(delay: number, checkTime: number, offered: number, seed: numbe
     system,
     workload.poisson(rate, { clients: ["node 0"], timeout: 3600 }),
     {
-      ...{ seed, warmUp: 0, operations: SECONDS * rate, history: "keep" },
+      seed,
+      warmUp: 0,
+      operations: SECONDS * rate,
+      history: "keep",
     },
   );
   return [mean(latenciesOf(run)), BUNDLE * run.throughput];

@@ -170,10 +170,16 @@ async function bundled({ entry, code, files, folder }: Entry, models: ReadonlySe
   const { outputFiles } = await loadEsbuild()
     .build({
       stdin: { contents: entry, resolveDir: folder, sourcefile: "notebook.js", loader: "js" },
-      ...{ bundle: true, minify: true, format: "esm", platform: "browser", target: "es2022" },
+      bundle: true,
+      minify: true,
+      format: "esm",
+      platform: "browser",
+      target: "es2022",
       define: { [ADDRESS]: '"file:///page"', PAGE_FILES: JSON.stringify(files) },
       banner: { js: '"use strict";var process={platform:"browser",version:"",env:{}};' },
-      ...{ write: false, logLevel: "silent", legalComments: "none" },
+      write: false,
+      logLevel: "silent",
+      legalComments: "none",
       plugins: [{ name: "for-page", setup: (build: PluginBuild) => forPage(build, code, models) }],
     })
     .catch((error: Error) => {

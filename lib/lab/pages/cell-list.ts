@@ -108,11 +108,17 @@ export class CellList {
       const cell = this.cells.find(({ box }) => box === target);
       if (cell === undefined) return;
       const acts: Readonly<Record<string, () => void>> = {
-        ...{ j: () => this.#step(1), ArrowDown: () => this.#step(1) },
-        ...{ k: () => this.#step(-1), ArrowUp: () => this.#step(-1) },
-        ...{ J: () => this.move(cell, 1), K: () => this.move(cell, -1) },
-        ...{ a: () => this.add(make("code"), true), b: () => this.add(make("code")) },
-        ...{ t: () => this.add(make("markdown")), x: () => this.remove(cell), z: () => this.undo() },
+        j: () => this.#step(1),
+        ArrowDown: () => this.#step(1),
+        k: () => this.#step(-1),
+        ArrowUp: () => this.#step(-1),
+        J: () => this.move(cell, 1),
+        K: () => this.move(cell, -1),
+        a: () => this.add(make("code"), true),
+        b: () => this.add(make("code")),
+        t: () => this.add(make("markdown")),
+        x: () => this.remove(cell),
+        z: () => this.undo(),
         Enter: () => (event.shiftKey ? run(cell, "next") : mod ? run(cell, "stay") : cell.edit()),
       };
       if (!Object.hasOwn(acts, key) || (mod && key !== "Enter")) return;

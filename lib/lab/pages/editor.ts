@@ -43,8 +43,14 @@ export function makeEditor(input: EditorInput): EditorView {
     doc: text,
     extensions: [
       keymap.of(own),
-      ...[history(), drawSelection(), indentOnInput(), bracketMatching(), indentUnit.of("  ")],
-      ...[highlightSelectionMatches(), EditorView.lineWrapping, syntaxHighlighting(classHighlighter)],
+      history(),
+      drawSelection(),
+      indentOnInput(),
+      bracketMatching(),
+      indentUnit.of("  "),
+      highlightSelectionMatches(),
+      EditorView.lineWrapping,
+      syntaxHighlighting(classHighlighter),
       isCode ? codeHelp(input) : [],
       keymap.of([
         ...closeBracketsKeymap,
@@ -79,7 +85,10 @@ async function complete(
   if (!context.explicit && context.matchBefore(/[\w$]\.?$/) === null) return null;
   const reply = await connection
     .ask<{ matches?: string[]; cursor_start: number; cursor_end: number }>({
-      ...{ ask: "complete", code: context.state.doc.toString(), cursor: context.pos, above: above() },
+      ask: "complete",
+      code: context.state.doc.toString(),
+      cursor: context.pos,
+      above: above(),
     })
     .catch(() => null);
   if (!reply?.matches?.length || context.aborted) return null;

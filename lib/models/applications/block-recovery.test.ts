@@ -6,7 +6,11 @@ import { blockRecovery } from "./block-recovery.ts";
 
 test("published: GFS needs 17.6 min for 600 GB (§6.2.5), HDFS hands out 54,000 copies in 23 s", () => {
   const gfs = blockRecovery({
-    ...{ liveNodes: 226, blocks: 15_000, blockBytes: 40e6, streams: 91, streamRate: 50e6 },
+    liveNodes: 226,
+    blocks: 15_000,
+    blockBytes: 40e6,
+    streams: 91,
+    streamRate: 50e6,
   });
   assert.equal((gfs.copyTime / 60).toFixed(1), "17.6");
   const hdfs = blockRecovery({ liveNodes: 3499, blocks: 54_000 });
@@ -23,8 +27,11 @@ test("the slowest part decides, and more streams than nodes can send change noth
   for (let i = 0; i < cases(1000); i++) {
     const liveNodes = 1 + random.integer(100);
     const given = {
-      ...{ liveNodes, blocks: 1 + random.integer(1e5), blockBytes: 1e8 * random.uniform() + 1 },
-      ...{ heartbeat: 10 * random.uniform() + 0.1, deadAfter: 100 },
+      liveNodes,
+      blocks: 1 + random.integer(1e5),
+      blockBytes: 1e8 * random.uniform() + 1,
+      heartbeat: 10 * random.uniform() + 0.1,
+      deadAfter: 100,
     };
     const all = blockRecovery(given);
     const parts = [all.orderTime, all.diskTime, all.streamTime];

@@ -51,11 +51,9 @@ export const logCommitLatency = defineModel({
       meaning: "round trip from the producer to the leader",
     },
     followerTrips: listInput("times", "R_f", "s", {
-      ...{
-        dimension: "time",
-        min: 0,
-        meaning: "round trip from the leader to each replica that it waits for; 0 for itself",
-      },
+      dimension: "time",
+      min: 0,
+      meaning: "round trip from the leader to each replica that it waits for; 0 for itself",
     }),
   },
   between: {
@@ -77,22 +75,30 @@ export const logCommitLatency = defineModel({
   },
   functions: {
     gathered: {
-      ...{ tex: "\\mathrm{E}[n]", arguments: ["rate", "time", "one"], result: "one" },
+      tex: "\\mathrm{E}[n]",
+      arguments: ["rate", "time", "one"],
+      result: "one",
       meaning: "requests of a batch that leaves after L, or with B of them",
       compute: (rate: number, linger: number, limit: number) => gather(rate, linger, limit).batch,
     },
     waited: {
-      ...{ tex: "\\mathrm{E}[W]", arguments: ["rate", "time", "one"], result: "time" },
+      tex: "\\mathrm{E}[W]",
+      arguments: ["rate", "time", "one"],
+      result: "time",
       meaning: "their mean wait",
       compute: (rate: number, linger: number, limit: number) => gather(rate, linger, limit).wait,
     },
     full: {
-      ...{ tex: "E_B", arguments: ["one", "one"], result: "one" },
+      tex: "E_B",
+      arguments: ["one", "one"],
+      result: "one",
       meaning: "probability that all of k slots are taken under a load, by Erlang B",
       compute: erlangBlocking,
     },
     farthest: {
-      ...{ tex: "\\max", arguments: ["times"], result: "time" },
+      tex: "\\max",
+      arguments: ["times"],
+      result: "time",
       meaning: "the largest",
       compute: (trips: readonly number[]) => Math.max(...trips),
     },

@@ -35,7 +35,9 @@ test("in turn it is E_n/M/1, and at random with other service Pollaczek and Khin
   const inTurn = balancedLatency({ arrivalRate: 5.6, service: EXPONENTIAL, servers: 8, policy: "in turn" });
   near(inTurn.commitLatency, ekM1({ arrivalRate: 0.7, serviceTime: 1, stages: 8 }).responseTime, 1e-9);
   const mixed = balancedLatency({
-    ...{ arrivalRate: 2, servers: 4, policy: "random" },
+    arrivalRate: 2,
+    servers: 4,
+    policy: "random",
     service: "lognormal(mean=1 s, scv=4)",
   });
   near(mixed.commitLatency, mg1({ arrivalRate: 0.5, serviceTime: 1, serviceScv: 4 }).responseTime, 1e-9);

@@ -72,7 +72,8 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
     roundTrip: mean(roundTrips),
     asymmetry: mean(clients.map((node) => way(node, node % servers).mean - way(node % servers, node).mean)),
     leastDelay: Number(settings.leastDelay),
-    ...{ maxDrift, pollInterval },
+    maxDrift,
+    pollInterval,
     drift: (mean(rates) < 0 ? -1 : 1) * mean(rates.map(Math.abs)),
   };
 }

@@ -84,7 +84,16 @@ export interface FlowDefinition<Own extends OwnInputs> {
 }
 
 const FLOW_FIELDS = [
-  ...["id", "title", "cites", "assumes", "ignores", "own", "flows", "requires", "view", "reads"],
+  "id",
+  "title",
+  "cites",
+  "assumes",
+  "ignores",
+  "own",
+  "flows",
+  "requires",
+  "view",
+  "reads",
   "fromSystem",
 ];
 

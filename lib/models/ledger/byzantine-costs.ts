@@ -39,7 +39,11 @@ const DELAYS: Partial<Record<Protocol, number>> = {
 };
 
 const count = (tex: string, meaning: string, compute: (protocol: Protocol, n: number) => number) => ({
-  ...{ tex, arguments: ["choice", "one"], result: "one", meaning, compute },
+  tex,
+  arguments: ["choice", "one"],
+  result: "one",
+  meaning,
+  compute,
 });
 
 /**
@@ -53,8 +57,12 @@ export const byzantineCosts = defineModel({
   id: "byzantineCosts",
   title: "Messages and signatures of a decision among nodes that may lie",
   cites: [
-    ...["Castro, Liskov 1999, §4", "Yin et al. 2019, §5", "Buchman, Kwon, Milosevic 2018, Algorithm 1"],
-    ...["Danezis et al. 2022, §5", "Spiegelman et al. 2022, §5", "Babel et al. 2023"],
+    "Castro, Liskov 1999, §4",
+    "Yin et al. 2019, §5",
+    "Buchman, Kwon, Milosevic 2018, Algorithm 1",
+    "Danezis et al. 2022, §5",
+    "Spiegelman et al. 2022, §5",
+    "Babel et al. 2023",
   ],
   assumes: ["good nodes, no time-outs; the client's request and the answers are not counted"],
   inputs: {
@@ -67,7 +75,12 @@ export const byzantineCosts = defineModel({
     },
     nodes: { tex: "n", dimension: "one", integer: true, min: 4, meaning: "nodes" },
     chain: {
-      ...{ tex: "k", dimension: "one", integer: true, min: 2, max: 3, default: 3 },
+      tex: "k",
+      dimension: "one",
+      integer: true,
+      min: 2,
+      max: 3,
+      default: 3,
       meaning: "views in a row that commit a block of HotStuff",
     },
   },
@@ -79,7 +92,8 @@ export const byzantineCosts = defineModel({
       meaning: "signatures that a node checks for a block, on average",
     },
     delays: {
-      ...{ tex: "D", dimension: "one" },
+      tex: "D",
+      dimension: "one",
       meaning: "one-way delays from the proposal until the first node has committed",
     },
   },
@@ -87,7 +101,9 @@ export const byzantineCosts = defineModel({
     messagesOf: count("M", "messages counted phase by phase", messages),
     signaturesOf: count("S", "signatures counted phase by phase", signatures),
     delaysOf: {
-      ...{ tex: "D", arguments: ["choice", "one"], result: "one" },
+      tex: "D",
+      arguments: ["choice", "one"],
+      result: "one",
       meaning:
         "3, or 2 for each view, or 3 for each round; a leader of tusk waits for the votes of the fourth",
       compute: (protocol: Protocol, chain: number) => DELAYS[protocol] ?? 2 * chain,
@@ -119,7 +135,10 @@ export const blockBandwidth = defineModel({
     bandwidth: { tex: "b", dimension: "bandwidth", above: 0, meaning: "what the port of a node sends" },
     transactionSize: { tex: "s", dimension: "size", above: 0, meaning: "bytes of a transaction" },
     digestSize: {
-      ...{ tex: "h", dimension: "size", min: 0, default: 32 },
+      tex: "h",
+      dimension: "size",
+      min: 0,
+      default: 32,
       meaning: "bytes that stand for a transaction in a block, where all nodes spread them",
     },
   },

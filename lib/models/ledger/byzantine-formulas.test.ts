@@ -19,7 +19,11 @@ const load = (rate: number) => workload.poisson(rate, { clients: ["node 0"], tim
 
 const runOf = (system: System, rate: number, operations = 400) =>
   simulateRun(protocolNamed(system.protocol), system, load(rate), {
-    ...{ seed: 1, warmUp: 50, operations, history: "keep", maxSeconds: 1000 },
+    seed: 1,
+    warmUp: 50,
+    operations,
+    history: "keep",
+    maxSeconds: 1000,
   });
 
 function near(found: number, right: number, within: number): void {
@@ -109,14 +113,22 @@ test("Tusk and Bullshark order a batch after rounds of order statistics", () => 
     for (const headerSize of [0, 1e6]) {
       const place = Object.fromEntries(sites.map((site) => [site, 1]));
       const system = narwhal({
-        ...{ network: networks.fromMatrix({ sites, rtt, place }), rule, headerSize, batchDelay: 0 },
-        ...{ headerDelay: headerSize === 0 ? 10 : 0.4, noDelay: true },
-        ...{ signTime: 0, verifyTime: 0, certificateTime: 0 },
+        network: networks.fromMatrix({ sites, rtt, place }),
+        rule,
+        headerSize,
+        batchDelay: 0,
+        headerDelay: headerSize === 0 ? 10 : 0.4,
+        noDelay: true,
+        signTime: 0,
+        verifyTime: 0,
+        certificateTime: 0,
       });
       const clients = Array.from({ length: 7 }, (_, node) => `node ${node}`);
       const asked = workload.poisson(100, { clients, timeout: 60 });
       const { own } = simulateRun(protocolNamed("narwhal"), system, asked, {
-        ...{ seed: 1, warmUp: 500, operations: 6000 },
+        seed: 1,
+        warmUp: 500,
+        operations: 6000,
       });
       const given = certifiedRounds.fromSystem?.(system, asked) as never;
       near(own["orderTime"], certifiedRounds(given).orderTime, within);
@@ -162,7 +174,10 @@ test("ports carry two thirds of the bound, and no more than the bound", () => {
       const system = hotstuff({ network, spread, viewTimeout: 100, blockLimit: 50 });
       const offered = workload.poisson(share * bound, { clients, payload: size, timeout: 60 });
       const run = simulateRun(protocolNamed("hotstuff"), system, offered, {
-        ...{ seed: 1, warmUp: 200, operations: 1500, maxSeconds: 10 },
+        seed: 1,
+        warmUp: 200,
+        operations: 1500,
+        maxSeconds: 10,
       });
       const { issued, ok } = run.operations;
       assert.equal(ok > 0.95 * issued, share < 1, `${spread}: ${ok} of ${issued} at ${share} of the bound`);

@@ -31,7 +31,8 @@ export function roundsOf(rule: Rule, delays: Delays, pace: number): Round[] {
     ),
   );
   const certified = (begun: readonly number[], links: Round["links"]): Round => ({
-    ...{ begun, links },
+    begun,
+    links,
     arrivals: delays.map((_, to) => begun.map((time, author) => time + votes[author] + way(author, to))),
   });
   const all = [certified(new Array<number>(nodes).fill(0), [])];

@@ -11,7 +11,11 @@ const timeOf = (
   meaning: string,
   compute: (rule: Rule, delays: Delays, pace: number) => number,
 ) => ({
-  ...{ tex, arguments: ["choice", "delays", "time"], result: "time", meaning, compute },
+  tex,
+  arguments: ["choice", "delays", "time"],
+  result: "time",
+  meaning,
+  compute,
 });
 
 /**
@@ -38,11 +42,17 @@ export const certifiedRounds = defineModel({
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     rule: {
-      ...{ kind: "choice", choices: RULES, default: "bullshark", tex: "\\mathit{rule}" },
+      kind: "choice",
+      choices: RULES,
+      default: "bullshark",
+      tex: "\\mathit{rule}",
       meaning: "when leaders commit",
     },
     headerDelay: {
-      ...{ tex: "h", dimension: "time", min: 0, default: 0 },
+      tex: "h",
+      dimension: "time",
+      min: 0,
+      default: 0,
       meaning:
         "time between two headers of a node that batches do not fill; 0: they do, and bullshark waits for leaders",
     },

@@ -12,7 +12,11 @@ const ATTACKER_SHARE = {
 } as const satisfies NumberInput;
 
 const ofRace = (tex: string, meaning: string, compute: (a: number, b: number) => number): ModelFunction => ({
-  ...{ tex, arguments: ["one", "one"], result: "one", meaning, compute },
+  tex,
+  arguments: ["one", "one"],
+  result: "one",
+  meaning,
+  compute,
 });
 
 const ASSUMES = [

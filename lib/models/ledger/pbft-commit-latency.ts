@@ -29,7 +29,9 @@ function askedAt(asked: number, nodes: number): Flow {
     does: asked === 0 ? order : [{ send: OPERATION, to: 0, does: order }],
     quorums: [
       ...all.map((node) => ({
-        ...{ name: `prepared ${node}`, at: node, needed },
+        name: `prepared ${node}`,
+        at: node,
+        needed,
         does: [
           { persist: HEADER },
           ...sendAll(allBut(node, nodes), HEADER, (other) => [{ vote: `committed ${other}` }]),
@@ -37,7 +39,10 @@ function askedAt(asked: number, nodes: number): Flow {
         ] as const,
       })),
       ...all.map((node) => ({
-        ...{ name: `committed ${node}`, at: node, needed, inOrder: true },
+        name: `committed ${node}`,
+        at: node,
+        needed,
+        inOrder: true,
         does: node === asked ? ([{ answer: true }] as const) : [],
       })),
     ],

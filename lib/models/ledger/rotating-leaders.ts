@@ -44,7 +44,12 @@ export const rotatingLeaders = defineModel({
   inputs: {
     oneWay: FLOW_INPUTS.oneWay,
     chain: {
-      ...{ tex: "k", dimension: "one", integer: true, min: 2, max: 3, default: 3 },
+      tex: "k",
+      dimension: "one",
+      integer: true,
+      min: 2,
+      max: 3,
+      default: 3,
       meaning: "views in a row that commit a block",
     },
   },
@@ -58,7 +63,10 @@ export const rotatingLeaders = defineModel({
   },
   functions: {
     timeOfView: {
-      ...{ tex: "V", arguments: ["delays"], result: "time", compute: viewTime },
+      tex: "V",
+      arguments: ["delays"],
+      result: "time",
+      compute: viewTime,
       meaning:
         "way to the voters and from them to the next leader: the (n − f)-th shortest, mean over leaders",
     },
@@ -104,7 +112,10 @@ export const lostViews = defineModel({
     },
     timeout: { tex: "\\tau", dimension: "time", min: 0, meaning: "time until nodes give a leader up" },
     rule: {
-      ...{ kind: "choice", choices: RULES, default: "hotstuff", tex: "\\mathit{rule}" },
+      kind: "choice",
+      choices: RULES,
+      default: "hotstuff",
+      tex: "\\mathit{rule}",
       meaning: "whose turns: HotStuff's votes go to the next leader, so a dead one costs two views",
     },
   },
@@ -114,7 +125,10 @@ export const lostViews = defineModel({
   },
   functions: {
     lostFor: {
-      ...{ tex: "\\ell", arguments: ["choice", "one", "one"], result: "one", compute: lost },
+      tex: "\\ell",
+      arguments: ["choice", "one", "one"],
+      result: "one",
+      compute: lost,
       meaning: "lost views for each that is not lost",
     },
   },

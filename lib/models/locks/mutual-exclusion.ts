@@ -97,7 +97,10 @@ type Count = (algorithm: Algorithm, n: number, branches: number, ways: number) =
 
 /** A single node has no other to ask: it sends no message, and waits for none. */
 const count = (tex: string, meaning: string, compute: Count) => ({
-  ...{ tex, arguments: ["choice", "one", "one", "one"], result: "one", meaning },
+  tex,
+  arguments: ["choice", "one", "one", "one"],
+  result: "one",
+  meaning,
   compute: ((algorithm, n, ...more) => (n === 1 ? 0 : compute(algorithm, n, ...more))) satisfies Count,
 });
 
@@ -120,14 +123,22 @@ export const mutualExclusion = defineModel({
   ],
   inputs: {
     algorithm: {
-      ...{ kind: "choice", choices: ALGORITHMS, default: "ricart-agrawala", tex: "\\mathit{algorithm}" },
+      kind: "choice",
+      choices: ALGORITHMS,
+      default: "ricart-agrawala",
+      tex: "\\mathit{algorithm}",
       meaning: "who decides",
     },
     nodes: { tex: "N", dimension: "one", integer: true, min: 1, max: 1e6, meaning: "nodes" },
     oneWay: { tex: "T", dimension: "time", above: 0, meaning: "time of a message" },
     hold: { tex: "E", dimension: "time", min: 0, meaning: "time inside" },
     branches: {
-      ...{ tex: "b", dimension: "one", integer: true, min: 1, max: 1e6, default: 2 },
+      tex: "b",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e6,
+      default: 2,
       meaning: "children of a node of Raymond's tree",
     },
     arrivalRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "visits asked for" },

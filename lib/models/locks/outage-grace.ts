@@ -23,7 +23,10 @@ export const outageGrace = defineModel({
     outage: { ...RESPONSE, tex: "L", meaning: "length of an outage" },
     outageRate: { tex: "\\lambda", dimension: "rate", above: 0, meaning: "outages a second" },
     grace: {
-      ...{ tex: "g", dimension: "time", min: 0, default: 0 },
+      tex: "g",
+      dimension: "time",
+      min: 0,
+      default: 0,
       meaning: "time that clients keep working without the service",
     },
   },
@@ -39,12 +42,16 @@ export const outageGrace = defineModel({
   },
   functions: {
     longer: {
-      ...{ tex: "\\bar F", arguments: ["distribution", "time"], result: "one" },
+      tex: "\\bar F",
+      arguments: ["distribution", "time"],
+      result: "one",
       meaning: "P(L > g)",
       compute: (outage: Distribution, grace: number) => outage.survival(grace),
     },
     meanBeyond: {
-      ...{ tex: "\\mathrm{E}\\,(L - \\cdot)^+", arguments: ["distribution", "time"], result: "time" },
+      tex: "\\mathrm{E}\\,(L - \\cdot)^+",
+      arguments: ["distribution", "time"],
+      result: "time",
       meaning: "mean of what an outage exceeds a time by",
       compute: (outage: Distribution, time: number) =>
         time === 0 ? outage.mean : outage.mean - kthMean([outage, deterministic(time)], 1),

@@ -60,7 +60,10 @@ export const rumourResidue = defineModel({
       meaning: "unnecessary messages until a site stops, on average",
     },
     feedback: {
-      ...{ kind: "choice", choices: ["yes", "no"], default: "yes", tex: "\\mathit{feedback}" },
+      kind: "choice",
+      choices: ["yes", "no"],
+      default: "yes",
+      tex: "\\mathit{feedback}",
       meaning: "whether only messages to sites that already knew count; no: all do (blind)",
     },
     susceptible: {
@@ -95,7 +98,10 @@ export const rumourResidue = defineModel({
   },
   functions: {
     contacts: {
-      ...{ tex: "a", arguments: ["one", "choice"], result: "one", compute: contacts },
+      tex: "a",
+      arguments: ["one", "choice"],
+      result: "one",
+      compute: contacts,
       meaning: "k + 1 with feedback, k without",
     },
     residueOf: {

@@ -31,7 +31,9 @@ function flowAt(at: number, replicas: number, share: number, isRead: boolean, ag
   const store = round(at, replicas, OPERATION, HEADER, isRead ? [] : [{ persist: OPERATION }], "second");
   const answer: readonly Action[] = [{ answer: true }];
   return {
-    ...{ at, share, does: first },
+    at,
+    share,
+    does: first,
     quorums: [
       { name: "first", at, needed, does: again ? store : answer },
       ...(again ? [{ name: "second", at, needed, does: answer }] : []),

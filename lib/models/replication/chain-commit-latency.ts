@@ -71,7 +71,9 @@ function readLayout(where: string, protocol: string, system: SystemSpec, workloa
   const { replicas, chains } = system.settings;
   return {
     ...readRegisterInputs(where, protocol, system, workload),
-    ...{ replicas: Number(replicas), chains: Number(chains), reads: workload.reads },
+    replicas: Number(replicas),
+    chains: Number(chains),
+    reads: workload.reads,
   };
 }
 

@@ -67,6 +67,6 @@ export const chainThroughput = defineModel({
     >;
     if (chains !== 1) throw new DomainError(`chainThroughput: chains must be 1, got ${chains}`);
     const answering = protocol === "craq" ? replicas : 1;
-    return { ...{ replicas, answering, reads }, queryTime, updateTime, applyTime };
+    return { replicas, answering, reads, queryTime, updateTime, applyTime };
   },
 });

@@ -27,7 +27,10 @@ export const batchedAnswers = defineModel({
     prompt: tokens("P", 850, "mean tokens of a prompt"),
     answer: tokens("L", 200, "mean tokens of an answer"),
     answerScv: {
-      ...{ tex: "c^2", dimension: "one", min: 0, default: 1 },
+      tex: "c^2",
+      dimension: "one",
+      min: 0,
+      default: 1,
       meaning: "squared coefficient of variation of the answer's length",
     },
     mostRunning: tokens("N", 256, "requests that run together"),

@@ -32,7 +32,10 @@ export const rolloutLimit = defineModel({
       meaning: "times as long as before that the new version takes for a request",
     },
     alarmDelay: {
-      ...{ tex: "d", dimension: "time", min: 0, default: 60 },
+      tex: "d",
+      dimension: "time",
+      min: 0,
+      default: 60,
       meaning: "time from the first changed server to the roll-back",
     },
   },

@@ -172,7 +172,9 @@ export const atomicCommitLatency = defineFlowModel({
       const after = isTogether ? 0 : 1;
       return Array.from({ length: nodes }, (_, asked) =>
         coordinated({
-          ...{ variant, asked, acceptors: [asked] },
+          variant,
+          asked,
+          acceptors: [asked],
           participants: all.map((one) => (asked + after + one) % nodes),
         }),
       );

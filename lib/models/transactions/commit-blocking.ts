@@ -49,7 +49,11 @@ function beyondLast(f: number, odds: number): number {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", above: 0, meaning }) as const;
 const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 const ofNodes = (tex: string, meaning: string, compute: (f: number, u: number) => number) => ({
-  ...{ tex, arguments: ["one", "one"], result: "one", meaning, compute },
+  tex,
+  arguments: ["one", "one"],
+  result: "one",
+  meaning,
+  compute,
 });
 
 /**

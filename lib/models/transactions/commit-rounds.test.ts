@@ -29,8 +29,11 @@ test("two-phase commit with a coordinator that has no log of its own takes as lo
   // The coordinator's own record is a round here; there a write beside the coordinator, whose message to it is the other round trip.
   const [roundTrip, writeTime] = [0.01, 0.004];
   const steps = twoPhaseCommitLatency({
-    ...{ participants: 2, roundTrip, logLatency: 0 },
-    ...{ slowestVote: roundTrip + writeTime, write: writeTime },
+    participants: 2,
+    roundTrip,
+    logLatency: 0,
+    slowestVote: roundTrip + writeTime,
+    write: writeTime,
   });
   const { commitLatency } = commitRounds({ protocol: "two-phase", writes: 2, roundTrip, writeTime });
   assert.ok(Math.abs(steps.commitLatency - commitLatency) < 1e-12);

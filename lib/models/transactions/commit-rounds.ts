@@ -26,7 +26,10 @@ const COUNTS: Readonly<Record<Protocol, readonly number[]>> = {
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", min: 0, meaning }) as const;
 const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 const count = (tex: string, at: number, meaning: string) => ({
-  ...{ tex, arguments: ["choice"], result: "one", meaning },
+  tex,
+  arguments: ["choice"],
+  result: "one",
+  meaning,
   compute: (protocol: Protocol) => COUNTS[protocol][at],
 });
 
@@ -48,20 +51,25 @@ export const commitRounds = defineModel({
   ],
   inputs: {
     protocol: {
-      ...{ kind: "choice", choices: PROTOCOLS, default: "two-phase", tex: "\\mathit{protocol}" },
+      kind: "choice",
+      choices: PROTOCOLS,
+      default: "two-phase",
+      tex: "\\mathit{protocol}",
       meaning: "how the writes of a transaction come to count",
     },
     writes: {
-      ...{ tex: "k", dimension: "one", integer: true, min: 1, max: 1e6 },
+      tex: "k",
+      dimension: "one",
+      integer: true,
+      min: 1,
+      max: 1e6,
       meaning: "keys that the transaction writes",
     },
     prewrites: {
-      ...{
-        kind: "choice",
-        choices: ["sequential", "parallel"],
-        default: "sequential",
-        tex: "\\mathit{prewrites}",
-      },
+      kind: "choice",
+      choices: ["sequential", "parallel"],
+      default: "sequential",
+      tex: "\\mathit{prewrites}",
       meaning:
         "whether Percolator locks one key after the other, as published, or all at the same time, as TiKV does",
     },
@@ -83,7 +91,9 @@ export const commitRounds = defineModel({
   },
   functions: {
     laterLocks: {
-      ...{ tex: "n_l", arguments: ["choice", "choice", "one"], result: "one" },
+      tex: "n_l",
+      arguments: ["choice", "choice", "one"],
+      result: "one",
       meaning: "locks that wait for the one before",
       compute: (protocol: Protocol, prewrites: string, writes: number): number =>
         protocol === "percolator" && prewrites === "sequential" ? writes - 1 : 0,

@@ -29,7 +29,11 @@ function both({ transactionSize, readShare, keys, commitTime }: Setting) {
   const { holdTime, executionTime } = lockHoldTime({ transactionSize, roundTrip, commitTime });
   const simulate = (given: Pick<Contention, "control" | "load" | "commits"> & Partial<Contention>) =>
     simulateContention({
-      ...{ size: transactionSize, readShare, accessTime: roundTrip, commitTime, random },
+      size: transactionSize,
+      readShare,
+      accessTime: roundTrip,
+      commitTime,
+      random,
       drawKey: () => random.integer(keys),
       ...given,
     });

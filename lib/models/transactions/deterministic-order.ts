@@ -56,14 +56,18 @@ export const deterministicOrder = defineModel({
     epoch: { ...time("e", "how long requests are gathered"), above: 0, default: 0.01 },
     agreementTime: {
       ...time("g", "from an epoch's end until all have its batch: the log's latency"),
-      ...{ min: 0, default: 0 },
+      min: 0,
+      default: 0,
     },
     holdTime: {
       ...time("H", "time that a transaction has its locks, in which it hears from the other nodes"),
       above: 0,
     },
     hotShare: {
-      ...{ tex: "h", dimension: "one", above: 0, max: 1 },
+      tex: "h",
+      dimension: "one",
+      above: 0,
+      max: 1,
       meaning:
         "share of the transactions that write the hottest key: the contention index, where one node has it",
     },
@@ -82,7 +86,9 @@ export const deterministicOrder = defineModel({
   },
   functions: {
     leftOver: {
-      ...{ tex: "\\ell", arguments: ["one", "one"], result: "one" },
+      tex: "\\ell",
+      arguments: ["one", "one"],
+      result: "one",
       meaning: "transactions on the key left over as an epoch ends, Σ E(Sₙ)⁺/n; to 1e-5 of itself",
       compute: leftOver,
     },

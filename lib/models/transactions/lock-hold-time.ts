@@ -25,7 +25,8 @@ export const lockHoldTime = defineModel({
     roundTrip: { ...time("D", "round trip of an access, its handling included"), min: 0 },
     commitTime: {
       ...time("c", "from the commit's request at the server until the locks are free: the write"),
-      ...{ min: 0, default: 0 },
+      min: 0,
+      default: 0,
     },
   },
   outputs: {

@@ -76,18 +76,28 @@ function closedThroughput(
 const NEVER = 1e300;
 
 const RESTART_DELAY = {
-  ...{ tex: "\\delta", dimension: "time", min: 0, default: 0 },
+  tex: "\\delta",
+  dimension: "time",
+  min: 0,
+  default: 0,
   meaning: "mean pause before a failed transaction restarts",
 } as const satisfies NumberInput;
 const UNEXPOSED_TIME = {
-  ...{ tex: "u", dimension: "time", min: 0, default: 0 },
+  tex: "u",
+  dimension: "time",
+  min: 0,
+  default: 0,
   meaning:
     "part of that time in which others do no harm: before a snapshot is taken, and once its own commit has a timestamp",
 } as const satisfies NumberInput;
 const POPULARITY = {
   hottestShare: HOTTEST_SHARE,
   exponent: {
-    ...{ tex: "z", dimension: "one", min: 0, max: 4, default: 0 },
+    tex: "z",
+    dimension: "one",
+    min: 0,
+    max: 4,
+    default: 0,
     meaning: "Zipf's exponent of the keys, which are then all of them; 0: as many alike, and the hottest",
   },
 } as const satisfies Record<string, NumberInput>;
@@ -114,13 +124,16 @@ const COMMON = {
     attempts: one("n", "tries until a transaction commits, mean; 1e300: it never does"),
     abortShare: one("p_a", "share of the tries that fail"),
     commitLatency: {
-      ...{ tex: "T", dimension: "time" },
+      tex: "T",
+      dimension: "time",
       meaning: "time from the first access to the end of the try that commits",
     },
   },
   functions: {
     windowOf: {
-      ...{ tex: "V", arguments: ["choice", "time", "time"], result: "time" },
+      tex: "V",
+      arguments: ["choice", "time", "time"],
+      result: "time",
       meaning: "H, or S' under snapshot isolation",
       compute: (which: Validates, holdTime: number, duration: number) =>
         which === "writes" ? duration : holdTime,
@@ -164,14 +177,18 @@ export const optimisticControl = defineModel({
   functions: {
     ...COMMON.functions,
     hottestOf: {
-      ...{ tex: "h", arguments: ["choice", "one", "one", "one", "one"], result: "one" },
+      tex: "h",
+      arguments: ["choice", "one", "one", "one", "one"],
+      result: "one",
       meaning:
         "share of the transactions that ask for the hottest key; 0 where only reads are judged, so that writes do not fail there",
       compute: (which: Validates, size: number, keys: number, hottestShare: number, exponent: number) =>
         which === "reads" ? 0 : hottestOf(size, { keys, hottestShare, exponent }),
     },
     triesOf: {
-      ...{ tex: "n", arguments: ["one", ...OF_TRANSACTION], result: "one" },
+      tex: "n",
+      arguments: ["one", ...OF_TRANSACTION],
+      result: "one",
       meaning:
         "the product over its keys, each of them once, of 1/(1 − x), where others commit x writes of the key in the time that the access must stay valid, mean over what is asked for; of e^x where only reads are judged",
       compute: (...given: Parameters<typeof triesOf>) => Math.min(triesOf(...given), NEVER),
@@ -215,7 +232,9 @@ export const optimisticControlClosed = defineModel({
   functions: {
     ...COMMON.functions,
     throughputOf: {
-      ...{ tex: "X", arguments: ["one", "time", "time", "time", "time", ...OF_TRANSACTION], result: "rate" },
+      tex: "X",
+      arguments: ["one", "time", "time", "time", "time", ...OF_TRANSACTION],
+      result: "rate",
       meaning:
         "the root of X (S'n(X) + δ(n(X) − 1) + Z) = N by bisection, where a try meets the commits of N − 1 clients, and n is that of an open load",
       compute: closedThroughput,

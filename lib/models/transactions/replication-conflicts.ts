@@ -30,7 +30,10 @@ export const replicationConflicts = defineModel({
   ],
   inputs: {
     scheme: {
-      ...{ kind: "choice", choices: SCHEMES, default: "eager-group", tex: "\\mathit{scheme}" },
+      kind: "choice",
+      choices: SCHEMES,
+      default: "eager-group",
+      tex: "\\mathit{scheme}",
       meaning: "whether all replicas are updated with the transaction, later, or later from one master",
     },
     nodes: { ...above, tex: "n", meaning: "nodes" },
@@ -49,11 +52,17 @@ export const replicationConflicts = defineModel({
   },
   functions: {
     powerOf: {
-      ...{ tex: "q", arguments: ["choice"], result: "one", meaning: "3, with a master 2" },
+      tex: "q",
+      arguments: ["choice"],
+      result: "one",
+      meaning: "3, with a master 2",
       compute: (scheme: Scheme) => (scheme === "lazy-master" ? 2 : 3),
     },
     locksOf: {
-      ...{ tex: "\\ell", arguments: ["choice"], result: "one", meaning: "0 of lazy groups, otherwise 1" },
+      tex: "\\ell",
+      arguments: ["choice"],
+      result: "one",
+      meaning: "0 of lazy groups, otherwise 1",
       compute: (scheme: Scheme) => (scheme === "lazy-group" ? 0 : 1),
     },
   },

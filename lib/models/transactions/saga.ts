@@ -28,7 +28,11 @@ function runOf(times: Numbers, failures: Numbers, compensations: Numbers): Run {
 
 const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
 const read = (tex: string, result: string, meaning: string, of: (run: Run) => number) => ({
-  ...{ tex, arguments: ["run"], result, meaning, compute: of },
+  tex,
+  arguments: ["run"],
+  result,
+  meaning,
+  compute: of,
 });
 
 /**
@@ -47,13 +51,20 @@ export const saga = defineModel({
   ],
   inputs: {
     stepTimes: listInput("times", "t_{1 \\dots n}", "s", {
-      ...{ dimension: "time", above: 0, meaning: "mean time of each step, in their order" },
+      dimension: "time",
+      above: 0,
+      meaning: "mean time of each step, in their order",
     }),
     failureShares: listInput("shares", "p_{1 \\dots n}", "1", {
-      ...{ dimension: "one", min: 0, below: 1, meaning: "probability that each step fails" },
+      dimension: "one",
+      min: 0,
+      below: 1,
+      meaning: "probability that each step fails",
     }),
     compensationTimes: listInput("times", "c_{1 \\dots n}", "s", {
-      ...{ dimension: "time", min: 0, meaning: "mean time to undo each step" },
+      dimension: "time",
+      min: 0,
+      meaning: "mean time to undo each step",
     }),
   },
   between: { run: { tex: "\\mathcal{S}", type: "run", meaning: "sums over the step that fails" } },
@@ -65,7 +76,9 @@ export const saga = defineModel({
   },
   functions: {
     runOf: {
-      ...{ tex: "\\mathcal{S}", arguments: ["times", "shares", "times"], result: "run" },
+      tex: "\\mathcal{S}",
+      arguments: ["times", "shares", "times"],
+      result: "run",
       meaning: "Π(1 − pᵢ); Σ tⱼ Π(1 − pᵢ) and Σ pⱼ Π(1 − pᵢ) Σ cᵢ, over i < j",
       compute: runOf,
     },

@@ -51,7 +51,8 @@ test("of participants that stand at different distances the slowest is that of t
   // Three groups beside the one that is asked, 2, 4 and 8 ms away: of two drawn the slower is 4 ms once in three times.
   const system = twoPhaseCommit({
     network: network.star({ rtts: [2, 4, 8, 0].map(ms) }),
-    ...{ participants: 3, coordinator: "one" },
+    participants: 3,
+    coordinator: "one",
   });
   const inputs = twoPhaseCommitLatency.fromSystem?.(system, workload.poisson(1));
   near(Number(inputs?.slowestVote), ms((4 + 8 + 8) / 3));

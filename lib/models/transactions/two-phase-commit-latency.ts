@@ -14,7 +14,9 @@ import { readFlowInputs } from "../flow/flow-inputs.ts";
 
 /** Messages that an entry costs, for each node but the leader. */
 const PER_FOLLOWER: Readonly<Record<string, number>> = {
-  ...{ raft: 2, "multi-paxos": 2, "flexible-paxos": 2 },
+  raft: 2,
+  "multi-paxos": 2,
+  "flexible-paxos": 2,
   zab: 3,
 };
 
@@ -139,11 +141,18 @@ export const twoPhaseCommitLatency = defineModel({
   ],
   inputs: {
     coordinator: {
-      ...{ kind: "choice", choices: ["one", "site"], default: "one", tex: "\\mathit{coordinator}" },
+      kind: "choice",
+      choices: ["one", "site"],
+      default: "one",
+      tex: "\\mathit{coordinator}",
       meaning: "one node for all transactions, or the site where each began",
     },
     ownPart: {
-      ...{ tex: "\\pi", dimension: "one", min: 0, max: 1, default: 1 },
+      tex: "\\pi",
+      dimension: "one",
+      min: 0,
+      max: 1,
+      default: 1,
       meaning: "share of the transactions in which the site is a participant itself",
     },
     participants: {
@@ -193,13 +202,17 @@ export const twoPhaseCommitLatency = defineModel({
   },
   functions: {
     begins: {
-      ...{ tex: "b", arguments: ["choice"], result: "one" },
+      tex: "b",
+      arguments: ["choice"],
+      result: "one",
       meaning:
         "1 where a participant prepares before it answers the coordinator, 0 where the site coordinates",
       compute: (coordinator: string): number => (coordinator === "site" ? 0 : 1),
     },
     spared: {
-      ...{ tex: "s", arguments: ["choice", "one", "one"], result: "one" },
+      tex: "s",
+      arguments: ["choice", "one", "one"],
+      result: "one",
       meaning: "messages that need not be sent: that of one who begins, or those of a site to itself",
       compute: (coordinator: string, ownPart: number, each: number): number =>
         coordinator === "site" ? each * ownPart : 1,

@@ -34,7 +34,10 @@ const time = (tex: string, meaning: string) => ({ tex, dimension: "time", meanin
 const OF_LOCKING = ["one", "time", "time", "one"] as const;
 const LOCKING = "transactionSize, holdTime, duration, conflict";
 const locking = (size: number, hold: number, duration: number, conflict: number): Locking => ({
-  ...{ size, hold, duration, conflict },
+  size,
+  hold,
+  duration,
+  conflict,
 });
 
 /** What both loads have in common: their equations come before and after those of the wait. */
@@ -100,13 +103,17 @@ export const twoPhaseLocking = defineModel({
   outputs: COMMON.outputs,
   functions: {
     mostOthers: {
-      ...{ tex: "\\lambda'_{\\max}", arguments: OF_LOCKING, result: "rate" },
+      tex: "\\lambda'_{\\max}",
+      arguments: OF_LOCKING,
+      result: "rate",
       meaning: "the largest rate for which there is a mean wait",
       compute: (...of: Parameters<typeof locking>) =>
         othersAt(waitAtMostOthers(locking(...of)), locking(...of)),
     },
     waitAt: {
-      ...{ tex: "w", arguments: ["rate", ...OF_LOCKING], result: "time" },
+      tex: "w",
+      arguments: ["rate", ...OF_LOCKING],
+      result: "time",
       meaning: "the smaller root of λ'(w) = λ' by bisection, λ'(w) as in lock-waits.ts",
       compute: (others: number, ...of: Parameters<typeof locking>) =>
         rootOf((wait) => othersAt(wait, locking(...of)) - others, waitAtMostOthers(locking(...of))),
@@ -165,7 +172,9 @@ export const twoPhaseLockingClosed = defineModel({
   },
   functions: {
     solve: {
-      ...{ tex: "\\mathrm{MVA}", arguments: ["one", "time", ...OF_LOCKING], result: "locking" },
+      tex: "\\mathrm{MVA}",
+      arguments: ["one", "time", ...OF_LOCKING],
+      result: "locking",
       meaning:
         "one client after the other: each meets the locks as the clients before it hold them (lock-waits.ts)",
       compute: (clients: number, think: number, ...of: Parameters<typeof locking>) =>

@@ -49,8 +49,13 @@ test("a server that is back within the tries costs time, not requests; with redi
 function afterStop(settings: object) {
   const stops = [1, 2, 3, 4].map((node) => fault.pause({ node, at: 5, lasts: 2 }));
   const system = balancer({
-    ...{ network, policy: "least-connections", serviceTime: "exponential(mean=40 ms)", faults: stops },
-    ...{ tryTimeout: 0.4, retries: 1, ...settings },
+    network,
+    policy: "least-connections",
+    serviceTime: "exponential(mean=40 ms)",
+    faults: stops,
+    tryTimeout: 0.4,
+    retries: 1,
+    ...settings,
   });
   const moment = "recoveredAfterPause";
   const options = { seed: 1, operations: 1800, history: "off", moments: [moment] } as const;

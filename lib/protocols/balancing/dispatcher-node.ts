@@ -91,7 +91,14 @@ export class DispatcherNode {
     for (let i = 0; i < fanOut; i++) {
       const tickets = this.settings.cancel ? [] : null;
       const part = {
-        ...{ request, answered: false, attempts: 0, retries: 0, refusals: 0, again: null, open: 0, tickets },
+        request,
+        answered: false,
+        attempts: 0,
+        retries: 0,
+        refusals: 0,
+        again: null,
+        open: 0,
+        tickets,
       };
       if (tied) this.launchTied(part, context);
       else this.launch(part, context);

@@ -12,7 +12,8 @@ test("a change of load within the tolerance leaves the fleet as it was, and a la
   const { settings } = balancer({ network, serviceTime: 1e-5, autoscaler: "kubernetes", scaleFrom: 100 });
   const after = (rate: number): number =>
     fleetAfter(settings as BalancerSettings, {
-      ...{ rateAt: () => rate, seconds: 3600 },
+      rateAt: () => rate,
+      seconds: 3600,
       random: randomStreams(1).stream("noise"),
     });
   // At 7 million requests per second, 100 servers are at the target of 70%.

@@ -155,7 +155,11 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
   // Nothing but its service time: by default M/M/1 at 80 % load.
   defaults: ({ serviceTime }) => ({
     nodes: 1,
-    ...{ rtt: "0 s", bandwidth: "none", rate: "800 1/s", payload: "0 B", cpuSend: "0 s" },
+    rtt: "0 s",
+    bandwidth: "none",
+    rate: "800 1/s",
+    payload: "0 B",
+    cpuSend: "0 s",
     cpuReceive: serviceTime === undefined ? "exponential(mean=1 ms)" : "0 s",
   }),
   check,

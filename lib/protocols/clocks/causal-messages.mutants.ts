@@ -15,7 +15,11 @@ const [LAMPORT, VECTOR, HYBRID] = [
 ];
 
 const mutant = (id: string, name: string, source: string, patch: Partial<LogicalRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", settings: { skew: 10 } },
+  id,
+  name,
+  source,
+  kind: "safety",
+  settings: { skew: 10 },
   protocol: erased({ ...causalMessages, rules: { ...logicalRules, ...patch } }),
 });
 

@@ -89,7 +89,9 @@ export interface LogicalRules {
 }
 
 export const logicalRules: LogicalRules = {
-  ...{ nextLamport, nextVector, nextHybrid },
+  nextLamport,
+  nextVector,
+  nextHybrid,
   place: (lamport, self, nodes) => lamport * nodes + self,
 };
 
@@ -155,7 +157,10 @@ const countersOf = (counters: readonly number[]): Record<string, number> =>
   );
 
 const share = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure => ({
-  ...{ dimension: "one", title, meaning, of },
+  dimension: "one",
+  title,
+  meaning,
+  of,
 });
 
 const counterShares = Object.fromEntries(
@@ -200,8 +205,16 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
     if (ctx.nodes > 1) waitForNext(ctx);
     return {
       self: ctx.self,
-      ...{ times: nothing, causes: [], counters: [], hasSentAll: false },
-      ...{ sent: 0, received: 0, concurrent: 0, events: 0, secondsAhead: 0, withinSkew: 0 },
+      times: nothing,
+      causes: [],
+      counters: [],
+      hasSentAll: false,
+      sent: 0,
+      received: 0,
+      concurrent: 0,
+      events: 0,
+      secondsAhead: 0,
+      withinSkew: 0,
     };
   },
   ready: () => true,
@@ -245,7 +258,11 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
     `lamport ${lamport}, vector ${vector.join(" ")}, hybrid ${hybrid.physical}.${hybrid.counter}`,
   counts: ({ counters, events, received, concurrent, secondsAhead, withinSkew }) => ({
     ...countersOf(counters),
-    ...{ events, received, concurrent, secondsAhead, withinSkew },
+    events,
+    received,
+    concurrent,
+    secondsAhead,
+    withinSkew,
     counterSum: counters.reduce((sum, count = 0, counter) => sum + count * counter, 0),
   }),
   measures: {
@@ -259,7 +276,8 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
       counted.part("concurrent", "received"),
     ),
     hybridAhead: {
-      ...{ dimension: "time", title: "hybrid clock ahead" },
+      dimension: "time",
+      title: "hybrid clock ahead",
       meaning: "mean distance of a hybrid time from the node's physical clock",
       of: counted.per("secondsAhead", "events"),
     },

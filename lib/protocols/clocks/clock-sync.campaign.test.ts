@@ -11,7 +11,9 @@ test("clock-sync: walks and fault schedules without a wrong interval, each way a
   for (const method of ["cristian", "ntp", "truetime"])
     for (const maxDrift of [200e-6, 0.1])
       assertSafe(protocol, {
-        ...{ walks: 20_000, schedules: 150, nodes: 5 },
+        walks: 20_000,
+        schedules: 150,
+        nodes: 5,
         settings: { method, maxDrift, servers: method === "truetime" ? 3 : 1, pollInterval: 1 },
       });
 });

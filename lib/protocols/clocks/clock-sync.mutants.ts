@@ -16,7 +16,11 @@ const NTP = "RFC 5905, §8";
 const DRIFTING = { maxDrift: 0.1 } as const;
 
 const mutant = (id: string, name: string, source: string, patch: Partial<ClockRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", settings: DRIFTING },
+  id,
+  name,
+  source,
+  kind: "safety",
+  settings: DRIFTING,
   protocol: erased({ ...clockSync, rules: { ...clockRules, ...patch } }),
 });
 

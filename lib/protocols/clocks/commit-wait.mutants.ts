@@ -15,7 +15,10 @@ const SPANNER = "Corbett et al., Spanner, OSDI 2012, §4.1.2";
 const HUNTED = { kind: "safety", settings: { groups: 2, maxDrift: 0.1 } } as const;
 
 const mutant = (id: string, name: string, patch: Partial<CommitRules>): Mutant => ({
-  ...{ id, name, source: SPANNER, ...HUNTED },
+  id,
+  name,
+  source: SPANNER,
+  ...HUNTED,
   protocol: erased({ ...commitWait, rules: { ...commitRules, ...patch } }),
 });
 

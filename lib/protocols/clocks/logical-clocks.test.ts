@@ -46,7 +46,9 @@ function execution(random: RandomStream, nodes: number, length: number, skew: nu
     if (before !== undefined) past.add(last[node]);
     if (heard !== undefined) past.add(from);
     events.push({
-      ...{ node, shown, past },
+      node,
+      shown,
+      past,
       lamport: nextLamport(before?.lamport ?? 0, heard?.lamport),
       vector: nextVector(before?.vector ?? new Array<number>(nodes).fill(0), node, heard?.vector),
       hybrid: nextHybrid(before?.hybrid ?? { physical: -1, counter: 0 }, shown, heard?.hybrid),

@@ -16,7 +16,8 @@ for (const name of LOGS)
   test(`${name} serves nearly everybody in time`, () => {
     const protocol = protocolNamed(name);
     const system = buildSystem(protocol, {
-      ...{ network: networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.1 }), disk: disk.fsync(ms(0.5)) },
+      network: networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.1 }),
+      disk: disk.fsync(ms(0.5)),
       faults: [fault.loss({ probability: 0.03, at: 0, lasts: 100 })],
     });
     const clients = ["node 0", "node 1", "node 2"];

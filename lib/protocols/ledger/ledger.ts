@@ -28,12 +28,16 @@ const DALEK =
 /** What signatures cost. */
 export const signatureSettings = {
   signTime: {
-    ...{ dimension: "time", min: 0, default: 15.6e-6 },
+    dimension: "time",
+    min: 0,
+    default: 15.6e-6,
     meaning: "processor time to sign a message",
     source: DALEK,
   },
   verifyTime: {
-    ...{ dimension: "time", min: 0, default: 46e-6 },
+    dimension: "time",
+    min: 0,
+    default: 46e-6,
     meaning: "processor time to check a signature; a certificate has one of each voter",
     source: DALEK,
   },

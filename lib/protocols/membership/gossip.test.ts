@@ -123,7 +123,10 @@ thorough("push-pull in aligned rounds takes the rounds of its Markov chain, what
       const rounds = new Moments();
       const costs = time === 0 ? {} : { cpu: cpu({ receive: time, send: time }) };
       const system = gossip({
-        ...{ network: networks.lan({ nodes, rtt }), mode: "push-pull", aligned: true, ...costs },
+        network: networks.lan({ nodes, rtt }),
+        mode: "push-pull",
+        aligned: true,
+        ...costs,
       });
       for (let seed = 0; seed < RUNS; seed++)
         rounds.add(Math.round(simulateRun(protocolNamed("gossip"), system, null, { seed }).own.untilAllKnow));

@@ -94,7 +94,8 @@ test("feedback and counters leave out fewer than coins and blindness do; a group
   // Clients that are served before it is quiet end the run, whose residue nobody knows.
   const system = rumourMongering({ network: networks.lan({ nodes: 50, rtt: RTT }) });
   const early = simulateRun(protocolNamed("rumour-mongering"), system, workload.poisson(10), {
-    ...{ seed: 1, operations: 20 },
+    seed: 1,
+    operations: 20,
   });
   assert.ok(Number.isNaN(early.own.residue) && Number.isNaN(early.own.traffic));
 });

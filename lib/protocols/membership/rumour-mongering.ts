@@ -136,7 +136,15 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
   boot(ctx) {
     const round = currentRound(ctx);
     const node: RumourNode = {
-      ...{ knows: 0, tells: 0, heard: 0, heardIn: 0, told: 0, counted: 0, round, toldNow: 0, refused: 0 },
+      knows: 0,
+      tells: 0,
+      heard: 0,
+      heardIn: 0,
+      told: 0,
+      counted: 0,
+      round,
+      toldNow: 0,
+      refused: 0,
     };
     if (ctx.settings.mode === "pull" && ctx.nodes > 1) waitForRound(ctx);
     if (ctx.self === 0) learn(node, round, ctx);

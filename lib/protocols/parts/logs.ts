@@ -35,7 +35,9 @@ export function logOf(
   const { headerBytes, heartbeatInterval, electionTimeoutMin, electionTimeoutMax } = settings;
   const given = {
     headerBytes,
-    ...{ heartbeatInterval, electionTimeoutMin, electionTimeoutMax },
+    heartbeatInterval,
+    electionTimeoutMin,
+    electionTimeoutMax,
     // What a group has promised must not be read from a state that is old.
     ...(settings.log === "zab" ? { reads: "sync" } : {}),
   };

@@ -12,7 +12,14 @@ export function onlyPart(protocol: AnyProtocol, nodes = 3, groups = 0): AnyProto
   const members = Array.from({ length: nodes }, (_, node) => node);
   const held = withParts<ParameterTable, Holder, PartAnswer>(
     {
-      ...{ name, title, source, promises, assumes, leavesOut, parameters, entry },
+      name,
+      title,
+      source,
+      promises,
+      assumes,
+      leavesOut,
+      parameters,
+      entry,
       answers: answers ?? "register",
       ...(protocol.derive === undefined ? {} : { derive: protocol.derive }),
       boot: (_ctx, _disk, parts) => ({ parts }),

@@ -105,9 +105,7 @@ export function withParts<
     // Those of the parts first: they are the most, and found the soonest.
     messages: {
       ...ofParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
-      ...{
-        onward: (_node: Node, { to, message }: Onward, _from: NodeId, ctx: Outer) => ctx.send(to, message),
-      },
+      onward: (_node: Node, { to, message }: Onward, _from: NodeId, ctx: Outer) => ctx.send(to, message),
       ...own.messages,
     } as unknown as Whole["messages"],
     timers: {

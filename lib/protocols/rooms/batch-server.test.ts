@@ -12,7 +12,9 @@ test("n users get n/(W + H·n) tokens a second", () => {
   const system = batchServer({ network, base, each, answer: 200 });
   for (const n of [1, 8, 32]) {
     const run = simulateRun(batchServer.protocol, system, workload.closed(n), {
-      ...{ seed: 1, warmUp: 2 * n, operations: 10 * n },
+      seed: 1,
+      warmUp: 2 * n,
+      operations: 10 * n,
     });
     const [got, expected] = [run.own["tokenRate"], n / (base + each * n)];
     // Between two answers of 200 tokens a user misses at most one step: 0.5 %.
@@ -25,7 +27,9 @@ test("a first token takes the rest of a step and a whole one: p99 is 1.99 steps"
   const system = batchServer({ network, base: "10 ms", each: 0, answer: 100 });
   const times: number[] = [];
   simulateRun(batchServer.protocol, system, workload.poisson(20), {
-    ...{ seed: 1, warmUp: 100, operations: 4000 },
+    seed: 1,
+    warmUp: 100,
+    operations: 4000,
     observation: (name, value) => name === "firstToken" && times.push(value),
   });
   times.sort((a, b) => a - b);

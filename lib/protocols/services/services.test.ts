@@ -26,7 +26,10 @@ const runs = (description: ServicesInput, load: WorkloadSpec, options: ServicesO
       services(description, { rtt: 0, ...options }),
       load,
       {
-        ...{ seed, warmUp: 300, operations: cases(40_000), history: "off" },
+        seed,
+        warmUp: 300,
+        operations: cases(40_000),
+        history: "off",
         completion: (_commit, latency, _isRead, state) => {
           if (state === 0) [sum, answered] = [sum + latency, answered + 1];
           else refused++;
@@ -225,7 +228,9 @@ test("a call by key finds the server that has it: caches of one key each miss on
       services(sharded(byKey), { rtt: 0 }),
       load,
       {
-        ...{ seed: 1, operations: 5000, history: "off" },
+        seed: 1,
+        operations: 5000,
+        history: "off",
       },
     );
     assert.ok(outcome !== undefined);
@@ -263,7 +268,10 @@ function latencies(
   const found: number[] = [];
   const system = services(description, options);
   simulateRun(protocolNamed("services"), system, workload.closed(1, { think: 10, keys: 1, ...load }), {
-    ...{ seed: 1, warmUp: 2, operations: 8, history: "off" },
+    seed: 1,
+    warmUp: 2,
+    operations: 8,
+    history: "off",
     completion: (_commit, latency, _isRead, state) =>
       found.push(state === 0 ? Math.round(1e5 * latency) / 100 : -1),
   });
@@ -322,7 +330,9 @@ test("a message left for a service costs the request nothing, and is worked on a
   };
   assert.deepEqual([...new Set(latencies(description, { rtt: "2 ms" }))], [3]);
   const run = simulateRun(protocolNamed("services"), services(description), workload.poisson(1), {
-    ...{ seed: 1, operations: 2000, history: "off" },
+    seed: 1,
+    operations: 2000,
+    history: "off",
   });
   assert.ok(Math.abs((run.own["busiestWorkers"] as number) - 0.5) < 0.05, String(run.own["busiestWorkers"]));
 });

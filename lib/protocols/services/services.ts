@@ -98,17 +98,33 @@ function withStores(text: string, facts: SystemFacts): string {
 
 /** The clients' side as a service: it waits for answers without a worker. */
 const CLIENTS: Service = {
-  ...{ at: null, store: null },
-  ...{ name: "clients", servers: 1, workers: 1, async: true },
-  ...{ queue: Number.POSITIVE_INFINITY, shed: Number.POSITIVE_INFINITY },
+  at: null,
+  store: null,
+  name: "clients",
+  servers: 1,
+  workers: 1,
+  async: true,
+  queue: Number.POSITIVE_INFINITY,
+  shed: Number.POSITIVE_INFINITY,
   steps: [
     {
       kind: "calls",
       calls: [
         {
-          ...{ id: -1, to: 0, timeout: Number.POSITIVE_INFINITY, retries: 0, backoff: 0 },
-          ...{ budget: 0, pool: Number.POSITIVE_INFINITY, breakAfter: Number.POSITIVE_INFINITY, breakFor: 0 },
-          ...{ deadline: false, optional: false, byKey: false, hedge: Number.POSITIVE_INFINITY, reads: null },
+          id: -1,
+          to: 0,
+          timeout: Number.POSITIVE_INFINITY,
+          retries: 0,
+          backoff: 0,
+          budget: 0,
+          pool: Number.POSITIVE_INFINITY,
+          breakAfter: Number.POSITIVE_INFINITY,
+          breakFor: 0,
+          deadline: false,
+          optional: false,
+          byKey: false,
+          hedge: Number.POSITIVE_INFINITY,
+          reads: null,
         },
       ],
     },
@@ -256,21 +272,22 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     ),
     networkShare: shareOfTime("network", "share of time: network", "messages between services"),
     busiestWorkers: {
-      ...{ dimension: "one", title: "workers taken, busiest server" },
+      dimension: "one",
+      title: "workers taken, busiest server",
       meaning: "share of the time in which the workers of the busiest server are taken",
       of: (nodes, seconds) =>
         Math.min(1, nodes.reduce((most, { heldSeconds }) => Math.max(most, heldSeconds ?? 0), 0) / seconds),
     },
     attemptsPerCall: {
-      ...{ dimension: "one", title: "attempts per call", meaning: "attempts sent per call of a service" },
+      dimension: "one",
+      title: "attempts per call",
+      meaning: "attempts sent per call of a service",
       of: perOther("attempts", "calls"),
     },
     abandonedShare: {
-      ...{
-        dimension: "one",
-        title: "answers too late",
-        meaning: "share of the attempts answered after their caller gave up",
-      },
+      dimension: "one",
+      title: "answers too late",
+      meaning: "share of the attempts answered after their caller gave up",
       of: partOf("late", "attempts"),
     },
     lostMessageShare: {
@@ -282,7 +299,9 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
       of: partOf("lostMessages", "messages"),
     },
     cacheHitShare: {
-      ...{ dimension: "one", title: "cache hits", meaning: "share of the requests that a cache answered" },
+      dimension: "one",
+      title: "cache hits",
+      meaning: "share of the requests that a cache answered",
       of: (nodes) => sum(nodes, "hits") / (sum(nodes, "hits") + sum(nodes, "misses")),
     },
   },

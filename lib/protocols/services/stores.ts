@@ -17,9 +17,13 @@ import { quorumStore } from "../replication/quorum-store.ts";
 
 export const STORES: readonly AnyProtocol[] = [
   ...LOGS,
-  ...[erased(epaxos), erased(mencius), erased(fastPaxos)],
+  erased(epaxos),
+  erased(mencius),
+  erased(fastPaxos),
   erased(primaryBackup),
-  ...[erased(quorumStore), erased(dynamoStore), erased(abd)],
+  erased(quorumStore),
+  erased(dynamoStore),
+  erased(abd),
 ];
 
 type Store = Service & { readonly store: NonNullable<Service["store"]> };

@@ -85,7 +85,13 @@ export class ClockJudge {
     const { readings, right, secondsOff, mostOff, secondsUnsure, looks, secondsApart, mostApart } = this;
     return {
       readings,
-      ...{ right, secondsOff, mostOff, secondsUnsure, looks, secondsApart, mostApart },
+      right,
+      secondsOff,
+      mostOff,
+      secondsUnsure,
+      looks,
+      secondsApart,
+      mostApart,
       offP99: this.off.quantile(0.99),
       unsureP99: this.unsure.quantile(0.99),
     };

@@ -203,7 +203,9 @@ test("overload from the start: what nodes send at boot takes time, and no port i
     const network = networks.lan({ nodes, rtt: ms(0.5), bandwidth: 1e9 });
     const system = buildSystem(protocol, { network, cpu: cpu({ receive: "5 us", send: "5 us" }) });
     return simulateRun(protocol, system, workload.poisson(rate, { payload: 1024 }), {
-      ...{ seed: 1, warmUp: 50, operations: 450 },
+      seed: 1,
+      warmUp: 50,
+      operations: 450,
     }).utilisation;
   };
   const [primary] = overloaded("primary-backup", 3, 2e5).cpu;

@@ -22,8 +22,14 @@ const sender = (
   faults: readonly FaultSpec[] = [],
 ) => {
   const protocol: Protocol<Record<never, never>, Node, Note> = {
-    ...{ name: "sender", title: "sends", source: "made for this test", promises: "nothing" },
-    ...{ assumes: "nothing", leavesOut: "everything", parameters: {}, entry: "any" },
+    name: "sender",
+    title: "sends",
+    source: "made for this test",
+    promises: "nothing",
+    assumes: "nothing",
+    leavesOut: "everything",
+    parameters: {},
+    entry: "any",
     boot(context) {
       if (context.self === 0) for (const [i, [at]] of plan.entries()) context.setTimer(`send${i}`, at / 1000);
       return { got: [] };
@@ -43,7 +49,9 @@ const sender = (
     },
     bytes: ({ size }) => size,
     nagle: () => ["note"],
-    ...{ always: {}, sometimes: {}, outcome: (nodes) => ({ got: JSON.stringify(nodes[1].got) }) },
+    always: {},
+    sometimes: {},
+    outcome: (nodes) => ({ got: JSON.stringify(nodes[1].got) }),
   };
   const system = buildSystem(erased(protocol), { network: networks.lan({ nodes: 2, rtt: 0.2 }), faults });
   const run = simulateRun(erased(protocol), system, null, { seed: 1, maxSeconds: 5 });

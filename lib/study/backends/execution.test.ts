@@ -22,7 +22,10 @@ after(async () => {
 
 const atFirst = () => atFirstInThisThread(() => onThreads(1));
 const SMALL = {
-  ...{ seed: 1, operations: 500, precision: 0.2, progress: false },
+  seed: 1,
+  operations: 500,
+  precision: 0.2,
+  progress: false,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 const threads = onThreads(2);

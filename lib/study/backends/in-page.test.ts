@@ -9,8 +9,15 @@ test("a study runs where there is nothing of Node, and gives the same rows", asy
   const { performance, setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
   const { TextEncoder, AbortController, btoa, console } = globalThis;
   const page = {
-    ...{ performance, setTimeout, clearTimeout, setInterval, clearInterval },
-    ...{ TextEncoder, AbortController, btoa, console },
+    performance,
+    setTimeout,
+    clearTimeout,
+    setInterval,
+    clearInterval,
+    TextEncoder,
+    AbortController,
+    btoa,
+    console,
   };
   const script = await pageScript();
   const there: unknown = await runInContext(`${script}; page.rows()`, createContext(page));

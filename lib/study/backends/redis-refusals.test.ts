@@ -97,7 +97,9 @@ describe("a Redis that refuses", { skip: NO_REDIS }, () => {
       const [lines, said]: [string[], string[]] = [[], []];
       const stop = new AbortController();
       const serving = serveRedis(redis.url, {
-        ...{ threads: 1, modules: ["lib/study/estimation/worker"], signal: stop.signal },
+        threads: 1,
+        modules: ["lib/study/estimation/worker"],
+        signal: stop.signal,
         say: (line) => said.push(line),
       });
       while (said.length === 0) await wait(20);

@@ -38,14 +38,30 @@ const ROWS: Readonly<Record<string, readonly [string, string]>> = {
 
 /** Fields that rows have got since the hashes were taken. */
 const NEWER = [
-  ...["requests", "answers", "refused", "unanswered", "unansweredShare", "failedShare"],
+  "requests",
+  "answers",
+  "refused",
+  "unanswered",
+  "unansweredShare",
+  "failedShare",
   // The balancer's autoscaler.
-  ...["machineTime", "serversInUse", "timeAboveTarget", "scalingReversals"],
-  ...["autoscaler", "scaleTolerance", "scaleWindow", "metricAge"],
+  "machineTime",
+  "serversInUse",
+  "timeAboveTarget",
+  "scalingReversals",
+  "autoscaler",
+  "scaleTolerance",
+  "scaleWindow",
+  "metricAge",
   // Killed servers, and Zab's wait before an election ends.
-  ...["abort", "reconnects", "redispatch", "electionWait"],
+  "abort",
+  "reconnects",
+  "redispatch",
+  "electionWait",
   // The diagnosis.
-  ...["warnings", "bottleneck", "unfinished"],
+  "warnings",
+  "bottleneck",
+  "unfinished",
 ];
 
 /** To 12 digits: the last ones of powers and logarithms belong to the version of Node. */

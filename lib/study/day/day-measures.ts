@@ -57,7 +57,8 @@ export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
     found["clientLatency"] = { title, dimension: "time", ...opened(estimator.mean(meanLatency), bias) };
     for (const [name, p] of Object.entries(QUANTILES))
       found[`clientLatency.${name}`] = {
-        ...{ title: `${title}, ${name}`, dimension: "time" },
+        title: `${title}, ${name}`,
+        dimension: "time",
         ...opened(estimator.quantile(p), bias),
       };
   }
@@ -74,7 +75,8 @@ export function measuresOf(input: MeasureInput, bias: Bias): DayMeasures {
     const missed = estimator.sum((totals) => totals.get("missedPieces") * pieceLength, pieceLength);
     found["inTimeShare"] = { title: "requests answered in time", dimension: "one", ...fraction("inTime") };
     found["missedTime"] = {
-      ...{ title: "time with over 1% of requests late or lost", dimension: "time" },
+      title: "time with over 1% of requests late or lost",
+      dimension: "time",
       ...opened(atMost(missed, length), bias, length),
     };
   }

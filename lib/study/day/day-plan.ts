@@ -55,7 +55,9 @@ export function planDay(input: PlanInput): DayPlan {
   const { day, pieces, parts, budget, limit, lead } = input;
   const full = (least: number): DayPlan => ({
     runs: clamp(Math.floor(budget / day.whole), least, MOST_RUNS),
-    ...{ required: indexesOf(pieces), stressed: [], strata: [] },
+    required: indexesOf(pieces),
+    stressed: [],
+    strata: [],
   });
   if (LEAST_RUNS * day.whole <= budget && day.whole <= limit) return full(LEAST_RUNS);
   const stressed = stressedPieces(input);

@@ -19,8 +19,17 @@ function run(system: SystemSpec, plan: Omit<DayPlan, "runs">): DayRun {
     seed: 1,
   });
   const task = {
-    ...{ ...setup, kind: "day run", point: "", first: 0, seeds: [1], plan: { ...plan, runs: 1 } },
-    ...{ partOf: setup.pieces.map(() => 0), offsets: [0], jitter: 0, normalBacklog: 10, limit: 1300 },
+    ...setup,
+    kind: "day run",
+    point: "",
+    first: 0,
+    seeds: [1],
+    plan: { ...plan, runs: 1 },
+    partOf: setup.pieces.map(() => 0),
+    offsets: [0],
+    jitter: 0,
+    normalBacklog: 10,
+    limit: 1300,
   };
   return runDay(task, 0, 1);
 }

@@ -65,7 +65,10 @@ export function withSessions<Value>(
     let session: Session | undefined;
     let value: ReturnType<typeof use> | undefined;
     const { own } = simulateRun(protocol, system, task.load, {
-      ...{ seed: runSeed, operations: UNLIMITED, maxEvents: UNLIMITED, history: "off" },
+      seed: runSeed,
+      operations: UNLIMITED,
+      maxEvents: UNLIMITED,
+      history: "off",
       completion: (_commit, latency, _isRead, outcome, _attribution, sentAt) =>
         session?.listener?.ended(sentAt, latency, outcome),
       observation: (name, observed) => session?.listener?.observed(name, observed),

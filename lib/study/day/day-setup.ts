@@ -78,7 +78,15 @@ export function setupOf(options: DayOptions): DaySetup {
   const unbounded = demands.find(({ isBounded }) => isBounded !== true);
   const [first] = demands;
   return {
-    ...{ system, load, seed, day, pieces, parts: partsOf(pieces), within, limit, ...times },
+    system,
+    load,
+    seed,
+    day,
+    pieces,
+    parts: partsOf(pieces),
+    within,
+    limit,
+    ...times,
     budget: USUAL_BUDGET * effort,
     bottleneck:
       first === undefined ? null : { resource: first.resource, capacity: highestRate / first.utilization },
@@ -99,7 +107,9 @@ function arrivalsOf({ workload: { arrivals }, requests }: DayOptions): ScheduleS
 
 const readTime = (name: string, given: TimeInput): number =>
   checkNumber(WHERE, name, parseQuantity(`${WHERE}: ${name}`, given, "time"), {
-    ...{ dimension: "time", above: 0, meaning: name },
+    dimension: "time",
+    above: 0,
+    meaning: name,
   });
 
 function timeScalesOf(

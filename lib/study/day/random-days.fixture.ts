@@ -77,11 +77,9 @@ function balancerDay(draw: Draw, capacity: number): Drawn {
   const serviceTime = servers / capacity;
   const limit = draw.oneOf(["none", "none", "timeout", "bounded queue"]);
   const system = balancer({
-    ...{
-      network: lan(servers + 1),
-      serviceTime,
-      policy: draw.oneOf(["random", "round-robin", "least-connections"]),
-    },
+    network: lan(servers + 1),
+    serviceTime,
+    policy: draw.oneOf(["random", "round-robin", "least-connections"]),
     ...(limit === "bounded queue" ? { queueLimit: draw.oneOf([3, 20, 200]) } : {}),
   });
   const options = limit === "timeout" ? { timeout: serviceTime * draw.scale(8, 100) } : {};
@@ -96,8 +94,12 @@ function autoscaledDay(draw: Draw, capacity: number): Drawn {
     { scaleInterval: 60 },
   ]);
   const system = balancer({
-    ...{ network: lan(1 + draw.oneOf([7, 16])), serviceTime, policy: "least-connections" },
-    ...{ ...rule, scaleDelay: draw.oneOf([30, 60, 180]), scaleFrom: draw.oneOf([0, 3]) },
+    network: lan(1 + draw.oneOf([7, 16])),
+    serviceTime,
+    policy: "least-connections",
+    ...rule,
+    scaleDelay: draw.oneOf([30, 60, 180]),
+    scaleFrom: draw.oneOf([0, 3]),
   });
   return { label: `autoscaler, ${"autoscaler" in rule ? "kubernetes" : "immediate"}`, system, serviceTime };
 }
@@ -153,7 +155,9 @@ export function randomDay(seed: number): RandomDay {
   const capacity = isLarge ? draw.between(90, 120) : isSmall ? draw.between(1, 3) : draw.scale(3, 12);
   const { label, system, serviceTime, options } = KINDS[seed % KINDS.length](draw, capacity);
   return {
-    ...{ label, system, within: serviceTime * draw.scale(4, 40) },
+    label,
+    system,
+    within: serviceTime * draw.scale(4, 40),
     workload: workload.schedule(scheduleOf(draw, capacity), { every: DAY, ...options }),
     effort: isLarge || isSmall ? 1 : draw.scale(0.001, 0.02),
   };
@@ -169,7 +173,9 @@ export function plainRun(
   const [sent, late] = [new Float64Array(DAY / PIECE), new Float64Array(DAY / PIECE)];
   let [answered, inTime] = [0, 0];
   const { own } = simulateRun(protocolNamed(system.protocol), system, load, {
-    ...{ seed, operations, history: "off" },
+    seed,
+    operations,
+    history: "off",
     completion(_commit, latency, _isRead, outcome, _attribution, sentAt) {
       const piece = Math.min(sent.length - 1, Math.floor(sentAt / PIECE));
       sent[piece]++;

@@ -61,10 +61,15 @@ test("the intervals hold for a large autoscaled fleet, whose size depends on the
   }));
   const day = {
     system: balancer({
-      ...{ network: networks.lan({ nodes: 61, rtt: 0 }), policy: "random", serviceTime: 0.3 },
-      ...{ autoscaler: "kubernetes", scaleDelay: 60 },
+      network: networks.lan({ nodes: 61, rtt: 0 }),
+      policy: "random",
+      serviceTime: 0.3,
+      autoscaler: "kubernetes",
+      scaleDelay: 60,
     }),
-    ...{ workload: workload.schedule(hours, { every: "24 h" }), within: 4, effort: 0.05 },
+    workload: workload.schedule(hours, { every: "24 h" }),
+    within: 4,
+    effort: 0.05,
   };
   const { measures } = await simulateDay({ ...day, piece: PIECE, seed: 3, workers: 1, progress: false });
   const truths = plainRun({ ...day, label: "" }, 7);

@@ -128,7 +128,9 @@ test("a long bounded queue that fills slowly is followed, although a spike fills
   const rates = [2, 2, 12, 12, 2, 2, 50, 2];
   const points = [0, 3600, 3601, 5400, 5401, 7200, 7201, 7202].map((at, i) => ({ at, rate: rates[i] }));
   const answer = await simulateDay({
-    ...{ ...tenPerSecond, effort: 0.001, workload: workload.schedule(points, { every: "12 h" }) },
+    ...tenPerSecond,
+    effort: 0.001,
+    workload: workload.schedule(points, { every: "12 h" }),
     system: balancer({ network: lan, serviceTime: 0.1, queueLimit: 200 }),
   });
   // A surplus of 2/s for half an hour is rejected, except for the 200 requests that fill the queue.
@@ -137,7 +139,9 @@ test("a long bounded queue that fills slowly is followed, although a spike fills
 
 function cachedDay(keys: number, cache: { readonly entries: number; readonly expires?: number }) {
   return {
-    ...{ ...quiet, seed: 1, effort: 0.005 },
+    ...quiet,
+    seed: 1,
+    effort: 0.005,
     system: services({
       web: { workers: 1000, steps: [{ cache }, { call: "db" }] },
       db: { workers: 4, steps: [{ work: "20 ms" }] },
@@ -201,7 +205,10 @@ test("a day bills the machine time of an autoscaled fleet, and its requests", as
   const network = networks.lan({ nodes: 11, rtt: 0 });
   const fleet = balancer({ network, serviceTime: 0.1, autoscaler: "kubernetes", scaleFrom: 1 });
   const answer = await simulateDay({
-    ...{ ...quiet, seed: 1, effort: 0.001, workload: burst(1, 1, [1, 3, 1]) },
+    ...quiet,
+    seed: 1,
+    effort: 0.001,
+    workload: burst(1, 1, [1, 3, 1]),
     system: withPrices(fleet, { machine: 0.1, requests: 100 }),
   });
   assertCovers(answer, "machineCost", 2.4, 0.3);

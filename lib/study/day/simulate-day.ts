@@ -56,7 +56,9 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
   let simulated = probed.simulated;
   for (let attempt = 1; ; attempt++) {
     const plan = planDay({
-      ...{ ...setup, ...probed, surprises },
+      ...setup,
+      ...probed,
+      surprises,
       capacity: setup.bottleneck?.capacity ?? null,
       isAutoscaled: isAutoscaled(setup.system),
     });
@@ -74,8 +76,17 @@ async function probe(setup: DaySetup, options: DayOptions): Promise<Probed> {
   const { system, load, pieces, settle, lead, overloadRate, budget, seed } = setup;
   const affordable = options.before === undefined ? Math.max(budget, LEAST_BUDGET) / USUAL_RUNS : null;
   const task = {
-    ...{ kind: "day probe", point: "", first: 0, seeds: [replicationSeed(seed, "day probe", 0)] },
-    ...{ system, load, pieces, settle, lead, overloadRate, affordable },
+    kind: "day probe",
+    point: "",
+    first: 0,
+    seeds: [replicationSeed(seed, "day probe", 0)],
+    system,
+    load,
+    pieces,
+    settle,
+    lead,
+    overloadRate,
+    affordable,
     capacity: setup.bottleneck?.capacity ?? null,
   };
   const { onProgress: _, ...quiet } = options;
@@ -93,19 +104,17 @@ function taskOf(setup: DaySetup, { lead, normalBacklog }: Probed, plan: DayPlan)
   const { system, load, pieces, limit, within, expiry, settle, seed } = setup;
   const random = randomStreams(seed).stream("pieces of the day");
   return {
-    ...{
-      kind: "day run",
-      point: "",
-      first: 0,
-      system,
-      load,
-      pieces,
-      plan,
-      lead,
-      normalBacklog,
-      limit,
-      within,
-    },
+    kind: "day run",
+    point: "",
+    first: 0,
+    system,
+    load,
+    pieces,
+    plan,
+    lead,
+    normalBacklog,
+    limit,
+    within,
     seeds: Array.from({ length: plan.runs }, (_, run) => replicationSeed(seed, "day", run)),
     partOf: partIndexes(setup),
     offsets: plan.strata.map(() => random.uniform()),
@@ -153,15 +162,13 @@ function resultOf(
     }),
   );
   return answerOf({
-    ...{
-      requests: day.whole,
-      length: day.length,
-      simulated,
-      pieceLength,
-      runs: runs.length,
-      isFull,
-      measures,
-    },
+    requests: day.whole,
+    length: day.length,
+    simulated,
+    pieceLength,
+    runs: runs.length,
+    isFull,
+    measures,
     parts: setup.parts.map((_, part) => partAnswer(setup, part, { runs, layout, bias })),
     timeline,
     warnings: [
@@ -216,7 +223,9 @@ function partAnswer(
   const busiest = pieces.reduce((most, one) => (one.requests > most.requests ? one : most));
   const [expected, requests] = [requestsOf(pieces), estimator.day.get("requests")];
   return {
-    ...{ name, share: expected / day.whole, pieces: pieces.length },
+    name,
+    share: expected / day.whole,
+    pieces: pieces.length,
     simulated: new Set(simulated.map(({ index }) => index)).size,
     rate: expected / pieces.length / (busiest.to - busiest.from),
     clientLatency: opened(estimator.mean(meanLatency), bias),

@@ -125,7 +125,9 @@ test("a study reports it, and no latency", async () => {
     system: balancer({ ...lan(10), serviceTime, serviceScv: 4 }),
     workload: workload.poisson(900),
   }).run({
-    ...{ seed: 1, workers: 1, progress: false },
+    seed: 1,
+    workers: 1,
+    progress: false,
   });
   const [{ state, reason, measures }] = result.rows;
   assert.deepEqual(

@@ -131,11 +131,17 @@ export function drawConfiguration(protocol: string, seed: number, longestTransfe
   const everyNode = Array.from({ length: nodes }, (_, node) => `node ${node}`);
   const hasDisk = protocolNamed(protocol).recordBytes !== undefined && !needs.diskless;
   return {
-    ...{ protocol, seed, nodes, rtt, bandwidth },
+    protocol,
+    seed,
+    nodes,
+    rtt,
+    bandwidth,
     jitter: oneOf([0, 0.1]),
     diskBandwidth: hasDisk ? oneOf([null, null, 800e6, 8e9]) : null,
     load: {
-      ...{ payload: needs.local ? 0 : payload, reads: oneOf([0, 0, 0.5]), keys: oneOf([1, 1000]) },
+      payload: needs.local ? 0 : payload,
+      reads: oneOf([0, 0, 0.5]),
+      keys: oneOf([1, 1000]),
       clients: oneOf([["leader"], everyNode]),
       ...needs.load,
     },
@@ -179,7 +185,9 @@ function measure(
 ): RunResult & { readonly latency: number } {
   const latencies: number[] = [];
   const run = simulateRun(protocolNamed(system.protocol), system, load, {
-    ...{ ...options, warmUp: Math.ceil(options.operations / 2), history: "off" },
+    ...options,
+    warmUp: Math.ceil(options.operations / 2),
+    history: "off",
     completion: (_commitLatency, clientLatency) => latencies.push(clientLatency),
   });
   return { ...run, latency: mean(latencies) };
@@ -237,7 +245,12 @@ export async function studyAt(
   const shortest = Math.ceil(Math.max(leastOperations, 10 * rate * capacity.latency));
   for (let operations = shortest; ; operations *= 4) {
     const { rows } = await design.run({
-      ...{ seed: configuration.seed, operations, maxRuns: 5, precision: 0.2, workers: 1, progress: false },
+      seed: configuration.seed,
+      operations,
+      maxRuns: 5,
+      precision: 0.2,
+      workers: 1,
+      progress: false,
       warmUp: { rule: "fixed", operations: Math.ceil(operations / 2) },
     });
     if (rows[0].state !== "unsettled" || operations === 16 * shortest) return rows[0];

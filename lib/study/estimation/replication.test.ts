@@ -43,7 +43,9 @@ test("commit and client latencies are kept apart from the first operation in whi
     const told = { commitLatency: [] as number[], clientLatency: [] as number[] };
     const [seed, warmUp, operations] = [3, 20, 1000];
     simulateRun(protocolNamed("multi-paxos"), system, load, {
-      ...{ seed, warmUp, operations },
+      seed,
+      warmUp,
+      operations,
       completion(commit, client, _isRead, outcome) {
         if (outcome !== OK) return;
         told.commitLatency.push(commit);

@@ -26,7 +26,11 @@ async function stateUnder(
     faults,
   });
   const { rows } = await study({ system, workload: workload.poisson(rate, more) }).run({
-    ...{ seed: 1, operations: 4000, minReplications: 5, maxReplications: 5, workers: 1 },
+    seed: 1,
+    operations: 4000,
+    minReplications: 5,
+    maxReplications: 5,
+    workers: 1,
     warmUp: { rule: "fixed", operations: 200 },
   });
   return rows[0].state;

@@ -165,7 +165,11 @@ test("histories that nobody judged are said on tables; the numbers are the same"
   const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.01 }) });
   const run = (histories: boolean) =>
     study({ system, workload: workload.poisson(50) }).run({
-      ...{ seed: 1, operations: 500, minReplications: 5, maxReplications: 5, workers: 1 },
+      seed: 1,
+      operations: 500,
+      minReplications: 5,
+      maxReplications: 5,
+      workers: 1,
       histories,
     });
   const [judged, unjudged] = [await run(true), await run(false)];

@@ -47,7 +47,11 @@ for (const name of [
           protocol,
           { ...campaignSystem(protocol, nodes), faults },
           workload.poisson(12, {
-            ...{ payload: 100, reads: 0.5, keys: 2, timeout: 2, retry: 0.4 },
+            payload: 100,
+            reads: 0.5,
+            keys: 2,
+            timeout: 2,
+            retry: 0.4,
             clients: Array.from({ length: nodes }, (_, node) => `node ${node}`),
           }),
           { seed, operations: 12 * SERVED, history: "keep", maxSeconds: SERVED },

@@ -25,7 +25,11 @@ async function resultOf(
   return (await study({ system, workload: load })
     .compareWith(model, { tolerance: 0.5 })
     .run({
-      ...{ seed: 1, operations: 1000, minReplications: 5, maxReplications: 5, workers: 1 },
+      seed: 1,
+      operations: 1000,
+      minReplications: 5,
+      maxReplications: 5,
+      workers: 1,
       warmUp: { rule: "fixed", operations: 0 },
       quantiles: [0.5],
     })) as unknown as StudyResult;
@@ -88,7 +92,11 @@ test("a chart says itself which share of the requests its latencies are of", asy
   })
     .sweep({ rate: [50, 100] })
     .run({
-      ...{ seed: 1, operations: 500, minReplications: 5, maxReplications: 5, workers: 1 },
+      seed: 1,
+      operations: 500,
+      minReplications: 5,
+      maxReplications: 5,
+      workers: 1,
       warmUp: { rule: "fixed", operations: 0 },
     });
   const text = JSON.stringify(result.plot({ x: "rate", title: false, note: false }));

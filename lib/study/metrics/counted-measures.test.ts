@@ -23,7 +23,9 @@ const QUIET: Omit<RunOptions, "seed"> = {
 test("no stale read in 1,250 leaves up to 0.3 % open, in the row and in its table", async () => {
   const system = quorumStore({
     network: network.lan({ nodes: 3, rtt: "1 ms" }),
-    ...{ replicas: 3, read: 1, write: 1 },
+    replicas: 3,
+    read: 1,
+    write: 1,
   });
   const result = await study({
     system,
@@ -40,7 +42,9 @@ test("no stale read in 1,250 leaves up to 0.3 % open, in the row and in its tabl
 test("many writes at once: 1.5 % of the reads miss one, by the order in which clients saw them answered", async () => {
   const system = quorumStore({
     network: network.lan({ nodes: 4, rtt: "exponential(mean=20 ms)", order: "datagram" }),
-    ...{ replicas: 3, read: 1, write: 2 },
+    replicas: 3,
+    read: 1,
+    write: 2,
   });
   const result = await study({
     system,
@@ -91,7 +95,12 @@ test("replications of old journals, which have no counts, and runs without a tri
 test("intervals in words: none, all, even and lopsided ones", () => {
   const plain = { unit: "", factor: 1 };
   const of = (mean: number, low: number, high: number) => ({
-    ...{ mean, low, high, halfWidth: (high - low) / 2, level: 0.95, n: 5 },
+    mean,
+    low,
+    high,
+    halfWidth: (high - low) / 2,
+    level: 0.95,
+    n: 5,
   });
   assert.equal(intervalText(of(0, 0, 0.000295), plain, true), "none seen; at most 0.03 %");
   assert.equal(intervalText(of(0, 0, 0.0123), { unit: "1/s", factor: 1 }), "none seen; at most 0.013 1/s");

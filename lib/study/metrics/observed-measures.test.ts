@@ -57,7 +57,11 @@ test("time to a copy at another node is M/M/1's response and the way there, in t
     system: copier({ network: networks.lan({ nodes: 2, rtt: 2 * oneWay }) }),
     workload: workload.poisson(rate),
   }).run({
-    ...{ seed: 4, progress: false, workers: 1, precision: 0.03, operations: 4000 },
+    seed: 4,
+    progress: false,
+    workers: 1,
+    precision: 0.03,
+    operations: 4000,
     measure: "untilCopied.p99",
   });
   const { untilCopied, queueLength } = rows[0].measures;

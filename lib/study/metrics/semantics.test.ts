@@ -44,7 +44,11 @@ const single = defineProtocol({
 /** Each node by itself, so that seats are sold twice. */
 const apart = workload.poisson(500, { semantics: seats, reads: 0.3, clients: ["node 0", "node 1"] });
 const RUN = {
-  ...{ seed: 3, operations: 300, minReplications: 5, maxReplications: 5, progress: false },
+  seed: 3,
+  operations: 300,
+  minReplications: 5,
+  maxReplications: 5,
+  progress: false,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 

@@ -29,7 +29,11 @@ test("intervals of differences cover those of the formulas", async () => {
   for (let seed = 0; seed < seeds; seed++)
     for (const measure of ["clientLatency", "clientLatency.p99"] as const) {
       const { differences } = await compareDesigns(designs, {
-        ...{ seed, measure, workload: workload.poisson(arrivalRate), operations: 4000, progress: false },
+        seed,
+        measure,
+        workload: workload.poisson(arrivalRate),
+        operations: 4000,
+        progress: false,
       });
       const { difference } = differences[0];
       if (difference === null) continue;

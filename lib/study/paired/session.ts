@@ -76,7 +76,10 @@ export function readDifference(
   refuseMisplaced(where, "option", options, [...DIFFERENCE_KEYS, ...keys, ...JOB_KEYS]);
   const { seed, measure = "clientLatency", precision = 0.1, level = 0.95, workers, operations } = options;
   const stated = {
-    ...{ seed, measure, precision, level },
+    seed,
+    measure,
+    precision,
+    level,
     ...(workers === undefined ? {} : { workers }),
     ...(operations === undefined ? {} : { operations }),
   };

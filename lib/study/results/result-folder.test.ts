@@ -22,7 +22,11 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-folder-"));
 after(() => rmSync(folder, { recursive: true }));
 
 const small = {
-  ...{ seed: 1, operations: 500, maxReplications: 5, workers: 1, progress: false },
+  seed: 1,
+  operations: 500,
+  maxReplications: 5,
+  workers: 1,
+  progress: false,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 const one = (await mm1Study([100]).run(small)) as unknown as StudyResult;

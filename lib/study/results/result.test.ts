@@ -21,7 +21,11 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-result-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 const OPTIONS = {
-  ...{ seed: 1, operations: 500, precision: 0.2, progress: false, workers: 1 },
+  seed: 1,
+  operations: 500,
+  precision: 0.2,
+  progress: false,
+  workers: 1,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 let queue: StudyResult;

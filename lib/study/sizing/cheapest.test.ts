@@ -82,7 +82,8 @@ test("an autoscaled fleet competes by its machine time, not by its largest size"
   const fleets = study<{ servers: number; fleet: string }>({
     system: ({ servers, fleet }) =>
       balancer({
-        ...{ network: networks.lan({ nodes: servers + 1, rtt: 0 }), serviceTime: 0.05 },
+        network: networks.lan({ nodes: servers + 1, rtt: 0 }),
+        serviceTime: 0.05,
         ...(fleet === "autoscaled" ? { autoscaler: "kubernetes", scaleFrom: 2 } : {}),
       }),
     workload: workload.poisson(20),

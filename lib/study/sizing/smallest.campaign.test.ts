@@ -45,7 +45,9 @@ function sharedQueue(random: RandomStream): Question {
         station({ network: networks.lan({ nodes: 1, rtt: 0 }), servers, serviceTime: SERVICE }),
       workload: workload.poisson(rate),
     }),
-    ...{ name: "servers", range: [1, 100], meet: meetOf(isQuantile, limit) },
+    name: "servers",
+    range: [1, 100],
+    meet: meetOf(isQuantile, limit),
     isEnough(servers) {
       if (rate * SERVICE >= servers) return false;
       const { responseTime, responseTimeQuantile } = mmc({
@@ -73,7 +75,9 @@ function ownQueues(random: RandomStream): Question {
         }),
       workload: workload.poisson(rate),
     }),
-    ...{ name: "servers", range: [1, 200], meet: meetOf(isQuantile, limit) },
+    name: "servers",
+    range: [1, 200],
+    meet: meetOf(isQuantile, limit),
     isEnough(servers) {
       if (rate * SERVICE >= servers) return false;
       const { responseTime } = mm1({ arrivalRate: rate / servers, serviceTime: SERVICE });
@@ -94,11 +98,15 @@ function quorum(random: RandomStream): Question {
       system: ({ write }) =>
         quorumStore({
           network: networks.lan({ nodes: replicas + 1, rtt: exponential(2 * mean), order: "datagram" }),
-          ...{ replicas, read, write },
+          replicas,
+          read,
+          write,
         }),
       workload: workload.poisson(rate, { reads: 0.5, clients: `node ${replicas}` }),
     }),
-    ...{ name: "write", range: [1, replicas], meet: `staleShare <= ${limit}` },
+    name: "write",
+    range: [1, replicas],
+    meet: `staleShare <= ${limit}`,
     isEnough: (write) =>
       quorumStaleness({ replicas, read, write, send: exponential(mean), writeRate: rate / 2 }).staleShare <=
       limit,

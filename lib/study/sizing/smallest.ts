@@ -139,7 +139,10 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
   checkSeed(options.seed);
   const { confidence = 0.95, effort = 1, during } = options;
   checkNumber(where, "confidence", confidence, {
-    ...{ dimension: "one", above: 0.5, below: 1, meaning: "confidence" },
+    dimension: "one",
+    above: 0.5,
+    below: 1,
+    meaning: "confidence",
   });
   checkNumber(where, "effort", effort, { dimension: "one", above: 0, max: 1000, meaning: "effort" });
   if (during !== undefined && during !== "peak")
@@ -156,7 +159,9 @@ async function priced(source: SizingSource, { price, during }: SizingOptions): P
     return { compared, unitOf, workloadAt, systemAt: (point) => source.systemAt(point) };
   const { withPrices } = await import("../prices.ts");
   return {
-    ...{ compared, unitOf, workloadAt },
+    compared,
+    unitOf,
+    workloadAt,
     systemAt(point) {
       const given = typeof price === "function" ? price(point as never) : price;
       return withPrices(source.systemAt(point), typeof given === "object" ? given : { machine: given });

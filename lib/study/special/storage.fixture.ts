@@ -23,8 +23,15 @@ export function lossCase(
   const chain = models.timeToDataLoss({ fragments, needed, mttf: 1, mttr, repairs, groups });
   const { lossRate } = simulateStorage(
     {
-      ...{ nodes: groups * fragments, objects: groups, fragments, needed, placement: "copysets" },
-      ...{ lifetime: 1, rebuildTime: mttr, rebuildsPerNode: repairs, time: 400 * chain.mttdlOfAll },
+      nodes: groups * fragments,
+      objects: groups,
+      fragments,
+      needed,
+      placement: "copysets",
+      lifetime: 1,
+      rebuildTime: mttr,
+      rebuildsPerNode: repairs,
+      time: 400 * chain.mttdlOfAll,
     },
     { seed: 4, replications: 25 },
   );

@@ -18,7 +18,9 @@ test("a node is whole after its data over what its helpers read, as the formula 
   const given = { nodes, objects, lifetime: 1e6, rebuildTime: deterministic(1), time: 1e6 };
   const { recoveryTime } = simulateStorage(given, { seed: 1, replications: 4 });
   const wanted = models.recoveryTime({
-    ...{ nodeData: (3 * objects) / nodes, scatterWidth: nodes - 1, bandwidth: 8 },
+    nodeData: (3 * objects) / nodes,
+    scatterWidth: nodes - 1,
+    bandwidth: 8,
   }).recoveryTime;
   // The busiest helper is the last: 17 on average, about 2.5 standard deviations more for the fullest of 59.
   assert.ok(recoveryTime !== null && recoveryTime.low > wanted && recoveryTime.high < 2 * wanted);

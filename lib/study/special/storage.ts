@@ -190,7 +190,9 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
     );
   const count = whole("replications", options.replications ?? 20, 2, 1e6);
   return {
-    ...{ kind: "replication", point: placement, first: 0 },
+    kind: "replication",
+    point: placement,
+    first: 0,
     seeds: Array.from({ length: count }, (_, replication) => replication),
     group: { ...system, seed: whole("seed", options.seed, 0, Number.MAX_SAFE_INTEGER) },
     lifetime: lifetime.spec,
@@ -233,7 +235,9 @@ function resultOf(
     replications: rows,
   };
   const measured = {
-    ...{ name: WHERE, rows, columns: COLUMNS },
+    name: WHERE,
+    rows,
+    columns: COLUMNS,
     of: { group: { ...group, rebuildTime }, service: lifetime },
     facts: { ...given, seed: group.seed },
   };

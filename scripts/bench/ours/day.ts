@@ -10,7 +10,8 @@ const scaled = { autoscaler: "kubernetes", scaleFrom: 90, scaleDelay: "1 min" } 
 const isScaled = variant === "autoscaler";
 const system = balancer({
   network: networks.lan({ nodes: isScaled ? 141 : 95, rtt: 0 }),
-  ...{ policy: "least-connections", serviceTime: "50 ms" },
+  policy: "least-connections",
+  serviceTime: "50 ms",
   ...(isScaled ? scaled : {}),
 });
 const begun = performance.now();

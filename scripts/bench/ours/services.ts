@@ -32,7 +32,9 @@ const count = isChain ? operations : size * operations;
 let sum = 0;
 const begun = performance.now();
 simulateRun(protocolNamed(system.protocol), system, workload.poisson(0.5), {
-  ...{ seed, operations: count, history: "off" },
+  seed,
+  operations: count,
+  history: "off",
   completion: (time) => {
     sum += time;
   },

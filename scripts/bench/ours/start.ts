@@ -32,7 +32,11 @@ const COMMANDS: Readonly<Record<string, readonly string[]>> = {
   study: protolab(
     "notebook",
     join(ROOT, "notebooks", "consensus", "commit-latency.ipynb"),
-    ...["--report", join(folder, "report"), "-p", `reportFolder=${join(folder, "files")}`, "--quiet"],
+    "--report",
+    join(folder, "report"),
+    "-p",
+    `reportFolder=${join(folder, "files")}`,
+    "--quiet",
   ),
 };
 

@@ -33,7 +33,10 @@ const begun = performance.now();
 for (let run = seed; done < operations; run++) {
   const batches = (group === undefined ? 60 : 10) * RATE;
   const { messages } = simulateRun(protocol, system, load, {
-    ...{ seed: run, warmUp: 0, operations: batches, history: "off" },
+    seed: run,
+    warmUp: 0,
+    operations: batches,
+    history: "off",
     completion: () => {
       answered++;
     },

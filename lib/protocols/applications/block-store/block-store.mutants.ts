@@ -5,8 +5,14 @@ import { type BlockStoreRules, blockStore, blockStoreRules } from "./block-store
 
 /** Small blocks, and nodes that soon count as dead: so more happens in a run. */
 export const HUNTED = {
-  ...{ blocks: 2, blockBytes: 1e6, copies: 2, racks: 2 },
-  ...{ heartbeat: 0.5, deadAfter: 2, patience: 2, copyTimeout: 4 },
+  blocks: 2,
+  blockBytes: 1e6,
+  copies: 2,
+  racks: 2,
+  heartbeat: 0.5,
+  deadAfter: 2,
+  patience: 2,
+  copyTimeout: 4,
 } as const;
 export const HUNTED_NODES = 6;
 

@@ -4,7 +4,11 @@ import { erased } from "../../../simulation/protocol.ts";
 import { type JobRules, jobRules, jobScheduler } from "./job-scheduler.ts";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<JobRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", settings: {} },
+  id,
+  name,
+  source,
+  kind: "safety",
+  settings: {},
   protocol: erased({ ...jobScheduler, rules: { ...jobRules, ...patch } }),
 });
 

@@ -20,7 +20,8 @@ const LOAD = workload.closed(1, { clients: "node 0", timeout: 1000 });
 function run(workers: number, jobs: number, given: Given): RunResult & { readonly jobTime: number } {
   const system = build({ network: networks.lan({ nodes: workers + 1, rtt: RTT }), ...given });
   const result = simulateRun(erased(jobScheduler), system, LOAD, {
-    ...{ seed: 5, operations: jobs },
+    seed: 5,
+    operations: jobs,
   });
   return { ...result, jobTime: 1 / result.throughput };
 }

@@ -253,17 +253,20 @@ export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, obje
       meaning: "from when it could start to the end of its last task",
     }),
     wastedShare: {
-      ...{ dimension: "one", title: "wasted work" },
+      dimension: "one",
+      title: "wasted work",
       meaning: "share of the slots' time spent on attempts and outputs that no job used",
       of: (nodes) => sum(nodes, "wastedSeconds") / sum(nodes, "slotSeconds"),
     },
     secondAttemptsPerTask: {
-      ...{ dimension: "one", title: "second attempts per task" },
+      dimension: "one",
+      title: "second attempts per task",
       meaning: "second attempts per task done",
       of: perOther("second", "tasks"),
     },
     remadePerTask: {
-      ...{ dimension: "one", title: "outputs made again per task" },
+      dimension: "one",
+      title: "outputs made again per task",
       meaning: "outputs that were lost with a worker and made again, per task done",
       of: perOther("remade", "tasks"),
     },

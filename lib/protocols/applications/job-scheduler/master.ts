@@ -31,7 +31,11 @@ export class JobMaster {
     const { slots, heartbeat } = context.settings;
     this.since = context.localTime();
     this.workers = Array.from({ length: context.nodes }, (_, node) => ({
-      ...{ since: Number.NaN, beatAt: this.since, isUp: node > 0, free: 0, open: new Set<Attempt>() },
+      since: Number.NaN,
+      beatAt: this.since,
+      isUp: node > 0,
+      free: 0,
+      open: new Set<Attempt>(),
     }));
     for (let slot = 0; slot < slots; slot++)
       for (let worker = 1; worker < context.nodes; worker++) this.release(worker);
@@ -59,8 +63,14 @@ export class JobMaster {
       for (let i = 0; i < tasks; i++) {
         const task: Task = {
           id: this.numbers++,
-          ...{ stage, number: i, output: this.numbers++, isDone: false },
-          ...{ attempts: 0, holder: -1, seconds: 0, waitsSince: Number.NEGATIVE_INFINITY },
+          stage,
+          number: i,
+          output: this.numbers++,
+          isDone: false,
+          attempts: 0,
+          holder: -1,
+          seconds: 0,
+          waitsSince: Number.NEGATIVE_INFINITY,
         };
         stage.tasks.push(task);
         stage.waiting.push(task);
@@ -148,7 +158,11 @@ export class JobMaster {
     context.claim(`task of an attempt since ${this.since}`, attempt.ticket, task.id);
     const { ticket } = attempt;
     context.send(worker, {
-      ...{ kind: "run", ticket, stage: task.stage.number, task: task.number, scheduler: this.since },
+      kind: "run",
+      ticket,
+      stage: task.stage.number,
+      task: task.number,
+      scheduler: this.since,
     });
   }
 

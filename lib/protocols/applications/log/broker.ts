@@ -17,7 +17,13 @@ import {
 const NONE: readonly Entry[] = [];
 
 export const newReplica = (stored = new StoredLog()): Replica => ({
-  ...{ stored, high: stored.log.first, epoch: -1, lead: null, request: 0, fetchedAt: 0, truncated: 0 },
+  stored,
+  high: stored.log.first,
+  epoch: -1,
+  lead: null,
+  request: 0,
+  fetchedAt: 0,
+  truncated: 0,
 });
 
 /** A broker learns who leads a partition now. */
@@ -44,8 +50,13 @@ export function follow(node: LogNode, partition: number, known: Leadership, ctx:
 
 const newLead = ({ stored: { log } }: Replica, inSync: readonly NodeId[]): Lead => ({
   written: log.first,
-  ...{ since: log.end, pullers: new Map(), inSync, asked: null },
-  ...{ consumer: -1, wanted: 0, keep: log.first },
+  since: log.end,
+  pullers: new Map(),
+  inSync,
+  asked: null,
+  consumer: -1,
+  wanted: 0,
+  keep: log.first,
 });
 
 function cut(partition: number, replica: Replica, end: number, ctx: Ctx): void {

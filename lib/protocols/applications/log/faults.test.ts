@@ -90,9 +90,16 @@ test("on random fault schedules, lost records are exactly those that were acknow
     const faults: FaultSpec[] = drawSwarm(log, random, { nodes: 5, until: 10, patience: 0.6 });
     const { result, consumed } = runAndWatchConsumers(
       {
-        ...{ acks, faults, replicas: 1 + random.integer(3), partitions: 1 + random.integer(3) },
-        ...{ consumers: 1 + random.integer(2), disk: random.integer(2) === 0 ? null : disk.fsync(ms(5)) },
-        ...{ heartbeatInterval: 0.2, brokerSession: 0.6, consumerSession: 1, lagLimit: 2 },
+        acks,
+        faults,
+        replicas: 1 + random.integer(3),
+        partitions: 1 + random.integer(3),
+        consumers: 1 + random.integer(2),
+        disk: random.integer(2) === 0 ? null : disk.fsync(ms(5)),
+        heartbeatInterval: 0.2,
+        brokerSession: 0.6,
+        consumerSession: 1,
+        lagLimit: 2,
       },
       seed,
     );

@@ -6,7 +6,10 @@ import { logRules } from "./rules.ts";
 import type { LogRules } from "./state.ts";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<LogRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety" },
+  id,
+  name,
+  source,
+  kind: "safety",
   protocol: erased({ ...log, rules: { ...logRules, ...patch } }),
 });
 

@@ -373,8 +373,10 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
     const late = overdue(proposedAndOpen(node), at);
     return {
       fastCommits,
-      ...{ slowCommits, heldBack },
-      ...{ ownCommits: ownCommits + late.waits, commitSeconds: commitSeconds + late.seconds },
+      slowCommits,
+      heldBack,
+      ownCommits: ownCommits + late.waits,
+      commitSeconds: commitSeconds + late.seconds,
     };
   },
   measures: { ...fastPathMeasures, timeToCommit },

@@ -169,8 +169,11 @@ function learn(node: PaxosNode, value: Value, ctx: Ctx): void {
 
 /** One value is decided, by every node at once: independent decisions are measured. */
 const defaults = {
-  ...{ arrivals: "closed", clients: "every node", think: "1 min" },
-  ...{ warmUp: 0, replications: 1000 },
+  arrivals: "closed",
+  clients: "every node",
+  think: "1 min",
+  warmUp: 0,
+  replications: 1000,
 };
 
 /** Phase 1a (§2.2). The proposer is the first acceptor to promise, durably: a ballot is never used twice. */
@@ -227,7 +230,8 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
   promises: "only a proposed value is chosen, and only one",
   assumes: "messages are never forged; persisted records are durable",
   leavesOut: "a distinguished proposer",
-  ...{ parameters, defaults },
+  parameters,
+  defaults,
   entry: "any",
   answers: "decision",
   derive(settings, { nodes, longestRtt, write }) {

@@ -11,7 +11,12 @@ const mutant = (
   patch: Partial<HotStuffRules>,
   chain = 2,
 ): Mutant => ({
-  ...{ id, name, source, kind: "safety", nodes: 4, settings: { chain } },
+  id,
+  name,
+  source,
+  kind: "safety",
+  nodes: 4,
+  settings: { chain },
   protocol: erased({ ...hotstuff, rules: { ...hotStuffRules, ...patch } }),
 });
 

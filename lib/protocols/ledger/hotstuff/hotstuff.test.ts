@@ -29,7 +29,9 @@ test("10 nodes in five regions commit a block in the measured time", () => {
   });
   const load = workload.poisson(50, { clients: SITES, timeout: 60 });
   const { own, operations } = simulateRun(erased(hotstuff), build({ network: regions }), load, {
-    ...{ seed: 1, warmUp: 100, operations: 400 },
+    seed: 1,
+    warmUp: 100,
+    operations: 400,
   });
   assert.equal(operations.ok, operations.issued - operations.inProgress);
   // Measured at low load: 502 to 554 ms (facebookresearch/narwhal@727530c, paper-data/baseline-hs). Tolerance: 15 % of the middle.
@@ -57,7 +59,9 @@ test("a block costs one message of its leader to each other node, and one vote o
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const load = workload.poisson(1000);
   const { own, messages } = simulateRun(erased(hotstuff), build({ network: lan }), load, {
-    ...{ seed: 1, warmUp: 200, operations: 2000 },
+    seed: 1,
+    warmUp: 200,
+    operations: 2000,
   });
   assert.equal(own["lostViewShare"], 0);
   // Nodes send themselves a block, and the next leader a vote, as messages that cross no link.
@@ -79,7 +83,10 @@ test("a dead node costs two views of each round, and all commits where three in 
       build({ network: lan, chain, viewTimeout: 0.1, faults }),
       load,
       {
-        ...{ seed: 1, warmUp: 50, operations: 300, maxSeconds: 30 },
+        seed: 1,
+        warmUp: 50,
+        operations: 300,
+        maxSeconds: 30,
       },
     );
     return { served: run.operations.ok, lost: run.own["lostViewShare"] };

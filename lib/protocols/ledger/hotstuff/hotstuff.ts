@@ -289,10 +289,23 @@ function boot({ nodes, rules }: Ctx, disk: Disk | null): Replica {
   const { view, voted, locked, best, proof } = disk?.last ?? BEGIN;
   return {
     ledger,
-    ...{ view, voted, locked, best, blocks: new Map(disk?.blocks), lates: new Map(), proof },
+    view,
+    voted,
+    locked,
+    best,
+    blocks: new Map(disk?.blocks),
+    lates: new Map(),
+    proof,
     certificates: new Certificates<Ref>(byzantineQuorum(nodes), rules.voterOf),
-    ...{ done: disk?.done ?? FIRST.of, proposed: disk === null ? 0 : view, asked: 0, isReady: true },
-    ...{ made: disk === null ? 0 : 2 ** 20 * view, unsent: [], held: null, unsaved: [], adopted: null },
+    done: disk?.done ?? FIRST.of,
+    proposed: disk === null ? 0 : view,
+    asked: 0,
+    isReady: true,
+    made: disk === null ? 0 : 2 ** 20 * view,
+    unsent: [],
+    held: null,
+    unsaved: [],
+    adopted: null,
     counts: { views: 0, lost: 0, blocks: 0, checked: 0 },
   };
 }
@@ -321,7 +334,9 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   durable: {
     empty: () => ({
       last: BEGIN,
-      ...{ machine: new StateMachine(), blocks: new Map(), done: FIRST.of },
+      machine: new StateMachine(),
+      blocks: new Map(),
+      done: FIRST.of,
     }),
     store: (disk, record) => store(disk, record as HotStuffRecord),
   },
@@ -403,12 +418,14 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
       meaning: "from the first proposal of a block with transactions until the first node has committed it",
     }),
     lostViewShare: {
-      ...{ dimension: "one", title: "lost views" },
+      dimension: "one",
+      title: "lost views",
       meaning: "share of the views that began because a quorum had given up the one before",
       of: counted.part("lost", "views"),
     },
     signaturesPerBlock: {
-      ...{ dimension: "one", title: "signatures checked for a block" },
+      dimension: "one",
+      title: "signatures checked for a block",
       meaning: "signatures that a node checks for each block that it commits",
       of: counted.per("checked", "blocks"),
     },

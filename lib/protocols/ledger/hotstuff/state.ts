@@ -9,34 +9,50 @@ const YIN = "Yin et al., HotStuff, PODC 2019";
 
 export const parameters = {
   chain: {
-    ...{ dimension: "one", integer: true, min: 2, max: 3, default: 3 },
+    dimension: "one",
+    integer: true,
+    min: 2,
+    max: 3,
+    default: 3,
     meaning: "views in a row that commit a block",
     source: `${YIN}, §5: 3; Gelashvili et al., Jolteon and Ditto, FC 2022: 2`,
   },
   viewTimeout: {
-    ...{ dimension: "time", min: 0, default: 0 },
+    dimension: "time",
+    min: 0,
+    default: 0,
     meaning: "time after which nodes give a view up; 0 follows the longest round trip",
     source: "own choice: 10 round trips, at least 100 ms; a view takes about one",
   },
   blockInterval: {
-    ...{ dimension: "time", min: 0, default: 0 },
+    dimension: "time",
+    min: 0,
+    default: 0,
     meaning: "how long a leader gathers transactions before it proposes a block",
   },
   blockLimit: {
-    ...{ dimension: "one", integer: true, min: 1, default: 10_000 },
+    dimension: "one",
+    integer: true,
+    min: 1,
+    default: 10_000,
     meaning: "most transactions in a block",
   },
   spread: {
-    ...{ kind: "choice", choices: ["leader", "everyone"], default: "leader" },
+    kind: "choice",
+    choices: ["leader", "everyone"],
+    default: "leader",
     meaning:
       "who sends the transactions: leaders in their blocks, or each node those that it was asked for, so that blocks hold digests",
   },
   batchDelay: {
-    ...{ dimension: "time", min: 0, default: 0 },
+    dimension: "time",
+    min: 0,
+    default: 0,
     meaning: "how long a node gathers transactions before it passes them on",
   },
   noDelay: {
-    ...{ kind: "boolean", default: true },
+    kind: "boolean",
+    default: true,
     meaning:
       "whether transactions are passed on at once (TCP_NODELAY); else the end of a batch waits until the last batch to the same node is acknowledged",
     source: "asonnino/hotstuff, network/src/reliable_sender.rs, does not set it",

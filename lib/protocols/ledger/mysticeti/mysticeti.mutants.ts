@@ -6,7 +6,11 @@ import { type MysticetiRules, mysticetiRules } from "./graph.ts";
 import { mysticeti } from "./mysticeti.ts";
 
 const mutant = (id: string, name: string, rule: string, patch: Partial<MysticetiRules>): Mutant => ({
-  ...{ id, name, source: `Babel et al. 2023: ${rule}`, kind: "safety", nodes: 4 },
+  id,
+  name,
+  source: `Babel et al. 2023: ${rule}`,
+  kind: "safety",
+  nodes: 4,
   protocol: erased({ ...mysticeti, rules: { ...mysticetiRules, ...patch } }),
 });
 

@@ -217,8 +217,19 @@ function boot(context: Ctx, disk: Disk | null): Replica {
   context.setTimer("resend", settings.resendDelay, "adaptive");
   return {
     ledger,
-    ...{ graph: graph.copy(), last, before: last, own: [], unsent: [], adopted: null, unsaved: [] },
-    ...{ waiting: new Map(), asked: new Set(), closed: new Set(), isRested: false, awaited: 0, givenUp: 0 },
+    graph: graph.copy(),
+    last,
+    before: last,
+    own: [],
+    unsent: [],
+    adopted: null,
+    unsaved: [],
+    waiting: new Map(),
+    asked: new Set(),
+    closed: new Set(),
+    isRested: false,
+    awaited: 0,
+    givenUp: 0,
     counts: { blocks: 0, leaders: 0, skipped: 0, checked: 0 },
   };
 }
@@ -304,12 +315,14 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
       meaning: "from the first proposal of a block with transactions until the first node has committed it",
     }),
     skippedLeaderShare: {
-      ...{ dimension: "one", title: "skipped leaders" },
+      dimension: "one",
+      title: "skipped leaders",
       meaning: "share of the leaders that committed nothing",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerBlock: {
-      ...{ dimension: "one", title: "signatures checked for a block" },
+      dimension: "one",
+      title: "signatures checked for a block",
       meaning: "signatures that a node checks for each block that it commits",
       of: counted.per("checked", "blocks"),
     },

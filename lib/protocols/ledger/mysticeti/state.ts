@@ -9,31 +9,46 @@ const SUI = "MystenLabs/sui@006d704, consensus/config/src/parameters.rs";
 
 export const parameters = {
   leaders: {
-    ...{ dimension: "one", integer: true, min: 1, default: 2 },
+    dimension: "one",
+    integer: true,
+    min: 1,
+    default: 2,
     meaning: "leaders in each round: their blocks commit a round sooner, but all nodes wait for them",
     source: "asonnino/mysticeti, results/results-96dee8d",
   },
   leaderTimeout: {
-    ...{ dimension: "time", min: 0, default: 0.2 },
+    dimension: "time",
+    min: 0,
+    default: 0.2,
     meaning: "longest wait for the leaders of a round that has blocks of a quorum",
     source: SUI,
   },
   roundDelay: {
-    ...{ dimension: "time", min: 0, default: 0.05 },
+    dimension: "time",
+    min: 0,
+    default: 0.05,
     meaning: "shortest time between two blocks of a node",
     source: `${SUI}: min_round_delay`,
   },
   blockLimit: {
-    ...{ dimension: "one", integer: true, min: 1, default: 10_000 },
+    dimension: "one",
+    integer: true,
+    min: 1,
+    default: 10_000,
     meaning: "most transactions in a block",
   },
   depth: {
-    ...{ dimension: "one", integer: true, min: 4, default: 50 },
+    dimension: "one",
+    integer: true,
+    min: 4,
+    default: 50,
     meaning: "rounds before a committed leader that are still ordered; older ones are forgotten",
     source: "own choice, as in narwhal",
   },
   resendDelay: {
-    ...{ dimension: "time", min: 0, default: 0 },
+    dimension: "time",
+    min: 0,
+    default: 0,
     meaning:
       "time without a new round after which a node offers its last block again; 0 follows the longest round trip",
     source: "own choice: 10 round trips, at least 2 roundDelay and 100 ms",

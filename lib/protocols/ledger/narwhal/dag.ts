@@ -71,7 +71,9 @@ export const newLevel = (nodes: number): Level => ({
   first: null,
   ordered: noBits(nodes),
   voted: new Array<undefined>(nodes).fill(undefined),
-  ...{ headers: [], waiting: [], asked: noBits(nodes) },
+  headers: [],
+  waiting: [],
+  asked: noBits(nodes),
 });
 
 /** Rounds by their number. Of those up to `floor` nothing is needed any more. */

@@ -5,7 +5,12 @@ import { narwhal } from "./narwhal.ts";
 import { type NarwhalRules, narwhalRules } from "./state.ts";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<NarwhalRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", nodes: 4, settings: { headerSize: 0 } },
+  id,
+  name,
+  source,
+  kind: "safety",
+  nodes: 4,
+  settings: { headerSize: 0 },
   protocol: erased({ ...narwhal, rules: { ...narwhalRules, ...patch } }),
 });
 

@@ -14,15 +14,21 @@ import { narwhal } from "./narwhal.ts";
 const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_, node) => `node ${node}`);
 /** Headers follow one another as fast as certificates allow, and signatures take no time. */
 const FAST = {
-  ...{ headerSize: 0, batchDelay: 0, noDelay: true },
-  ...{ signTime: 0, verifyTime: 0, certificateTime: 0 },
+  headerSize: 0,
+  batchDelay: 0,
+  noDelay: true,
+  signTime: 0,
+  verifyTime: 0,
+  certificateTime: 0,
 };
 
 test("bullshark orders a batch after the delays that its rounds need", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(100) });
   const load = workload.poisson(100, { clients: everywhere(4) });
   const { own } = simulateRun(erased(narwhal), build({ network: lan, ...FAST, headerDelay: 5 }), load, {
-    ...{ seed: 1, warmUp: 200, operations: 8000 },
+    seed: 1,
+    warmUp: 200,
+    operations: 8000,
   });
   // A round takes three delays of 50 ms. In a leader's round its own header waits for two rounds, the others for four. In the round
   // before, the three that the leader refers to wait for three rounds, the fourth for five.
@@ -36,7 +42,9 @@ test("a header costs a message to each other node, a vote of each, and a certifi
   const lan = networks.lan({ nodes: 7, rtt: ms(1) });
   const load = workload.poisson(100, { clients: everywhere(7) });
   const { messages } = simulateRun(erased(narwhal), build({ network: lan }), load, {
-    ...{ seed: 1, warmUp: 100, operations: 2000 },
+    seed: 1,
+    warmUp: 100,
+    operations: 2000,
   });
   const { header, vote, certificate, batch, stored, ...others } = messages.sentByKind;
   assert.ok(
@@ -53,7 +61,10 @@ test("bullshark skips the turns of a dead node, and waits for it as long as head
   const load = workload.poisson(200, { clients: ["node 0", "node 2", "node 3"], timeout: 60 });
   const system = build({ network: lan, faults, ...FAST, headerDelay: 1 });
   const run = simulateRun(erased(narwhal), system, load, {
-    ...{ seed: 1, warmUp: 200, operations: 4000, history: "keep" },
+    seed: 1,
+    warmUp: 200,
+    operations: 4000,
+    history: "keep",
   });
   assert.ok(Math.abs(run.own["skippedLeaderShare"] - 1 / 4) < 0.02, `${run.own["skippedLeaderShare"]}`);
   // Nearly all transactions come while all wait, and are ordered when that second is over.
@@ -78,7 +89,10 @@ test("a node that was away for longer than rounds are kept gets a copy of the st
   const system = build({ network: lan, faults, headerDelay: 0.02, batchDelay: 0.01 });
   const load = workload.poisson(100, { clients: everywhere(4), timeout: 1 });
   const { history, messages } = simulateRun(erased(narwhal), system, load, {
-    ...{ seed: 1, warmUp: 0, operations: 1000, history: "keep" },
+    seed: 1,
+    warmUp: 0,
+    operations: 1000,
+    history: "keep",
   });
   assert.ok(messages.sentByKind["state"] > 0);
   const served = history.filter(({ client, invoked }) => client === 3 && invoked > 6.5 && invoked < 9);
@@ -88,13 +102,20 @@ test("a node that was away for longer than rounds are kept gets a copy of the st
 test("f liars of 3f + 1 never make nodes order different headers, f + 1 do", () => {
   for (const rule of ["tusk", "bullshark"]) {
     const { walks, schedules } = campaign(erased(narwhal), {
-      ...{ walks: cases(300), schedules: cases(20), nodes: 4, settings: { rule, headerSize: 0 } },
+      walks: cases(300),
+      schedules: cases(20),
+      nodes: 4,
+      settings: { rule, headerSize: 0 },
     });
     assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
     assert.ok(walks.sometimes["ordered"] > walks.tried / 10, `${walks.sometimes["ordered"]} order`);
     const tooMany = erased({ ...narwhal, liars: () => 2 });
     const found = campaign(tooMany, {
-      ...{ walks: 0, schedules: 100, nodes: 4, settings: { rule }, stopAtFirst: true },
+      walks: 0,
+      schedules: 100,
+      nodes: 4,
+      settings: { rule },
+      stopAtFirst: true,
     });
     assert.equal(found.schedules.violation?.name, "order");
   }

@@ -146,12 +146,14 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
       meaning: "from a header until its author has a quorum of votes",
     }),
     skippedLeaderShare: {
-      ...{ dimension: "one", title: "skipped leaders" },
+      dimension: "one",
+      title: "skipped leaders",
       meaning: "share of the leaders that committed nothing",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerHeader: {
-      ...{ dimension: "one", title: "signatures checked for a header" },
+      dimension: "one",
+      title: "signatures checked for a header",
       meaning: "signatures that a node checks for each header that it orders",
       of: counted.per("checked", "headers"),
     },

@@ -123,7 +123,10 @@ export function onBatch(node: Replica, batch: Batch, context: Ctx): void {
 
 export const emptyDisk = (nodes: number): Disk => ({
   done: { round: 0, ordered: 0 },
-  ...{ machine: new StateMachine(), dag: new Dag(nodes), batches: new Set(), executed: [] },
+  machine: new StateMachine(),
+  dag: new Dag(nodes),
+  batches: new Set(),
+  executed: [],
 });
 
 export function store(disk: Disk, record: NarwhalRecord): void {
@@ -173,14 +176,26 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
   context.setTimer("resend", settings.resendDelay, "adaptive");
   return {
     ledger,
-    ...{ dag, own, done, leader: done.round, ordered: done.ordered, queue: [] },
+    dag,
+    own,
+    done,
+    leader: done.round,
+    ordered: done.ordered,
+    queue: [],
     votes: new Certificates<Header>(byzantineQuorum(nodes), rules.voterOf),
     leaders: leaderOrder(context),
     round: Math.max(dag.top, ...own.keys()),
-    ...{ isLate: false, sawLeader: false, before: -1 },
-    ...{ ready: [], spreading: new Map(), batches: new Set(disk?.batches), wanted: new Set() },
+    isLate: false,
+    sawLeader: false,
+    before: -1,
+    ready: [],
+    spreading: new Map(),
+    batches: new Set(disk?.batches),
+    wanted: new Set(),
     executed: disk?.executed.slice() ?? [],
-    ...{ unsent: [], unsentBytes: 0, unsaved: null },
+    unsent: [],
+    unsentBytes: 0,
+    unsaved: null,
     counts: { rounds: 0, headers: 0, leaders: 0, skipped: 0, checked: 0 },
   };
 }

@@ -11,58 +11,77 @@ const MEASURED = "facebookresearch/narwhal@727530c, benchmark/data/paper-data, t
 
 export const parameters = {
   rule: {
-    ...{ kind: "choice", choices: ["tusk", "bullshark"], default: "bullshark" },
+    kind: "choice",
+    choices: ["tusk", "bullshark"],
+    default: "bullshark",
     meaning:
       "when a leader commits: tusk after three more rounds; bullshark waits for the leader, and commits a round later",
     source: "Danezis et al., EuroSys 2022, §5; Spiegelman et al., CCS 2022, §5",
   },
   batchSize: {
-    ...{ dimension: "size", above: 0, default: 500_000 },
+    dimension: "size",
+    above: 0,
+    default: 500_000,
     meaning: "size at which a node spreads the transactions that it has gathered",
     source: MEASURED,
   },
   batchDelay: {
-    ...{ dimension: "time", min: 0, default: 0.2 },
+    dimension: "time",
+    min: 0,
+    default: 0.2,
     meaning: "longest time for which a node gathers transactions",
     source: MEASURED,
   },
   headerSize: {
-    ...{ dimension: "size", min: 0, default: 1000 },
+    dimension: "size",
+    min: 0,
+    default: 1000,
     meaning: "bytes of digests, 32 for each batch, with which a node proposes a header before headerDelay",
     source: MEASURED,
   },
   headerDelay: {
-    ...{ dimension: "time", above: 0, default: 0.2 },
+    dimension: "time",
+    above: 0,
+    default: 0.2,
     meaning:
       "longest time between two headers of a node, as far as certificates allow; so long bullshark waits for a leader",
     source: `${MEASURED}; those of Bullshark had 5 s`,
   },
   proposesAgain: {
-    ...{ kind: "boolean", default: true },
+    kind: "boolean",
+    default: true,
     meaning:
       "whether batches go into another header if no later one refers to theirs; else their transactions are lost",
     source: "facebookresearch/narwhal loses them, its successor in Sui does not",
   },
   depth: {
-    ...{ dimension: "one", integer: true, min: 4, default: 50 },
+    dimension: "one",
+    integer: true,
+    min: 4,
+    default: 50,
     meaning: "rounds before a committed leader that are still ordered; older ones are forgotten",
     source: "facebookresearch/narwhal, gc_depth",
   },
   resendDelay: {
-    ...{ dimension: "time", min: 0, default: 0 },
+    dimension: "time",
+    min: 0,
+    default: 0,
     meaning:
       "time without a new round after which a node sends its latest certificates again; 0 follows the longest round trip",
     source: "own choice: 10 round trips, at least 2 headerDelay",
   },
   noDelay: {
-    ...{ kind: "boolean", default: false },
+    kind: "boolean",
+    default: false,
     meaning:
       "whether headers, votes and certificates leave at once (TCP_NODELAY); else small ones wait until the last one to the same node is acknowledged",
     source: "facebookresearch/narwhal, network/src/reliable_sender.rs, sets no option",
   },
   ...signatureSettings,
   certificateTime: {
-    ...{ dimension: "time", min: 0, default: 19.4e-6 },
+    dimension: "time",
+    min: 0,
+    default: 19.4e-6,
     meaning: "processor time for each signature of a certificate, which are checked together",
     source: "ed25519-dalek 0.8, README: 620.7 us for 32 signatures",
   },
@@ -220,7 +239,10 @@ export const headerOn = (
   { self, nodes, random }: Ctx,
 ): Header => ({
   author: self,
-  ...{ round: round + 1, batches, links, parents: countBits(links) },
+  round: round + 1,
+  batches,
+  links,
+  parents: countBits(links),
   // Like a digest: no two headers share it.
   id: ((round + 1) * nodes + self) * 2 ** 20 + random.integer(2 ** 20),
 });

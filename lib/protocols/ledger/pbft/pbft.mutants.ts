@@ -5,7 +5,11 @@ import { pbft } from "./pbft.ts";
 import { type PbftRules, pbftRules } from "./state.ts";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<PbftRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", nodes: 4 },
+  id,
+  name,
+  source,
+  kind: "safety",
+  nodes: 4,
   protocol: erased({ ...pbft, rules: { ...pbftRules, ...patch } }),
 });
 

@@ -38,7 +38,10 @@ test("a dead primary costs three time-outs once", () => {
   const system = build({ network, viewTimeout: 0.2, faults });
   const load = workload.poisson(100, { clients: ["node 1"], timeout: 60 });
   const { operations, history } = simulateRun(erased(pbft), system, load, {
-    ...{ seed: 1, warmUp: 0, operations: 300, history: "keep" },
+    seed: 1,
+    warmUp: 0,
+    operations: 300,
+    history: "keep",
   });
   assert.equal(operations.ok, 300);
   const longest = Math.max(...history.map(({ invoked, completed }) => completed - invoked));

@@ -67,11 +67,17 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
   const open = [...accepted.values()].filter(({ batch }) => batch.slot > slotOf(executed?.last));
   return {
     self,
-    ...{ nodes, ledger, ...last, accepted, prepared: new Map(disk?.prepared), committed: new Map() },
+    nodes,
+    ledger,
+    ...last,
+    accepted,
+    prepared: new Map(disk?.prepared),
+    committed: new Map(),
     prepares: new Certificates<Proposal>(quorum, rules.voterOf),
     commits: new Certificates<object>(quorum, rules.voterOf),
     checkpoints: new Certificates(quorum),
-    ...{ changes: new Map(), last: executed?.last ?? null },
+    changes: new Map(),
+    last: executed?.last ?? null,
     underWay: new Set(open.flatMap(({ batch }) => batch.writes.map(({ id }) => id))),
     next: Math.max(slotOf(executed?.last), slotOf(last.stable?.of), ...accepted.keys()) + 1,
     // So that no two batches have one name.
@@ -105,7 +111,8 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
   durable: {
     empty: () => ({
       last: { view: 0, isChanging: false, begun: null, stable: null, executed: null },
-      ...{ accepted: new Map(), prepared: new Map() },
+      accepted: new Map(),
+      prepared: new Map(),
     }),
     store: (disk, record) => store(disk, record as PbftRecord),
   },
@@ -199,12 +206,14 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
       meaning: "from its pre-prepare until the first node has executed it",
     }),
     viewChangesPerBatch: {
-      ...{ dimension: "one", title: "view changes for a batch" },
+      dimension: "one",
+      title: "view changes for a batch",
       meaning: "times that a node enters another view, for each batch that it executes",
       of: counted.per("views", "batches"),
     },
     signaturesPerBatch: {
-      ...{ dimension: "one", title: "signatures checked for a batch" },
+      dimension: "one",
+      title: "signatures checked for a batch",
       meaning: "signatures that a node checks for each batch that it executes",
       of: counted.per("checked", "batches"),
     },

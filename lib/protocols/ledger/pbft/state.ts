@@ -7,21 +7,32 @@ import { DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "../ledge
 
 export const parameters = {
   viewTimeout: {
-    ...{ dimension: "time", min: 0, default: 0 },
+    dimension: "time",
+    min: 0,
+    default: 0,
     meaning:
       "time without progress after which nodes first ask the others, then give the primary up; 0 follows the longest round trip",
     source: "own choice: 10 round trips, at least 100 ms",
   },
   batchLimit: {
-    ...{ dimension: "one", integer: true, min: 1, default: 10_000 },
+    dimension: "one",
+    integer: true,
+    min: 1,
+    default: 10_000,
     meaning: "most operations that are ordered together",
   },
   inFlight: {
-    ...{ dimension: "one", integer: true, min: 1, default: 16 },
+    dimension: "one",
+    integer: true,
+    min: 1,
+    default: 16,
     meaning: "batches under way at a time; operations that come meanwhile wait for the next batch",
   },
   checkpointEvery: {
-    ...{ dimension: "one", integer: true, min: 1, default: 128 },
+    dimension: "one",
+    integer: true,
+    min: 1,
+    default: 128,
     meaning: "batches between two checkpoints",
     source: "Castro and Liskov, OSDI 1999, §7.1",
   },

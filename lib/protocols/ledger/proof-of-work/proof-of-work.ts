@@ -161,12 +161,14 @@ export const proofOfWork: Protocol<
   },
   measures: {
     staleBlockShare: {
-      ...{ dimension: "one", title: "stale blocks" },
+      dimension: "one",
+      title: "stale blocks",
       meaning: "share of the blocks found that are not in the chain of their miner",
       of: partOf("stale", "found"),
     },
     blockRate: {
-      ...{ dimension: "rate", title: "growth of the chain" },
+      dimension: "rate",
+      title: "growth of the chain",
       meaning: "blocks per second that stay in the chain",
       of: tallied(
         (counts, seconds) => sum(counts, "inChain") / seconds,
@@ -184,21 +186,25 @@ export const proofOfWork: Protocol<
       meaning: "from a payment to the last of its confirmations, as a miner sees it",
     }),
     reorganisationDepth: observed({
-      ...{ dimension: "one", title: "depth of reorganisations" },
+      dimension: "one",
+      title: "depth of reorganisations",
       meaning: "blocks that a node drops when it changes to another chain",
     }),
     reversedShare: {
-      ...{ dimension: "one", title: "final blocks undone" },
+      dimension: "one",
+      title: "final blocks undone",
       meaning: "share of the blocks that were final at a node and left its chain later",
       of: partOf("reversed", "final"),
     },
     attackerRevenue: {
-      ...{ dimension: "one", title: "attacker's share of the chain" },
+      dimension: "one",
+      title: "attacker's share of the chain",
       meaning: "share of the blocks in the chain that the attacker found, and so of all rewards",
       of: partOf("byAttacker", "raced"),
     },
     doubleSpendShare: {
-      ...{ dimension: "one", title: "double spends that succeed" },
+      dimension: "one",
+      title: "double spends that succeed",
       meaning: "share of the attacker's final payments that it undid",
       of: partOf("successes", "attempts"),
     },

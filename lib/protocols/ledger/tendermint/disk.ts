@@ -26,11 +26,20 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
   }
   return {
     self,
-    ...{ nodes, ledger, ...progress },
-    ...{ said: [...progress.said], proposals: [], rounds: new Map(), waits: new Set() },
+    nodes,
+    ledger,
+    ...progress,
+    said: [...progress.said],
+    proposals: [],
+    rounds: new Map(),
+    waits: new Set(),
     prevotes: new Certificates<Proposal>(byzantineQuorum(nodes), rules.voterOf),
     precommits: new Certificates<object>(byzantineQuorum(nodes), rules.voterOf),
-    ...{ early: [], decided: null, isWatching: progress.step !== "new", seen: "", stalls: 0 },
+    early: [],
+    decided: null,
+    isWatching: progress.step !== "new",
+    seen: "",
+    stalls: 0,
     // So that no two blocks have one name.
     made: disk === null ? 0 : 2 ** 20 * last.height,
     unsaved: { blocks: [], adopted: null },

@@ -7,7 +7,11 @@ import { tendermint } from "./tendermint.ts";
 const PAPER = "Buchman, Kwon, Milosevic 2018, Algorithm 1";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<TendermintRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", nodes: 4 },
+  id,
+  name,
+  source,
+  kind: "safety",
+  nodes: 4,
   protocol: erased({ ...tendermint, rules: { ...tendermintRules, ...patch } }),
 });
 

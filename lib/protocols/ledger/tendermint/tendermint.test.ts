@@ -17,7 +17,10 @@ const load = workload.poisson(20, { clients: ["node 0"], timeout: 60 });
 test("a block takes three delays, and a transaction waits for the next one", () => {
   const system = build({ network: lan, signTime: 0, verifyTime: 0 });
   const run = simulateRun(erased(tendermint), system, load, {
-    ...{ seed: 1, warmUp: 100, operations: 4000, history: "keep" },
+    seed: 1,
+    warmUp: 100,
+    operations: 4000,
+    history: "keep",
   });
   assert.ok(Math.abs(run.own["blockTime"] / ms(1.5) - 1) < 1e-6, `${run.own["blockTime"]} s`);
   // Half a second on average until the next block begins.
@@ -36,7 +39,10 @@ test("checking transactions makes blocks rarer as the load rises", () => {
 test("a dead validator costs its turn a time-out", () => {
   const faults = [fault.crash({ node: 1, at: 0 })];
   const run = simulateRun(erased(tendermint), build({ network: lan, faults }), load, {
-    ...{ seed: 1, warmUp: 100, operations: 2000, history: "keep" },
+    seed: 1,
+    warmUp: 100,
+    operations: 2000,
+    history: "keep",
   });
   // In one height of four, nodes wait 3 s for a proposal, and vote at once for none.
   assert.ok(Math.abs(run.own["lostRoundShare"] - 1 / 5) < 0.02, `${run.own["lostRoundShare"]}`);
@@ -46,7 +52,9 @@ test("a dead validator costs its turn a time-out", () => {
 
 test("f liars of 3f + 1 never make nodes decide different blocks, f + 1 do", () => {
   const { walks, schedules } = campaign(erased(tendermint), {
-    ...{ walks: cases(500), schedules: cases(20), nodes: 4 },
+    walks: cases(500),
+    schedules: cases(20),
+    nodes: 4,
   });
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
   const tooMany = erased({ ...tendermint, liars: () => 2 });

@@ -382,12 +382,14 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
       meaning: "at a node, from one decision to the next",
     }),
     lostRoundShare: {
-      ...{ dimension: "one", title: "lost rounds" },
+      dimension: "one",
+      title: "lost rounds",
       meaning: "share of the rounds that were not the first of their height",
       of: counted.part("lost", "rounds"),
     },
     signaturesPerBlock: {
-      ...{ dimension: "one", title: "signatures checked for a block" },
+      dimension: "one",
+      title: "signatures checked for a block",
       meaning: "signatures that a node checks for each block that it commits",
       of: counted.per("checked", "blocks"),
     },

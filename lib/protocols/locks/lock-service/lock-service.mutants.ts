@@ -14,7 +14,11 @@ const KLEPPMANN = "Kleppmann, How to do distributed locking, 2016";
 const settings = { lease: 10 } as const;
 
 const mutant = (id: string, name: string, patch: Partial<LockRules>): Mutant => ({
-  ...{ id, name, source: KLEPPMANN, kind: "safety", settings },
+  id,
+  name,
+  source: KLEPPMANN,
+  kind: "safety",
+  settings,
   protocol: erased(lockServiceOver(LOGS, { ...lockRules, ...patch })),
 });
 

@@ -20,7 +20,10 @@ function run(given: Given, nodes = 6, options: Partial<SimulateOptions> = {}): R
   const system = lockService({ network, hold: HOLD, writeDelay: DELAY, lease: 1, ...given });
   const load = workload.deterministic(1, { clients: [`node ${nodes - 2}`], timeout: 60 });
   return simulateRun(protocolNamed("lock-service"), system, load, {
-    ...{ seed: 1, operations: 10, history: "keep", ...options },
+    seed: 1,
+    operations: 10,
+    history: "keep",
+    ...options,
   });
 }
 
@@ -87,7 +90,8 @@ test("messages of a visit: seven however many wait, and three more for each of t
       const at = Array.from({ length: clients }, (_, i) => `node ${i + 1}`);
       const sent = (operations: number): number =>
         simulateRun(protocolNamed("lock-service"), system, workload.closed(clients, { clients: at }), {
-          ...{ seed: 1, operations },
+          seed: 1,
+          operations,
         }).messages.sent;
       const each = (sent(400) - sent(200)) / 200;
       // To enter, to write and to leave, each with its answer; then the next is told, or all others are, and look.

@@ -19,7 +19,11 @@ const mutant = (
   source: string,
   patch: Partial<MutexRules>,
 ): Mutant => ({
-  ...{ id, name, source, kind: "safety", settings: { algorithm } },
+  id,
+  name,
+  source,
+  kind: "safety",
+  settings: { algorithm },
   protocol: erased({ ...mutex, rules: { ...mutexRules, ...patch } }),
 });
 

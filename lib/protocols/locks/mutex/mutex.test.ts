@@ -82,7 +82,9 @@ test("nobody enters before the last one has left, also where messages overtake o
       const system = mutex({ network, hold: HOLD, algorithm });
       const load = workload.poisson(120, { clients: everybody(7) });
       const { history } = simulateRun(protocolNamed("mutex"), system, load, {
-        ...{ seed, operations: 200, history: "keep" },
+        seed,
+        operations: 200,
+        history: "keep",
       });
       const left = history.map(({ completed }) => completed).sort((a, b) => a - b);
       for (let i = 1; i < left.length && Number.isFinite(left[i]); i++)

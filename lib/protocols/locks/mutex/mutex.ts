@@ -33,7 +33,10 @@ import {
 import { parentOf, raymond, suzukiKasami, tokenRing } from "./token.ts";
 
 const algorithms: Readonly<Record<Settings["algorithm"], Algorithm>> = {
-  ...{ central, lamport, maekawa, raymond },
+  central,
+  lamport,
+  maekawa,
+  raymond,
   "ricart-agrawala": ricartAgrawala,
   "suzuki-kasami": suzukiKasami,
   "token-ring": tokenRing,
@@ -47,13 +50,31 @@ function boot(ctx: Ctx): MutexNode {
   const perNode = (): number[] => (settings.algorithm === "suzuki-kasami" ? Array(ctx.nodes).fill(0) : []);
   const node: MutexNode = {
     self,
-    ...{ links: new Map(), operations: [], phase: "outside", clock: 0, stamp: 0 },
-    ...{ grants: new Set(), requests: [], granted: null },
-    ...{ failedBy: new Set(), inquiredBy: new Set(), told: new Set(), inquired: false },
+    links: new Map(),
+    operations: [],
+    phase: "outside",
+    clock: 0,
+    stamp: 0,
+    grants: new Set(),
+    requests: [],
+    granted: null,
+    failedBy: new Set(),
+    inquiredBy: new Set(),
+    told: new Set(),
+    inquired: false,
     token: self === 0 && withToken.includes(settings.algorithm) ? { granted: perNode(), waiting: [] } : null,
-    ...{ asked: perNode(), towards: parentOf(self, settings.branches), hasAsked: false },
-    ...{ looks: 0, alarms: 0, heard: new Map(), revision: 0 },
-    ...{ since: 0, entries: 0, letters: 0, secondsWaited: 0, secondsInside: 0 },
+    asked: perNode(),
+    towards: parentOf(self, settings.branches),
+    hasAsked: false,
+    looks: 0,
+    alarms: 0,
+    heard: new Map(),
+    revision: 0,
+    since: 0,
+    entries: 0,
+    letters: 0,
+    secondsWaited: 0,
+    secondsInside: 0,
   };
   // The ring's sets out at once.
   if (settings.algorithm === "token-ring") tokenRing.leave(node, ctx);
@@ -115,8 +136,13 @@ export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, Mutex
   },
   timers: { leave, look },
   messages: {
-    ...{ request: arrived, grant: arrived, release: arrived, token: arrived },
-    ...{ inquire: arrived, relinquish: arrived, failed: arrived },
+    request: arrived,
+    grant: arrived,
+    release: arrived,
+    token: arrived,
+    inquire: arrived,
+    relinquish: arrived,
+    failed: arrived,
     missing,
     taken: (node, letter, from) => forget(linkTo(node.links, from), letter.taken),
   },
@@ -142,8 +168,10 @@ export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, Mutex
     const late = overdue(phase === "waiting" ? [since] : [], at);
     return {
       entries,
-      ...{ letters, secondsInside },
-      ...{ waited: entries + late.waits, secondsWaited: secondsWaited + late.seconds },
+      letters,
+      secondsInside,
+      waited: entries + late.waits,
+      secondsWaited: secondsWaited + late.seconds,
     };
   },
   measures: {

@@ -14,8 +14,13 @@ export function begin(node: RedlockNode, ctx: Ctx): void {
   node.visits++;
   node.visit = {
     operation,
-    ...{ phase: "resting", value: 0, askedAt: 0, validUntil: 0, last: 0 },
-    ...{ grants: new Set(), refusals: new Set() },
+    phase: "resting",
+    value: 0,
+    askedAt: 0,
+    validUntil: 0,
+    last: 0,
+    grants: new Set(),
+    refusals: new Set(),
   };
   tryAgain(node, node.visit, ctx);
 }

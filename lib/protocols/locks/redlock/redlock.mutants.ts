@@ -17,7 +17,11 @@ const mutant = (
   kind: "safety" | "equivalent",
   patch: Partial<RedlockRules>,
 ): Mutant => ({
-  ...{ id, name, source, kind, nodes: 4 },
+  id,
+  name,
+  source,
+  kind,
+  nodes: 4,
   ...(kind === "equivalent" ? { reason: "with fencing the resource refuses what two holders do" } : {}),
   protocol: erased({ ...redlock, rules: { ...redlockRules, ...patch } }),
 });

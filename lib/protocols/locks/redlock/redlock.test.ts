@@ -20,7 +20,9 @@ test("a visit by hand: three round trips, the work, and the messages of each", (
     const system = redlock({ network, masters, hold: HOLD, writeDelay: DELAY });
     const load = workload.deterministic(1, { clients: "node 6" });
     const { history, messages } = simulateRun(protocolNamed("redlock"), system, load, {
-      ...{ seed: 1, operations: 10, history: "keep" },
+      seed: 1,
+      operations: 10,
+      history: "keep",
     });
     for (const { invoked, completed } of history)
       assert.ok(Math.abs(completed - invoked - (6 * ONE_WAY + HOLD + DELAY)) < 1e-9);
@@ -36,7 +38,11 @@ function lateShare(protocol: ReturnType<typeof protocolNamed>, given: Given) {
   for (let seed = 1; seed <= 5; seed++) {
     const system = redlock({
       network: networks.lan({ nodes: 8, oneWay: ONE_WAY, jitter: 0.3 }),
-      ...{ fencing: "count", ttl: 1, hold: 0.2, retryDelay: 0.05, ...given },
+      fencing: "count",
+      ttl: 1,
+      hold: 0.2,
+      retryDelay: 0.05,
+      ...given,
     });
     const { own, operations } = simulateRun(protocol, system, load, { seed, operations: 200 });
     counted.late += own.lateWrites;

@@ -42,10 +42,19 @@ function boot(ctx: Ctx, disk: Writes | null): RedlockNode {
   return {
     calls: new Calls("unanswered", settings.patience),
     toResource: new Group([nodes - 1]),
-    ...{ operations: [], visit: null, locks: new Map(), writes: new Map(disk) },
+    operations: [],
+    visit: null,
+    locks: new Map(),
+    writes: new Map(disk),
     turnedAway: new Map(),
     servesFrom: disk === null ? Number.NEGATIVE_INFINITY : ctx.localTime() + rules.restartDelay(settings),
-    ...{ isViolated: false, uses: 0, late: 0, refused: 0, abandoned: 0, tries: 0, visits: 0 },
+    isViolated: false,
+    uses: 0,
+    late: 0,
+    refused: 0,
+    abandoned: 0,
+    tries: 0,
+    visits: 0,
   };
 }
 
@@ -147,7 +156,12 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
       .filter((text) => text !== "")
       .join(", "),
   counts: ({ uses, late, refused, abandoned, tries, visits }) => ({
-    ...{ uses, late, refused, abandoned, tries, visits },
+    uses,
+    late,
+    refused,
+    abandoned,
+    tries,
+    visits,
   }),
   measures: {
     ...lockMeasures,

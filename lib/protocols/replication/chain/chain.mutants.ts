@@ -16,7 +16,11 @@ const CRAQ = "Terrace & Freedman, Object Storage on CRAQ, ATC 2009, §2.3";
 type Found = Pick<Mutant, "nodes" | "settings">;
 
 const ofChain = (id: string, name: string, patch: Partial<ChainRules>, found: Found = {}): Mutant => ({
-  ...{ id, name, source: CHAIN, kind: "safety", nodes: 4 },
+  id,
+  name,
+  source: CHAIN,
+  kind: "safety",
+  nodes: 4,
   ...found,
   protocol: erased({ ...chain, rules: { ...chainRules, ...patch } }),
 });
@@ -36,7 +40,11 @@ export const chainMutants: readonly Mutant[] = [
 ];
 
 const ofCraq = (id: string, name: string, patch: Partial<ChainRules>): Mutant => ({
-  ...{ id, name, source: CRAQ, kind: "safety", nodes: 4 },
+  id,
+  name,
+  source: CRAQ,
+  kind: "safety",
+  nodes: 4,
   protocol: erased({ ...craq, rules: { ...craqRules, ...patch } }),
 });
 

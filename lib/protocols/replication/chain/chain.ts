@@ -176,11 +176,18 @@ function boot(ctx: Ctx, disk: ChainDisk | null): ChainNode {
   const chains = firstChains(settings).map((chain) => disk?.chains.get(chain.id) ?? chain);
   const node: ChainNode = {
     id: self,
-    ...{ chains, reads: [], jobs: [], copies: new Map() },
+    chains,
+    reads: [],
+    jobs: [],
+    copies: new Map(),
     master: self === ctx.nodes - 1 ? newMaster(ctx) : null,
     known: self === ctx.nodes - 1 ? Math.max(...chains.map(({ epoch }) => epoch)) : 0,
     confirmedAt: Number.NEGATIVE_INFINITY,
-    ...{ removals: 0, joins: 0, takenOver: 0, cleanReads: 0, dirtyReads: 0 },
+    removals: 0,
+    joins: 0,
+    takenOver: 0,
+    cleanReads: 0,
+    dirtyReads: 0,
   };
   ctx.setTimer("heartbeat", node.master === null ? 0 : settings.heartbeatInterval);
   for (const chain of chains) {

@@ -42,7 +42,9 @@ export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy
   const last = log.end - 1;
   return {
     chain,
-    ...{ log, latest, last },
+    log,
+    latest,
+    last,
     ...placeIn(chain, self),
     life: disk?.life ?? 0,
     machine: disk?.machine.copy() ?? new StateMachine(true),

@@ -53,7 +53,12 @@ test("merging is idempotent, commutative and associative, and knows when there i
 
 test("of an add and a remove at the same time the add wins, or the later", () => {
   const tag = (origin: number, number: number, time: number, isIn: boolean) => ({
-    ...{ origin, number, time, isIn, value: 7, bytes: 0 },
+    origin,
+    number,
+    time,
+    isIn,
+    value: 7,
+    bytes: 0,
   });
   const after = (state: KeyState, made: ReturnType<typeof tag>): KeyState => ({
     type: state.type,
@@ -77,7 +82,10 @@ function counted(given: Given, keys = 1) {
     protocolNamed("crdt"),
     crdt({ network: networks.lan({ nodes: 3, oneWay: ms(1) }), gossip: 0.5, faults, ...given }),
     workload.deterministic(20, {
-      ...{ reads: 0.5, keys, semantics: "counter", timeout: 1 },
+      reads: 0.5,
+      keys,
+      semantics: "counter",
+      timeout: 1,
       clients: ["node 0", "node 1", "node 2"],
     }),
     { seed: 1, operations: 400, history: "keep" },

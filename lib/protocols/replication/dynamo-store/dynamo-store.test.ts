@@ -177,7 +177,11 @@ test("a replica that crashes is not asked in vain for what it had told of", () =
   // In this walk it loses a version that had not reached its disk between the two messages of a comparison.
   const settings = { readRepair: true, antiEntropy: 0.5 };
   const { walks } = campaign(protocolNamed("dynamo-store"), {
-    ...{ walks: 1, schedules: 0, from: 15_686, nodes: 5, settings },
+    walks: 1,
+    schedules: 0,
+    from: 15_686,
+    nodes: 5,
+    settings,
   });
   assert.equal(walks.violation, null);
 });

@@ -10,7 +10,12 @@ const MANUAL = "Redis documentation, High availability with Redis Sentinel";
 export const quickFailovers = { downAfter: 0.1, failoverTimeout: 0.2, quorum: 1 } as const;
 
 const mutant = (id: string, name: string, source: string, patch: Partial<SentinelRules>): Mutant => ({
-  ...{ id, name, source, kind: "safety", nodes: 6, settings: quickFailovers },
+  id,
+  name,
+  source,
+  kind: "safety",
+  nodes: 6,
+  settings: quickFailovers,
   protocol: erased({ ...sentinel, rules: { ...sentinelRules, ...patch } }),
 });
 

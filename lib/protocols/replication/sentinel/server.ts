@@ -22,7 +22,13 @@ export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
   const { epoch, order, primary, history, offset, era, machine } = disk ?? emptyDisk();
   const node: ServerNode = {
     kind: "server",
-    ...{ id: ctx.self, epoch, order, primary, history, offset, era },
+    id: ctx.self,
+    epoch,
+    order,
+    primary,
+    history,
+    offset,
+    era,
     machine: machine.copy(),
     reports: Array.from({ length: ctx.settings.servers }, () => ({
       at: ctx.localTime(),
@@ -30,7 +36,11 @@ export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
       due: 0,
       checkedAt: NEVER,
     })),
-    ...{ answered: [], timesLed: 0, acknowledged: 0, lost: 0, copied: 0 },
+    answered: [],
+    timesLed: 0,
+    acknowledged: 0,
+    lost: 0,
+    copied: 0,
   };
   if (isPrimary(node)) lead(node, disk === null ? 0 : newHistory(ctx), ctx);
   return node;
@@ -38,7 +48,12 @@ export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
 
 export const emptyDisk = (): Durable => ({
   epoch: 0,
-  ...{ order: 0, primary: 0, history: 0, offset: 0, era: 0, vote: -1 },
+  order: 0,
+  primary: 0,
+  history: 0,
+  offset: 0,
+  era: 0,
+  vote: -1,
   machine: new StateMachine(true),
 });
 
@@ -53,7 +68,7 @@ function lead(node: ServerNode, history: number, ctx: Ctx): void {
 }
 
 const keepRole = ({ epoch, order, primary, history, era }: ServerNode, ctx: Ctx): void =>
-  ctx.persist({ kind: "role", ...{ epoch, order, primary, history, era }, vote: -1 });
+  ctx.persist({ kind: "role", epoch, order, primary, history, era, vote: -1 });
 
 /** Whether enough replicas have reported lately. */
 function mayWrite({ reports, id }: ServerNode, ctx: Ctx): boolean {

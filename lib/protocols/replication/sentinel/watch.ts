@@ -28,25 +28,38 @@ export function newWatcher(ctx: Ctx, disk: Durable | null): WatcherNode {
   const now = ctx.localTime();
   const watched = (): Watched => ({
     silentSince: Number.NaN,
-    ...{ pingedAt: now - PING * ctx.random.uniform(), answeredAt: now },
-    ...{ isClosed: false, openedAt: Number.NEGATIVE_INFINITY, askedAt: Number.NEGATIVE_INFINITY },
-    ...{ offset: 0, toldAt: now, strangeSince: Number.NaN },
+    pingedAt: now - PING * ctx.random.uniform(),
+    answeredAt: now,
+    isClosed: false,
+    openedAt: Number.NEGATIVE_INFINITY,
+    askedAt: Number.NEGATIVE_INFINITY,
+    offset: 0,
+    toldAt: now,
+    strangeSince: Number.NaN,
   });
   return {
     kind: "sentinel",
-    ...{ id: ctx.self },
+    id: ctx.self,
     servers: Array.from({ length: ctx.settings.servers }, watched),
     opinions: new Map(),
-    ...{ primary: disk?.primary ?? 0, since: disk?.epoch ?? 0 },
-    ...{ epoch: disk?.order ?? 0, vote: disk?.vote ?? -1, votedIn: disk?.order ?? 0 },
-    ...{ isDown: false, stage: "none", attempt: 0, startedAt: Number.NEGATIVE_INFINITY, stageSince: now },
-    ...{ chosen: -1, greetedAt: now },
+    primary: disk?.primary ?? 0,
+    since: disk?.epoch ?? 0,
+    epoch: disk?.order ?? 0,
+    vote: disk?.vote ?? -1,
+    votedIn: disk?.order ?? 0,
+    isDown: false,
+    stage: "none",
+    attempt: 0,
+    startedAt: Number.NEGATIVE_INFINITY,
+    stageSince: now,
+    chosen: -1,
+    greetedAt: now,
   };
 }
 
 /** What must survive: a vote counts once, and the primary stays who it is. */
 const keep = ({ since, votedIn, primary, vote }: WatcherNode, ctx: Ctx): void =>
-  ctx.persist({ kind: "role", ...{ epoch: since, order: votedIn, primary, vote }, history: 0, era: 0 });
+  ctx.persist({ kind: "role", epoch: since, order: votedIn, primary, vote, history: 0, era: 0 });
 
 function others(node: WatcherNode, ctx: Ctx, send: (sentinel: NodeId) => void): void {
   for (let sentinel = ctx.settings.servers; sentinel < ctx.nodes; sentinel++)

@@ -26,7 +26,9 @@ function run(
   const latencies: number[] = [];
   const system = build({ network: networks.lan({ nodes: servers + 1, rtt: 0 }), ...given });
   const result = simulateRun(erased(llmServing), system, load, {
-    ...{ seed: 1, operations, warmUp: 0 },
+    seed: 1,
+    operations,
+    warmUp: 0,
     observation: (name, value) => values[name].push(value),
     completion: (latency) => latencies.push(latency),
   });
@@ -61,7 +63,9 @@ test("steps, requests and answers under half the load are the formula's within 5
 test("a full memory puts the latest request back, and every answer is whole all the same", () => {
   const requests = [{ prompt: 100, answer: 300 }];
   const { own, latencies } = run(1, workload.replay(Array.from({ length: 20 }, (_, i) => i / 100)), 20, {
-    ...{ ...STEPS, requests, memory: 1000 },
+    ...STEPS,
+    requests,
+    memory: 1000,
   });
   assert.equal(latencies.length, 20);
   assert.ok(own.evictions > 0);

@@ -208,7 +208,10 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
       ? new LlmServer()
       : {
           role: "router",
-          ...{ next: 0, asked: 0, lengths: new Map(), homes: new Map() },
+          next: 0,
+          asked: 0,
+          lengths: new Map(),
+          homes: new Map(),
           requests: new Array<number>(nodes - 1).fill(0),
           tokens: new Array<number>(nodes - 1).fill(0),
         },
@@ -258,28 +261,32 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
       meaning: "from a token to the next, on average over an answer",
     }),
     tokenRate: {
-      ...{
-        dimension: "rate",
-        title: "tokens per second",
-        meaning: "tokens answered per second by all servers",
-      },
+      dimension: "rate",
+      title: "tokens per second",
+      meaning: "tokens answered per second by all servers",
       of: (nodes, seconds) => sum(nodes, "tokens") / seconds,
     },
     running: {
-      ...{ dimension: "one", title: "requests per step", meaning: "requests that a step serves, on average" },
+      dimension: "one",
+      title: "requests per step",
+      meaning: "requests that a step serves, on average",
       of: perOther("inSteps", "steps"),
     },
     busyShare: {
-      ...{ dimension: "one", title: "servers busy", meaning: "share of the time in which a server computes" },
+      dimension: "one",
+      title: "servers busy",
+      meaning: "share of the time in which a server computes",
       of: (nodes, seconds) => sum(nodes, "busy") / (nodes.length - 1) / seconds,
     },
     evictions: {
-      ...{ dimension: "one", title: "answers begun again" },
+      dimension: "one",
+      title: "answers begun again",
       meaning: "times that a request lost its place in a full memory, per request",
       of: perOther("evicted", "prompts"),
     },
     prefixHits: {
-      ...{ dimension: "one", title: "prefixes in memory" },
+      dimension: "one",
+      title: "prefixes in memory",
       meaning: "share of the prompts whose prefix a server still had",
       of: partOf("hits", "prompts"),
     },

@@ -80,7 +80,9 @@ export class AlertRules {
     for (let i = 0; i < context.settings.managers; i++)
       context.send(FIRST_MANAGER + i, {
         kind: "alert",
-        ...{ target: set, problem, isFiring },
+        target: set,
+        problem,
+        isFiring,
         age: now - rule.firedAt,
       });
   }

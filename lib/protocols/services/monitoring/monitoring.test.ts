@@ -24,7 +24,8 @@ function run(
   const delays: number[] = [];
   const system = build({ network: networks.lan({ nodes, rtt: RTT }), ...given });
   const result = simulateRun(erased(protocol), system, null, {
-    ...{ seed: 3, maxSeconds: hours * HOUR },
+    seed: 3,
+    maxSeconds: hours * HOUR,
     observation: (name, value) => name === "alertDelay" && delays.push(value),
   });
   return { ...result, delays };

@@ -25,7 +25,11 @@ const ALERTMANAGER = "Alertmanager, dispatch/route.go and cmd/alertmanager/main.
 
 /** A time between two rounds of a loop. */
 const period = (meaning: string, fallback: number, source: string): SettingWithDefault => ({
-  ...{ dimension: "time", above: 0, default: fallback, meaning, source },
+  dimension: "time",
+  above: 0,
+  default: fallback,
+  meaning,
+  source,
 });
 
 const parameters = {
@@ -224,8 +228,12 @@ export const monitoring: Protocol<
     if (self === RECEIVER)
       return {
         role: "receiver",
-        ...{ known: new Map(), lastPage: new Map() },
-        ...{ pages: 0, repeated: 0, alerts: 0, falseAlerts: 0 },
+        known: new Map(),
+        lastPage: new Map(),
+        pages: 0,
+        repeated: 0,
+        alerts: 0,
+        falseAlerts: 0,
       };
     if (self < FIRST_MANAGER + settings.managers) {
       context.setTimer("tidy", TIDY);
@@ -300,18 +308,21 @@ export const monitoring: Protocol<
       meaning: "from the end of a notified problem to the notification that it is over",
     }),
     missedShare: {
-      ...{ dimension: "one", title: "problems missed" },
+      dimension: "one",
+      title: "problems missed",
       meaning:
         "fraction of problems that end without a notification of their own, also because an earlier alert of the target was still unresolved",
       of: partOf("missed", "over"),
     },
     falseAlertShare: {
-      ...{ dimension: "one", title: "false alerts" },
+      dimension: "one",
+      title: "false alerts",
       meaning: "share of the alerts notified without a problem",
       of: partOf("falseAlerts", "alerts"),
     },
     repeatedPages: {
-      ...{ dimension: "one", title: "repeated notifications" },
+      dimension: "one",
+      title: "repeated notifications",
       meaning: "notifications without news before the repeat interval is over, per alert",
       of: perOther("repeated", "alerts"),
     },

@@ -143,7 +143,10 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
   request,
   timers: { unanswered: (node, ctx) => node.calls.look(ctx) },
   messages: {
-    ...{ askGroup, replied, turnedAway, answered },
+    askGroup,
+    replied,
+    turnedAway,
+    answered,
     elsewhere: (node, { operation, leader }, _from, ctx) => node.calls.redirected(operation.id, leader, ctx),
   },
   // The value of a write goes to its group, that of a read comes from there.

@@ -27,7 +27,9 @@ test("atomic-commit: walks and fault schedules without a violation, served again
 
 test("three-phase commit is not safe where silence does not mean a crash", () => {
   const { walks, schedules } = campaignOf(protocol, {
-    ...{ walks: 2000, schedules: 20, settings: { variant: "three-phase" } },
+    walks: 2000,
+    schedules: 20,
+    settings: { variant: "three-phase" },
   });
   assert.equal(walks.violation?.name, "outcome");
   assert.equal(schedules.violation?.name, "outcome");

@@ -57,11 +57,15 @@ test("a site that dies stops its own transactions alone; with one coordinator fo
   const committedBy = (coordinator: "site" | "one"): number => {
     const system = atomicCommit({
       network: networks.lan({ nodes: 5, oneWay: ms(2) }),
-      ...{ participants: 2, coordinator, faults: [fault.crash({ node: "leader", at: 1 })] },
+      participants: 2,
+      coordinator,
+      faults: [fault.crash({ node: "leader", at: 1 })],
     });
     const load = workload.deterministic(10, { clients: "node 1", timeout: 1 });
     const { history } = simulateRun(protocolNamed("atomic-commit"), system, load, {
-      ...{ seed: 1, operations: 60, history: "keep" },
+      seed: 1,
+      operations: 60,
+      history: "keep",
     });
     return history.filter(({ outcome, invoked }) => outcome === "ok" && invoked > 1).length;
   };
@@ -77,7 +81,10 @@ test("participants whose coordinator is away for long, or for good, count as blo
       const system = atomicCommit({
         network: networks.lan({ nodes: 4, oneWay: ms(2) }),
         // Else those that have not voted abort for one that asks them.
-        ...{ disk: disk.fsync(ms(1)), coordinator, faults, cooperative: false },
+        disk: disk.fsync(ms(1)),
+        coordinator,
+        faults,
+        cooperative: false,
       });
       const load = workload.deterministic(10, { clients: "node 0", timeout: 1 });
       const { own } = simulateRun(protocolNamed("atomic-commit"), system, load, { seed: 1, operations: 50 });

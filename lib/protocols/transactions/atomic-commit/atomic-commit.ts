@@ -76,8 +76,16 @@ function boot(ctx: Ctx, disk: Log | null): CommitNode {
     counts: new Map(),
     outcomes: new Map(),
     allYes: null,
-    ...{ committed: 0, refused: 0, resolved: 0, secondsInDoubt: 0, blocked: 0, secondsBlocked: 0 },
-    ...{ forcedWrites: 0, lazyWrites: 0, readVotes: 0, terminated: 0 },
+    committed: 0,
+    refused: 0,
+    resolved: 0,
+    secondsInDoubt: 0,
+    blocked: 0,
+    secondsBlocked: 0,
+    forcedWrites: 0,
+    lazyWrites: 0,
+    readVotes: 0,
+    terminated: 0,
   };
   if (isBySite(settings)) {
     if (disk !== null) coordinator.resume(node, FIRST_INCARNATION, ctx);
@@ -89,8 +97,12 @@ function boot(ctx: Ctx, disk: Log | null): CommitNode {
 function copyOf({ incarnation, inDoubt, committed, aborted, open, decided, ballots }: Log): Log {
   return {
     incarnation,
-    ...{ inDoubt: new Map(inDoubt), committed: committed.copy(), aborted: aborted.copy() },
-    ...{ open: new Map(open), decided: decided.copy(), ballots: new Map(ballots) },
+    inDoubt: new Map(inDoubt),
+    committed: committed.copy(),
+    aborted: aborted.copy(),
+    open: new Map(open),
+    decided: decided.copy(),
+    ballots: new Map(ballots),
   };
 }
 
@@ -168,10 +180,20 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
       isPaxos(ctx.settings)
         ? takeVote(node, m.transaction, from, m.vote, m.leader, ctx)
         : coordinator.vote(node, m, from, ctx),
-    ...{ prepare, decision, recovered, inquire, settledAlone, askState, state, preCommit },
+    prepare,
+    decision,
+    recovered,
+    inquire,
+    settledAlone,
+    askState,
+    state,
+    preCommit,
     ack: coordinator.ack,
     preCommitted: coordinator.preCommitted,
-    ...{ phase1a, phase1b, phase2a, phase2b },
+    phase1a,
+    phase1b,
+    phase2a,
+    phase2b,
   },
   bytes: (message, { headerBytes }) => headerBytes + ("operation" in message ? message.operation.bytes : 0),
   recordBytes: (record, { headerBytes }) => headerBytes * (record as Forced).records.length,

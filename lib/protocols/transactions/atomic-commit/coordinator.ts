@@ -48,7 +48,12 @@ export function begin(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx
   }
   if (!node.seen.addNew(transaction)) return;
   const round: Round = {
-    ...{ operation, phase: "voting", votes: new Map(), waiting: new Set(), commits: false, looks: 0 },
+    operation,
+    phase: "voting",
+    votes: new Map(),
+    waiting: new Set(),
+    commits: false,
+    looks: 0,
   };
   node.rounds.set(transaction, round);
   node.leads = true;

@@ -54,7 +54,9 @@ export function countsOf(node: CommitNode, at?: CountedAt<unknown>): Counts {
   const { waits, seconds } = waitsSince(since, at);
   return {
     committed,
-    ...{ aborted: refused, forcedWrites, lazyWrites },
+    aborted: refused,
+    forcedWrites,
+    lazyWrites,
     resolved: node.resolved + waits,
     secondsInDoubt: node.secondsInDoubt + seconds,
     blocked: node.blocked + waits,

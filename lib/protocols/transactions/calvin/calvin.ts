@@ -124,8 +124,10 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
     const late = overdue(since, at);
     return {
       committed,
-      ...{ lockings, waits },
-      ...{ waited: waited + late.waits, secondsWaited: secondsWaited + late.seconds },
+      lockings,
+      waits,
+      waited: waited + late.waits,
+      secondsWaited: secondsWaited + late.seconds,
     };
   },
   measures: lockWaitMeasures,

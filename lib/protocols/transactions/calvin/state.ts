@@ -100,11 +100,17 @@ export interface CalvinLog {
 }
 
 export const emptyLog = (): CalvinLog => ({
-  ...{ epoch: 0, done: 0, transactions: [], values: new ValueStore(), executed: new Map() },
+  epoch: 0,
+  done: 0,
+  transactions: [],
+  values: new ValueStore(),
+  executed: new Map(),
 });
 
 export const copyOf = ({ values, executed, ...log }: CalvinLog): CalvinLog => ({
-  ...{ values: values.copy(), ...log, executed: new Map(executed) },
+  values: values.copy(),
+  ...log,
+  executed: new Map(executed),
 });
 
 export function enterExecuted({ values, executed }: CalvinLog, { place, reads, writes }: Executed): void {

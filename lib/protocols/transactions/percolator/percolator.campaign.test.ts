@@ -9,7 +9,9 @@ const protocol = protocolNamed("percolator");
 test("percolator: walks and fault schedules without a violation, served again after each", () => {
   for (const isolation of ["snapshot", "serializable"]) {
     assertSafe(protocol, {
-      ...{ walks: 20_000, schedules: 100, semantics: "transaction" },
+      walks: 20_000,
+      schedules: 100,
+      semantics: "transaction",
       settings: { isolation },
     });
     assertSafe(protocol, { walks: 20_000, schedules: 100, settings: { isolation } });

@@ -125,8 +125,14 @@ test("a server that was down does not deny what was committed so long ago that i
   const told: object[] = [];
   const system = percolator({ network: networks.lan({ nodes: 3, oneWay: ms(5) }) });
   const ctx = {
-    ...{ self: 0, nodes: 3, settings: system.settings, rules: protocol.rules, localTime: () => 1 },
-    ...{ setTimer() {}, barrier() {}, send: (_to: number, message: object) => told.push(message) },
+    self: 0,
+    nodes: 3,
+    settings: system.settings,
+    rules: protocol.rules,
+    localTime: () => 1,
+    setTimer() {},
+    barrier() {},
+    send: (_to: number, message: object) => told.push(message),
   } as unknown as Parameters<typeof protocol.boot>[0];
   const node = protocol.boot(ctx, disk);
   for (const [attempt, at] of [
@@ -145,7 +151,9 @@ test("a server that was down does not deny what was committed so long ago that i
 test("snapshots and serializable ones keep their promise in short campaigns", () => {
   for (const isolation of ["snapshot", "serializable"]) {
     const { walks, schedules } = campaignOf(protocol, {
-      ...{ walks: cases(500), schedules: 2, semantics: "transaction" },
+      walks: cases(500),
+      schedules: 2,
+      semantics: "transaction",
       settings: { isolation },
     });
     assert.deepEqual([walks.violation, schedules.violation], [null, null], isolation);
@@ -155,7 +163,9 @@ test("snapshots and serializable ones keep their promise in short campaigns", ()
 test("reads that still wait at the end of the run count as reads that waited", () => {
   // Node 3 locks all keys and is gone for good; its locks live longer than the run.
   const system = percolator({
-    ...{ network: networks.lan({ nodes: 5, rtt: ms(10) }), servers: 3, lockLife: 1000 },
+    network: networks.lan({ nodes: 5, rtt: ms(10) }),
+    servers: 3,
+    lockLife: 1000,
     faults: [fault.crash({ node: 3, at: 1.032 })],
   });
   const load = workload.deterministic(10, {

@@ -175,7 +175,11 @@ export interface PercolatorLog {
 }
 
 export const emptyLog = (): PercolatorLog => ({
-  ...{ versions: new Map(), prewrites: new Map(), outcomes: new Map(), rolledBack: new Map(), ceiling: 0 },
+  versions: new Map(),
+  prewrites: new Map(),
+  outcomes: new Map(),
+  rolledBack: new Map(),
+  ceiling: 0,
 });
 
 export const copyOf = (log: PercolatorLog): PercolatorLog => ({

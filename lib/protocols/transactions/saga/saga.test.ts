@@ -16,8 +16,13 @@ const protocol = protocolNamed("saga");
 /** Three services, links of 5 ms, writes of 1 ms, steps of 20 ms that take 30 ms to undo, the client beside a fourth node. */
 function run(failureShare: number, faults: readonly FaultSpec[] = []): RunResult {
   const system = saga({
-    ...{ network: networks.lan({ nodes: 4, oneWay: ms(5) }), disk: disk.fsync(ms(1)), services: 3 },
-    ...{ stepTime: ms(20), compensationTime: ms(30), failureShare, faults },
+    network: networks.lan({ nodes: 4, oneWay: ms(5) }),
+    disk: disk.fsync(ms(1)),
+    services: 3,
+    stepTime: ms(20),
+    compensationTime: ms(30),
+    failureShare,
+    faults,
   });
   const load = workload.deterministic(2, { clients: "node 3", reads: 0, timeout: 60 });
   return simulateRun(protocol, system, load, { seed: 1, operations: 60, history: "keep" });

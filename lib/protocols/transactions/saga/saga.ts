@@ -38,9 +38,16 @@ import {
 function boot(ctx: Ctx, disk: SagaLog | null): SagaNode {
   const node: SagaNode = {
     isService: ctx.self < ctx.settings.services,
-    ...{ log: copyOf(disk ?? emptyLog()) },
-    ...{ running: new Map(), working: [], outcomes: [], isWatching: false },
-    ...{ ended: 0, committed: 0, compensated: 0, secondsTaken: 0, secondsHalfDone: 0 },
+    log: copyOf(disk ?? emptyLog()),
+    running: new Map(),
+    working: [],
+    outcomes: [],
+    isWatching: false,
+    ended: 0,
+    committed: 0,
+    compensated: 0,
+    secondsTaken: 0,
+    secondsHalfDone: 0,
   };
   for (const saga of node.log.open) begin(node, saga, null, ctx);
   return node;
@@ -199,7 +206,8 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
     );
     return {
       ended: ended + whole.waits,
-      ...{ committed, compensated },
+      committed,
+      compensated,
       secondsTaken: secondsTaken + whole.seconds,
       secondsHalfDone: secondsHalfDone + halfDone.seconds,
     };

@@ -72,7 +72,9 @@ export interface SagaLog {
 export const emptyLog = (): SagaLog => ({ open: new Set(), done: new IdSet(), undone: new IdSet() });
 
 export const copyOf = ({ open, done, undone }: SagaLog): SagaLog => ({
-  ...{ open: new Set(open), done: done.copy(), undone: undone.copy() },
+  open: new Set(open),
+  done: done.copy(),
+  undone: undone.copy(),
 });
 
 export function enter({ open, done, undone }: SagaLog, { what, saga }: SagaRecord): void {

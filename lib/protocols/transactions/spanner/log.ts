@@ -81,8 +81,13 @@ export interface Entry {
 
 const UNWRITTEN: readonly Version[] = [{ at: Number.NEGATIVE_INFINITY, value: -1 }];
 export const EMPTY: GroupState = {
-  ...{ last: 0, token: 0, floor: 0, until: 0, versions: new SharedArray(UNWRITTEN) },
-  ...{ promised: new Map(), open: new Map() },
+  last: 0,
+  token: 0,
+  floor: 0,
+  until: 0,
+  versions: new SharedArray(UNWRITTEN),
+  promised: new Map(),
+  open: new Map(),
 };
 
 /** Versions of a key that are kept: whoever asks for older ones is not answered, or begins again. */

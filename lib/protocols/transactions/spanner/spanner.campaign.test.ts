@@ -19,7 +19,9 @@ test("spanner: walks and fault schedules without a violation, served again after
   const some = { ...protocol, sometimes: {} };
   assertSafe(some, { walks: 5000, schedules: 100 });
   assertSafe(some, {
-    ...{ walks: 5000, schedules: 100, semantics },
+    walks: 5000,
+    schedules: 100,
+    semantics,
     settings: { maxDrift: 0.5, pollInterval: 1, replicas: 1, wait: false },
   });
   for (const log of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"])

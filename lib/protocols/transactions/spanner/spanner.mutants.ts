@@ -19,8 +19,13 @@ const mutant = (
   patch: Partial<SpannerRules>,
   more: Pick<Mutant, "nodes" | "settings"> = {},
 ): Mutant => ({
-  ...{ id, name, source: `Corbett et al., Spanner, OSDI 2012, ${section}` },
-  ...{ kind: "safety", semantics: "transaction", ...more, settings: { ...DRIFTING, ...more.settings } },
+  id,
+  name,
+  source: `Corbett et al., Spanner, OSDI 2012, ${section}`,
+  kind: "safety",
+  semantics: "transaction",
+  ...more,
+  settings: { ...DRIFTING, ...more.settings },
   protocol: erased(spannerBy({ ...spannerRules, ...patch })),
 });
 

@@ -55,8 +55,10 @@ test("two groups: a round trip to read, one to ask and promise, and both logs on
 test("who led a group once asks for nothing more: idle groups stay as quiet after a leader was cut off", () => {
   const faults = [fault.isolation({ node: 3, at: 1, lasts: 3 })];
   const system = spanner({
-    ...{ network: networks.lan({ nodes: 7, rtt: ms(4) }), disk: disk.fsync(ms(1)) },
-    ...{ leaderLease: 0.5, faults },
+    network: networks.lan({ nodes: 7, rtt: ms(4) }),
+    disk: disk.fsync(ms(1)),
+    leaderLease: 0.5,
+    faults,
   });
   const promisesAsked = (end: number): number => {
     const times = [...Array.from({ length: 600 }, (_, i) => 0.5 + i / 300), end];
@@ -84,7 +86,11 @@ test("commit wait and the log's write overlap: the longer one counts", () => {
 function apart(mutant: string | null, seed: number, wait = true): RunResult {
   const system = spanner({
     network: networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.5 }),
-    ...{ groups: 2, replicas: 1, maxDrift: 0.1, pollInterval: 1, wait },
+    groups: 2,
+    replicas: 1,
+    maxDrift: 0.1,
+    pollInterval: 1,
+    wait,
     faults: [fault.clock({ node: 0, at: 0, drift: 0.1 }), fault.clock({ node: 1, at: 0, drift: -0.1 })],
   });
   const load = workload.poisson(50, { transactionSize: 2, keys: 4, reads: 0.5 });
@@ -106,7 +112,11 @@ test("without commit wait transactions are still as if one came after the other,
 test("write locks come with the commit: two that have read the same keys cannot both write them", () => {
   const restartsWith = (writeLocks: "commit" | "read"): readonly [number, number] => {
     const system = spanner({
-      ...{ network: networks.lan({ nodes: 4, rtt: ms(2) }), groups: 1, servers: 3, wait: false, writeLocks },
+      network: networks.lan({ nodes: 4, rtt: ms(2) }),
+      groups: 1,
+      servers: 3,
+      wait: false,
+      writeLocks,
     });
     const load = workload.poisson(60, { clients: "node 3", keys: 4, transactionSize: 2, reads: 0 });
     const run = simulateRun(protocol, system, load, {

@@ -179,8 +179,9 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     const late = overdue(since, at);
     return {
       committed,
-      ...{ restarts },
-      ...{ commits: commits + late.waits, secondsCommitting: secondsCommitting + late.seconds },
+      restarts,
+      commits: commits + late.waits,
+      secondsCommitting: secondsCommitting + late.seconds,
     };
   },
   measures: {

@@ -269,7 +269,8 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
     ...settings,
     ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
     ...derivePatience(settings, facts),
-    ...{ servers, replicas },
+    servers,
+    replicas,
   };
 }
 

@@ -141,13 +141,17 @@ export interface StoreLog {
 }
 
 export const emptyLog = (): StoreLog => ({
-  ...{ values: new ValueStore(), prepared: new Map(), committed: new IdSet(), open: new Map() },
+  values: new ValueStore(),
+  prepared: new Map(),
+  committed: new IdSet(),
+  open: new Map(),
 });
 
 export const copyOf = ({ values, prepared, committed, open }: StoreLog): StoreLog => ({
   values: values.copy(),
-  ...{ prepared: new Map(prepared) },
-  ...{ committed: committed.copy(), open: new Map(open) },
+  prepared: new Map(prepared),
+  committed: committed.copy(),
+  open: new Map(open),
 });
 
 /** Takes a record in. */

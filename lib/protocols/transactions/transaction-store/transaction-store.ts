@@ -143,8 +143,12 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
     const late = overdue(since, at);
     return {
       committed,
-      ...{ restarts, deadlocks, lockings, waits },
-      ...{ waited: waited + late.waits, secondsWaited: secondsWaited + late.seconds },
+      restarts,
+      deadlocks,
+      lockings,
+      waits,
+      waited: waited + late.waits,
+      secondsWaited: secondsWaited + late.seconds,
     };
   },
   measures: { restarts: restartsMeasure, anomalyShare: anomalyShareMeasure, ...lockWaitMeasures },

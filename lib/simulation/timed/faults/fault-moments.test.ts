@@ -102,7 +102,11 @@ test("data is in place once a new server has its part: what is moved over the ra
   const [keySpace, valueBytes, copyRate] = [1000, 10_000, 2e7];
   const system = shardedStore({
     network,
-    ...{ keySpace, valueBytes, copyRate, startServers: 3, chunkBytes: 20_000 },
+    keySpace,
+    valueBytes,
+    copyRate,
+    startServers: 3,
+    chunkBytes: 20_000,
     faults: [fault.command({ node: 0, command: "resize", argument: 4, at: 1 })],
   });
   const { own, outcome } = timesOf(system, ["dataInPlaceAfterCommand"]);

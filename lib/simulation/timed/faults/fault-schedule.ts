@@ -72,7 +72,8 @@ export function runSchedule(
   draw.restart(seed);
   const faults = drawSwarm(protocol, draw, {
     nodes,
-    ...{ until: HEALED, patience: 0.3 },
+    until: HEALED,
+    patience: 0.3,
     settings: system.settings,
   });
   const faulty = { ...system, faults };

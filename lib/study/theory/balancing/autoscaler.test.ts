@@ -17,13 +17,21 @@ test("a storm of retries is load: two minutes after a stop of 4 s every request 
     ["least-connections", 30],
   ] as const) {
     const system = balanced(10, {
-      ...{ policy, serviceTime, tryTimeout: 1, retries: 3 },
-      ...{ scaleInterval: 15, scaleTarget: 0.6, scaleFrom: 5, scaleDelay },
+      policy,
+      serviceTime,
+      tryTimeout: 1,
+      retries: 3,
+      scaleInterval: 15,
+      scaleTarget: 0.6,
+      scaleFrom: 5,
+      scaleDelay,
       faults: Array.from({ length: 10 }, (_, i) => fault.pause({ node: i + 1, at, lasts: 4 })),
     });
     const load = workload.poisson(rate);
     const { history } = simulateRun(protocol, system, load, {
-      ...{ seed: 1, operations: rate * length, history: "keep" },
+      seed: 1,
+      operations: rate * length,
+      history: "keep",
     });
     const answered = (from: number, to: number): number => {
       const rows = history.filter(({ invoked }) => invoked >= from && invoked < to);
@@ -37,8 +45,12 @@ test("a storm of retries is load: two minutes after a stop of 4 s every request 
 test("a request that takes longer than the interval is load all the while", () => {
   // 10 requests at a time, 60 s each: 20 servers at half load. Hardly one ends in an interval of 5 s.
   const system = balanced(40, {
-    ...{ policy: "least-connections", serviceTime: 60, serviceScv: 0 },
-    ...{ scaleInterval: 5, scaleTarget: 0.5, scaleFrom: 20 },
+    policy: "least-connections",
+    serviceTime: 60,
+    serviceScv: 0,
+    scaleInterval: 5,
+    scaleTarget: 0.5,
+    scaleFrom: 20,
   });
   const run = simulateRun(protocol, system, workload.poisson(10 / 60), { seed: 3, operations: 1000 });
   const servers = Number(run.outcome.serverSeconds) / run.seconds;
@@ -49,7 +61,10 @@ test("a request that takes longer than the interval is load all the while", () =
 test("the controller knows how slow a server is that its clients give up on", () => {
   // Server 0 takes ten times as long, and its attempts are given up after 3 services of the others.
   const system = balanced(2, {
-    ...{ policy: "controller", controlInterval: 10, serviceScv: 0, tryTimeout: 3 },
+    policy: "controller",
+    controlInterval: 10,
+    serviceScv: 0,
+    tryTimeout: 3,
     faults: [fault.slowNode({ node: 1, factor: 10, at: 0 })],
   });
   const run = simulateRun(protocol, system, workload.poisson(0.5), {

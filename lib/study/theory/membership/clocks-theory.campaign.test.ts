@@ -28,7 +28,8 @@ test(`uncertainty within ${100 * TOLERANCE} % for each method, poll interval and
         network: network.lan({ nodes: 9, rtt: ms(4), jitter: p.jitter }),
         servers: p.method === "truetime" ? 3 : 1,
         faults: [drifting(1e-4)],
-        ...{ method: p.method, pollInterval: p.pollInterval },
+        method: p.method,
+        pollInterval: p.pollInterval,
       }),
     workload: load,
   })
@@ -67,7 +68,8 @@ test(`latency of a commit that waits within ${100 * TOLERANCE} %, whatever its l
       commitWait({
         network: network.lan({ nodes: 4, rtt: ms(2) }),
         disk: disk.fsync(p.fsync),
-        ...{ wait: p.wait, pollInterval: p.pollInterval },
+        wait: p.wait,
+        pollInterval: p.pollInterval,
       }),
     // Seldom, so that no write waits for another.
     workload: workload.poisson(0.5, { clients: "leader" }),

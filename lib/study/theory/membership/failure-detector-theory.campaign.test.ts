@@ -44,7 +44,9 @@ test("φ's miss: trust of 1.93 intervals, just short of the next heartbeat, is t
       const system = failureDetector({
         network: networks.lan({ nodes: 2, oneWay: exponential(0.01), order: "datagram" }),
         faults: [fault.loss({ probability: 0.05 })],
-        ...{ detector: "phi-accrual", threshold: 4, sampleWindow: window },
+        detector: "phi-accrual",
+        threshold: 4,
+        sampleWindow: window,
       });
       return simulateRun(protocolNamed("failure-detector"), system, null, { seed, maxSeconds: 130_000 }).own;
     });

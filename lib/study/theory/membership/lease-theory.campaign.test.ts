@@ -24,12 +24,17 @@ function outage(lease: number, lockDelay: number, phase: number): number {
   const system = lockService({
     network: networks.lan({ nodes: 6, oneWay: ONE_WAY }),
     faults: [fault.crash({ node: 4, at, lasts: "1 d" })],
-    ...{ lease, lockDelay, hold, writeDelay: 0 },
+    lease,
+    lockDelay,
+    hold,
+    writeDelay: 0,
   });
   // With this seed the first to ask is at node 4, the second at node 3.
   const load = workload.replay([0, 0.01, 1000], { clients: ["node 4", "node 3"], timeout: 900 });
   const { history } = simulateRun(protocolNamed("lock-service"), system, load, {
-    ...{ seed: 3, operations: 2, history: "keep" },
+    seed: 3,
+    operations: 2,
+    history: "keep",
   });
   const [first, next] = [0, 1].map((id) => history.find((row) => row.id === id));
   assert.ok(first && next && Math.abs(first.invoked - BEGUN) < 1e-9 && next.outcome === "ok");

@@ -40,7 +40,10 @@ type Ctx = Parameters<typeof gossip.boot>[0];
 
 /** The same context, but that a round lasts an exponential time. */
 const atRandom = (ctx: Ctx): Ctx => ({
-  ...{ self: ctx.self, nodes: ctx.nodes, settings: ctx.settings, random: ctx.random },
+  self: ctx.self,
+  nodes: ctx.nodes,
+  settings: ctx.settings,
+  random: ctx.random,
   ...({ send: (to, message) => ctx.send(to, message) } as Ctx),
   setTimer: (name) => ctx.setTimer(name, -Math.log(1 - ctx.random.uniform()) * ctx.settings.round),
 });

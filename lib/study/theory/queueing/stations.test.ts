@@ -30,7 +30,11 @@ thorough(
         inputs: () => ({ arrivalRate: 2 / SERVICE, serviceTime: SERVICE, servers: 2, capacity: 6 }),
       })
       .run({
-        ...{ seed: 11, precision: 0.02, operations: 5000, workers: 1, progress: false },
+        seed: 11,
+        precision: 0.02,
+        operations: 5000,
+        workers: 1,
+        progress: false,
         measure: ["refusedShare", "commitLatency"],
       });
     assert.deepEqual(

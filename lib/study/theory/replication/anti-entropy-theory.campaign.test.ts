@@ -55,8 +55,14 @@ test("the time until replicas agree is that of the Markov chain, with an answer 
       }),
     })
     .run({
-      ...{ seed: 1, operations: 18, warmUp: { rule: "fixed", operations: 0 }, workers: 1, progress: false },
-      ...{ maxReplications: 150, precision: 0.08, measure: "replicasAgreeAfterPartitionEnd" },
+      seed: 1,
+      operations: 18,
+      warmUp: { rule: "fixed", operations: 0 },
+      workers: 1,
+      progress: false,
+      maxReplications: 150,
+      precision: 0.08,
+      measure: "replicasAgreeAfterPartitionEnd",
     });
   assert.ok(rows.length >= 2);
   for (const { key, comparisons } of rows) {

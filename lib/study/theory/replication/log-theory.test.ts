@@ -62,7 +62,9 @@ test("under load, batches also wait for the follower's next fetch and for the wi
 test("a consumer that was paused is up to date again when the formula says, within 5 %", () => {
   const given = { arrivalRate: 600, pause: 10, workTime: 0.001 };
   const system = buildSystem(log, {
-    ...{ network: networks.lan({ nodes: 5, rtt: ms(0.5) }), work: given.workTime, consumerSession: 100 },
+    network: networks.lan({ nodes: 5, rtt: ms(0.5) }),
+    work: given.workTime,
+    consumerSession: 100,
     pollRecords: 20, // those of a poll are done together: small ones come near one by one,
     faults: [fault.pause({ node: 4, at: 5, lasts: given.pause })],
   });

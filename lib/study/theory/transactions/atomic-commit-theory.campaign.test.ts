@@ -38,7 +38,9 @@ test("latency of 2 to 50 participants on even and uneven disks", () => {
       const system = atomicCommit({
         network: networks.lan({ nodes, oneWay: ms(2) }),
         disk: disk.fsync(isEven ? ms(1) : { p50: ms(1), p99: ms(10) }),
-        ...{ variant, toleratedFaults, colocated },
+        variant,
+        toleratedFaults,
+        colocated,
       });
       const operations = isEven ? 50 : 1000;
       const { history } = simulateRun(protocol, system, load, { seed: 1, operations, history: "keep" });
@@ -68,7 +70,8 @@ test("latency of every variant over one to five regions of measured round trips"
       const system = atomicCommit({
         network: network.fromRttMatrix("ibm-cloud-regions-2026", { place, within: ms(1) }),
         disk: disk.fsync(ms(1)),
-        ...{ variant, toleratedFaults },
+        variant,
+        toleratedFaults,
       });
       const { history } = simulateRun(protocol, system, load, { seed: 1, operations: 100, history: "keep" });
       const ended = history.filter(({ outcome }) => outcome === "ok");
@@ -94,7 +97,8 @@ test("a coordinator that dies blocks as many as the formula says, for as long, a
     const system = atomicCommit({
       network: networks.lan({ nodes: participants + 1, oneWay }),
       disk: disk.fsync(write),
-      ...{ patience: ms(40), coordinator: "one" },
+      patience: ms(40),
+      coordinator: "one",
       faults: [fault.crash({ node: "leader", mttf: timeToFailure, mttr: deterministic(timeToRepair) })],
     });
     const load = workload.poisson(arrivalRate, { clients: "node 0", timeout: 30 });

@@ -14,17 +14,27 @@ test("Spanner: a commit over several groups takes what its rounds take, and as m
   for (const writes of [2, 3, 5]) {
     const system = spanner({
       // A server for each group, the time server, and the client's node.
-      ...{ network: networks.lan({ nodes: writes + 2, oneWay: ms(5) }), disk: disk.fsync(ms(10)) },
-      ...{ groups: writes, servers: writes, replicas: 1, leastDelay: ms(5), maxDrift: 0 },
+      network: networks.lan({ nodes: writes + 2, oneWay: ms(5) }),
+      disk: disk.fsync(ms(10)),
+      groups: writes,
+      servers: writes,
+      replicas: 1,
+      leastDelay: ms(5),
+      maxDrift: 0,
     });
     const load = workload.deterministic(2, {
-      ...{ clients: `node ${writes + 1}`, keys: writes, transactionSize: writes },
+      clients: `node ${writes + 1}`,
+      keys: writes,
+      transactionSize: writes,
     });
     const [short, long] = [20, 40].map((operations) =>
       simulateRun(protocolNamed("spanner"), system, load, { seed: 1, warmUp: 5, operations }),
     );
     const { commitLatency, storageWrites } = models.commitRounds({
-      ...{ protocol: "spanner", writes, roundTrip: ms(10), writeTime: ms(10) },
+      protocol: "spanner",
+      writes,
+      roundTrip: ms(10),
+      writeTime: ms(10),
     });
     const { commitTime } = long.own;
     assert.ok(Math.abs(commitTime - commitLatency) < 1e-9, `${commitTime} is not ${commitLatency}`);
@@ -38,17 +48,29 @@ test("Percolator: one lock after the other, or all at once", () => {
   for (const prewrites of ["sequential", "parallel"] as const)
     for (const writes of [1, 3, 4]) {
       const system = percolator({
-        ...{ network: networks.lan({ nodes: writes + 1, rtt: roundTrip }), disk: disk.fsync(writeTime) },
-        ...{ servers: writes, prewrites },
+        network: networks.lan({ nodes: writes + 1, rtt: roundTrip }),
+        disk: disk.fsync(writeTime),
+        servers: writes,
+        prewrites,
       });
       const load = workload.deterministic(2, {
-        ...{ clients: `node ${writes}`, keys: writes, transactionSize: writes, timeout: 0.4 },
+        clients: `node ${writes}`,
+        keys: writes,
+        transactionSize: writes,
+        timeout: 0.4,
       });
       const { history } = simulateRun(protocolNamed("percolator"), system, load, {
-        ...{ seed: 1, operations: 5, history: "keep" },
+        seed: 1,
+        operations: 5,
+        history: "keep",
       });
       const { commitLatency } = models.commitRounds({
-        ...{ protocol: "percolator", prewrites, writes, roundTrip, writeTime, clockTime: roundTrip },
+        protocol: "percolator",
+        prewrites,
+        writes,
+        roundTrip,
+        writeTime,
+        clockTime: roundTrip,
       });
       // Before its commit a transaction gets its start and reads each key.
       const expected = (1 + writes) * roundTrip + commitLatency;

@@ -31,7 +31,9 @@ function simulate(concurrency: "locking" | "optimistic") {
 
 // From the request to prepare at a server: its write, the vote, the coordinator's write, the decision.
 const { holdTime, executionTime } = models.lockHoldTime({
-  ...{ transactionSize: load.transactionSize, roundTrip: ms(10), commitTime: ms(12) },
+  transactionSize: load.transactionSize,
+  roundTrip: ms(10),
+  commitTime: ms(12),
 });
 const given = { ...load, arrivalRate, holdTime, executionTime };
 
@@ -50,13 +52,19 @@ test("optimistic: tries within 5 % of the simulated store's", () => {
 test("the wait for a lock is that of those who got it: the others gave up after the timeout", () => {
   const network = networks.lan({ nodes: 2, oneWay: ms(5) });
   const system = transactionStore({
-    ...{ network, disk: disk.fsync(ms(11)), servers: 1, restartDelay: ms(50) },
-    ...{ deadlocks: "lock-timeout", lockTimeout: ms(5) },
+    network,
+    disk: disk.fsync(ms(11)),
+    servers: 1,
+    restartDelay: ms(50),
+    deadlocks: "lock-timeout",
+    lockTimeout: ms(5),
   });
   // Beside the server a transaction holds the one key for a write of 11 ms. Who comes in the last 5 of them gets it.
   const arrivals = workload.poisson(10, { clients: "node 0", reads: 0, keys: 1 });
   const { own } = simulateRun(protocolNamed("transaction-store"), system, arrivals, {
-    ...{ seed: 1, operations: 20_000, history: "off" },
+    seed: 1,
+    operations: 20_000,
+    history: "off",
   });
   near(own.lockWait, 0.0025, 0.1, "wait");
 });
@@ -90,7 +98,8 @@ test("sagas: time, share undone and time half done within 2 % of the simulated o
   const { own } = simulateRun(protocolNamed("saga"), system, load, { seed: 3, operations: 40_000 });
   const each = (value: number): number[] => Array.from({ length: services }, () => value);
   const formula = models.saga({
-    ...{ stepTimes: each(stepTime + roundTrip), failureShares: each(failureShare) },
+    stepTimes: each(stepTime + roundTrip),
+    failureShares: each(failureShare),
     compensationTimes: each(compensationTime + roundTrip),
   });
   near(formula.sagaTime, own.sagaTime, 0.02, "time");

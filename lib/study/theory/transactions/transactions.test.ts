@@ -9,11 +9,17 @@ import { study } from "../../study.ts";
 
 const network = networks.lan({ nodes: 3, rtt: ms(1) });
 const load = workload.poisson(1000, {
-  ...{ transactionSize: 4, keys: 20, reads: 0.7 },
+  transactionSize: 4,
+  keys: 20,
+  reads: 0.7,
   clients: ["node 0", "node 1", "node 2"],
 });
 const RUN = {
-  ...{ seed: 1, maxReplications: 5, operations: 300, progress: false, workers: 1 },
+  seed: 1,
+  maxReplications: 5,
+  operations: 300,
+  progress: false,
+  workers: 1,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;
 

@@ -31,7 +31,9 @@ test(`latency within ${100 * TOLERANCE} %, on a LAN and over the Atlantic`, asyn
       return twoPhaseCommit({
         network: network.star({ rtts }),
         disk: disk.fsync(ms(1)),
-        ...{ participants, replicas, coordinator },
+        participants,
+        replicas,
+        coordinator,
       });
     },
     workload: load,
