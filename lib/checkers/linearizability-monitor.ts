@@ -22,8 +22,6 @@ import { IdTable } from "./id-table.ts";
 import { KeyColumns, NONE as NO_SLOT, ZoneColumns } from "./zone-columns.ts";
 import { ZoneSweep } from "./zone-sweep.ts";
 
-// A copy: the compiler folds constants of this module, but reads an imported binding each time.
-const NONE = NO_SLOT;
 const FAILED = 1;
 const UNKNOWN = 2;
 const LARGEST_KEY = 2 ** 24 - 1;
@@ -178,7 +176,7 @@ export class LinearizabilityMonitor {
       if (outcome === 0) this.answer(id, key, chunk.value[row], invoked, completed);
     } else if (outcome === FAILED) {
       const slot = this.slots.get(id);
-      if (slot !== NONE) {
+      if (slot !== NO_SLOT) {
         const reader = this.zones.sinceId[slot];
         const message = `read ${reader} returned ${id}, of a write that had failed`;
         this.violate(this.zones.key[slot], [id, reader], message);
@@ -213,7 +211,7 @@ export class LinearizabilityMonitor {
       return;
     }
     let slot = this.slots.get(value);
-    if (slot === NONE) {
+    if (slot === NO_SLOT) {
       slot = this.open(value, key);
       this.waiting++;
     }
@@ -239,7 +237,7 @@ export class LinearizabilityMonitor {
     const { zones } = this;
     this.touch(key);
     let slot = this.slots.get(id);
-    if (slot === NONE) slot = this.open(id, key);
+    if (slot === NO_SLOT) slot = this.open(id, key);
     else if (!Number.isNaN(zones.began[slot])) {
       throw new DomainError(`monitor: ids must be unique, got ${id} twice`);
     } else if (zones.key[slot] !== key || zones.since[slot] < invoked) {
@@ -272,10 +270,10 @@ export class LinearizabilityMonitor {
     zones.sinceId[slot] = id;
     if (zones.next[slot] !== slot) return;
     const key = zones.key[slot];
-    if (keys.head[key] === NONE) keys.head[key] = slot;
+    if (keys.head[key] === NO_SLOT) keys.head[key] = slot;
     else zones.next[keys.tail[key]] = slot;
     keys.tail[key] = slot;
-    zones.next[slot] = NONE;
+    zones.next[slot] = NO_SLOT;
   }
 
   private open(value: number, key: number): number {
@@ -322,7 +320,7 @@ export class LinearizabilityMonitor {
   private judge(key: number): void {
     const { zones, sweep } = this;
     const orphan = sweep.unwritten(this.settled);
-    if (orphan !== NONE) {
+    if (orphan !== NO_SLOT) {
       const reader = zones.sinceId[orphan];
       const value = zones.value[orphan];
       this.violate(key, [reader], `read ${reader} returned ${value}, never written or long overwritten`);
@@ -331,14 +329,14 @@ export class LinearizabilityMonitor {
     const clash = sweep.clash(key);
     if (clash === null) return;
     const { a, b, c, d } = clash;
-    const forth = a === NONE ? "its value had been there" : `${a} ended`;
+    const forth = a === NO_SLOT ? "its value had been there" : `${a} ended`;
     const back = `${c} ended before ${d} began`;
     const message = `operations on one value came before and after those on another: ${
-      b === NONE ? "" : `${forth} before ${b} began, and `
+      b === NO_SLOT ? "" : `${forth} before ${b} began, and `
     }${back}`;
     this.violate(
       key,
-      [...new Set([a, b, c, d])].filter((id) => id !== NONE),
+      [...new Set([a, b, c, d])].filter((id) => id !== NO_SLOT),
       message,
     );
   }

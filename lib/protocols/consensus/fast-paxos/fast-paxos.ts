@@ -28,25 +28,30 @@ import * as coordinator from "./coordinator.ts";
 import * as member from "./member.ts";
 import { coordinatorOf, isOpen } from "./member.ts";
 import { type FastPaxosRules, fastPaxosRules } from "./rules.ts";
-import * as state from "./state.ts";
 import {
   applyWrite,
+  CAUGHT_UP,
+  CHOSE_FAST,
+  CHOSEN,
+  COLLIDED,
   type Ctx,
   emptyLog,
   emptyMachine,
   type FastPaxosDurable,
   type FastPaxosMessage,
   type FastPaxosNode,
+  FILLED_GAP,
   messageBytes,
   type Promised,
   parameters,
+  REPEATED,
   recordBytes,
   type Settings,
   type Tally,
+  TOOK_OVER,
+  TRIED_AGAIN,
   type VoteRecord,
 } from "./state.ts";
-
-const { CAUGHT_UP, CHOSE_FAST, CHOSEN, COLLIDED, FILLED_GAP, REPEATED, TOOK_OVER, TRIED_AGAIN } = state;
 
 /** Clocks are read and timers set in floating point: patience is over a little before its end. */
 const ALMOST = 1 - 1e-9;

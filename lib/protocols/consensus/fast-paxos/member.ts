@@ -8,9 +8,18 @@ import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, isDue, leastChecks } from "../patience.ts";
 import { countVotes } from "../vote-sets.ts";
 import type { Ctx, FastPaxosMessage, FastPaxosNode, Mine, Vote, Voted } from "./state.ts";
-import * as state from "./state.ts";
-
-const { CAUGHT_UP, CHOSE_FAST, CHOSEN, classicRound, fastRound, idOf, isFast, REPEATED, TRIED_AGAIN } = state;
+import {
+  applyWrite,
+  CAUGHT_UP,
+  CHOSE_FAST,
+  CHOSEN,
+  classicRound,
+  fastRound,
+  idOf,
+  isFast,
+  REPEATED,
+  TRIED_AGAIN,
+} from "./state.ts";
 
 /** Slots told in one answer, and proposals made again at a time. */
 const AT_ONCE = 256;
@@ -143,7 +152,7 @@ function apply(node: FastPaxosNode, { slot, operation }: Vote, ctx: Ctx): void {
   }
   const repeated = ctx.rules.isRepeated(machine, operation);
   if (repeated) node.happened |= REPEATED;
-  state.applyWrite(machine, operation, repeated);
+  applyWrite(machine, operation, repeated);
   if (answers && machine.applied.has(operation.id)) machine.answer(operation, ctx);
 }
 

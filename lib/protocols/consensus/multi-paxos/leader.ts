@@ -21,11 +21,7 @@ import {
 } from "../vote-sets.ts";
 import { applyUpTo, drop } from "./learner.ts";
 import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
-import * as state from "./state.ts";
-
-// Copies: an imported binding is read through its module at each use.
-const { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } = state;
-const votesIn = countVotes;
+import { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } from "./state.ts";
 
 const NONE: readonly Operation[] = [];
 /** Heartbeat intervals without a move after which something is taken for lost; each is at least a round trip. */
@@ -195,7 +191,7 @@ function settledNow(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
 function count(node: MultiPaxosNode, slot: number, before: NodeSet, after: NodeSet, ctx: Ctx): void {
   const { configs } = node;
   const { quorum, members } = configs.length === 1 ? configs[0] : configOf(node, slot);
-  const votes = votesIn(inBoth(after, members));
+  const votes = countVotes(inBoth(after, members));
   if (votes < quorum) return;
   if (votes === quorum && inBoth(except(after, before), members) !== 0) settledNow(node, slot, ctx);
   if (slot !== node.chosen) return;
@@ -223,7 +219,7 @@ function chosenFrom(node: MultiPaxosNode, from: number): number {
   let slot = from;
   while (slot < node.votes.end) {
     const { members, quorum } = configOf(node, slot);
-    if (votesIn(inBoth(node.votes.get(slot) ?? 0, members)) < quorum) break;
+    if (countVotes(inBoth(node.votes.get(slot) ?? 0, members)) < quorum) break;
     slot++;
   }
   return slot;
@@ -265,7 +261,7 @@ function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
   const { members, quorum } = configOf(node, node.chosen);
   const now = ctx.localTime();
   node.answered = including(union(node.answered, node.heard), ctx.self);
-  if (votesIn(inBoth(node.answered, members)) >= quorum) {
+  if (countVotes(inBoth(node.answered, members)) >= quorum) {
     node.answered = 0;
     node.answeredAt = now;
   }

@@ -8,9 +8,7 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { regrouped } from "./rules.ts";
 import type { Accept, Ctx, Learned, MultiPaxosNode, StateTransfer } from "./state.ts";
-import * as state from "./state.ts";
-
-const { CAUGHT_UP, CHOSEN, fingerprint, GOT_STATE, REGROUPED, REPEATED } = state;
+import { CAUGHT_UP, CHOSEN, fingerprint, GOT_STATE, REGROUPED, REPEATED } from "./state.ts";
 
 /** Slots told in one answer to a node that fell behind. */
 const AT_ONCE = 256;

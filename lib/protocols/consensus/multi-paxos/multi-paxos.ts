@@ -24,17 +24,23 @@ import { durable, type MultiPaxosDurable, newNode, recordBytes } from "./durable
 import * as leader from "./leader.ts";
 import { applyUpTo, drop, learned, takeState, teach } from "./learner.ts";
 import { type MultiPaxosRules, multiPaxosRules } from "./rules.ts";
-import * as state from "./state.ts";
 import {
+  ADOPTED,
+  CAUGHT_UP,
+  CHOSEN,
   type Ctx,
+  FILLED_GAP,
+  GOT_STATE,
   type MultiPaxosMessage,
   type MultiPaxosNode,
   messageBytes,
   parameters,
+  REGROUPED,
+  REPEATED,
+  RESENT,
   type Settings,
+  TOOK_OVER,
 } from "./state.ts";
-
-const { ADOPTED, CAUGHT_UP, CHOSEN, FILLED_GAP, GOT_STATE, REGROUPED, REPEATED, RESENT, TOOK_OVER } = state;
 
 /** Clocks are read and timers set in floating point: patience is over a little before its end. */
 const ALMOST = 1 - 1e-9;

@@ -16,9 +16,6 @@ import {
   type Settings,
 } from "./state.ts";
 
-// Copies: an imported binding is read through its module at each use.
-const [votesIn, KNOWN] = [countVotes, CHOSEN];
-
 export interface MultiPaxosRules {
   /** The next ballot: above any this node has seen, and nobody else's. */
   nextBallot(node: MultiPaxosNode, ctx: Ctx): number;
@@ -99,7 +96,7 @@ export const multiPaxosRules: MultiPaxosRules = {
       prepareQuorum: members === first ? prepareQuorum : Math.max(prepareQuorum, members - quorum + 1),
     };
   },
-  hasPromises: (config, promises) => votesIn(inBoth(promises, config.members)) >= config.prepareQuorum,
+  hasPromises: (config, promises) => countVotes(inBoth(promises, config.members)) >= config.prepareQuorum,
   canTell: (firstKept, firstOpen) => firstKept <= firstOpen,
   fillsGaps: true,
   /**
@@ -107,7 +104,7 @@ export const multiPaxosRules: MultiPaxosRules = {
    * overtaken: accepted in an older ballot than the one in which the slot was settled.
    */
   isChosen: (accept, ballot, held) =>
-    accept.ballot === ballot || accept.ballot === KNOWN || accept.slot < held,
+    accept.ballot === ballot || accept.ballot === CHOSEN || accept.slot < held,
   inForceFrom: (slot, alpha) => slot + alpha,
   isRepeated: (machine, write) => machine.applied.mayHave(write.id),
 };
@@ -119,7 +116,7 @@ export function configuration(
   settings: Settings,
   rules: MultiPaxosRules,
 ): Configuration {
-  return { from, members, ...rules.quorums(settings, votesIn(members), settings.members) };
+  return { from, members, ...rules.quorums(settings, countVotes(members), settings.members) };
 }
 
 /** Groups after a new one was chosen at `slot`: those that no open slot can need any more go. */

@@ -25,9 +25,6 @@ import { follow, observeTerm, save } from "./term.ts";
 /** Entries are told apart in claims by term and operation: ids stay below this. */
 const MOST_OPERATIONS = 2 ** 32;
 
-// Copies: an imported function is read through its module at each call.
-const [lastOf, drop, NONE] = [lastIndex, dropUpTo, NO_ENTRIES];
-
 /** §5.3, §5.4.2: commits what a quorum holds, but only by counting an entry of the own term. */
 function advanceCommit(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const { matchIndex } = lead;
@@ -96,30 +93,30 @@ export function noteMatch(node: RaftNode, lead: Leadership, peer: NodeId, match:
     if (matchIndex[other] < held) held = matchIndex[other];
   if (held > node.held) {
     node.held = held;
-    drop(node, held);
+    dropUpTo(node, held);
   }
 }
 
 export function append(node: RaftNode, m: Append, from: NodeId, ctx: Ctx): void {
   observeTerm(node, m.term, ctx);
   if (ctx.rules.isFromStaleLeader(node, m.term)) {
-    save(node, 0, NONE, ctx);
+    save(node, 0, NO_ENTRIES, ctx);
     ctx.send(from, appendedOf(node, false, 0, m.previousIndex));
     return;
   }
   follow(node, from, ctx);
-  const last = lastOf(node);
+  const last = lastIndex(node);
   if (m.previousIndex > last || !ctx.rules.matchesPrevious(node, m)) {
-    save(node, 0, NONE, ctx);
+    save(node, 0, NO_ENTRIES, ctx);
     ctx.send(from, appendedOf(node, false, Math.min(m.previousIndex - 1, last), m.previousIndex));
     return;
   }
   const changed = ctx.rules.takeEntries(node, m);
   if (changed > 0) noteConfigs(node, changed);
   const match = ctx.rules.acknowledged(node, m);
-  applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastOf(node)), ctx);
-  if (m.held >= node.log.first) drop(node, m.held);
-  const entries = changed === 0 ? NONE : newEntries(node, m, changed);
+  applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastIndex(node)), ctx);
+  if (m.held >= node.log.first) dropUpTo(node, m.held);
+  const entries = changed === 0 ? NO_ENTRIES : newEntries(node, m, changed);
   ctx.rules.saveAndAnswer(
     save,
     node,

@@ -22,14 +22,11 @@ import {
 } from "./state.ts";
 import { hearsLeader, observeTerm, restartElectionTimer, save, stepDown } from "./term.ts";
 
-// Copies: an imported function is read through its module at each call.
-const [standing, members, nodesIn, lastOf] = [mayStand, membersOf, nodesOf, lastIndex];
-
 function ask(node: RaftNode, forTerm: number, preVote: boolean, transfer: boolean, ctx: Ctx): void {
-  const last = lastOf(node);
+  const last = lastIndex(node);
   const lastTerm = termAt(node, last);
   const m = { kind: "requestVote", term: forTerm, lastIndex: last, lastTerm, preVote, transfer } as const;
-  for (const peer of nodesIn(members(node.config), node.id)) ctx.send(peer, m);
+  for (const peer of nodesOf(membersOf(node.config), node.id)) ctx.send(peer, m);
 }
 
 function stand(node: RaftNode, transfer: boolean, ctx: Ctx): void {
@@ -80,7 +77,7 @@ function notePreVote(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
 export function timeout(node: RaftNode, ctx: Ctx): void {
   if (node.role === "leader") return;
   node.leader = -1; // whom clients would be sent to in vain
-  if (!standing(node) || (node.loyal && hearsLeader(node, ctx))) {
+  if (!mayStand(node) || (node.loyal && hearsLeader(node, ctx))) {
     restartElectionTimer(node, ctx);
     return;
   }
@@ -101,7 +98,7 @@ export function timeout(node: RaftNode, ctx: Ctx): void {
 
 /** The leader hands over (thesis §3.10). */
 export function timeoutNow(node: RaftNode, forTerm: number, ctx: Ctx): void {
-  if (forTerm === node.term && node.role === "follower" && standing(node)) stand(node, true, ctx);
+  if (forTerm === node.term && node.role === "follower" && mayStand(node)) stand(node, true, ctx);
 }
 
 export function requestVote(node: RaftNode, m: RequestVote, from: NodeId, ctx: Ctx): void {
@@ -160,7 +157,7 @@ function newLeadership(node: RaftNode, ctx: Ctx): Leadership {
     probing: list(nodes, false),
     probe: list(nodes, 0),
     sentAt: list(nodes, Number.NEGATIVE_INFINITY),
-    peers: nodesIn(members(node.config), node.id),
+    peers: nodesOf(membersOf(node.config), node.id),
     unsent: 0,
     heard: 0,
     round: 0,

@@ -23,9 +23,6 @@ import {
   VOTE_SPLIT,
 } from "./state.ts";
 
-// Copies: an imported function is read through its module at each call.
-const [termOf, lastOf, votesIn, eachPair] = [termAt, lastIndex, countVotes, everyPair];
-
 /** Entries looked at where logs are compared. */
 const FAR = 4;
 
@@ -62,7 +59,7 @@ function isSound(node: RaftNode): boolean {
   let term = node.term;
   const from = Math.max(log.first, Math.min(node.commit, last - FAR));
   for (let index = last; index >= from; index--) {
-    const own = termOf(node, index);
+    const own = termAt(node, index);
     if (own > term) return false;
     term = own;
   }
@@ -91,17 +88,17 @@ function newestLeader(nodes: readonly RaftNode[]): RaftNode | null {
 function newestLeaderIsComplete(nodes: readonly RaftNode[]): boolean {
   const leader = newestLeader(nodes);
   if (leader === null) return true;
-  const last = lastOf(leader);
+  const last = lastIndex(leader);
   const { commit: settled, config } = leader;
-  const term = termOf(leader, settled);
-  let holders = leader.configIndex > 0 ? config.quorum : votesIn(config.voters) - nodes.length;
+  const term = termAt(leader, settled);
+  let holders = leader.configIndex > 0 ? config.quorum : countVotes(config.voters) - nodes.length;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[i];
     const { commit } = node;
     if (commit > last) return false;
     const known = commit >= node.log.first && commit >= leader.log.first;
-    if (known && termOf(leader, commit) !== termOf(node, commit)) return false;
-    if (settled < node.log.first || settled < leader.log.first || termOf(node, settled) === term) holders++;
+    if (known && termAt(leader, commit) !== termAt(node, commit)) return false;
+    if (settled < node.log.first || settled < leader.log.first || termAt(node, settled) === term) holders++;
     else if (!includes(config.voters, node.id)) holders++; // it need not
   }
   return holders >= config.quorum;
@@ -111,8 +108,8 @@ type Invariant = (nodes: readonly RaftNode[], changed?: RaftNode) => boolean;
 
 export const always: Readonly<Record<string, Invariant>> = {
   electionSafety: (nodes, changed) =>
-    (changed !== undefined && changed.lead === null) || eachPair(nodes, changed, notBothLead),
-  logMatching: (nodes, changed) => eachPair(nodes, changed, logsMatch),
+    (changed !== undefined && changed.lead === null) || everyPair(nodes, changed, notBothLead),
+  logMatching: (nodes, changed) => everyPair(nodes, changed, logsMatch),
   logTermsMonotonic: (nodes, changed) => (changed === undefined ? nodes.every(isSound) : isSound(changed)),
   leaderCompleteness: newestLeaderIsComplete,
 };

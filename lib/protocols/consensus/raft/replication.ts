@@ -21,9 +21,6 @@ import { save } from "./term.ts";
 /** Clocks are read and timers set in floating point: an interval is over a little before its end. */
 const ALMOST_NOTHING = 1e-9;
 
-// Copies: an imported function is read through its module at each call.
-const [termOf, lastOf, saved] = [termAt, lastIndex, save];
-
 export function appendToOwnLog(node: RaftNode, lead: Leadership, entry: Entry): void {
   node.log.append(entry);
   lead.unsent++;
@@ -69,7 +66,7 @@ function appendOf(node: RaftNode, previousIndex: number, entries: readonly Entry
     kind: "append",
     term: node.term,
     previousIndex,
-    previousTerm: termOf(node, previousIndex),
+    previousTerm: termAt(node, previousIndex),
     entries,
     commit: node.commit,
     held: node.held,
@@ -101,7 +98,7 @@ function sendSnapshot(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx):
     kind: "installSnapshot",
     term: node.term,
     index,
-    lastTerm: termOf(node, index),
+    lastTerm: termAt(node, index),
     config,
     machine,
   });
@@ -137,8 +134,8 @@ function storeUnsent(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const from = log.end - lead.unsent;
   for (let index = from; index < log.end; index++) entries.push(log.get(index) as Entry);
   lead.unsent = 0;
-  saved(node, from, entries, ctx);
-  ctx.send(node.id, { kind: "stored", term: node.term, match: lastOf(node) });
+  save(node, from, entries, ctx);
+  ctx.send(node.id, { kind: "stored", term: node.term, match: lastIndex(node) });
 }
 
 /**

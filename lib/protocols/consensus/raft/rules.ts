@@ -22,9 +22,6 @@ import {
   termAt,
 } from "./state.ts";
 
-// Copies: an imported function is read through its module at each call.
-const [termOf, lastOf, votesIn] = [termAt, lastIndex, countVotes];
-
 /** Writes term, vote and entries before what is sent afterwards leaves. */
 export type Save = (node: RaftNode, from: number, entries: readonly Entry[], ctx: Ctx) => void;
 
@@ -73,7 +70,7 @@ export interface RaftRules {
   isConfirmed(node: RaftNode): boolean;
 }
 
-const hasCommittedInTerm = (node: RaftNode): boolean => termOf(node, node.commit) === node.term;
+const hasCommittedInTerm = (node: RaftNode): boolean => termAt(node, node.commit) === node.term;
 
 export const raftRules: RaftRules = {
   isNewTerm: (node, term) => term > node.term,
@@ -85,16 +82,16 @@ export const raftRules: RaftRules = {
   mayVote: (node, candidate) => node.votedFor === -1 || node.votedFor === candidate,
   /** The later last term wins; on a tie the longer log does. */
   isUpToDate(node, candidate) {
-    const last = lastOf(node);
-    const term = termOf(node, last);
+    const last = lastIndex(node);
+    const term = termAt(node, last);
     return candidate.lastTerm > term || (candidate.lastTerm === term && candidate.lastIndex >= last);
   },
   isVoteFor: (node, term) => term === node.term,
   /** A set: a repeated vote counts once. */
   addVote: (votes, from) => including(votes, from),
   isQuorum: (config, nodes) =>
-    votesIn(inBoth(nodes, config.voters)) >= config.quorum &&
-    (config.next === 0 || votesIn(inBoth(nodes, config.next)) >= config.nextQuorum),
+    countVotes(inBoth(nodes, config.voters)) >= config.quorum &&
+    (config.next === 0 || countVotes(inBoth(nodes, config.next)) >= config.nextQuorum),
   record: recordOf,
   saveAndAnswer(save, node, from, entries, to, answer, ctx) {
     save(node, from, entries, ctx);
@@ -103,7 +100,7 @@ export const raftRules: RaftRules = {
   isFromStaleLeader: (node, term) => term < node.term,
   /** What comes before the first entry kept is committed, and committed logs match. */
   matchesPrevious: (node, m) =>
-    m.previousIndex < node.log.first - 1 || termOf(node, m.previousIndex) === m.previousTerm,
+    m.previousIndex < node.log.first - 1 || termAt(node, m.previousIndex) === m.previousTerm,
   takeEntries(node, m) {
     const { log } = node;
     let changed = 0;
@@ -112,7 +109,7 @@ export const raftRules: RaftRules = {
       index++;
       if (index < log.first) continue; // dropped, so held before
       if (index < log.end) {
-        if (termOf(node, index) === entry.term) continue; // held already
+        if (termAt(node, index) === entry.term) continue; // held already
         log.truncateFrom(index);
         node.happened |= TRUNCATED;
       }
@@ -128,7 +125,7 @@ export const raftRules: RaftRules = {
   newMatch: (known, match) => (match > known ? match : known),
   afterSending() {},
   /** An entry of an earlier term is committed only by one of the own term after it (figure 8). */
-  mayCommit: (node, index) => termOf(node, index) === node.term,
+  mayCommit: (node, index) => termAt(node, index) === node.term,
   /** One change at a time, and only after an entry of the own term (Ongaro, raft-dev, July 2015). */
   mayChangeMembers: (node) => node.configIndex <= node.commit && hasCommittedInTerm(node),
   isRepeated: (machine, write) => machine.applied.mayHave(write.id),

@@ -39,14 +39,15 @@ thorough(
 type Ctx = Parameters<typeof gossip.boot>[0];
 
 /** The same context, but that a round lasts an exponential time. */
-const atRandom = (ctx: Ctx): Ctx => ({
-  self: ctx.self,
-  nodes: ctx.nodes,
-  settings: ctx.settings,
-  random: ctx.random,
-  ...({ send: (to, message) => ctx.send(to, message) } as Ctx),
-  setTimer: (name) => ctx.setTimer(name, -Math.log(1 - ctx.random.uniform()) * ctx.settings.round),
-});
+const atRandom = (ctx: Ctx): Ctx =>
+  ({
+    self: ctx.self,
+    nodes: ctx.nodes,
+    settings: ctx.settings,
+    random: ctx.random,
+    send: (to, message) => ctx.send(to, message),
+    setTimer: (name) => ctx.setTimer(name, -Math.log(1 - ctx.random.uniform()) * ctx.settings.round),
+  }) satisfies Partial<Ctx> as unknown as Ctx;
 
 thorough(
   "what is left of the difference is the evenness of rounds: calls at random moments follow the law",
