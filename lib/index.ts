@@ -274,6 +274,7 @@ export {
   type AnyProtocol,
   type Context,
   erased,
+  type HandlerContext,
   type MessageShape,
   type Operation,
   type Protocol,

@@ -14,7 +14,7 @@ import { type Requirement, SHARED_NAMES, type Shortfall } from "../simulation/co
 import { readMomentName } from "../simulation/moment-names.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import { COMMON_MEASURES } from "../simulation/own-measures.ts";
-import type { Context, MessageShape, NodeId, Operation, Protocol } from "../simulation/protocol.ts";
+import type { HandlerContext, MessageShape, NodeId, Operation, Protocol } from "../simulation/protocol.ts";
 import { roleOfMeasure } from "../simulation/role-names.ts";
 import { SHARED_SETTINGS } from "../simulation/usual-settings.ts";
 import { completeProtocol } from "./complete-protocol.ts";
@@ -23,12 +23,11 @@ import { protocolIndex } from "./index.ts";
 import { type OwnProtocol, registerProtocol } from "./registry.ts";
 import { buildSystem, type Machines } from "./system.ts";
 
-type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = Context<
+type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = HandlerContext<
   ValuesOf<Table>,
   Message,
   Rules
-> &
-  Required<Pick<Context<ValuesOf<Table>, Message, Rules>, "began" | "ended" | "observed">>;
+>;
 
 /** What a node does when something happens: the part of a protocol that a known bug may replace. */
 interface Handlers<Table extends ParameterTable, Node, Message extends MessageShape, Durable, Rules> {

@@ -175,6 +175,17 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   readonly oracle?: Oracle;
 }
 
+/**
+ * The context that the handlers of `defineProtocol` receive. Every driver supplies all of its methods.
+ * `Context` keeps some of them optional, so that contexts written for earlier releases still work.
+ */
+export type HandlerContext<Settings, Message extends MessageShape, Rules = unknown> = Context<
+  Settings,
+  Message,
+  Rules
+> &
+  Required<Omit<Context<Settings, Message, Rules>, "oracle">>;
+
 type MessageHandlers<Settings, Node, Message extends MessageShape, Rules> = {
   readonly [K in Message["kind"]]: (
     node: Node,

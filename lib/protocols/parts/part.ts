@@ -10,6 +10,7 @@ import type { Plain } from "../../semantics/semantics.ts";
 import {
   type AnyProtocol,
   type Context,
+  type HandlerContext,
   type MessageShape,
   type NodeId,
   type Operation,
@@ -85,7 +86,7 @@ export interface Seat {
 type Outer = Context<Settings, MessageShape>;
 
 /** One node's part: its state, and the context that its handlers are given. */
-export class Part implements Context<Settings, MessageShape> {
+export class Part implements HandlerContext<Settings, MessageShape> {
   readonly self: NodeId;
   readonly nodes: number;
   readonly settings: Settings;
@@ -266,6 +267,19 @@ export class Part implements Context<Settings, MessageShape> {
 
   runTime(): number {
     return this.outer.runTime?.() ?? this.outer.localTime();
+  }
+
+  get lies(): boolean {
+    return this.outer.lies ?? false;
+  }
+
+  slowness(): number {
+    return this.outer.slowness?.() ?? 1;
+  }
+
+  /** Always true, because a group may serve the node's own operations, for which no client waits. */
+  isAwaited(): boolean {
+    return true;
   }
 
   wallTime(): number {

@@ -8,7 +8,7 @@ import { DomainError, unknownName } from "../../core/errors.ts";
 import type { NodeId } from "../../core/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
-import type { Context, MessageShape, Operation, TimeInterval } from "../protocol.ts";
+import type { HandlerContext, MessageShape, Operation, TimeInterval } from "../protocol.ts";
 import { underWay } from "../sent-messages.ts";
 import type { Clients } from "./clients.ts";
 import type { Disk, Held } from "./disk.ts";
@@ -22,7 +22,7 @@ import { TransferDelays } from "./transfer-delays.ts";
 const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slotColumns;
 
 /** The engine as handlers use it. */
-export abstract class EngineContext extends EngineBase implements Context<Settings, MessageShape> {
+export abstract class EngineContext extends EngineBase implements HandlerContext<Settings, MessageShape> {
   protected readonly transfers = new TransferDelays(this.nodes, this.timers.names.length);
   /** Number of times that an adaptive timer was due and was postponed. */
   postponedTimeouts = 0;

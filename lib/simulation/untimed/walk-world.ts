@@ -14,7 +14,13 @@ import type { NodeId } from "../../core/system.ts";
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import { Claims } from "../claims.ts";
 import { DurableStates } from "../durable-states.ts";
-import { type AnyProtocol, type Context, type MessageShape, type Operation, timersOf } from "../protocol.ts";
+import {
+  type AnyProtocol,
+  type HandlerContext,
+  type MessageShape,
+  type Operation,
+  timersOf,
+} from "../protocol.ts";
 import { Sightings } from "../sightings.ts";
 import { Dispatcher } from "../timed/dispatcher.ts";
 import { drawRates, wrongClock } from "./walk-clocks.ts";
@@ -51,7 +57,7 @@ export interface Violation {
 type Settings = ValuesOf<ParameterTable>;
 
 /** Nodes, messages, timers and disks of one walk. Reused from walk to walk. */
-export class WalkWorld implements Context<Settings, MessageShape> {
+export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   self: NodeId = 0;
   readonly nodes: number;
   readonly settings: Settings;
@@ -344,6 +350,18 @@ export class WalkWorld implements Context<Settings, MessageShape> {
 
   backlog(): number {
     return 0;
+  }
+
+  transferDelay(): number {
+    return 0;
+  }
+
+  slowness(): number {
+    return 1;
+  }
+
+  isAwaited(): boolean {
+    return true;
   }
 
   began(_name: string, _id: number): void {}
