@@ -1,0 +1,112 @@
+/** Public API: describing a system, defining a protocol, and simulating one run. */
+export { AliasTable } from "../core/alias-table.ts";
+export {
+  type DataParameter,
+  type DistributionParameter,
+  drawFrom,
+  type ListParameter,
+  type TableParameter,
+  type TextParameter,
+} from "../core/data-settings.ts";
+export * from "../core/distributions.ts";
+export * from "../core/errors.ts";
+export { EventQueue } from "../core/event-queue.ts";
+export type * from "../core/fault-types.ts";
+export { type FaultBuilders, fault, type NodesGiven, type TimesGiven } from "../core/faults.ts";
+export * from "../core/features.ts";
+export * from "../core/goodness-of-fit.ts";
+export { harmonicNumber } from "../core/harmonic.ts";
+export * from "../core/history-types.ts";
+export * from "../core/key-popularity.ts";
+export * from "../core/machines.ts";
+export type { LanOptions, MatrixOptions, PortOptions } from "../core/networks.ts";
+export * from "../core/parameters.ts";
+export type { PriceSpec } from "../core/prices.ts";
+export * from "../core/random.ts";
+export type { CallInput, ServiceInput, ServicesInput, StepInput } from "../core/service-graph.ts";
+export { SlidingLog } from "../core/sliding-log.ts";
+export * from "../core/special.ts";
+export * from "../core/system.ts";
+export type * from "../core/trace.ts";
+export * from "../core/units.ts";
+export type { Warning, WarningKind } from "../core/warning.ts";
+export * from "../core/workloads.ts";
+export { type ArrivalOptions, arrivalInstants } from "../input/arrival-file.ts";
+export {
+  type LatencyOptions,
+  type MeasuredLatency,
+  measuredLatency,
+} from "../input/latency-file.ts";
+export { type FittedLaw, fittedLaws } from "../input/latency-fit.ts";
+export { type PublishedTable, publishedNames, publishedTable } from "../input/published-table.ts";
+export { type WorkloadBuilders, workload } from "../input/recorded-load.ts";
+export { type NetworkBuilders, network, type RttMatrixOptions } from "../input/rtt-matrix.ts";
+export {
+  type ScalingOptions,
+  scalingPoints,
+} from "../input/scaling-file.ts";
+export { type ProductGiven, products } from "../products/system.ts";
+export { policies as balancingPolicies } from "../protocols/balancing/policies/index.ts";
+export type { Policy, PolicyKind, View } from "../protocols/balancing/policies/policy.ts";
+export { type Discipline, ServiceStation } from "../protocols/balancing/service-station.ts";
+export * from "../protocols/builders.ts";
+export {
+  defineProtocol,
+  type OwnSystemBuilder,
+  type ProtocolDefinition,
+} from "../protocols/define-protocol.ts";
+export { protocolIndex, protocolNamed } from "../protocols/index.ts";
+export { mutantIndex, mutantNamed } from "../protocols/mutants.ts";
+export { Calls, Group as CallGroup } from "../protocols/parts/calls.ts";
+export { type Certificate, Certificates, type Vote } from "../protocols/parts/certificates.ts";
+export { type HolderDefinition, inGroups, withParts } from "../protocols/parts/own-parts.ts";
+export type { Part as ProtocolPart, PartAnswer } from "../protocols/parts/part.ts";
+export { type Holder, type Parts, partIn } from "../protocols/parts/with-parts.ts";
+export { type ServicesOptions, services } from "../protocols/services/describe-services.ts";
+export type * from "../protocols/settings.ts";
+export {
+  type BoundedLoads,
+  type BoundedLoadsOptions,
+  firstAccepting,
+} from "../protocols/sharding/placement/bounded-loads.ts";
+export { jumpBucket } from "../protocols/sharding/placement/jump.ts";
+export { hashKey, type Key } from "../protocols/sharding/placement/key-hash.ts";
+export type { Maglev, MaglevOptions } from "../protocols/sharding/placement/maglev.ts";
+export type { Placement } from "../protocols/sharding/placement/placement.ts";
+export type { KeyRange, RangeMap } from "../protocols/sharding/placement/ranges.ts";
+export type { RendezvousOptions } from "../protocols/sharding/placement/rendezvous.ts";
+export type { Ring, RingOptions } from "../protocols/sharding/placement/ring.ts";
+export { placements } from "../protocols/sharding/placements.ts";
+export { buildSystem, type Machines, type SystemBuilder, systemBuilder } from "../protocols/system.ts";
+export { WorkerError } from "../runs/executor.ts";
+export { closeWorkers } from "../runs/threads.ts";
+export { defineSemantics, semanticsIndex, semanticsOf } from "../semantics/index.ts";
+export type { Asker, Call, CallRule, Plain, Semantics, SemanticsDefinition } from "../semantics/semantics.ts";
+export { StateMachine } from "../semantics/state-machine.ts";
+export type { Mutant, MutantClass } from "../simulation/mutant.ts";
+export {
+  type Counts,
+  counted,
+  type Moment,
+  type OwnMeasure,
+  observed,
+  type TalliedMeasure,
+  type Tally as EventTally,
+  timeUntil,
+} from "../simulation/own-measures.ts";
+export {
+  type AnyProtocol,
+  type Context,
+  erased,
+  type HandlerContext,
+  type MessageShape,
+  type Operation,
+  type Protocol,
+  type SystemFacts,
+} from "../simulation/protocol.ts";
+export type { FaultMark, FaultSpan, LeaderSpan } from "../simulation/timed/faults/fault-log.ts";
+export { drawSwarm, type SwarmOptions } from "../simulation/timed/faults/swarm.ts";
+export type { HistoryChunk, HistoryRow, HistorySink, Outcome } from "../simulation/timed/history.ts";
+export { type Audit, type RunResult, type SimulateOptions, simulateRun } from "../simulation/timed/run.ts";
+export { type Attribution, PARTS, type Part } from "../simulation/timed/tracer.ts";
+export { formatAction, parseAction, type WalkAction } from "../simulation/untimed/walk-action.ts";
