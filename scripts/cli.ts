@@ -6,6 +6,7 @@
  */
 import { Command, CommanderError } from "commander";
 import { DataError, UsageError } from "../lib/core/errors.ts";
+import type { ModelFlags } from "../lib/scenario/model-query.ts";
 import { protolabVersion } from "../lib/study/version.ts";
 import { asMeant } from "./as-meant.ts";
 import type { CheckFlags } from "./commands/check.ts";
@@ -15,8 +16,6 @@ import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { jsonHelp } from "./commands/json-shapes.ts";
 import type { LabFlags } from "./commands/lab.ts";
-import type { McpFlags } from "./commands/mcp.ts";
-import type { ModelFlags } from "./commands/model.ts";
 import type { PolicyFlags } from "./commands/policies.ts";
 import {
   type Action,
@@ -33,6 +32,7 @@ import { addDay, addSimulation, addSizing } from "./commands/simulate-commands.t
 import type { SiteFlags } from "./commands/site.ts";
 import { addSweeps } from "./commands/sweep-commands.ts";
 import { interruptionCode, processTerminal, type Terminal } from "./commands/terminal.ts";
+import type { McpFlags } from "./mcp/server.ts";
 
 /** Runs the command line of this process and sets its exit code. */
 export async function main(): Promise<void> {
@@ -133,7 +133,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((name: string | undefined, options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("./commands/models.ts")).models(t, name, options)),
+      choose(async (t) => (await import("../lib/catalog/models.ts")).models(t, name, options)),
     );
   add(
     "protocols [name]",
@@ -142,7 +142,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((name: string | undefined, options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("./commands/protocols.ts")).protocols(t, name, options)),
+      choose(async (t) => (await import("../lib/catalog/protocols.ts")).protocols(t, name, options)),
     );
   add(
     "products [name]",
@@ -151,7 +151,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((name: string | undefined, options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("./commands/products.ts")).products(t, name, options)),
+      choose(async (t) => (await import("../lib/catalog/products.ts")).products(t, name, options)),
     );
   add(
     "cite [names...]",
@@ -173,7 +173,10 @@ function addCatalogue(add: Add, choose: Choose): void {
     .option(...JSON_OPTION)
     .action((name: string, more: readonly string[], options: ModelFlags) =>
       choose(async (t) =>
-        (await import("./commands/model.ts")).model(t, name, { ...options, set: [...options.set, ...more] }),
+        (await import("../lib/scenario/model-query.ts")).model(t, name, {
+          ...options,
+          set: [...options.set, ...more],
+        }),
       ),
     );
   add(
@@ -184,7 +187,7 @@ function addCatalogue(add: Add, choose: Choose): void {
     .option(...JSON_OPTION)
     .action((law: string, file: string, others: readonly string[], options: { readonly json?: boolean }) =>
       choose(async (t) =>
-        (await import("./commands/fit.ts")).fit(t, law, [file, ...others], options.json ?? false),
+        (await import("../lib/scenario/fit.ts")).fit(t, law, [file, ...others], options.json ?? false),
       ),
     );
 }
@@ -214,7 +217,7 @@ function addAssistants(add: Add, choose: Choose): void {
     .option("--allow <file>", "let the assistant run the protocol in this file; may be repeated", collect, [])
     .option("--time-limit <time>", "stop a tool call after this time (default: 5 min)")
     .option("--print-config", "print the assistant's configuration, with absolute paths, and exit")
-    .action((options: McpFlags) => choose(async (t) => (await import("./commands/mcp.ts")).mcp(t, options)));
+    .action((options: McpFlags) => choose(async (t) => (await import("./mcp/server.ts")).mcp(t, options)));
 }
 
 function addNotebooks(add: Add, choose: Choose): void {

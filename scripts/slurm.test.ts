@@ -6,16 +6,16 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { arrayOf, wordsOf } from "../lib/runs/slurm.ts";
-import { runCli } from "./cli.ts";
-import { writeStudy } from "./command.fixture.ts";
-import { recordingTerminal } from "./commands/recording-terminal.ts";
 import {
   notedJobs,
   type PartsJob,
   type Submission,
   stateOfJobs,
   submitParts,
-} from "./commands/slurm-jobs.ts";
+} from "../lib/study/backends/slurm-jobs.ts";
+import { runCli } from "./cli.ts";
+import { writeStudy } from "./command.fixture.ts";
+import { recordingTerminal } from "./commands/recording-terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab slurm "));
 after(() => rmSync(folder, { recursive: true }));

@@ -15,9 +15,9 @@ import { notebookReport } from "../lib/notebook/report.ts";
 import { readJournal, replicationAt } from "../lib/runs/journal.ts";
 import type { Replication } from "../lib/study/estimation/task.ts";
 import { defaultFigures } from "../lib/study/results/result-figure-set.ts";
+import { readStoredResult } from "../lib/study/results/stored-result.ts";
 import { runCli } from "./cli.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
-import { readStoredResult } from "./commands/stored-result.ts";
 
 const STORED = join("data", "golden", "stored");
 const folder = mkdtempSync(join(tmpdir(), "protolab-stored-"));

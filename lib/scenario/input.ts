@@ -5,6 +5,7 @@ import { isData } from "../core/data-settings.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { hasClients } from "../core/no-clients.ts";
 import { readParameter } from "../core/parameters.ts";
+import { readSettings, type Settings, without } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import { readFileText } from "../input/file-text.ts";
 import { projectFile } from "../input/project-file.ts";
@@ -19,7 +20,6 @@ import { SHARED_KEYS, type SharedKey } from "./names.ts";
 import { nodesFor } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
 import { SettingReader, type UsedSetting } from "./setting-reader.ts";
-import { readSettings, type Settings, without } from "./setting-texts.ts";
 import { settingText } from "./value-text.ts";
 
 /** How long and how often. */

@@ -1,15 +1,15 @@
 /** The load of a simulation from its settings: when, what and from where clients ask. */
 import { show, UsageError, unknownName } from "../core/errors.ts";
 import { type PopularitySpec, popularity } from "../core/key-popularity.ts";
+import { namesIn } from "../core/names-in.ts";
 import { NO_CLIENTS } from "../core/no-clients.ts";
 import { readParameter } from "../core/parameters.ts";
+import { readSettings } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 import type { WorkloadOptions } from "../core/workloads.ts";
 import { workload } from "../input/recorded-load.ts";
 import { LOAD_SETTINGS, type LoadKey } from "./names.ts";
-import { namesIn } from "./names-in.ts";
 import type { SettingReader } from "./setting-reader.ts";
-import { readSettings } from "./setting-texts.ts";
 
 const PROCESSES = ["poisson", "deterministic", "on-off", "closed"] as const;
 const RATE = { dimension: "rate", above: 0 } as const;

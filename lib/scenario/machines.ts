@@ -1,15 +1,15 @@
 /** The machines of a simulation from its settings: network, processors, disks. */
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import { type CpuOptions, cpu, disk } from "../core/machines.ts";
+import { namesIn } from "../core/names-in.ts";
 import type { PortOptions } from "../core/networks.ts";
 import { readParameter } from "../core/parameters.ts";
+import { readSettings, type Settings } from "../core/setting-texts.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec } from "../core/system.ts";
 import { parseQuantity } from "../core/units.ts";
 import { network } from "../input/rtt-matrix.ts";
 import type { MachinesGiven } from "../protocols/node-machines.ts";
-import { namesIn } from "./names-in.ts";
 import type { SettingReader } from "./setting-reader.ts";
-import { readSettings, type Settings } from "./setting-texts.ts";
 
 const NODES = { dimension: "one", integer: true, min: 1, max: 10_000_000 } as const;
 const JITTER = { dimension: "one", min: 0, max: 10 } as const;

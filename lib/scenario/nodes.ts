@@ -1,9 +1,9 @@
 /** How many nodes a simulation has where the command line does not say: as many as its settings ask for. */
 import { DomainError } from "../core/errors.ts";
 import { networks } from "../core/networks.ts";
+import type { Settings } from "../core/setting-texts.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import type { Settings } from "./setting-texts.ts";
 
 /** Settings that count nodes, of any protocol. */
 const COUNTS = [

@@ -1,8 +1,9 @@
 /** Reads what machines and traffic cost. */
+
+import { readSettings } from "../core/setting-texts.ts";
 import type { SystemSpec } from "../core/system.ts";
 import { withPrices } from "../study/prices.ts";
 import type { SettingReader } from "./setting-reader.ts";
-import { readSettings } from "./setting-texts.ts";
 
 const isNumber = (text: string): boolean => /^\s*[\d.]+\s*$/.test(text);
 

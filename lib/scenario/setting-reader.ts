@@ -3,12 +3,12 @@ import { existsSync } from "node:fs";
 import { type Distribution, toDistribution } from "../core/distributions.ts";
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type NumberParameter, readParameter } from "../core/parameters.ts";
+import type { Settings } from "../core/setting-texts.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { measuredLatency } from "../input/latency-file.ts";
 import { projectFile } from "../input/project-file.ts";
 import type { UsualSettings } from "../simulation/usual-settings.ts";
 import { defaultOf, type SharedKey } from "./names.ts";
-import type { Settings } from "./setting-texts.ts";
 
 /** One setting as it was used. */
 export interface UsedSetting {

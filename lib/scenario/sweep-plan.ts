@@ -1,10 +1,10 @@
 /** A sweep of named systems as plain data. It can become a study, or the text of a file that exports that study. */
 import { refuseUnknown, UsageError } from "../core/errors.ts";
+import type { Settings } from "../core/setting-texts.ts";
 import type { PointShape, PointValue } from "../study/points.ts";
 import { type Study, study } from "../study/study.ts";
 import { readAxis } from "./axis-text.ts";
 import { dimensionsOf, scenario } from "./scenario.ts";
-import type { Settings } from "./setting-texts.ts";
 import { protocolOf, settingNames } from "./systems.ts";
 
 export interface SweepPlan {

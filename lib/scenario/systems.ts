@@ -1,4 +1,6 @@
 /** Reads any named system, whether a protocol or a product, from settings given as text. */
+
+import { readSettings } from "../core/setting-texts.ts";
 import { readFileText } from "../input/file-text.ts";
 import { readConfiguration } from "../products/configuration.ts";
 import { productIndex } from "../products/index.ts";
@@ -8,7 +10,6 @@ import { protocolNamed } from "../protocols/index.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { readSimulateInput, type SimulateInput } from "./input.ts";
 import { SHARED_KEYS } from "./names.ts";
-import { readSettings } from "./setting-texts.ts";
 
 /** Returns the protocol that simulates a protocol or product. */
 export const protocolOf = (name: string): AnyProtocol =>

@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 import { type Zippable, zipSync } from "fflate";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
+import { neededBy } from "../../lib/notebook/archive-files.ts";
 import { reasonOf } from "../../lib/runs/file-error.ts";
 import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
-import { neededBy } from "./archive-files.ts";
 import { checkOutputFile } from "./output-place.ts";
 import type { Terminal } from "./terminal.ts";
 

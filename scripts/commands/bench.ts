@@ -1,12 +1,12 @@
 /** `protolab bench`: the simulator's speed beside other engines on this machine. */
 import { readParameter } from "../../lib/core/parameters.ts";
+import { columns, significant } from "../../lib/core/text-table.ts";
 import { type BenchRow, runBench } from "../bench/run-bench.ts";
 import { workloadsNamed } from "../bench/workloads.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns, significant } from "./text-table.ts";
 
 export interface BenchFlags {
   readonly runs?: string;

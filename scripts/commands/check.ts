@@ -7,11 +7,14 @@ import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { spaceTime } from "../../lib/charts/space-time.ts";
 import { refuseUnknown, UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
+import { columns } from "../../lib/core/text-table.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
 import { mutantNamed, mutantsOf } from "../../lib/protocols/mutants.ts";
 import { requireCalls } from "../../lib/protocols/require-calls.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { checkAlone, scheduleOf, scheduleText, seeLines, triedBy } from "../../lib/scenario/check/replay.ts";
+import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { protocolOf, protocolTexts } from "../../lib/scenario/systems.ts";
 import {
   fallen,
@@ -20,14 +23,11 @@ import {
   mutantTable,
   parseMutantTable,
 } from "../campaign/mutant-table.ts";
-import { checkAlone, scheduleOf, scheduleText, seeLines, triedBy } from "./check-again.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { readOn, readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns } from "./text-table.ts";
 
 export interface CheckFlags {
   readonly walks: string;

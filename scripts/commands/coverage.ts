@@ -1,6 +1,7 @@
 /** `protolab coverage`: how often the intervals of studies cover the truth, where it is known. */
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import { columns, significant } from "../../lib/core/text-table.ts";
 import {
   type CountedCoverage,
   countedCoverageTable,
@@ -16,13 +17,12 @@ import {
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
 import { processors } from "../../lib/runs/builtin.ts";
 import { openPlace } from "../../lib/runs/places.ts";
+import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { replications } from "../../lib/study/estimation/replication.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
-import { readOn, readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns, significant } from "./text-table.ts";
 
 export interface CoverageFlags {
   readonly seeds: string;

@@ -1,9 +1,11 @@
 /** `protolab day NAME --set schedule=FILE`: latencies, losses, and costs of a whole day. */
 
 import { UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
+import { columns, significant } from "../../lib/core/text-table.ts";
 import { parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
 import { RUN_SETTINGS } from "../../lib/scenario/names.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { readSystem } from "../../lib/scenario/systems.ts";
 import { boundedText } from "../../lib/study/day/day-answer.ts";
 import { clockText, countText } from "../../lib/study/day/day-warnings.ts";
@@ -12,9 +14,7 @@ import { columnUnit, headed } from "../../lib/study/results/result-table.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
-import { readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns, significant } from "./text-table.ts";
 
 export interface DayFlags extends RunFlags {
   readonly set: readonly string[];

@@ -2,11 +2,11 @@
 import { show, UsageError } from "../../lib/core/errors.ts";
 import { canonicalJson } from "../../lib/core/system.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
+import { readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { compareDesigns } from "../../lib/study/paired/designs.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
-import { readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
 import { readVaried, replaced, runOf } from "./varied-input.ts";
 

@@ -12,9 +12,9 @@ import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
 import { exportResult as writeResult } from "../../lib/study/results/result-export.ts";
 import { PROVENANCE } from "../../lib/study/results/result-folder.ts";
+import { readJsonFile, readStoredResult } from "../../lib/study/results/stored-result.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFolder } from "./output-place.ts";
-import { readJsonFile, readStoredResult } from "./stored-result.ts";
 import type { Terminal } from "./terminal.ts";
 
 const FORMATS = ["svg", "png", "pdf", "html", "csv", "parquet", "tex"] as const;

@@ -1,7 +1,7 @@
 /** Which files a command has written, in a few lines: reports first, then tables, then charts. */
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, relative, sep } from "node:path";
-import { columns } from "./text-table.ts";
+import { columns } from "../../lib/core/text-table.ts";
 
 const KINDS: readonly (readonly [string, readonly string[]])[] = [
   ["report", [".html"]],

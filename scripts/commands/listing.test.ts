@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { QUESTIONS } from "../../lib/catalog/questions.ts";
+import { hits, stemOf, subjectOf } from "../../lib/catalog/search-words.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
 import { runCli } from "../cli.ts";
-import { QUESTIONS } from "./questions.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
-import { hits, stemOf, subjectOf } from "./search-words.ts";
 
 /** Names in the order in which a command lists them. */
 async function listed(command: "models" | "protocols", asked: string): Promise<string[]> {

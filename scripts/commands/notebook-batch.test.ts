@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { batchTable, checkSets, readParameters, runName } from "./notebook-batch.ts";
+import { batchTable, checkSets, readParameters, runName } from "../../lib/notebook/notebook-batch.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-batch-"));
 after(() => rmSync(folder, { recursive: true }));

@@ -6,6 +6,14 @@ import { DomainError, UsageError } from "../../lib/core/errors.ts";
 import { checkNumber } from "../../lib/core/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
 import { projectFile } from "../../lib/input/project-file.ts";
+import {
+  type BatchRow,
+  batchTable,
+  checkSets,
+  isRefusal,
+  readParameters,
+  runName,
+} from "../../lib/notebook/notebook-batch.ts";
 import { type Notebook, publishFile, readNotebook, writeNotebook } from "../../lib/notebook/notebook-file.ts";
 import {
   declaredParameters,
@@ -25,14 +33,6 @@ import { provenance } from "../../lib/notebook/provenance.ts";
 import { notebookReport } from "../../lib/notebook/report.ts";
 import { describeError, isOfFile } from "./describe-error.ts";
 import { fileLines, filesSince } from "./file-list.ts";
-import {
-  type BatchRow,
-  batchTable,
-  checkSets,
-  isRefusal,
-  readParameters,
-  runName,
-} from "./notebook-batch.ts";
 import { checkOutputFile, checkOutputFolder } from "./output-place.ts";
 import { type Progress, progressOf } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";

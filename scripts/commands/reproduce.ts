@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import { columns, paragraph, significant } from "../../lib/core/text-table.ts";
 import type { ReproducedCase, Reproduction } from "../../lib/evidence/published/case.ts";
 import { EVIDENCE_KINDS, evidenceOf } from "../../lib/evidence/published/evidence.ts";
 import { reproductionsOf } from "../../lib/evidence/published/index.ts";
@@ -14,12 +15,11 @@ import {
 } from "../../lib/evidence/published/reproduced-table.ts";
 import { classify, GROUPS, tally } from "../../lib/evidence/published/tally.ts";
 import { publishedTable } from "../../lib/input/published-table.ts";
+import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
-import { readOn, readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
-import { columns, paragraph, significant } from "./text-table.ts";
 
 export interface ReproduceFlags {
   readonly list?: boolean;

@@ -1,9 +1,10 @@
 /** `protolab sensitivity NAME --vary rate="±20 %"`: which parameter matters most. */
 
 import { refuseUnknown, show, UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
 import { SI_UNIT } from "../../lib/core/units.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { protocolOf, settingNames } from "../../lib/scenario/systems.ts";
 import type { PointShape } from "../../lib/study/points.ts";
 import { dimensionOf, type UncertainRange } from "../../lib/study/sensitivity/ranges.ts";
@@ -12,7 +13,6 @@ import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
-import { readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
 import { readVaried, replaced, runOf } from "./varied-input.ts";
 

@@ -1,6 +1,7 @@
 /** The commands that answer one question about one system: how fast it is, and how many machines it needs. */
 
 import { settingsHelp } from "../../lib/scenario/names.ts";
+import type { SimulateFlags } from "../../lib/scenario/simulation/report.ts";
 import type { DayFlags } from "./day.ts";
 import {
   type Add,
@@ -12,7 +13,6 @@ import {
   type RunFlags,
   WORKERS_OPTION,
 } from "./shared-options.ts";
-import type { SimulateFlags } from "./simulate.ts";
 import type { SizeFlags } from "./size.ts";
 
 export function addSimulation(add: Add, choose: Choose): void {
@@ -41,7 +41,7 @@ export function addSimulation(add: Add, choose: Choose): void {
         options: RunFlags & Pick<SimulateFlags, "set" | "fault" | "controlVariate">,
       ) =>
         choose(async (t) =>
-          (await import("./simulate.ts")).simulate(t, name, {
+          (await import("../../lib/scenario/simulation/report.ts")).simulate(t, name, {
             ...options,
             set: [...options.set, ...more],
           }),

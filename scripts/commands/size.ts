@@ -1,10 +1,11 @@
 /** `protolab size NAME --find servers=1:200 --meet "clientLatency.p99 <= 100 ms"`: how many are needed. */
 
 import { show, UsageError } from "../../lib/core/errors.ts";
+import { namesIn } from "../../lib/core/names-in.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../lib/core/units.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
-import { namesIn } from "../../lib/scenario/names-in.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { protocolOf, readSystem } from "../../lib/scenario/systems.ts";
 import type { PointShape, PointValue } from "../../lib/study/points.ts";
 import type { SizingAnswer } from "../../lib/study/sizing/answer.ts";
@@ -14,7 +15,6 @@ import { study } from "../../lib/study/study.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import type { RunFlags } from "./shared-options.ts";
-import { readWorkers } from "./simulate.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface SizeFlags extends RunFlags {

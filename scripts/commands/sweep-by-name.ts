@@ -1,7 +1,7 @@
 /** Turns `sweep raft,epaxos --over nodes=3,5` into a study, or into a file that exports it. */
 import { dirname, relative, resolve } from "node:path";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
 import { readAxes, type SweepPlan, scriptOf } from "../../lib/scenario/sweep-plan.ts";
 import { inParts } from "../../lib/study/results/parts-folder.ts";
 import { protocolArgument, sourceOf } from "./protocol-argument.ts";

@@ -4,11 +4,17 @@ import { setTimeout as wait } from "node:timers/promises";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
 import { type ArrayState, wordsOf } from "../../lib/runs/slurm.ts";
+import {
+  commandFor,
+  notedJobs,
+  type PartsJob,
+  stateOfJobs,
+  submitParts,
+} from "../../lib/study/backends/slurm-jobs.ts";
 import { layParts, type StudyInParts, type Wanted } from "../../lib/study/results/parts-folder.ts";
 import { type Inventory, takeInventory } from "../../lib/study/results/parts-inventory.ts";
 import { type CollectFlags, collect } from "./collect.ts";
 import { type Progress, progressOf } from "./progress.ts";
-import { commandFor, notedJobs, type PartsJob, stateOfJobs, submitParts } from "./slurm-jobs.ts";
 import type { Stated, SweepFlags } from "./sweep.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,8 +1,8 @@
 /** Systems of a command that simulates one protocol with several settings: what is shared, and what differs. */
 
 import { UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
 import type { SimulateInput } from "../../lib/scenario/input.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
 import { readSystem } from "../../lib/scenario/systems.ts";
 
 /** The shared settings with some of them replaced, as `key=value` texts. */

@@ -1,9 +1,9 @@
 /** The formulas with their inputs, outputs and equations, for `docs/formulas`. */
 import { readFileSync } from "node:fs";
+import { equationLines } from "../../lib/catalog/models.ts";
+import { QUESTIONS } from "../../lib/catalog/questions.ts";
 import type { AnyModel, SymbolRow } from "../../lib/formula/model.ts";
 import { models } from "../../lib/models/index.ts";
-import { equationLines } from "../commands/models.ts";
-import { QUESTIONS } from "../commands/questions.ts";
 import { code, plain, table } from "./markdown.ts";
 
 /** Topics in the order of the manual: folders of `lib/models` and what they hold. */

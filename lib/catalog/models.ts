@@ -1,9 +1,10 @@
 /** `protolab models [NAME]`: the closed forms, their symbols and their equations. */
-import type { AnyModel, SymbolRow } from "../../lib/formula/model.ts";
-import { modelIndex, modelNamed } from "../../lib/models/index.ts";
+
+import type { Terminal } from "../../scripts/commands/terminal.ts";
+import { columns, paragraph } from "../core/text-table.ts";
+import type { AnyModel, SymbolRow } from "../formula/model.ts";
+import { modelIndex, modelNamed } from "../models/index.ts";
 import { type Listing, tell } from "./listing.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns, paragraph } from "./text-table.ts";
 
 /** Lists all models or those about a word, or tells everything about one. */
 export async function models(

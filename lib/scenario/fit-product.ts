@@ -1,9 +1,9 @@
 /** `protolab fit PRODUCT FILES`: what a product's software costs on one's own machine. */
-import { DomainError, UsageError } from "../../lib/core/errors.ts";
-import { formatQuantity } from "../../lib/core/units.ts";
-import { measuredThroughput, typicalLatency, typicalWrite } from "../../lib/input/benchmark-output.ts";
-import type { Product } from "../../lib/products/product.ts";
-import { columns } from "./text-table.ts";
+import { DomainError, UsageError } from "../core/errors.ts";
+import { columns } from "../core/text-table.ts";
+import { formatQuantity } from "../core/units.ts";
+import { measuredThroughput, typicalLatency, typicalWrite } from "../input/benchmark-output.ts";
+import type { Product } from "../products/product.ts";
 
 const READERS = { latency: typicalLatency, write: typicalWrite, throughput: measuredThroughput } as const;
 

@@ -1,22 +1,21 @@
 /** Runs what `simulate` was asked for: a steady state through a study, or independent decisions one after the other. */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { UsageError } from "../../lib/core/errors.ts";
-import { hasClients } from "../../lib/core/no-clients.ts";
-import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
-import { replicationSeed } from "../../lib/runs/seeds.ts";
-import { runOptionsOf, type SimulateInput } from "../../lib/scenario/input.ts";
-import { ownModels } from "../../lib/scenario/own-models.ts";
-import { OK } from "../../lib/simulation/timed/history.ts";
-import { type RunResult, simulateRun } from "../../lib/simulation/timed/run.ts";
-import { LatencyHistogram } from "../../lib/statistics/histogram.ts";
-import { DEFAULT_LEVEL, type Interval, replicationInterval } from "../../lib/statistics/interval.ts";
-import { sectionedQuantile } from "../../lib/statistics/quantiles.ts";
-import { floodOf, overloadText } from "../../lib/study/diagnosis/demand.ts";
-import { settingWarnings } from "../../lib/study/diagnosis/setup.ts";
-import { causes } from "../../lib/study/diagnosis/silence.ts";
-import { hasMeans } from "../../lib/study/diagnosis/state.ts";
-import { meanInterval } from "../../lib/study/estimation/estimates.ts";
+import type { Progress } from "../../../scripts/commands/progress.ts";
+import { UsageError } from "../../core/errors.ts";
+import { hasClients } from "../../core/no-clients.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { replicationSeed } from "../../runs/seeds.ts";
+import { OK } from "../../simulation/timed/history.ts";
+import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
+import { LatencyHistogram } from "../../statistics/histogram.ts";
+import { DEFAULT_LEVEL, type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { sectionedQuantile } from "../../statistics/quantiles.ts";
+import { floodOf, overloadText } from "../../study/diagnosis/demand.ts";
+import { settingWarnings } from "../../study/diagnosis/setup.ts";
+import { causes } from "../../study/diagnosis/silence.ts";
+import { hasMeans } from "../../study/diagnosis/state.ts";
+import { meanInterval } from "../../study/estimation/estimates.ts";
 import {
   LATENCIES,
   measureInfo,
@@ -24,19 +23,15 @@ import {
   measureTitle,
   momentsAmong,
   quantileLabel,
-} from "../../lib/study/estimation/measures.ts";
-import { type RunOptions, readRunOptions } from "../../lib/study/options.ts";
-import { horizonOf, longestRun } from "../../lib/study/plan.ts";
-import { pointKey } from "../../lib/study/points.ts";
-import {
-  countRequests,
-  type EndedRequests,
-  lossMessage,
-  type RequestCounts,
-} from "../../lib/study/requests.ts";
-import type { StudyRow } from "../../lib/study/results/row.ts";
-import { study } from "../../lib/study/study.ts";
-import type { Progress } from "./progress.ts";
+} from "../../study/estimation/measures.ts";
+import { type RunOptions, readRunOptions } from "../../study/options.ts";
+import { horizonOf, longestRun } from "../../study/plan.ts";
+import { pointKey } from "../../study/points.ts";
+import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
+import type { StudyRow } from "../../study/results/row.ts";
+import { study } from "../../study/study.ts";
+import { runOptionsOf, type SimulateInput } from "../input.ts";
+import { ownModels } from "../own-models.ts";
 
 /** A measure with its interval; SI units. */
 export interface ShownMeasure {

@@ -6,10 +6,10 @@
  */
 import { type MessagePort, parentPort, Worker, workerData } from "node:worker_threads";
 import { runCli } from "../cli.ts";
-import { loadAllowed } from "./mcp-gate.ts";
-import { PROGRAM } from "./program-path.ts";
-import { withOnlyFiles } from "./protocol-argument.ts";
-import { recordingTerminal } from "./recording-terminal.ts";
+import { PROGRAM } from "../commands/program-path.ts";
+import { withOnlyFiles } from "../commands/protocol-argument.ts";
+import { recordingTerminal } from "../commands/recording-terminal.ts";
+import { loadAllowed } from "./gate.ts";
 
 export interface CommandOutput {
   readonly code: number;

@@ -1,7 +1,7 @@
 /** Defines the MCP tools. Each tool turns its arguments into one command line. */
 import { productIndex } from "../../lib/products/index.ts";
-import type { Arguments } from "./mcp-gate.ts";
-import { type Argument, argumentOfKind, type Signature } from "./mcp-schema.ts";
+import type { Arguments } from "./gate.ts";
+import { type Argument, argumentOfKind, type Signature } from "./schema.ts";
 
 export interface Tool extends Signature {
   readonly description: string;

@@ -1,11 +1,11 @@
 /** Draws one output of a model over the inputs that were swept. */
-import type { Chart } from "../../lib/charts/chart.ts";
-import { seriesFigure } from "../../lib/charts/series-figure.ts";
-import type { ModelPoint } from "../../lib/charts/series-input.ts";
-import { unknownName } from "../../lib/core/errors.ts";
-import type { Dimension } from "../../lib/core/units.ts";
-import type { AnyModel } from "../../lib/formula/model.ts";
-import { valueText } from "../../lib/scenario/value-text.ts";
+import type { Chart } from "../charts/chart.ts";
+import { seriesFigure } from "../charts/series-figure.ts";
+import type { ModelPoint } from "../charts/series-input.ts";
+import { unknownName } from "../core/errors.ts";
+import type { Dimension } from "../core/units.ts";
+import type { AnyModel } from "../formula/model.ts";
+import { valueText } from "./value-text.ts";
 
 export interface ModelRow {
   readonly point: Readonly<Record<string, number>>;

@@ -6,20 +6,20 @@
  */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DataError, show } from "../../lib/core/errors.ts";
-import { readFormat } from "../../lib/core/file-format.ts";
-import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
-import { kindOfFile } from "../../lib/input/file-text.ts";
-import { jsonLines } from "../../lib/notebook/json-lines.ts";
-import type { Tolerance } from "../../lib/statistics/verdict.ts";
-import type { ComparableModel } from "../../lib/study/estimation/comparison.ts";
-import { readMeasure } from "../../lib/study/estimation/measures.ts";
-import type { RunSettings } from "../../lib/study/options.ts";
-import { readWarmUpText } from "../../lib/study/plan.ts";
-import { StudyResult } from "../../lib/study/results/result.ts";
-import type { StudyRow } from "../../lib/study/results/row.ts";
-import { type Study, study } from "../../lib/study/study.ts";
-import { missingField, readShape } from "./json-shapes.ts";
+import { missingField, readShape } from "../../../scripts/commands/json-shapes.ts";
+import { DataError, show } from "../../core/errors.ts";
+import { readFormat } from "../../core/file-format.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { kindOfFile } from "../../input/file-text.ts";
+import { jsonLines } from "../../notebook/json-lines.ts";
+import type { Tolerance } from "../../statistics/verdict.ts";
+import type { ComparableModel } from "../estimation/comparison.ts";
+import { readMeasure } from "../estimation/measures.ts";
+import type { RunSettings } from "../options.ts";
+import { readWarmUpText } from "../plan.ts";
+import { type Study, study } from "../study.ts";
+import { StudyResult } from "./result.ts";
+import type { StudyRow } from "./row.ts";
 
 /** What `result.json` holds. */
 interface Stored {

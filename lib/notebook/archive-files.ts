@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, extname, isAbsolute, resolve } from "node:path";
-import { DataError } from "../../lib/core/errors.ts";
-import { joined, readNotebook } from "../../lib/notebook/notebook-file.ts";
-import { leaveLibraryOut, loadEsbuild } from "../../lib/runs/code/esbuild.ts";
+import { DataError } from "../core/errors.ts";
+import { leaveLibraryOut, loadEsbuild } from "../runs/code/esbuild.ts";
+import { joined, readNotebook } from "./notebook-file.ts";
 
 export interface Needed {
   /** Absolute paths, in alphabetical order. */

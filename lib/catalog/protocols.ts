@@ -1,16 +1,17 @@
 /** `protolab protocols [NAME]`: what can be simulated, and with which settings. */
-import { type Parameter, type ParameterTable, valuesText } from "../../lib/core/parameters.ts";
-import { SI_UNIT } from "../../lib/core/units.ts";
-import { modelIndex } from "../../lib/models/index.ts";
-import { conditionsOf } from "../../lib/protocols/conditions/index.ts";
-import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
-import { settingText } from "../../lib/scenario/value-text.ts";
-import { momentsOfProtocol } from "../../lib/simulation/moment-names.ts";
-import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
+
+import { argumentOf, protocolArgument } from "../../scripts/commands/protocol-argument.ts";
+import type { Terminal } from "../../scripts/commands/terminal.ts";
+import { type Parameter, type ParameterTable, valuesText } from "../core/parameters.ts";
+import { columns, paragraph } from "../core/text-table.ts";
+import { SI_UNIT } from "../core/units.ts";
+import { modelIndex } from "../models/index.ts";
+import { conditionsOf } from "../protocols/conditions/index.ts";
+import { protocolIndex, protocolNamed } from "../protocols/index.ts";
+import { settingText } from "../scenario/value-text.ts";
+import { momentsOfProtocol } from "../simulation/moment-names.ts";
+import type { AnyProtocol } from "../simulation/protocol.ts";
 import { type Listing, tell } from "./listing.ts";
-import { argumentOf, protocolArgument } from "./protocol-argument.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns, paragraph } from "./text-table.ts";
 
 /** Lists all protocols or those about a word, or tells everything about one. */
 export async function protocols(

@@ -1,11 +1,12 @@
 /** `protolab products [NAME]`: products that people run, their settings, and how well they were predicted; and their names elsewhere. */
-import { unknownName } from "../../lib/core/errors.ts";
-import type { Calibration } from "../../lib/products/calibration.ts";
-import { productIndex } from "../../lib/products/index.ts";
-import type { Product } from "../../lib/products/product.ts";
+
+import type { Terminal } from "../../scripts/commands/terminal.ts";
+import { unknownName } from "../core/errors.ts";
+import { columns, paragraph } from "../core/text-table.ts";
+import type { Calibration } from "../products/calibration.ts";
+import { productIndex } from "../products/index.ts";
+import type { Product } from "../products/product.ts";
 import { type Listing, tell } from "./listing.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns, paragraph } from "./text-table.ts";
 
 /** Lists all products or those about a word, or shows one. */
 export async function products(

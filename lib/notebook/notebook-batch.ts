@@ -1,14 +1,14 @@
 /** `protolab notebook FILE -p sets.csv`: one run for each row of a table, and one row of results for each run. */
 import { existsSync } from "node:fs";
 import { basename, extname, join } from "node:path";
-import { DataError, DomainError, UsageError } from "../../lib/core/errors.ts";
-import { readSheet } from "../../lib/input/json-sheet.ts";
-import { publishFile, readNotebook } from "../../lib/notebook/notebook-file.ts";
-import { injectParameters, type ParameterValue } from "../../lib/notebook/notebook-parameters.ts";
-import { readSettings, type Settings } from "../../lib/scenario/setting-texts.ts";
-import type { CellValue } from "../../lib/study/results/columns.ts";
-import { csvText } from "../../lib/study/results/table-files.ts";
-import { columns } from "./text-table.ts";
+import { DataError, DomainError, UsageError } from "../core/errors.ts";
+import { readSettings, type Settings } from "../core/setting-texts.ts";
+import { columns } from "../core/text-table.ts";
+import { readSheet } from "../input/json-sheet.ts";
+import type { CellValue } from "../study/results/columns.ts";
+import { csvText } from "../study/results/table-files.ts";
+import { publishFile, readNotebook } from "./notebook-file.ts";
+import { injectParameters, type ParameterValue } from "./notebook-parameters.ts";
 
 /** One row of the table: its parameters, and where it stands. */
 export interface ParameterSet {

@@ -1,16 +1,17 @@
 /** `protolab fit latency|usl|PRODUCT FILE`: the law behind measurements, and how far they are from it; what a product costs. */
-import type { DistributionSpec } from "../../lib/core/distributions.ts";
-import { DataError, UsageError, unknownName } from "../../lib/core/errors.ts";
-import { formatQuantity } from "../../lib/core/units.ts";
-import { measuredLatency } from "../../lib/input/latency-file.ts";
-import { fittedLaws } from "../../lib/input/latency-fit.ts";
-import { scalingOfOne } from "../../lib/input/scaling-file.ts";
-import { fitUsl, type UslInterval } from "../../lib/models/queueing/usl-fit.ts";
-import { productIndex } from "../../lib/products/index.ts";
-import { signedPercent } from "../../lib/study/results/result-table.ts";
+
+import type { Terminal } from "../../scripts/commands/terminal.ts";
+import type { DistributionSpec } from "../core/distributions.ts";
+import { DataError, UsageError, unknownName } from "../core/errors.ts";
+import { columns, significant } from "../core/text-table.ts";
+import { formatQuantity } from "../core/units.ts";
+import { measuredLatency } from "../input/latency-file.ts";
+import { fittedLaws } from "../input/latency-fit.ts";
+import { scalingOfOne } from "../input/scaling-file.ts";
+import { fitUsl, type UslInterval } from "../models/queueing/usl-fit.ts";
+import { productIndex } from "../products/index.ts";
+import { signedPercent } from "../study/results/result-table.ts";
 import { fitProduct } from "./fit-product.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns, significant } from "./text-table.ts";
 
 /** Fits what a file holds and prints it. */
 export function fit(terminal: Terminal, what: string, paths: readonly string[], json: boolean): number {

@@ -20,12 +20,12 @@ import { checkNumber } from "../../lib/core/parameters.ts";
 import { parseQuantity } from "../../lib/core/units.ts";
 import { lastingPath } from "../../lib/notebook/kernel-spec.ts";
 import { protolabVersion } from "../../lib/study/version.ts";
-import { type AllowedFiles, type Arguments, admit, loadAllowed } from "./mcp-gate.ts";
-import { type Argument, explain, schemaOf } from "./mcp-schema.ts";
-import { type CommandOutput, CommandThreads, isCommandThread, serveCommands } from "./mcp-threads.ts";
-import { TOOLS, type Tool } from "./mcp-tools.ts";
-import { PROGRAM } from "./program-path.ts";
-import type { Terminal } from "./terminal.ts";
+import { PROGRAM } from "../commands/program-path.ts";
+import type { Terminal } from "../commands/terminal.ts";
+import { type AllowedFiles, type Arguments, admit, loadAllowed } from "./gate.ts";
+import { type Argument, explain, schemaOf } from "./schema.ts";
+import { type CommandOutput, CommandThreads, isCommandThread, serveCommands } from "./threads.ts";
+import { TOOLS, type Tool } from "./tools.ts";
 
 export interface McpFlags {
   readonly folder?: string;

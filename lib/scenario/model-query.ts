@@ -1,21 +1,22 @@
 /** `protolab model NAME --set key=value`: a closed form at a point, or over a grid. */
-import { toDistribution } from "../../lib/core/distributions.ts";
-import { DomainError, refuseUnknown, show, UsageError } from "../../lib/core/errors.ts";
-import { disk } from "../../lib/core/machines.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
-import { logspace, parseQuantity } from "../../lib/core/units.ts";
-import type { AnyModel, ModelInput, NumberInput } from "../../lib/formula/model.ts";
-import { measuredLatency } from "../../lib/input/latency-file.ts";
-import { modelNamed } from "../../lib/models/index.ts";
-import { readAxis } from "../../lib/scenario/axis-text.ts";
-import { isFile } from "../../lib/scenario/setting-reader.ts";
-import { readSettings } from "../../lib/scenario/setting-texts.ts";
-import { valueText } from "../../lib/scenario/value-text.ts";
+
+import { checkOutputFile } from "../../scripts/commands/output-place.ts";
+import type { Terminal } from "../../scripts/commands/terminal.ts";
+import { equationLines, limitLines } from "../catalog/models.ts";
+import { toDistribution } from "../core/distributions.ts";
+import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
+import { disk } from "../core/machines.ts";
+import { readParameter } from "../core/parameters.ts";
+import { readSettings } from "../core/setting-texts.ts";
+import { columns, significant } from "../core/text-table.ts";
+import { logspace, parseQuantity } from "../core/units.ts";
+import type { AnyModel, ModelInput, NumberInput } from "../formula/model.ts";
+import { measuredLatency } from "../input/latency-file.ts";
+import { modelNamed } from "../models/index.ts";
+import { readAxis } from "./axis-text.ts";
 import type { ModelRow } from "./model-chart.ts";
-import { equationLines, limitLines } from "./models.ts";
-import { checkOutputFile } from "./output-place.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns, significant } from "./text-table.ts";
+import { isFile } from "./setting-reader.ts";
+import { valueText } from "./value-text.ts";
 
 /** More rows than this are for a study, not for a screen. */
 const MAX_ROWS = 100_000;

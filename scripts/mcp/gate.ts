@@ -8,8 +8,8 @@ import { resolve } from "node:path";
 import { DataError, show, UsageError, unknownName } from "../../lib/core/errors.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { protocolIndex } from "../../lib/protocols/index.ts";
-import type { Argument, Signature } from "./mcp-schema.ts";
-import { protocolArgument } from "./protocol-argument.ts";
+import { protocolArgument } from "../commands/protocol-argument.ts";
+import type { Argument, Signature } from "./schema.ts";
 
 export type Arguments = Readonly<Record<string, unknown>>;
 

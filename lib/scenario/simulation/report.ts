@@ -1,28 +1,28 @@
 /** `protolab simulate NAME --set key=value`: one protocol, on stated machines, under a stated load. */
 
-import { UsageError } from "../../lib/core/errors.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
-import type { SystemSpec } from "../../lib/core/system.ts";
-import { type Dimension, SI_UNIT } from "../../lib/core/units.ts";
-import { readPlace } from "../../lib/runs/place-name.ts";
-import { withoutIdleDefaults } from "../../lib/scenario/idle-defaults.ts";
-import type { SimulateInput } from "../../lib/scenario/input.ts";
-import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
-import { readSystem } from "../../lib/scenario/systems.ts";
-import type { Interval } from "../../lib/statistics/interval.ts";
-import { mayLimit } from "../../lib/study/diagnosis/resources.ts";
-import { warningSentences } from "../../lib/study/diagnosis/warning-text.ts";
-import { GENERAL_NAMES, isCountedShare } from "../../lib/study/estimation/measures.ts";
-import { isRequestLoss } from "../../lib/study/requests.ts";
-import { columnUnit, headed, intervalText, plusMinus } from "../../lib/study/results/result-table.ts";
-import { billingSentence } from "../../lib/study/run-cost.ts";
-import { percentSpan } from "../../lib/study/span-text.ts";
-import { progressOf } from "./progress.ts";
-import { protocolArgument } from "./protocol-argument.ts";
-import { modelLines } from "./simulate-model.ts";
-import { runDecisions, runSteady, type ShownMeasure, type SimulateOutcome } from "./simulate-run.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns, significant } from "./text-table.ts";
+import { progressOf } from "../../../scripts/commands/progress.ts";
+import { protocolArgument } from "../../../scripts/commands/protocol-argument.ts";
+import type { Terminal } from "../../../scripts/commands/terminal.ts";
+import { UsageError } from "../../core/errors.ts";
+import { readParameter } from "../../core/parameters.ts";
+import type { SystemSpec } from "../../core/system.ts";
+import { columns, significant } from "../../core/text-table.ts";
+import { type Dimension, SI_UNIT } from "../../core/units.ts";
+import { readPlace } from "../../runs/place-name.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { mayLimit } from "../../study/diagnosis/resources.ts";
+import { warningSentences } from "../../study/diagnosis/warning-text.ts";
+import { GENERAL_NAMES, isCountedShare } from "../../study/estimation/measures.ts";
+import { isRequestLoss } from "../../study/requests.ts";
+import { columnUnit, headed, intervalText, plusMinus } from "../../study/results/result-table.ts";
+import { billingSentence } from "../../study/run-cost.ts";
+import { percentSpan } from "../../study/span-text.ts";
+import { withoutIdleDefaults } from "../idle-defaults.ts";
+import type { SimulateInput } from "../input.ts";
+import { withFewerRequests } from "../rare-requests.ts";
+import { readSystem } from "../systems.ts";
+import { modelLines } from "./model-lines.ts";
+import { runDecisions, runSteady, type ShownMeasure, type SimulateOutcome } from "./simulate.ts";
 
 export interface SimulateFlags {
   readonly set: readonly string[];

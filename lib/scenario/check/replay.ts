@@ -1,17 +1,17 @@
 /** Failures of `protolab check` again: the command that shows one with the same hash, and what `--schedule` prints. */
 
-import { type CampaignResult, campaignSystem, walkJudge } from "../../lib/campaign/campaign.ts";
-import type { CampaignTask } from "../../lib/campaign/run-campaigns.ts";
-import { UsageError } from "../../lib/core/errors.ts";
-import { tellingPlaces } from "../../lib/protocols/handler-error.ts";
-import { protocolNamed } from "../../lib/protocols/index.ts";
-import { mutantNamed } from "../../lib/protocols/mutants.ts";
-import { ownProtocol } from "../../lib/protocols/registry.ts";
-import type { AnyProtocol } from "../../lib/simulation/protocol.ts";
-import { recordWalk } from "../../lib/simulation/untimed/walk.ts";
-import { reportSchedule, type ScheduleReport } from "../../lib/study/results/schedule-report.ts";
-import type { CheckFlags } from "./check.ts";
-import { argumentOf } from "./protocol-argument.ts";
+import type { CheckFlags } from "../../../scripts/commands/check.ts";
+import { argumentOf } from "../../../scripts/commands/protocol-argument.ts";
+import { type CampaignResult, campaignSystem, walkJudge } from "../../campaign/campaign.ts";
+import type { CampaignTask } from "../../campaign/run-campaigns.ts";
+import { UsageError } from "../../core/errors.ts";
+import { tellingPlaces } from "../../protocols/handler-error.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { mutantNamed } from "../../protocols/mutants.ts";
+import { ownProtocol } from "../../protocols/registry.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { recordWalk } from "../../simulation/untimed/walk.ts";
+import { reportSchedule, type ScheduleReport } from "../../study/results/schedule-report.ts";
 
 /** What a task tries: a mutant brings its own nodes and settings. */
 export function triedBy(task: CampaignTask): {

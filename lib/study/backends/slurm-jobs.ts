@@ -2,7 +2,8 @@
 
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { writeAtomic } from "../../lib/charts/atomic-file.ts";
+import { PROGRAM } from "../../../scripts/commands/program-path.ts";
+import { writeAtomic } from "../../charts/atomic-file.ts";
 import {
   type ArrayJob,
   ArraySizeError,
@@ -11,9 +12,8 @@ import {
   readJob,
   stateOfArray,
   submitArray,
-} from "../../lib/runs/slurm.ts";
-import { inParts, journalOf } from "../../lib/study/results/parts-folder.ts";
-import { PROGRAM } from "./program-path.ts";
+} from "../../runs/slurm.ts";
+import { inParts, journalOf } from "../results/parts-folder.ts";
 
 /** A job array whose task `i` simulates part `offset + i`. */
 export interface PartsJob extends ArrayJob {

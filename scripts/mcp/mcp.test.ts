@@ -22,10 +22,10 @@ import { Client, InMemoryTransport } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { thorough } from "../../lib/cases.fixture.ts";
 import { runCli } from "../cli.ts";
-import { mcpServer } from "./mcp.ts";
-import { PROGRAM } from "./program-path.ts";
-import { protocolArgument, withOnlyFiles } from "./protocol-argument.ts";
-import { recordingTerminal } from "./recording-terminal.ts";
+import { PROGRAM } from "../commands/program-path.ts";
+import { protocolArgument, withOnlyFiles } from "../commands/protocol-argument.ts";
+import { recordingTerminal } from "../commands/recording-terminal.ts";
+import { mcpServer } from "./server.ts";
 
 const client = new Client({ name: "test", version: "1" });
 

@@ -1,5 +1,5 @@
 /** `--set key=value`: the settings of a command line, still as text. */
-import { show, UsageError } from "../core/errors.ts";
+import { show, UsageError } from "./errors.ts";
 
 /** Settings by name; own properties only, so that `__proto__` is a name like any other and then an unknown one. */
 export type Settings = Readonly<Record<string, string>>;

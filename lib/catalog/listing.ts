@@ -1,9 +1,10 @@
 /** What commands print of many things of a kind: a list, the part of it that a question is about, or one of them in full. */
-import { show } from "../../lib/core/errors.ts";
+
+import type { Terminal } from "../../scripts/commands/terminal.ts";
+import { show } from "../core/errors.ts";
+import { columns } from "../core/text-table.ts";
 import { QUESTIONS, type Question } from "./questions.ts";
 import { hits, subjectOf } from "./search-words.ts";
-import type { Terminal } from "./terminal.ts";
-import { columns } from "./text-table.ts";
 
 /** Things of a kind, and how each is printed. */
 export interface Listing<T> {

@@ -1,11 +1,11 @@
 /** Prints the analytical model's prediction and verdict below the simulated values. */
 
-import { formatQuantity } from "../../lib/core/units.ts";
-import { DEFAULT_TOLERANCE } from "../../lib/scenario/own-models.ts";
-import { type Comparison, ignoredBy } from "../../lib/study/estimation/comparison.ts";
-import { signedPercent } from "../../lib/study/results/result-table.ts";
-import type { SimulateOutcome } from "./simulate-run.ts";
-import { columns } from "./text-table.ts";
+import { columns } from "../../core/text-table.ts";
+import { formatQuantity } from "../../core/units.ts";
+import { type Comparison, ignoredBy } from "../../study/estimation/comparison.ts";
+import { signedPercent } from "../../study/results/result-table.ts";
+import { DEFAULT_TOLERANCE } from "../own-models.ts";
+import type { SimulateOutcome } from "./simulate.ts";
 
 /** Returns no lines if the protocol has no model that applies. */
 export function modelLines({ predictions: [prediction], comparisons, measures }: SimulateOutcome): string[] {
