@@ -76,6 +76,7 @@ async function runParts(
     {
       // One more than there are cores, as in `npm test`: kernels, browsers and servers are waited for.
       atOnce: availableParallelism() + 1,
+      minutes: 45,
       signal: stop.signal,
       done(result) {
         const part = parts.find(({ name }) => name === result.batch.title) as CampaignPart;

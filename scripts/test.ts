@@ -75,7 +75,7 @@ async function testChanged(base?: string): Promise<number> {
 
 /** One process more than there are cores: kernels, browsers and commands are waited for. */
 function runAll(batches: readonly Batch[]): Promise<BatchResult[]> {
-  return runBatches(batches, { atOnce: availableParallelism() + 1, signal: stop.signal });
+  return runBatches(batches, { atOnce: availableParallelism() + 1, minutes: 8, signal: stop.signal });
 }
 
 function summary(results: readonly BatchResult[], left: readonly string[]): number {

@@ -71,7 +71,7 @@ function notebookCode(name: string): string {
 }
 
 /** Lists: the library's door, all protocols, all models. */
-const INDICES = /^lib\/(index|protocols\/(index|builders|mutants)|models\/index)\.ts$/;
+const INDICES = /^lib\/(index|api\/\w+|protocols\/(index|builders|mutants)|models\/index)\.ts$/;
 /** A test that asks for a whole list rests on every entry; anybody else on those that it names. */
 const WHOLE = /\b(protocol|mutant|model)Index\b/;
 

@@ -55,12 +55,16 @@ test("a protocol's campaign rests on its own sources and the engine, not on othe
   const changes = (file: string, campaign = zab): boolean =>
     sourceHash(without(file), campaign) !== sourceHash(graph, campaign);
   for (const file of [
-    "protocols/consensus/zab",
-    "protocols/consensus/zab.mutants",
+    "protocols/consensus/zab/zab",
+    "protocols/consensus/zab/zab.mutants",
     "simulation/untimed/walk",
   ])
     assert.ok(changes(`lib/${file}.ts`), file);
-  for (const file of ["protocols/consensus/raft", "protocols/consensus/epaxos.mutants", "models/index"])
+  for (const file of [
+    "protocols/consensus/raft/raft",
+    "protocols/consensus/epaxos/epaxos.mutants",
+    "models/index",
+  ])
     assert.ok(!changes(`lib/${file}.ts`), file);
   // A test of every protocol asks for the whole list.
   const memory = "lib/protocols/memory.campaign.test.ts";

@@ -46,6 +46,8 @@ export interface BatchResult {
 export interface RunOptions {
   /** Processes at a time. */
   readonly atOnce: number;
+  /** Minutes after which a process is ended and counts as failed. */
+  readonly minutes: number;
   /** Ends what runs; those results are not given. */
   readonly signal: AbortSignal;
   readonly done?: (result: BatchResult) => void;
@@ -73,10 +75,15 @@ export async function runBatches(batches: readonly Batch[], options: RunOptions)
   return results;
 }
 
-async function eventsOf(entry: string, { names = [] }: Batch, { signal }: RunOptions): Promise<Told[]> {
+async function eventsOf(
+  entry: string,
+  { names = [] }: Batch,
+  { signal, minutes }: RunOptions,
+): Promise<Told[]> {
   const events: Told[] = [];
   const only = names.length === 0 ? {} : { testNamePatterns: names };
-  for await (const event of run({ files: [entry], signal, ...only })) events.push(event as Told);
+  for await (const event of run({ files: [entry], signal, timeout: minutes * 60_000, ...only }))
+    events.push(event as Told);
   return events;
 }
 

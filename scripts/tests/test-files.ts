@@ -25,7 +25,7 @@ export const matching = (files: readonly string[], words: readonly string[]): st
 /** Tests that change nothing which others in their process meet: no working folder, no environment. */
 const SHARED = new RegExp(
   "^lib/(core|models|statistics|checkers|simulation|protocols|charts|input|campaign|study|evidence|formula|lab|notebook|" +
-    "products|semantics)/|^scripts/(reproduce|as-meant|bad-|campaign/|docs/|house/|tests/|commands/(listing|names|notebook|set))",
+    "products|semantics|scenario|catalog)/|^scripts/(reproduce|entry-points|as-meant|bad-|campaign/|docs/|house/|tests/|commands/(listing|names|notebook|set))",
 );
 /** Among them those that start a browser, a kernel or a server, end worker threads, or change the compiler's flags. */
 const ALONE = /(browser|export|execution|worker-bundle|long-runs|\/kernel|notebook-run|server)\.test\.ts$/;

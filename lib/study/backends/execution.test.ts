@@ -33,7 +33,7 @@ const threads = onThreads(2);
 const crashing: Executor = {
   workers: 2,
   run: (work, task, signal) =>
-    threads.run({ ...work, module: "lib/study/crash-worker.fixture" }, task, signal),
+    threads.run({ ...work, module: "lib/study/backends/crash-worker.fixture" }, task, signal),
 };
 
 /** A study whose points tell the crashing worker what to do. */

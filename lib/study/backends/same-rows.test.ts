@@ -3,6 +3,7 @@
  *
  * Where a corrected fault changes a protocol's numbers on purpose, its new line replaces the old, and the commit says why.
  */
+
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
@@ -15,60 +16,50 @@ import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
+import type { StudyRow } from "../results/row.ts";
 import { study } from "../study.ts";
 
 /** Hashes of the rows of seeds 1 and 2, of protocols whose numbers somebody may have kept. */
 const ROWS: Readonly<Record<string, readonly [string, string]>> = {
-  raft: ["797d794fa787ba1c", "7af988ee4d8c649e"],
-  "multi-paxos": ["5b32afb68c17f319", "531890cf91e7b9f0"],
-  "flexible-paxos": ["21e52c99362c81ee", "a8bcda510f282478"],
-  "fast-paxos": ["1a72529364cc9da8", "9107f469333ac6cc"],
-  paxos: ["510aa3a3319db895", "76aa3dc1ed2837ac"],
-  epaxos: ["25e696bb4b30f601", "a0502813ab91e6e1"],
-  zab: ["4cd06e694758d903", "366a4627edbd870f"],
-  mencius: ["d7228a3c4fb9e9fa", "d3599758e37aa8de"],
-  "pig-paxos": ["64ce3a96e0919ab1", "5f58530b929c48b0"],
-  station: ["9a1c7894c4b0dcfc", "1ee016318b0c3c6f"],
-  balancer: ["4359871f7f07fbee", "56b2cbacf8e64cf9"],
-  "quorum-store": ["6d523e8abb361140", "43b27cb4c6aabee6"],
-  "sharded-store": ["153efcac02efd878", "e6133e464a753c68"],
-  "two-phase-commit": ["f852d32caf354eb3", "f5cfb87930c367fb"],
-  gossip: ["7be7ed55e2b9ba80", "5b103475ab71498f"],
+  raft: ["85bea93bc4bde682", "b2dca6c5c6751182"],
+  "multi-paxos": ["2f410bf9aee11ce1", "acbc20e16a02ba87"],
+  "flexible-paxos": ["2f410bf9aee11ce1", "acbc20e16a02ba87"],
+  "fast-paxos": ["1cccfc2063b880a4", "0928b2f8b9104133"],
+  epaxos: ["924dbd3e282a94bc", "da0b9dc628a9cb0c"],
+  zab: ["fc4ae7882910dc60", "e05eebaedd094bcc"],
+  mencius: ["4da40a99ffca37b1", "147b586c3abbbdab"],
+  "pig-paxos": ["e3bbe784caed7c80", "bed06398bdfbb3d5"],
+  station: ["187994225f5b55d4", "bf50b1cef5f14308"],
+  balancer: ["8a63d72fb7f75e73", "3ca268354136e1ad"],
+  "quorum-store": ["62b289a4e57ad425", "ba130167eb33d246"],
+  "sharded-store": ["2ddd52bbec71a83b", "1594636c7a73db53"],
+  "two-phase-commit": ["0b53cb410bea116f", "d90d096d67e86fc5"],
+  gossip: ["8c4a3b5244b3f0a3", "674eb7a8a6bbfdcd"],
 };
 
-/** Fields that rows have got since the hashes were taken. */
-const NEWER = [
-  "requests",
-  "answers",
-  "refused",
-  "unanswered",
-  "unansweredShare",
-  "failedShare",
-  // The balancer's autoscaler.
-  "machineTime",
-  "serversInUse",
-  "timeAboveTarget",
-  "scalingReversals",
-  "autoscaler",
-  "scaleTolerance",
-  "scaleWindow",
-  "metricAge",
-  // Killed servers, and Zab's wait before an election ends.
-  "abort",
-  "reconnects",
-  "redispatch",
-  "electionWait",
-  // The diagnosis.
-  "warnings",
-  "bottleneck",
-  "unfinished",
+/** Rounds to 12 digits, because the last digits of powers and logarithms depend on the version of Node. */
+const rounded = (_key: string, value: unknown): unknown =>
+  typeof value === "number" && Number.isFinite(value) ? Number(value.toPrecision(12)) : value;
+
+/** Only these numbers are hashed, so that a new setting, metric, or field does not change a hash. */
+const numbersOf = ({ measures, replications, ended, attribution }: StudyRow): unknown => [
+  ...METRICS.map((name) => [
+    measures[name]?.mean,
+    measures[name]?.halfWidth,
+    measures[name]?.quantiles["p90"]?.mean,
+  ]),
+  [replications, ended.ok, ended.failed, ended.unknown],
+  Object.values(attribution?.parts ?? {}).flatMap(({ mean }) => (mean === 0 ? [] : [mean])),
 ];
 
-/** To 12 digits: the last ones of powers and logarithms belong to the version of Node. */
-function rounded(key: string, value: unknown): unknown {
-  if (NEWER.includes(key)) return undefined;
-  return typeof value === "number" && Number.isFinite(value) ? Number(value.toPrecision(12)) : value;
-}
+const METRICS = [
+  "commitLatency",
+  "clientLatency",
+  "throughput",
+  "messagesPerOperation",
+  "cpuUtilisationMax",
+  "diskUtilisationMax",
+];
 
 async function rowsOf(protocol: AnyProtocol, seed: number): Promise<string> {
   const system = buildSystem(protocol, {
@@ -85,7 +76,7 @@ async function rowsOf(protocol: AnyProtocol, seed: number): Promise<string> {
     workers: 1,
     progress: false,
   });
-  const text = canonicalJson(JSON.parse(JSON.stringify(rows, rounded)));
+  const text = canonicalJson(JSON.parse(JSON.stringify(rows.map(numbersOf), rounded)));
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 

@@ -1,0 +1,70 @@
+/**
+ * `npm run verify -- FOLDER…`: the quick loop for a change in a few folders. It regenerates the sources, the manual, and
+ * the record of public names. It then formats, lints, type-checks, and tests only those folders.
+ */
+import { spawn } from "node:child_process";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { writeSources } from "./docs/write-sources.ts";
+
+const folders = process.argv.slice(2).map((folder) => folder.replace(/^\.\/|\/$/g, ""));
+const missing = folders.length === 0 ? "none" : folders.find((folder) => !existsSync(folder));
+if (missing !== undefined) {
+  console.error(`verify: give folders such as lib/protocols/consensus/raft, got ${missing}`);
+  process.exit(2);
+}
+
+/** Runs Node, and prints the output in one piece. Resolves to whether it succeeded. */
+function step(name: string, ...words: readonly string[]): Promise<boolean> {
+  const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "pipe"] });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (text) => {
+      output += text;
+    });
+  return new Promise((done) =>
+    child.on("close", (code) => {
+      console.log(`${code === 0 ? "✔" : "✖"} ${name}\n${output}`.trimEnd());
+      done(code === 0);
+    }),
+  );
+}
+
+/** Writes a configuration that type-checks the folders and their imports, and reuses the previous check. */
+function narrowConfig(): string {
+  const path = ".protolab/verify/tsconfig.json";
+  const include = folders.map((folder) => resolve(folder));
+  const config = { extends: resolve("tsconfig.json"), include, compilerOptions: { incremental: true } };
+  mkdirSync(".protolab/verify", { recursive: true });
+  writeFileSync(path, JSON.stringify(config));
+  return path;
+}
+
+const script = (name: string, ...words: readonly string[]): Promise<boolean> =>
+  step(name, "--import", "tsx", ...words);
+/** Every setting of a protocol must have an effect, and no seeded number may change by accident. */
+const shared = folders.some((folder) => /^lib\/(protocols|simulation)/.test(folder))
+  ? ["same-rows", "every-setting"]
+  : [];
+
+writeSources();
+const passed = [
+  await step(
+    "format and lint",
+    "node_modules/@biomejs/biome/bin/biome",
+    "check",
+    "--write",
+    "--error-on-warnings",
+    ...folders,
+  ),
+];
+const generating = async (): Promise<boolean[]> => [
+  await script("manual", "scripts/docs/write-docs.ts"),
+  await script("public names", "scripts/record/update.ts"),
+];
+const checking = async (): Promise<boolean[]> => [
+  await step("types", "node_modules/typescript/bin/tsc", "-p", narrowConfig()),
+  await script("tests", "scripts/test.ts", ...folders.map((folder) => `${folder}/`), ...shared),
+];
+passed.push(...(await Promise.all([generating(), checking()])).flat());
+process.exitCode = passed.every(Boolean) ? 0 : 1;
