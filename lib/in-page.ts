@@ -3,6 +3,7 @@
  *
  * Studies, formulas and pictures work there as they are. What needs a disk, threads or a compiler says so in one line.
  */
+
 import type * as plotlyFiles from "./charts/plotly-file.ts";
 import type * as saving from "./charts/save-figure.ts";
 import type * as spaceTimePages from "./charts/space-time-html.ts";
@@ -11,6 +12,7 @@ import type * as protocolCode from "./runs/code/protocol-code.ts";
 import { inThisThread } from "./runs/executor.ts";
 import { THREADS } from "./runs/place-name.ts";
 import type * as places from "./runs/places.ts";
+import type * as scenarioFiles from "./scenario/files.ts";
 import type * as prices from "./study/prices.ts";
 import type * as references from "./study/results/references.ts";
 import type * as exporting from "./study/results/result-export.ts";
@@ -51,3 +53,11 @@ export const plotlyFile: typeof plotlyFiles.plotlyFile = needsNode("standaloneHt
 export const plotlyLibrary: typeof plotlyFiles.plotlyLibrary = needsNode("standaloneHtml");
 export const spaceTimeFragment: typeof spaceTimePages.spaceTimeFragment = needsNode("spaceTime");
 export const spaceTimePage: typeof spaceTimePages.spaceTimePage = needsNode("spaceTime");
+
+/** A scenario works in a page unless one of its settings names a file. */
+export const fileExists: typeof scenarioFiles.fileExists = () => false;
+export const fileText: typeof scenarioFiles.fileText = needsNode("reading a file");
+export const measuredLatency: typeof scenarioFiles.measuredLatency = needsNode("reading a file");
+export const rttNetwork: typeof scenarioFiles.rttNetwork = needsNode("rttMatrix");
+export const replayedLoad: typeof scenarioFiles.replayedLoad = needsNode("replay");
+export const scheduledLoad: typeof scenarioFiles.scheduledLoad = needsNode("schedule");

@@ -6,12 +6,11 @@
  */
 import { Command, CommanderError } from "commander";
 import { DataError, UsageError } from "../lib/core/errors.ts";
-import type { ModelFlags } from "../lib/scenario/model-query.ts";
+import type { ModelQuery } from "../lib/scenario/model-query.ts";
 import { protolabVersion } from "../lib/study/version.ts";
 import { asMeant } from "./as-meant.ts";
 import type { CheckFlags } from "./commands/check.ts";
 import { inOurWords } from "./commands/command-errors.ts";
-import { addComparisons } from "./commands/compare-commands.ts";
 import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { jsonHelp } from "./commands/json-shapes.ts";
@@ -28,7 +27,7 @@ import {
   type RunFlags,
   WORKERS_OPTION,
 } from "./commands/shared-options.ts";
-import { addDay, addSimulation, addSizing } from "./commands/simulate-commands.ts";
+import { addComparisons, addDay, addSimulation, addSizing } from "./commands/simulate-commands.ts";
 import type { SiteFlags } from "./commands/site.ts";
 import { addSweeps } from "./commands/sweep-commands.ts";
 import { interruptionCode, processTerminal, type Terminal } from "./commands/terminal.ts";
@@ -105,12 +104,12 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
       .helpGroup(FOR_MAINTAINERS.includes(name.split(" ")[0]) ? "Commands for maintainers:" : "Commands:")
       .helpOption("--help", "print this help")
       .addHelpText("after", `${jsonHelp(name.split(" ")[0])}\nExample:\n  npx protolab ${example}`);
-  addCatalogue(add, choose);
   addSimulation(add, choose);
-  addDay(add, choose);
+  addSweeps(add, choose);
   addSizing(add, choose);
   addComparisons(add, choose);
-  addSweeps(add, choose);
+  addDay(add, choose);
+  addCatalogue(add, choose);
   addLab(add, choose);
   addAssistants(add, choose);
   addNotebooks(add, choose);
@@ -133,7 +132,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((name: string | undefined, options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("../lib/catalog/models.ts")).models(t, name, options)),
+      choose(async (t) => (await import("./commands/catalog.ts")).list(t, "models", name, options)),
     );
   add(
     "protocols [name]",
@@ -142,7 +141,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((name: string | undefined, options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("../lib/catalog/protocols.ts")).protocols(t, name, options)),
+      choose(async (t) => (await import("./commands/catalog.ts")).list(t, "protocols", name, options)),
     );
   add(
     "products [name]",
@@ -151,7 +150,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((name: string | undefined, options: { readonly json?: boolean }) =>
-      choose(async (t) => (await import("../lib/catalog/products.ts")).products(t, name, options)),
+      choose(async (t) => (await import("./commands/catalog.ts")).list(t, "products", name, options)),
     );
   add(
     "cite [names...]",
@@ -171,9 +170,9 @@ function addCatalogue(add: Add, choose: Choose): void {
     .option("--out <file>", "with --over: draw a chart there, as .svg, .png, .pdf, or .html")
     .option("--plot <output>", "with --out: the output to draw (default: the first)")
     .option(...JSON_OPTION)
-    .action((name: string, more: readonly string[], options: ModelFlags) =>
+    .action((name: string, more: readonly string[], options: ModelQuery) =>
       choose(async (t) =>
-        (await import("../lib/scenario/model-query.ts")).model(t, name, {
+        (await import("./commands/catalog.ts")).model(t, name, {
           ...options,
           set: [...options.set, ...more],
         }),
@@ -186,9 +185,7 @@ function addCatalogue(add: Add, choose: Choose): void {
   )
     .option(...JSON_OPTION)
     .action((law: string, file: string, others: readonly string[], options: { readonly json?: boolean }) =>
-      choose(async (t) =>
-        (await import("../lib/scenario/fit.ts")).fit(t, law, [file, ...others], options.json ?? false),
-      ),
+      choose(async (t) => (await import("./commands/catalog.ts")).fit(t, law, [file, ...others], options)),
     );
 }
 

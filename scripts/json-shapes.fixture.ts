@@ -1,6 +1,8 @@
 /** Holds the JSON of commands against what their help tells: every name told is printed, every name printed is told. */
+
 import assert from "node:assert/strict";
-import { isAnyName, JSON_SHAPES, readShape, type Shape } from "./commands/json-shapes.ts";
+import { isAnyName, readShape, type Shape } from "../lib/core/json-shape.ts";
+import { JSON_SHAPES } from "./commands/json-shapes.ts";
 
 /** Holds a value against a shape; null may stand for anything. */
 function hold(value: unknown, shape: Shape, path: string): void {

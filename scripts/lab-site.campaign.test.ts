@@ -104,7 +104,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
   });
 
   test("from a subfolder: a link restores the whole state, and a notebook is saved without a server", async () => {
-    const state = "system=mmc&servers=3&service=20ms&seed=9&v=1";
+    const state = "system=mmc&servers=3&serviceTime=20ms&seed=9&v=1";
     const page = await open(`${host}explore.html#${state}`);
     await page.waitForSelector(".points tbody tr");
     assert.equal(await page.inputValue('input[aria-label="Servers"]'), "3");

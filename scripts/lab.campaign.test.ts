@@ -164,7 +164,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       await page.fill('[data-parameter="servers"]', "4");
       await page.keyboard.press("Tab");
       await page.keyboard.type("20 ms");
-      assert.equal(await page.evaluate("document.activeElement.dataset.parameter"), "service");
+      assert.equal(await page.evaluate("document.activeElement.dataset.parameter"), "serviceTime");
       await page.keyboard.press("Control+Enter");
       await page.waitForSelector('[data-cell="parameters"]:not(.old):not(.running)');
       assert.match(

@@ -1,4 +1,5 @@
 /** Sweeps on Slurm, whose programs are played here: what is asked of them, and what is said when they refuse. */
+
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,6 +16,7 @@ import {
 } from "../lib/study/backends/slurm-jobs.ts";
 import { runCli } from "./cli.ts";
 import { writeStudy } from "./command.fixture.ts";
+import { PROGRAM } from "./commands/program-path.ts";
 import { recordingTerminal } from "./commands/recording-terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab slurm "));
@@ -224,6 +226,7 @@ test("more parts than an array may have are several arrays", async () => {
     const unfinished = Array.from({ length: most }, (_, i) => i + 1);
     return submitParts({
       folder: at(name),
+      program: PROGRAM,
       name: "many",
       unfinished,
       parts: most,

@@ -9,7 +9,13 @@ export type { CaseVerdict, ReproducedCase } from "../evidence/published/case.ts"
 export { type ReproduceOptions, reproducePublished } from "../evidence/published/reproduce.ts";
 export * from "../scenario/index.ts";
 export { claim } from "../study/claim.ts";
-export * from "../study/day/simulate-day.ts";
+export {
+  type DayAnswer,
+  type DayMeasure,
+  type DayOptions,
+  type DayPartAnswer,
+  simulateDay,
+} from "../study/day/simulate-day.ts";
 export type { Bottleneck } from "../study/diagnosis/diagnose.ts";
 export type { LoadState } from "../study/diagnosis/state.ts";
 export { balancerTheory } from "../study/estimation/balancer-theory.ts";
@@ -47,6 +53,7 @@ export {
 } from "../study/prices.ts";
 export type { ProgressReport } from "../study/progress.ts";
 export { type ProgressLine, useProgressLines } from "../study/progress-line.ts";
+export type { Result } from "../study/results/common.ts";
 export type {
   AttributionPlotOptions,
   ComparisonChoice,

@@ -1,6 +1,5 @@
 /** What commands print of many things of a kind: a list, the part of it that a question is about, or one of them in full. */
 
-import type { Terminal } from "../../scripts/commands/terminal.ts";
 import { show } from "../core/errors.ts";
 import { columns } from "../core/text-table.ts";
 import { QUESTIONS, type Question } from "./questions.ts";
@@ -20,29 +19,25 @@ export interface Listing<T> {
   /** Names of those that answer a question, best first. */
   answers(question: Question): readonly string[];
   json(one: T): object;
-  text(one: T): readonly string[];
+  text(one: T, width: number): readonly string[];
 }
 
-/** Prints all, or what `name` means: one thing by its name, else those it is about. Programs get exact names only. */
-export async function tell<T>(
-  terminal: Terminal,
+/** Returns the text or JSON for all entries, for one entry by its name, or for a search. JSON needs an exact name. */
+export async function lookUp<T>(
   listing: Listing<T>,
   name: string | undefined,
-  { json = false }: { readonly json?: boolean },
-): Promise<void> {
+  json: boolean,
+  width: number,
+): Promise<string> {
   const { command, all } = listing;
   const { found, note } = name === undefined ? { found: [...all.values()], note: "" } : search(listing, name);
-  if (name === undefined && json) {
-    terminal.out(`${JSON.stringify(found.map(listing.json), null, 2)}\n`);
-  } else if (name === undefined || !(json || all.has(name) || found.length === 0)) {
+  if (name === undefined && json) return JSON.stringify(found.map(listing.json), null, 2);
+  if (name === undefined || !(json || all.has(name) || found.length === 0)) {
     const lines = columns(found.map(listing.line));
-    terminal.out(
-      `${note}${lines.join("\n")}\n\nnpx protolab ${command} NAME shows more; a word or a question lists those that match it.\n`,
-    );
-  } else {
-    const one = all.get(name) ?? (await listing.other(name));
-    terminal.out(`${json ? JSON.stringify(listing.json(one), null, 2) : listing.text(one).join("\n")}\n`);
+    return `${note}${lines.join("\n")}\n\nnpx protolab ${command} NAME shows more; a word or a question lists those that match it.`;
   }
+  const one = all.get(name) ?? (await listing.other(name));
+  return json ? JSON.stringify(listing.json(one), null, 2) : listing.text(one, width).join("\n");
 }
 
 /** What a question has in common with another, or with a thing. */

@@ -1,35 +1,25 @@
 /** `protolab models [NAME]`: the closed forms, their symbols and their equations. */
 
-import type { Terminal } from "../../scripts/commands/terminal.ts";
 import { columns, paragraph } from "../core/text-table.ts";
 import type { AnyModel, SymbolRow } from "../formula/model.ts";
 import { modelIndex, modelNamed } from "../models/index.ts";
-import { type Listing, tell } from "./listing.ts";
+import type { Listing } from "./listing.ts";
 
-/** Lists all models or those about a word, or tells everything about one. */
-export async function models(
-  terminal: Terminal,
-  name: string | undefined,
-  options: { readonly json?: boolean },
-): Promise<number> {
-  const listing: Listing<AnyModel> = {
-    command: "models",
-    all: modelIndex,
-    other: modelNamed,
-    line: ({ id, title, cites }) => [id, title, cites[0] ?? ""],
-    about: (model) => [
-      ...model.cites,
-      ...(model.reads ?? []),
-      ...Object.values(model.inputs).flatMap((input) => ("choices" in input ? input.choices : [])),
-      ...model.symbols().flatMap(({ name, role, meaning }) => (role === "between" ? [] : [name, meaning])),
-    ],
-    answers: (question) => question.models,
-    json: modelJson,
-    text: (model) => modelText(model, terminal.width),
-  };
-  await tell(terminal, listing, name, options);
-  return 0;
-}
+export const modelListing: Listing<AnyModel> = {
+  command: "models",
+  all: modelIndex,
+  other: modelNamed,
+  line: ({ id, title, cites }) => [id, title, cites[0] ?? ""],
+  about: (model) => [
+    ...model.cites,
+    ...(model.reads ?? []),
+    ...Object.values(model.inputs).flatMap((input) => ("choices" in input ? input.choices : [])),
+    ...model.symbols().flatMap(({ name, role, meaning }) => (role === "between" ? [] : [name, meaning])),
+  ],
+  answers: (question) => question.models,
+  json: modelJson,
+  text: modelText,
+};
 
 function modelJson(model: AnyModel): object {
   const symbols = model.symbols();

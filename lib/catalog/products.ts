@@ -1,37 +1,27 @@
 /** `protolab products [NAME]`: products that people run, their settings, and how well they were predicted; and their names elsewhere. */
 
-import type { Terminal } from "../../scripts/commands/terminal.ts";
 import { unknownName } from "../core/errors.ts";
 import { columns, paragraph } from "../core/text-table.ts";
 import type { Calibration } from "../products/calibration.ts";
 import { productIndex } from "../products/index.ts";
 import type { Product } from "../products/product.ts";
-import { type Listing, tell } from "./listing.ts";
+import type { Listing } from "./listing.ts";
 
-/** Lists all products or those about a word, or shows one. */
-export async function products(
-  terminal: Terminal,
-  name: string | undefined,
-  options: { readonly json?: boolean },
-): Promise<number> {
-  const listing: Listing<Product> = {
-    command: "products",
-    all: productIndex,
-    other: (given) => {
-      throw unknownName("products", "product", given, [...productIndex.keys()]);
-    },
-    line: ({ name: id, version, title, measured }) => [`${id} ${version}`, title, measured.split(":")[0]],
-    about: ({ protocol, settings }) => [
-      protocol,
-      ...Object.entries(settings).flatMap(([key, { meaning }]) => [key, meaning]),
-    ],
-    answers: () => [],
-    json: productJson,
-    text: (product) => productText(product, terminal.width),
-  };
-  await tell(terminal, listing, name, options);
-  return 0;
-}
+export const productListing: Listing<Product> = {
+  command: "products",
+  all: productIndex,
+  other: (given) => {
+    throw unknownName("products", "product", given, [...productIndex.keys()]);
+  },
+  line: ({ name: id, version, title, measured }) => [`${id} ${version}`, title, measured.split(":")[0]],
+  about: ({ protocol, settings }) => [
+    protocol,
+    ...Object.entries(settings).flatMap(([key, { meaning }]) => [key, meaning]),
+  ],
+  answers: () => [],
+  json: productJson,
+  text: productText,
+};
 
 function productJson({
   name,

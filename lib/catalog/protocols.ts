@@ -1,41 +1,32 @@
 /** `protolab protocols [NAME]`: what can be simulated, and with which settings. */
 
-import { argumentOf, protocolArgument } from "../../scripts/commands/protocol-argument.ts";
-import type { Terminal } from "../../scripts/commands/terminal.ts";
 import { type Parameter, type ParameterTable, valuesText } from "../core/parameters.ts";
 import { columns, paragraph } from "../core/text-table.ts";
 import { SI_UNIT } from "../core/units.ts";
 import { modelIndex } from "../models/index.ts";
 import { conditionsOf } from "../protocols/conditions/index.ts";
 import { protocolIndex, protocolNamed } from "../protocols/index.ts";
+import { argumentOf } from "../scenario/source.ts";
 import { settingText } from "../scenario/value-text.ts";
 import { momentsOfProtocol } from "../simulation/moment-names.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { type Listing, tell } from "./listing.ts";
+import type { Listing } from "./listing.ts";
 
-/** Lists all protocols or those about a word, or tells everything about one. */
-export async function protocols(
-  terminal: Terminal,
-  name: string | undefined,
-  options: { readonly json?: boolean },
-): Promise<number> {
-  const listing: Listing<AnyProtocol> = {
-    command: "protocols",
-    all: protocolIndex,
-    other: async (given) => protocolNamed(await protocolArgument(given)),
-    line: ({ name: id, title, source }) => [id, title, source],
-    about: ({ promises, measures = {}, parameters }) => [
-      promises,
-      ...Object.values(measures).map(({ meaning }) => meaning),
-      ...Object.entries(parameters).flatMap(([name, { meaning }]) => [name, meaning]),
-    ],
-    answers: (question) => question.protocols,
-    json: protocolJson,
-    text: (protocol) => protocolText(protocol, terminal.width),
-  };
-  await tell(terminal, listing, name, options);
-  return 0;
-}
+/** @param load returns the name of the protocol in a file */
+export const protocolListing = (load: (name: string) => Promise<string>): Listing<AnyProtocol> => ({
+  command: "protocols",
+  all: protocolIndex,
+  other: async (given) => protocolNamed(await load(given)),
+  line: ({ name: id, title, source }) => [id, title, source],
+  about: ({ promises, measures = {}, parameters }) => [
+    promises,
+    ...Object.values(measures).map(({ meaning }) => meaning),
+    ...Object.entries(parameters).flatMap(([name, { meaning }]) => [name, meaning]),
+  ],
+  answers: (question) => question.protocols,
+  json: protocolJson,
+  text: protocolText,
+});
 
 /** Models that read its systems. */
 const modelsOf = ({ name }: AnyProtocol): string[] =>

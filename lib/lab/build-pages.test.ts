@@ -61,7 +61,7 @@ test("the worker draws and simulates where no code may be made of text", async (
   const state = "system=raft&crash=4s";
   const { line } = await hear("timeLine", { ask: "timeLine", id: 9, state, width });
   assert.match(line.svg, /^<svg /);
-  const need = "system=mmc&service=10ms&need=mean,20ms,200/s";
+  const need = "system=mmc&serviceTime=10ms&need=mean,20ms,200/s";
   const { headline } = await hear("sized", { ask: "size", id: 9, state: need });
   assert.equal(headline, "3 servers.");
   const messages = await hear("messages", { ask: "messages", id: 9, state, rate: 100, width });

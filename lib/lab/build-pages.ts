@@ -25,7 +25,7 @@ const STYLE = join(HERE, "pages", "lab.css");
 
 /** What Explore never asks for: judges of histories, tables and figures of results, derivatives. */
 const LEFT_OUT =
-  /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|sensitivity)[\\/].+)|formula[\\/]model-slope)\.ts$/;
+  /lib[\\/](?:checkers[\\/].+|study[\\/](?:results[\\/](?:comparison-figures|knee|replay|result-(?:figures|tables?))|(?:paired|day|sensitivity)[\\/].+)|scenario[\\/]source|formula[\\/]model-slope)\.ts$/;
 
 /** Conditions of settings for the topics of which Explore shows no protocol. An emptied table has no entries. */
 const UNEXPLORED_CONDITIONS =
@@ -43,6 +43,9 @@ function emptied(source: string): string {
  * gets the measured round trips as a table.
  */
 function withPreparedParts(build: PluginBuild): void {
+  build.onResolve({ filter: /^\.\/files\.ts$/ }, ({ resolveDir }) =>
+    basename(resolveDir) === "scenario" ? { path: join(HERE, "page-files.ts") } : undefined,
+  );
   build.onLoad({ filter: /lab[\\/]measured-regions\.ts$/ }, () => ({
     contents: `export const measuredRoundTrips = () => (${JSON.stringify(measuredRoundTrips())});`,
     loader: "js",

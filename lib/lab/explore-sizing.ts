@@ -1,6 +1,4 @@
-/** "How many do I need?" for the system that the sliders state. */
-import { workload } from "../core/workloads.ts";
-import type { NumericPoint } from "../study/points.ts";
+import type { PointShape } from "../study/points.ts";
 import type { SizingAnswer } from "../study/sizing/answer.ts";
 import { findSmallest } from "../study/sizing/smallest.ts";
 import { study } from "../study/study.ts";
@@ -16,12 +14,11 @@ export function sized(state: ExploreState, signal: AbortSignal): Promise<SizingA
   if (need === null) throw new Error("explore: nothing is asked for");
   const name = values["servers"] === undefined ? "nodes" : "servers";
   const knob = system.knobs.find((one) => one.name === name);
-  const at = (point: NumericPoint): Stated => stated(system, { ...values, [name]: String(point[name]) });
-  const { model, options } = at({ [name]: knob?.min ?? 1 });
-  const { payload } = values;
-  const asked = study<NumericPoint>({
+  const at = (point: PointShape): Stated => stated(system, { ...values, [name]: String(point[name]) });
+  const { described, model, options } = at({ [name]: knob?.min ?? 1 });
+  const asked = study<PointShape>({
     system: (point) => at(point).system,
-    workload: workload.poisson(need.rate, payload === undefined ? {} : { payload }),
+    workload: study(described).workloadAt({ rate: need.rate }),
   }).compareWith(model, {
     ...options,
     inputs: (point, spec, load) =>

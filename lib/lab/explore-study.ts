@@ -1,9 +1,8 @@
 /** The study that the sliders state: the formula's curve, its limit, and where to simulate. */
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import { workload } from "../core/workloads.ts";
 import { coarsely } from "../models/consensus/atoms.ts";
 import { atOnce } from "../runs/turns.ts";
-import type { NumericPoint } from "../study/points.ts";
+import type { PointShape } from "../study/points.ts";
 import { type Study, study } from "../study/study.ts";
 import { type Stated, stated } from "./explore-systems.ts";
 import { type ExploreState, TOLERANCE } from "./explore-table.ts";
@@ -26,7 +25,7 @@ const LIGHT = 1;
 export class Explored {
   readonly system: SystemSpec;
   readonly #stated: Stated;
-  readonly #payload: string | undefined;
+  readonly #load: WorkloadSpec;
   readonly #seed: number;
   /** The measure that is shown and made precise, as studies call it. */
   readonly measure: "commitLatency" | "commitLatency.p99";
@@ -34,14 +33,14 @@ export class Explored {
   constructor({ system, values, seed }: ExploreState) {
     this.#stated = stated(system, values);
     this.system = this.#stated.system;
-    this.#payload = values["payload"];
+    this.#load = study(this.#stated.described).workloadAt({});
     this.#seed = seed;
     this.measure = values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
   }
 
   /** The study at these rates. Each point has random numbers of its own: one alone gives what it gives among others. */
-  study(rates: readonly number[]): Study<NumericPoint> {
-    return study({ system: this.system, workload: ({ rate }) => this.load(rate) })
+  study(rates: readonly number[]): Study<PointShape> {
+    return study(this.#stated.described)
       .sweep({ rate: [...rates] })
       .compareWith(this.#stated.model, this.#stated.options);
   }
@@ -92,7 +91,7 @@ export class Explored {
 
   /** Poisson arrivals at a rate. */
   load(rate: number): WorkloadSpec {
-    return workload.poisson(rate, this.#payload === undefined ? {} : { payload: this.#payload });
+    return { ...this.#load, arrivals: { process: "poisson", rate } };
   }
 }
 

@@ -84,7 +84,7 @@ const MACHINES: readonly Knob[] = [
   { name: "payload", label: "Payload", dimension: "size", min: 1, max: 1e6, start: "1 kB" },
   { name: "fsync", label: "Disk write", dimension: "time", min: 1e-5, max: 0.03, start: "1 ms" },
   {
-    name: "receive",
+    name: "cpuReceive",
     label: "Processor, per message",
     dimension: "time",
     min: 1e-6,
@@ -95,7 +95,7 @@ const MACHINES: readonly Knob[] = [
 
 const QUEUE: readonly Knob[] = [
   { name: "servers", label: "Servers", dimension: "one", min: 1, max: 32, start: "4", whole: true },
-  { name: "service", label: "Mean service", dimension: "time", min: 1e-5, max: 1, start: "10 ms" },
+  { name: "serviceTime", label: "Mean service", dimension: "time", min: 1e-5, max: 1, start: "10 ms" },
 ];
 
 const [SERVERS, SERVICE] = QUEUE;
@@ -117,7 +117,7 @@ const BALANCER: readonly Knob[] = [
   { ...SERVERS, min: 2 },
   SERVICE,
   {
-    name: "spread",
+    name: "serviceScv",
     label: "Service times",
     dimension: "one",
     min: 0,
@@ -184,7 +184,7 @@ export const canStorm = ({ builder }: ExploredSystem): boolean => builder === "b
  */
 export function healthChecks(values: Values): Readonly<Record<string, number>> {
   if (values["policy"] === undefined) return {};
-  const service = parseQuantity("explore: service", values["service"], "time");
+  const service = parseQuantity("explore: service", values["serviceTime"], "time");
   const times = (factor: number): number => Number((factor * service).toPrecision(3));
   return { checkInterval: times(20), tryTimeout: times(100), retries: 3 };
 }
@@ -230,6 +230,13 @@ export const EXPLORED: readonly ExploredSystem[] = [
   replicated("craq", "CRAQ", "craq", "craqCommitLatency"),
   replicated("abd", "an ABD register", "abd", "abdCommitLatency"),
 ];
+
+/** Earlier names of sliders, which shared links still use. */
+const OLD_NAMES = new Map([
+  ["receive", "cpuReceive"],
+  ["service", "serviceTime"],
+  ["spread", "serviceScv"],
+]);
 
 const MOMENT = { dimension: "time", min: 0, max: 1000, meaning: "when the first node crashes" } as const;
 const DOWN = { dimension: "one", min: 1, integer: true, meaning: "how many crash" } as const;
@@ -339,7 +346,9 @@ const spaced = (text: string): string =>
  * @throws DomainError or UsageError for a system, name or value that there is not
  */
 export function readState(query: string): ExploreState {
-  const given = new Map(new URLSearchParams(query));
+  const given = new Map(
+    [...new URLSearchParams(query)].map(([name, text]) => [OLD_NAMES.get(name) ?? name, text]),
+  );
   const id = given.get("system") ?? EXPLORED[0].id;
   const system = EXPLORED.find((one) => one.id === id);
   if (system === undefined)

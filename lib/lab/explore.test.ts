@@ -16,7 +16,7 @@ import { answered, storm } from "./storm.ts";
 
 test("the address holds the whole state, and reads as it is written", () => {
   const text =
-    "system=raft&place=world&nodes=7&rtt=2ms&bandwidth=10Gbit/s&payload=4kB&fsync=1ms&receive=5us&seed=3&v=1";
+    "system=raft&place=world&nodes=7&rtt=2ms&bandwidth=10Gbit/s&payload=4kB&fsync=1ms&cpuReceive=5us&seed=3&v=1";
   const state = readState(text);
   assert.equal(stateText(state), text);
   assert.equal(numberOf(state.system, state.system.knobs[2], state.values["rtt"]), 0.002);
@@ -60,7 +60,7 @@ test("a slider's text is read back to the slider's place", () => {
 });
 
 test("M/M/c: the curve ends at the servers' capacity and goes through the published values", () => {
-  const explored = new Explored(readState("system=mmc&servers=2&service=1s"));
+  const explored = new Explored(readState("system=mmc&servers=2&serviceTime=1s"));
   assert.ok(Math.abs(explored.limit() - 2) < 1e-9);
   // Erlang C of two servers at ρ = 0.5 is 1/3: a response of 4/3 services.
   assert.ok(Math.abs((explored.ask(1).latency ?? 0) - 4 / 3) < 1e-12);
@@ -102,7 +102,7 @@ for (const { id } of few(EXPLORED, 3))
 for (const query of few(
   [
     "system=raft&nodes=3",
-    "system=balancer&policy=least-connections&spread=0&shows=p99",
+    "system=balancer&policy=least-connections&serviceScv=0&shows=p99",
     "system=raft&place=world",
     "system=mmc&servers=2",
   ],
@@ -169,7 +169,7 @@ test("a storm's chart shows the percentage of requests that were answered, by wh
 });
 
 test("the notebook's retry storm is the page's", async () => {
-  const state = readState("system=balancer&servers=3&service=20ms&load=40&retries=3&budget=0.1");
+  const state = readState("system=balancer&servers=3&serviceTime=20ms&load=40&retries=3&budget=0.1");
   const [imports, parameters, study, , stop] = exploredNotebook(state, [100]).cells.flatMap(
     ({ cell_type, source }) => (cell_type === "code" ? [joined(source)] : []),
   );
@@ -208,7 +208,7 @@ test("the target of how many are needed is in the address, and a wrong one is re
 });
 
 test("the fewest servers of the sliders' queue are Erlang's", async () => {
-  const state = readState("system=mmc&service=10ms&need=mean,12ms,450/s");
+  const state = readState("system=mmc&serviceTime=10ms&need=mean,12ms,450/s");
   const { answer } = await sized(state, new AbortController().signal);
   let servers = 5;
   while (mmc({ arrivalRate: 450, serviceTime: 0.01, servers }).responseTime > 0.012) servers++;

@@ -1,14 +1,14 @@
 /** The sliders as a notebook: a study of ten lines in cells, to be changed and run. */
+
 import type { Cell, Notebook } from "../notebook/notebook-file.ts";
+import { protocolName, settingsOf } from "./explore-settings.ts";
 import {
   crashedNodes,
-  DISK_SCV,
   type ExploreState,
   healthChecks,
   type Knob,
   measureOf,
   placement,
-  REGIONS_TABLE,
   TOLERANCE,
 } from "./explore-table.ts";
 import type { CrashRun } from "./messages.ts";
@@ -20,7 +20,7 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   const left = [
     "place",
     "policy",
-    "spread",
+    "serviceScv",
     "shows",
     ...(values["place"] === undefined || placement(values) === null ? [] : ["nodes"]),
   ];
@@ -30,83 +30,45 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   return [...lines, ...(crash === null ? [] : [`let crash = ${JSON.stringify(crash)};`])].join("\n");
 }
 
-/** The names that a notebook imports and the code that it runs. */
-interface Code {
-  readonly names: readonly string[];
-  readonly system: string;
-  readonly load: string;
-  readonly compare: string;
+/** Writes the settings as an object, in which the sliders are the notebook's parameters. */
+function settingsCode({ system, values }: ExploreState): string {
+  const fields = Object.entries(settingsOf(system, values, (name) => `<${name}>`)).map(([key, value]) => {
+    const text = String(value);
+    const [, name] = /^<(\w+)>$/.exec(text) ?? [];
+    if (name !== undefined) return name === key ? key : `${key}: ${name}`;
+    return `${key}: ${text.includes("<") ? `\`${text.replace(/<(\w+)>/, (_, slider) => `\${${slider}}`)}\`` : JSON.stringify(text)}`;
+  });
+  return `{\n${fields.map((field) => `  ${field},\n`).join("")}}`;
 }
 
-function codeOf({ system: { builder, model }, values }: ExploreState): Code {
+function comparisonCode({ system, values }: ExploreState): string {
   const tolerance = `tolerance: ${TOLERANCE}`;
-  if (builder === "station")
-    return {
-      names: [builder, "models", "network", "study", "workload"],
-      system: "network: network.lan({ nodes: 1, rtt: 0 }), servers, serviceTime: service",
-      load: "workload.poisson(rate)",
-      compare: `.compareWith(models.${model}, {
+  if (system.builder === "station")
+    return `{
     ${tolerance},
     map: { commitLatency: "responseTime" },
-    inputs: ({ rate }) => ({ arrivalRate: rate, serviceTime: service, servers }),
-  })`,
-    };
-  if (builder === "balancer")
-    return {
-      names: ["balancer", "models", "network", "study", "workload"],
-      system: `
-  network: network.lan({ nodes: servers + 1, rtt: 0 }),
-  serviceTime: service,
-  serviceScv: ${values["spread"]},
-  policy: ${JSON.stringify(values["policy"])},
-`,
-      load: "workload.poisson(rate)",
-      compare: `.compareWith(models.${model}, { ${tolerance}${values["shows"] === "p99" ? ', map: { "commitLatency.p99": "commitLatencyQuantile" }' : ""} })`,
-    };
-  const place = placement(values);
-  const placed = Object.entries(place ?? {}).map(([region, nodes]) => `${JSON.stringify(region)}: ${nodes}`);
-  const network =
-    place === null
-      ? "network.lan({ nodes, rtt, bandwidth })"
-      : `network.fromRttMatrix("${REGIONS_TABLE}", {
-    place: { ${placed.join(", ")} },
-    within: rtt,
-    bandwidth,
-  })`;
-  return {
-    names: ["cpu", "disk", "lognormal", "models", "network", builder, "study", "workload"],
-    system: `
-  network: ${network},
-  cpu: cpu({ receive }),
-  disk: disk.fsync(lognormal({ mean: fsync, scv: ${DISK_SCV} })),
-`,
-    load: "workload.poisson(rate, { payload })",
-    compare: `.compareWith(models.${model}, { ${tolerance} })`,
-  };
+    inputs: ({ rate }) => ({ arrivalRate: rate, serviceTime, servers }),
+  }`;
+  return `{ ${tolerance}${values["shows"] === "p99" ? ', map: { "commitLatency.p99": "commitLatencyQuantile" }' : ""} }`;
 }
 
-/** What a notebook's study is made of; a test computes it and holds it against the page's. */
+/** Returns the cell that repeats the page's study. A test checks that both give the same numbers. */
 export function studyCode(state: ExploreState, rates: readonly number[]): string {
-  const { system, load, compare } = codeOf(state);
-  const { builder, question } = state.system;
+  const { model, question } = state.system;
   const measure = state.values["shows"] === "p99" ? "commitLatency.p99" : "commitLatency";
   const precise = measure === "commitLatency" ? "" : `, measure: "${measure}"`;
-  const given = system.startsWith("\n") ? `{${system}}` : `{ ${system} }`;
-  return `const system = ${builder}(${given});
-const result = await study({
-  title: ${JSON.stringify(question)},
-  system,
-  workload: ({ rate }) => ${load},
-})
+  return `const described = scenario("${protocolName(state.system)}", ${settingsCode(state)});
+const system = study(described).systemAt({});
+const result = await study({ ...described, title: ${JSON.stringify(question)} })
   .sweep({ rate: [${rates.join(", ")}] })
-  ${compare}
+  .compareWith(models.${model}, ${comparisonCode(state)})
   .run({ seed, precision: ${TOLERANCE / 2}${precise} });
 result.table({ measures: ["${measure}"] })`;
 }
 
 /** Parts of the time of which each shows its slowest operation. */
 const PARTS = 60;
-const RUN_NAMES = ["fault", "protocolNamed", "simulateRun"];
+const RUN_NAMES = ["fault", "protocolNamed", "simulateRun", "workload"];
 
 /** One run with the first nodes down for a while, and the slowest operations over time. */
 export function crashCode(state: ExploreState, { seconds, rate, lasts, retry }: CrashRun): string {
@@ -180,7 +142,9 @@ export function exploredNotebook(
     outputs: [],
   });
   const names = [
-    ...codeOf(state).names,
+    "models",
+    "scenario",
+    "study",
     ...(crash === null && state.storm === null ? [] : RUN_NAMES),
     ...(crash === null ? [] : ["seriesFigure"]),
   ];

@@ -88,7 +88,7 @@ export function patientLoad(
   seconds: number,
 ): { readonly load: WorkloadSpec; readonly retry: number | null } {
   // A register that is asked again may write twice: there clients wait, as they do for a load balancer.
-  const waits = system.id === "abd" || values["service"] !== undefined;
+  const waits = system.id === "abd" || values["serviceTime"] !== undefined;
   const retry = waits ? null : Math.max(0.02, seconds / 250);
   const load = workload.poisson(rate, {
     ...(values["payload"] === undefined ? {} : { payload: values["payload"] }),

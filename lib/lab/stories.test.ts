@@ -47,7 +47,7 @@ test("the numbers of the stories", () => {
     (policy) => latency(story("two-choices", { policy }), 0.9) - service,
   );
   assert.ok(shorter < random / 4, `${shorter} of ${random}`);
-  near(latency(story("tail"), 0.9) / latency(story("tail", { spread: "0" }), 0.9), 10, 0.1);
+  near(latency(story("tail"), 0.9) / latency(story("tail", { serviceScv: "0" }), 0.9), 10, 0.1);
   assert.ok(story("more-nodes").limit() < story("more-nodes", { nodes: "3" }).limit() / 2);
   near(story("full-port").limit(), 310, 0.02);
   const [slow, fast] = ["10ms", "0.1ms"].map((fsync) => story("slow-disk", { fsync }));

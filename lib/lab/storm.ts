@@ -30,7 +30,7 @@ export interface StormRun {
 
 export function stormRun({ values, storm }: ExploreState): StormRun {
   if (storm === null) throw new Error("explore: the state has no storm");
-  const service = parseQuantity("explore: service", values["service"], "time");
+  const service = parseQuantity("explore: service", values["serviceTime"], "time");
   // A notebook shows these numbers.
   const short = (value: number): number => Number(value.toPrecision(6));
   const [tryTimeout, at, lasts, seconds] = [TIMEOUT, STOP_AT, STOP, LENGTH].map((n) => short(n * service));

@@ -1,6 +1,5 @@
 /** `protolab fit latency|usl|PRODUCT FILE`: the law behind measurements, and how far they are from it; what a product costs. */
 
-import type { Terminal } from "../../scripts/commands/terminal.ts";
 import type { DistributionSpec } from "../core/distributions.ts";
 import { DataError, UsageError, unknownName } from "../core/errors.ts";
 import { columns, significant } from "../core/text-table.ts";
@@ -13,16 +12,10 @@ import { productIndex } from "../products/index.ts";
 import { signedPercent } from "../study/results/result-table.ts";
 import { fitProduct } from "./fit-product.ts";
 
-/** Fits what a file holds and prints it. */
-export function fit(terminal: Terminal, what: string, paths: readonly string[], json: boolean): number {
-  const [data, lines] = fitted(what, paths);
-  terminal.out(json ? `${JSON.stringify(data, null, 2)}\n` : `${lines.join("\n")}\n`);
-  return 0;
-}
-
 type Fitted = readonly [data: object, lines: readonly string[]];
 
-function fitted(what: string, paths: readonly string[]): Fitted {
+/** Fits a distribution, the scalability law, or a product's costs. Returns the data and its text. */
+export function fitFiles(what: string, paths: readonly string[]): Fitted {
   const product = productIndex.get(what);
   if (product !== undefined) return fitProduct(product, paths);
   if (what !== "latency" && what !== "usl")

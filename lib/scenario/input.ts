@@ -1,19 +1,17 @@
 /** From the settings of a command line to a system, its load and how to run it. */
-import { randomInt } from "node:crypto";
-import { existsSync } from "node:fs";
+
 import { isData } from "../core/data-settings.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { hasClients } from "../core/no-clients.ts";
 import { readParameter } from "../core/parameters.ts";
 import { readSettings, type Settings, without } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import { readFileText } from "../input/file-text.ts";
-import { projectFile } from "../input/project-file.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { usualOf } from "../simulation/usual-settings.ts";
 import { MOST_OPERATIONS, type RunOptions, type WarmUp } from "../study/options.ts";
 import { readFaults } from "./fault-text.ts";
+import { fileExists, fileText } from "./files.ts";
 import { readLoad } from "./load.ts";
 import { readCpu, readDisk, readNetwork, readOwnMachines } from "./machines.ts";
 import { SHARED_KEYS, type SharedKey } from "./names.ts";
@@ -116,14 +114,21 @@ export function runOptionsOf(run: Run): Partial<RunOptions> {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null));
 }
 
+/** Reads settings of the run alone, such as `seed` and `runs`, and returns the options that they state. */
+export function readRunSettings(where: string, settings: Settings): Partial<RunOptions> {
+  const { precision, ...options } = runOptionsOf(
+    readRun(new SettingReader(where, {}, settings), null, !("horizon" in settings)),
+  );
+  return precision === undefined || !("precision" in settings) ? options : { ...options, precision };
+}
+
 /** Lists and tables, and texts that are JSON, may be in a file, whose text then takes the place of its name. */
 function withFiles({ parameters }: AnyProtocol, given: Settings): Settings {
   const read = ([key, text]: readonly [string, string]): [string, string] => {
     const p = parameters[key];
     const mayBeFile =
       p?.kind === "list" || p?.kind === "table" || (p?.kind === "text" && text.endsWith(".json"));
-    const isNamed = mayBeFile && existsSync(projectFile(text));
-    return [key, isNamed ? readFileText(projectFile(text)) : text];
+    return [key, mayBeFile && fileExists(text) ? fileText(text) : text];
   };
   return Object.fromEntries(Object.entries(given).map(read));
 }
@@ -156,7 +161,7 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
   const applies = (key: SharedKey): boolean => reader.has(key) || withClients === (key !== "horizon");
   const usualOperations = decision === null ? undefined : String(decision);
   return {
-    seed: seed ?? randomInt(2 ** 47),
+    seed: seed ?? chooseSeed(),
     seedChosen: seed === null,
     replications,
     precision,
@@ -166,6 +171,9 @@ function readRun(reader: SettingReader, decision: number | null, withClients: bo
     horizon: applies("horizon") ? (reader.number("horizon", { dimension: "time", above: 0 }) ?? null) : null,
   };
 }
+
+/** Returns a random seed for a user who gave none. */
+export const chooseSeed = (): number => Math.floor(Math.random() * 2 ** 47);
 
 /** The seed of a command line; null when there is none. */
 export function readSeed(where: string, text: string | undefined): number | null {

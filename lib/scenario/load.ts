@@ -6,8 +6,8 @@ import { NO_CLIENTS } from "../core/no-clients.ts";
 import { readParameter } from "../core/parameters.ts";
 import { readSettings } from "../core/setting-texts.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
-import type { WorkloadOptions } from "../core/workloads.ts";
-import { workload } from "../input/recorded-load.ts";
+import { type WorkloadOptions, workload } from "../core/workloads.ts";
+import { replayedLoad, scheduledLoad } from "./files.ts";
 import { LOAD_SETTINGS, type LoadKey } from "./names.ts";
 import type { SettingReader } from "./setting-reader.ts";
 
@@ -53,7 +53,7 @@ function readChanging(reader: SettingReader, system: SystemSpec, clients: readon
   if (replayed) {
     const path = reader.text("replay") ?? "";
     const speed = reader.number("speed", { dimension: "one", above: 0 }) ?? 1;
-    return workload.replay(path, { ...options, speed });
+    return replayedLoad(path, { ...options, speed });
   }
   const text = reader.text("schedule") ?? "";
   const every = reader.number("every", PERIOD);
@@ -63,10 +63,10 @@ function readChanging(reader: SettingReader, system: SystemSpec, clients: readon
     ...(every === undefined ? {} : { every }),
     ...(rate === undefined ? {} : { rate }),
   };
-  if (!text.includes("=")) return workload.schedule(text, given);
+  if (!text.includes("=")) return scheduledLoad(text, given);
   const parts = text.split(",").map((part) => part.trim());
   const rates = readSettings(`${where}: schedule`, "each part", parts);
-  return workload.schedule(
+  return scheduledLoad(
     Object.entries(rates).map(([at, rate]) => ({ at, rate })),
     given,
   );

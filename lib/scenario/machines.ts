@@ -2,13 +2,13 @@
 import { refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import { type CpuOptions, cpu, disk } from "../core/machines.ts";
 import { namesIn } from "../core/names-in.ts";
-import type { PortOptions } from "../core/networks.ts";
+import { networks, type PortOptions } from "../core/networks.ts";
 import { readParameter } from "../core/parameters.ts";
 import { readSettings, type Settings } from "../core/setting-texts.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec } from "../core/system.ts";
 import { parseQuantity } from "../core/units.ts";
-import { network } from "../input/rtt-matrix.ts";
 import type { MachinesGiven } from "../protocols/node-machines.ts";
+import { rttNetwork } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
 
 const NODES = { dimension: "one", integer: true, min: 1, max: 10_000_000 } as const;
@@ -34,7 +34,7 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
   if (rtts !== undefined) {
     reader.refuse(["nodes", "rtt"], "with rtts: there is one node per round trip, and node 0");
     const legs = rtts.split(",").map((text) => parseQuantity(`${where}: rtts`, text.trim(), "time"));
-    return network.star({ rtts: legs, jitter, ...ports });
+    return networks.star({ rtts: legs, jitter, ...ports });
   }
   const nodes = reader.has("nodes")
     ? (reader.number("nodes", NODES) ?? 1)
@@ -42,7 +42,7 @@ export function readNetwork(reader: SettingReader, nodesFor: (usual: number) => 
   const rtt = reader.distribution("rtt", "time") ?? 0;
   if (jitter > 0 && typeof rtt === "object" && rtt.variance > 0)
     throw new UsageError(`${where}: jitter has no effect where rtt is a distribution`);
-  return network.lan({ nodes, rtt, jitter, ...ports });
+  return networks.lan({ nodes, rtt, jitter, ...ports });
 }
 
 function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
@@ -53,7 +53,7 @@ function readMatrix(reader: SettingReader, ports: PortOptions): NetworkSpec {
       `${reader.where}: place is missing (nodes at each place of the matrix, such as "Frankfurt=2,Tokyo=1")`,
     );
   const [within, window] = [reader.text("within"), reader.text("window")];
-  return network.fromRttMatrix(path, {
+  return rttNetwork(path, {
     place: readPlace(reader.where, place),
     jitter: reader.number("jitter", JITTER) ?? 0,
     ...(within === undefined ? {} : { within }),

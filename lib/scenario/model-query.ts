@@ -1,7 +1,5 @@
 /** `protolab model NAME --set key=value`: a closed form at a point, or over a grid. */
 
-import { checkOutputFile } from "../../scripts/commands/output-place.ts";
-import type { Terminal } from "../../scripts/commands/terminal.ts";
 import { equationLines, limitLines } from "../catalog/models.ts";
 import { toDistribution } from "../core/distributions.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
@@ -21,17 +19,18 @@ import { valueText } from "./value-text.ts";
 /** More rows than this are for a study, not for a screen. */
 const MAX_ROWS = 100_000;
 
-export interface ModelFlags {
+type Shown = readonly [data: object, lines: readonly string[]];
+
+export interface ModelQuery {
   readonly set: readonly string[];
   readonly grid: readonly string[];
   readonly over?: readonly string[];
   readonly out?: string;
   readonly plot?: string;
-  readonly json?: boolean;
 }
 
-/** Evaluates a model and prints its outputs. */
-export async function model(terminal: Terminal, name: string, options: ModelFlags): Promise<number> {
+/** Evaluates a model, and draws it if `out` is given. Returns the data, and its text for a screen of `width` columns. */
+export async function queryModel(name: string, options: ModelQuery, width: number): Promise<Shown> {
   const chosen = modelNamed(name);
   const where = chosen.id;
   const texts = readSettings(where, "--set", options.set);
@@ -50,21 +49,16 @@ export async function model(terminal: Terminal, name: string, options: ModelFlag
   const axes = Object.entries(ranges).map(([key, text]) =>
     (Object.hasOwn(lists, key) ? readList : readRange)(where, key, text, chosen.inputs[key]),
   );
-  const { out, plot, json = false } = options;
+  const { out, plot } = options;
   if (out !== undefined && axes.length === 0)
     throw new UsageError(`${where}: --out needs --over, an input to draw the chart over`);
   if (plot !== undefined && out === undefined)
     throw new UsageError(`${where}: --plot needs --out, the file of the chart`);
-  checkOutputFile(out);
-  if (axes.length === 0) {
-    printPoint(terminal, chosen, given, json);
-    return 0;
-  }
+  if (axes.length === 0) return showPoint(chosen, given, width);
   const rows = gridOf(chosen, given, axes);
   const file = out && (await (await import("./model-chart.ts")).modelChart(chosen, rows, plot).save(out));
-  printGrid(terminal, chosen, rows, json);
-  if (file && !json) terminal.out(`\n${file}\n`);
-  return 0;
+  const [data, lines] = showGrid(chosen, rows);
+  return [data, file ? [...lines, "", file] : lines];
 }
 
 /** A text of the command line as what the model's input takes. */
@@ -192,28 +186,19 @@ function unitsOf(chosen: AnyModel, role: "input" | "output"): ReadonlyMap<string
   );
 }
 
-function printPoint(
-  terminal: Terminal,
-  chosen: AnyModel,
-  given: Readonly<Record<string, unknown>>,
-  json: boolean,
-): void {
+function showPoint(chosen: AnyModel, given: Readonly<Record<string, unknown>>, width: number): Shown {
   const outputs = chosen(given);
   const units = unitsOf(chosen, "output");
-  if (json) {
-    const inputs = shownInputs(chosen, given).map(([name, value, unit, set]) => [name, { value, unit, set }]);
-    const result = {
-      model: chosen.id,
-      inputs: Object.fromEntries(inputs),
-      outputs: Object.fromEntries(
-        Object.entries(outputs).map(([name, value]) => [name, { value, unit: units.get(name) }]),
-      ),
-      equations: chosen.equations,
-      assumes: chosen.assumes,
-    };
-    terminal.out(`${JSON.stringify(result, null, 2)}\n`);
-    return;
-  }
+  const inputs = shownInputs(chosen, given).map(([name, value, unit, set]) => [name, { value, unit, set }]);
+  const result = {
+    model: chosen.id,
+    inputs: Object.fromEntries(inputs),
+    outputs: Object.fromEntries(
+      Object.entries(outputs).map(([name, value]) => [name, { value, unit: units.get(name) }]),
+    ),
+    equations: chosen.equations,
+    assumes: chosen.assumes,
+  };
   const inputRows = shownInputs(chosen, given).map(([name, value, unit, set]) => [
     `  ${name}`,
     inputText(value, unit),
@@ -232,9 +217,9 @@ function printPoint(
     "outputs",
     ...columns(outputRows),
     "where this holds",
-    ...limitLines(chosen, terminal.width),
+    ...limitLines(chosen, width),
   ];
-  terminal.out(`${lines.join("\n")}\n`);
+  return [result, lines];
 }
 
 const READABLE = { s: "time", B: "size", "bit/s": "bandwidth", "1/s": "rate", "s/B": "timePerByte" } as const;
@@ -263,21 +248,17 @@ function gridOf(
   return points.map((point) => ({ point, answer: chosen.evaluate({ ...given, ...point }) }));
 }
 
-function printGrid(terminal: Terminal, chosen: AnyModel, rows: readonly ModelRow[], json: boolean): void {
+function showGrid(chosen: AnyModel, rows: readonly ModelRow[]): Shown {
   const names = Object.keys(chosen.outputs);
   const units = {
     ...Object.fromEntries(unitsOf(chosen, "input")),
     ...Object.fromEntries(unitsOf(chosen, "output")),
   };
-  if (json) {
-    const list = rows.map(({ point, answer }) =>
-      answer.stable
-        ? { point, outputs: answer.outputs, stable: true, reason: null }
-        : { point, outputs: null, stable: false, reason: answer.reason },
-    );
-    terminal.out(`${JSON.stringify({ model: chosen.id, units, rows: list }, null, 2)}\n`);
-    return;
-  }
+  const list = rows.map(({ point, answer }) =>
+    answer.stable
+      ? { point, outputs: answer.outputs, stable: true, reason: null }
+      : { point, outputs: null, stable: false, reason: answer.reason },
+  );
   const keys = Object.keys(rows[0].point);
   const head = [...keys, ...names];
   const body = rows.map(({ point, answer }) => [
@@ -285,5 +266,5 @@ function printGrid(terminal: Terminal, chosen: AnyModel, rows: readonly ModelRow
     ...names.map((name) => (answer.stable ? quantityText(answer.outputs[name], units[name]) : "unstable")),
   ]);
   const reasons = rows.flatMap(({ answer }) => (answer.stable ? [] : [answer.reason]));
-  terminal.out(`${[...columns([head, ...body]), ...new Set(reasons)].join("\n")}\n`);
+  return [{ model: chosen.id, units, rows: list }, [...columns([head, ...body]), ...new Set(reasons)]];
 }

@@ -1,7 +1,16 @@
 /** Chooses the analytical model with which a protocol is compared unless the user names one. */
-import { type CompareSpec, ignoredBy, predict, readCompare } from "../study/estimation/comparison.ts";
+
+import {
+  type ComparableModel,
+  type CompareOptions,
+  type CompareSpec,
+  ignoredBy,
+  predict,
+  readCompare,
+} from "../study/estimation/comparison.ts";
 import { LATENCY_NAMES } from "../study/estimation/measures.ts";
 import type { PointPlan } from "../study/plan.ts";
+import type { PointShape } from "../study/points.ts";
 import { formulasReading } from "../study/sizing/protocol-formulas.ts";
 
 type Case = Pick<PointPlan, "point" | "system" | "workload">;
@@ -26,14 +35,18 @@ export function ownModels(cases: readonly Case[]): CompareSpec[] {
   return [...chosen.values()];
 }
 
+/** Compares a model's latencies, and nothing else, at the default tolerance. */
+export function ownComparison({ outputs }: ComparableModel): CompareOptions<PointShape> {
+  const latencies = LATENCY_NAMES.filter((name) => Object.hasOwn(outputs, name));
+  return { tolerance: DEFAULT_TOLERANCE, map: Object.fromEntries(latencies.map((name) => [name, name])) };
+}
+
 /** Among the models of a protocol's latency, prefers the one that applies most often, and then ignores the least. */
 function bestModel(protocol: string, cases: readonly Case[]): CompareSpec | undefined {
   if (cases.some(({ system }) => system.network.placement.length > MOST_NODES)) return undefined;
   const scored = formulasReading(protocol).flatMap((model) => {
-    const latencies = LATENCY_NAMES.filter((name) => Object.hasOwn(model.outputs, name));
-    if (!latencies.includes("commitLatency")) return [];
-    const map = Object.fromEntries(latencies.map((name) => [name, name]));
-    const spec = readCompare(model, { tolerance: DEFAULT_TOLERANCE, map });
+    if (!Object.hasOwn(model.outputs, "commitLatency")) return [];
+    const spec = readCompare(model, ownComparison(model));
     const usable = cases.map((one) => predict(spec, one)).filter(({ inapplicable }) => inapplicable === null);
     return usable.length === 0
       ? []

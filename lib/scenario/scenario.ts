@@ -1,4 +1,5 @@
 /** Describes a system by its name and settings, with the same names and defaults as the command line. */
+
 import { refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { OwnSystemBuilder } from "../protocols/define-protocol.ts";
@@ -8,9 +9,12 @@ import type { PointShape, PointValue } from "../study/points.ts";
 import type { StudyDefinition } from "../study/study.ts";
 import { defaultParts } from "./idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "./input.ts";
-import { RUN_SETTINGS, SHARED_DIMENSIONS } from "./names.ts";
+import { RUN_SETTINGS } from "./names.ts";
 import { ownModels } from "./own-models.ts";
-import { protocolOf, readSystem, settingNames } from "./systems.ts";
+import { questionDefaults } from "./question-defaults.ts";
+import { withFewerRequests } from "./rare-requests.ts";
+import { commandOf, type Described, scriptOf } from "./source.ts";
+import { dimensionsOf, readSystem, SYSTEM, settingNames } from "./systems.ts";
 
 /** Settings by the names that `protolab simulate --help` lists. A number is in SI units; a text may have a unit. */
 export type ScenarioSettings = Readonly<Record<string, PointValue>>;
@@ -18,10 +22,10 @@ export type ScenarioSettings = Readonly<Record<string, PointValue>>;
 /** The name of a protocol or product, or your own protocol. */
 export type ScenarioSystem = string | OwnSystemBuilder;
 
-/** The parameter that tells several systems of one scenario apart. */
-const SYSTEM = "system";
 /** Points of each system at which the candidates for its model are evaluated. */
 const SAMPLED = 5;
+/** Points whose systems are kept, so that files are not read again for each use. */
+const CACHED = 64;
 
 /**
  * Describes a system as the command line does, for `study`. Any setting can then be swept, sized, or varied, and the
@@ -40,45 +44,67 @@ export function scenario(
 ): StudyDefinition<PointShape> {
   const names = [systems].flat().map(nameOf);
   checkArguments(names, settings, faults);
-  const units = dimensionsOf(names);
-  let last: readonly [point: PointShape, input: SimulateInput] | undefined;
-  const inputAt = (point: PointShape): SimulateInput => {
-    if (last?.[0] === point) return last[1];
-    const { [SYSTEM]: name = names[0], ...swept } = point;
-    const ofRun = Object.keys(swept).find((key) => Object.hasOwn(RUN_SETTINGS, key));
-    if (ofRun !== undefined)
-      throw new UsageError(`scenario: ${ofRun} applies to the whole run and cannot be swept`);
-    const texts = Object.entries({ ...settings, ...swept }).map(([key, value]) =>
-      settingOf(key, value, units[key]),
-    );
-    const input = readSystem("scenario", String(name), texts, faults);
-    if (input.decidesOnce)
-      throw new UsageError(
-        `scenario: ${name} decides once and has no steady state; use npx protolab simulate ${name}`,
-      );
-    last = [point, input];
-    return input;
-  };
+  const described = { systems: names, settings, faults };
+  const inputAt = readerOf(described);
+  // Another protocol of the same name may have been defined since.
+  const register = (): unknown => [systems].flat().map(nameOf);
   return {
     name: names.join("-"),
     title: names.join(", "),
     system: (point) => inputAt(point).system,
     workload: (point) => inputAt(point).workload,
-    units,
+    units: dimensionsOf(names),
     presets: {
       axes: names.length > 1 ? { [SYSTEM]: names } : {},
-      at(points) {
-        // Another protocol of the same name may have been defined since.
-        for (const system of [systems].flat()) nameOf(system);
-        const sample = sampleOf(points);
-        const inputs = sample.map(inputAt);
+      at(points, seed) {
+        register();
+        const cases = sampleOf(points).map((point) => ({ ...inputAt(point), point }));
+        const runOf = (input: SimulateInput): Partial<RunOptions> =>
+          runOptionsOf(withFewerRequests({ ...input, seed: seed ?? input.seed }));
         return {
-          run: sharedOptions(inputs.map(runOptionsOf)),
-          compared: ownModels(sample.map((point, i) => ({ ...inputs[i], point }))),
+          run: sharedOptions(cases.map(runOf)),
+          get compared() {
+            return ownModels(cases);
+          },
           machines: defaultParts(Object.keys({ ...settings, ...points[0] })),
         };
       },
+      optionsFor(question, point) {
+        register();
+        if (names.length > 1 && question.method !== "difference")
+          throw new UsageError(
+            `${question.method}: the scenario must have 1 system, got ${names.join(", ")}`,
+          );
+        return questionDefaults(described, question, () => inputAt(point));
+      },
+      source: (question) => ({
+        command: () => commandOf(described, question),
+        script: () => scriptOf(described, question),
+      }),
     },
+  };
+}
+
+/** Returns a function that builds the system at a point. The point's values replace the scenario's settings. */
+function readerOf({ systems, settings, faults }: Described): (point: PointShape) => SimulateInput {
+  const inputs = new Map<string, SimulateInput>();
+  return (point) => {
+    const id = JSON.stringify(point);
+    const known = inputs.get(id);
+    if (known !== undefined) return known;
+    const { [SYSTEM]: system = systems[0], ...swept } = point;
+    const ofRun = Object.keys(swept).find((key) => Object.hasOwn(RUN_SETTINGS, key));
+    if (ofRun !== undefined)
+      throw new UsageError(`scenario: ${ofRun} applies to the whole run and cannot be swept`);
+    const name = String(system);
+    const units = dimensionsOf([name]);
+    const texts = Object.entries({ ...settings, ...swept }).map(([key, value]) =>
+      settingOf(key, value, units[key]),
+    );
+    const input = readSystem("scenario", name, texts, faults);
+    if (inputs.size === CACHED) inputs.clear();
+    inputs.set(id, input);
+    return input;
   };
 }
 
@@ -106,20 +132,6 @@ function checkArguments(
       throw new UsageError(`scenario: ${key} must be a number, a text, or a boolean, got ${show(value)}`);
   if (!Array.isArray(faults) || faults.some((fault) => typeof fault !== "string"))
     throw new UsageError(`scenario: faults must be like ["crash node=leader at=5s"], got ${show(faults)}`);
-}
-
-/** Returns the dimension of every setting of some systems. A product's own settings have the units of its manual. */
-export function dimensionsOf(names: readonly string[]): Record<string, Dimension> {
-  const dimensions: Record<string, Dimension> = {};
-  for (const name of names) {
-    const { parameters } = protocolOf(name);
-    for (const key of settingNames(name)) {
-      const parameter = parameters[key];
-      const own = parameter !== undefined && "dimension" in parameter ? parameter.dimension : undefined;
-      dimensions[key] = own ?? SHARED_DIMENSIONS[key] ?? "one";
-    }
-  }
-  return dimensions;
 }
 
 const settingOf = (key: string, value: PointValue, dimension: Dimension = "one"): string =>

@@ -1,13 +1,12 @@
 /** Reads the settings of one simulation, with a protocol's defaults, and remembers which were used. */
-import { existsSync } from "node:fs";
+
 import { type Distribution, toDistribution } from "../core/distributions.ts";
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type NumberParameter, readParameter } from "../core/parameters.ts";
 import type { Settings } from "../core/setting-texts.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
-import { measuredLatency } from "../input/latency-file.ts";
-import { projectFile } from "../input/project-file.ts";
 import type { UsualSettings } from "../simulation/usual-settings.ts";
+import { fileExists, measuredLatency } from "./files.ts";
 import { defaultOf, type SharedKey } from "./names.ts";
 
 /** One setting as it was used. */
@@ -22,8 +21,7 @@ const NONE = "none";
 
 /** Whether a text names a file, rather than a time or a distribution. */
 export const isFile = (text: string): boolean =>
-  !/[()]/.test(text) &&
-  (/\.\p{L}\w*(?:#.*)?$/u.test(text) || existsSync(projectFile(text.replace(/#.*/, ""))));
+  !/[()]/.test(text) && (/\.\p{L}\w*(?:#.*)?$/u.test(text) || fileExists(text.replace(/#.*/, "")));
 
 export class SettingReader {
   readonly used: UsedSetting[] = [];

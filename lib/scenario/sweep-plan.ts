@@ -1,11 +1,18 @@
 /** A sweep of named systems as plain data. It can become a study, or the text of a file that exports that study. */
+
 import { refuseUnknown, UsageError } from "../core/errors.ts";
-import type { Settings } from "../core/setting-texts.ts";
-import type { PointShape, PointValue } from "../study/points.ts";
+import { readParameter } from "../core/parameters.ts";
+import { type Settings, without } from "../core/setting-texts.ts";
+import { parseQuantity } from "../core/units.ts";
+import type { RunOptions } from "../study/options.ts";
+import { gridFactors, type PointShape, type PointValue } from "../study/points.ts";
 import { type Study, study } from "../study/study.ts";
 import { readAxis } from "./axis-text.ts";
-import { dimensionsOf, scenario } from "./scenario.ts";
-import { protocolOf, settingNames } from "./systems.ts";
+import { readRunSettings } from "./input.ts";
+import { RUN_SETTINGS } from "./names.ts";
+import { scenario } from "./scenario.ts";
+import { studyCode } from "./source.ts";
+import { dimensionsOf, protocolOf, settingNames } from "./systems.ts";
 
 export interface SweepPlan {
   /** Names of protocols and products. */
@@ -37,35 +44,39 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
 export const studyOf = ({ systems, settings, faults, axes }: SweepPlan): Study<PointShape> =>
   study(scenario(systems, settings, faults)).sweep(axes);
 
-/**
- * Returns a TypeScript module that exports the same study.
- *
- * @param imports for each of the user's own protocols, the file that defines it and the name of its export
- */
-export function scriptOf(
-  { systems, settings, faults, axes }: SweepPlan,
-  imports: ReadonlyMap<string, { readonly path: string; readonly name: string }>,
-): string {
-  const own = [...imports.keys()];
-  const names = systems.map((name) => (imports.has(name) ? `own${own.indexOf(name) + 1}` : literal(name)));
-  const parts = [names.length > 1 ? `[${names.join(", ")}]` : names[0], literal(settings)];
-  return [
-    'import { scenario, study } from "protolab";',
-    ...[...imports.values()].map(
-      ({ path, name }, i) => `import { ${name} as own${i + 1} } from ${literal(path)};`,
-    ),
-    "",
-    `const described = scenario(${[...parts, ...(faults.length > 0 ? [literal(faults)] : [])].join(", ")});`,
-    `export const sweep = study(described).sweep(${literal(axes)});`,
-    "",
-  ].join("\n");
+/** Returns a study file that exports the same study. `pathOf` turns the path of a protocol's file into the one to import. */
+export function studyFileOf(plan: SweepPlan, pathOf: (file: string) => string): string {
+  const [lines, expression] = studyCode(plan, { factors: gridFactors(plan.axes) }, pathOf);
+  return `${lines}export const sweep = ${expression};\n`;
 }
 
-function literal(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  const fields = Object.entries(value).map(
-    ([key, one]) => `${/^\w+$/.test(key) ? key : literal(key)}: ${literal(one)}`,
-  );
-  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
+/** Applies `--set` and `--over` to the study of a file. Returns the new study, and the options that the settings state. */
+export function withSettings(
+  given: Study<PointShape>,
+  set: Settings,
+  over: Settings,
+): { readonly study: Study<PointShape>; readonly run: Partial<RunOptions> } {
+  const fixed = without(set, Object.keys(RUN_SETTINGS));
+  const both = Object.keys(over).find((key) => Object.hasOwn(set, key));
+  if (both !== undefined) throw new UsageError(`sweep: ${both} must be either set or swept, got both`);
+  const [first] = Object.keys({ ...fixed, ...over }).length === 0 ? [] : given.points();
+  const read = (key: string, texts: readonly PointValue[]): [string, PointValue[]] => [
+    key,
+    texts.map((text) => {
+      if (typeof text !== "string") return typeof first[key] === "string" ? String(text) : text;
+      if (typeof first[key] === "boolean")
+        return readParameter("sweep", key, text, { kind: "boolean", default: false, meaning: key }, true);
+      return typeof first[key] === "number" ? parseQuantity(`sweep: ${key}`, text, given.unitOf(key)) : text;
+    }),
+  ];
+  const axes = [
+    ...Object.entries(fixed).map(([key, text]) => read(key, [text])),
+    ...Object.entries(over).map(([key, text]) =>
+      read(key, readAxis(`sweep: --over ${key}`, text, given.unitOf(key), WHOLE.includes(key))),
+    ),
+  ];
+  return {
+    study: axes.length === 0 ? given : given.resweep(Object.fromEntries(axes)),
+    run: readRunSettings("sweep", without(set, Object.keys(fixed))),
+  };
 }

@@ -1,15 +1,16 @@
 /** Reads any named system, whether a protocol or a product, from settings given as text. */
 
 import { readSettings } from "../core/setting-texts.ts";
-import { readFileText } from "../input/file-text.ts";
+import type { Dimension } from "../core/units.ts";
 import { readConfiguration } from "../products/configuration.ts";
 import { productIndex } from "../products/index.ts";
 import { fromProduct } from "../products/origin.ts";
 import { type Assignments, type Product, simulationSettings } from "../products/product.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { fileText } from "./files.ts";
 import { readSimulateInput, type SimulateInput } from "./input.ts";
-import { SHARED_KEYS } from "./names.ts";
+import { SHARED_DIMENSIONS, SHARED_KEYS } from "./names.ts";
 
 /** Returns the protocol that simulates a protocol or product. */
 export const protocolOf = (name: string): AnyProtocol =>
@@ -46,7 +47,7 @@ export function readSystem(
 /** Reads a product's settings, including those in the file that `config` names. */
 function productSettings(product: Product, texts: readonly string[]): Assignments {
   const { config, ...stated } = readSettings(product.name, "--set", texts) as Record<string, string>;
-  const fromFile = config === undefined ? {} : readConfiguration(product, readFileText(config), config);
+  const fromFile = config === undefined ? {} : readConfiguration(product, fileText(config), config);
   return { ...fromFile, ...stated };
 }
 
@@ -60,4 +61,21 @@ export function protocolTexts(name: string, texts: readonly string[]): readonly 
   return Object.entries(simulationSettings(product, given))
     .filter(([key]) => Object.hasOwn(protocolOf(name).parameters, key) || isStated(key))
     .map((pair) => pair.join("="));
+}
+
+/** The parameter that tells several systems of one scenario apart. */
+export const SYSTEM = "system";
+
+/** Returns the dimension of every setting of some systems. A product's own settings have the units of its manual. */
+export function dimensionsOf(names: readonly string[]): Record<string, Dimension> {
+  const dimensions: Record<string, Dimension> = {};
+  for (const name of names) {
+    const { parameters } = protocolOf(name);
+    for (const key of settingNames(name)) {
+      const parameter = parameters[key];
+      const own = parameter !== undefined && "dimension" in parameter ? parameter.dimension : undefined;
+      dimensions[key] = own ?? SHARED_DIMENSIONS[key] ?? "one";
+    }
+  }
+  return dimensions;
 }

@@ -34,9 +34,9 @@ export interface RunOptions {
   readonly minRuns?: number;
   /** Largest number of runs of a point, whatever its precision; default 200, fewer if runs are longer. */
   readonly maxRuns?: number;
-  /** Another name of `minRuns`. */
+  /** The same as `minRuns`. */
   readonly minReplications?: number;
-  /** Another name of `maxRuns`. */
+  /** The same as `maxRuns`. */
   readonly maxReplications?: number;
   /**
    * Operations measured per run. Defaults to 5000, or more to cover five of the longest round trips and service times,
@@ -322,4 +322,11 @@ export function quantilesWith(settings: RunSettings, references: readonly Measur
       return p;
     });
   return [...new Set([...settings.quantiles, ...extra])].sort((a, b) => a - b);
+}
+
+/** Combines a scenario's options with those of a call. Stating a number of runs or a precision replaces the default number. */
+export function overriding(defaults: Partial<RunOptions>, stated: RunOptions): RunOptions {
+  const { minReplications: _, maxReplications: __, ...others } = defaults;
+  const setsRuns = Object.keys(stated ?? {}).some((name) => /^(?:m(?:in|ax)R|precision$)/.test(name));
+  return { ...(setsRuns ? others : defaults), ...stated };
 }

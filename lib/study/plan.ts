@@ -75,6 +75,7 @@ export function* planPoints(
     if (!hasClients(workload) && moments.length === 0 && settings.horizon === undefined)
       refuseEndlessWait(name, asked, system, workload);
     refuseIdleLengths(settings, workload);
+    if (protocol.answers === "decision") rejectLaterRequests(name, settings, workload);
     if (protocol.readsPayload !== true) refuseIdlePayload(system, workload);
     const lengths = defaultLengths(system, workload, quantiles);
     const operations = settings.operations ?? lengths.operations;
@@ -99,6 +100,18 @@ export function* planPoints(
     });
   }
   return plans;
+}
+
+/** Only the first request of each client takes part in a decision. Later ones return at once, and would dilute the mean. */
+function rejectLaterRequests(
+  protocol: string,
+  { operations }: RunSettings,
+  { arrivals }: WorkloadSpec,
+): void {
+  if (arrivals.process !== "closed" || (operations ?? 0) > arrivals.clients)
+    throw new UsageError(
+      `study: ${protocol} decides one value per run, so its workload must be closed, with one operation per client; scenario("${protocol}") has such a workload`,
+    );
 }
 
 /** A replication longer than this would never end, nor would its length be a number to count to. */
@@ -213,7 +226,9 @@ export function defaultLengths(
   if (arrivals.process === "replay") return { warmUp: 0, operations: arrivals.instants.length };
   if (arrivals.process === "schedule")
     return { warmUp: 0, operations: Math.ceil(new LoadSchedule(arrivals).whole) };
-  const { stay } = protocolNamed(system.protocol);
+  const { stay, answers } = protocolNamed(system.protocol);
+  if (answers === "decision" && arrivals.process === "closed")
+    return { warmUp: 0, operations: arrivals.clients };
   if (arrivals.process === "closed") {
     warmUp = Math.max(warmUp, 4 * arrivals.clients);
     operations = Math.max(operations, 20 * arrivals.clients);

@@ -4,8 +4,10 @@
  * A point is plain data. Its canonical text is its key: results are named by it and its random numbers derive from
  * it, so a point's numbers do not change when other points come or go.
  */
+
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { canonicalJson } from "../core/system.ts";
+import { type Dimension, parseQuantity } from "../core/units.ts";
 import { askedAt } from "./own-function.ts";
 
 /** What may be swept: quantities as SI numbers, words and switches. */
@@ -143,4 +145,48 @@ export function pointKey(point: PointShape): string {
 /** The distinct values of a parameter over some points, in order of appearance. */
 export function valuesOfParameter(points: readonly PointShape[], name: string): PointValue[] {
   return [...new Set(points.map((point) => point[name]))];
+}
+
+/** Turns texts into SI numbers or booleans, in each list that consists only of such texts. */
+export function withQuantities(
+  axes: Readonly<Record<string, unknown>>,
+  unitOf: (name: string) => Dimension,
+): Record<string, unknown> {
+  checkAxes("sweep", axes);
+  const read = (name: string, value: unknown): unknown => {
+    if (typeof value !== "string") return value;
+    return value === "true" || value === "false"
+      ? value === "true"
+      : parseQuantity(name, value, unitOf(name));
+  };
+  return Object.fromEntries(
+    Object.entries(axes).map(([name, values]) => {
+      try {
+        return [name, (values as unknown[]).map((value) => read(name, value))];
+      } catch {
+        return [name, values];
+      }
+    }),
+  );
+}
+
+/** Replaces or adds single axes. Of a zipped factor, it keeps the entries that have one of the new values. */
+export function replaceAxes(factors: readonly GridFactor[], axes: readonly GridFactor[]): GridFactor[] {
+  const result = [...factors];
+  for (const axis of axes) {
+    const [[name], [wanted]] = [axis.names, axis.values];
+    const at = result.findIndex(({ names }) => names.includes(name));
+    if (at < 0) result.push(axis);
+    else if (result[at].names.length === 1) result[at] = axis;
+    else {
+      const { names, values } = result[at];
+      const own = values[names.indexOf(name)];
+      if (!wanted.every((value) => own.includes(value)))
+        throw new DomainError(
+          `study: ${name} is zipped with other parameters, so it must be among ${own.join(", ")}, got ${wanted.join(", ")}`,
+        );
+      result[at] = { names, values: values.map((list) => list.filter((_, i) => wanted.includes(own[i]))) };
+    }
+  }
+  return result;
 }

@@ -6,7 +6,7 @@ import { protocolNamed } from "../protocols/index.ts";
 import type { RunResult } from "../simulation/timed/run.ts";
 import type { COSTS } from "./estimation/measures.ts";
 
-const SECONDS_PER_MONTH = HOURS_A_MONTH * 3600;
+export const SECONDS_PER_MONTH = HOURS_A_MONTH * 3600;
 const UNBILLED_ROLES: readonly (string | undefined)[] = ["client", "dispatcher", "router"];
 
 /** What a system used during some period. */

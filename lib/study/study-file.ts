@@ -17,7 +17,7 @@ export interface StudyFile {
   readonly run: Partial<RunOptions>;
 }
 
-function isStudy(value: unknown): value is Study<PointShape> {
+export function isStudy(value: unknown): value is Study<PointShape> {
   const parts = value as Partial<Study<PointShape>> | null | undefined;
   return (
     typeof parts?.run === "function" && typeof parts.points === "function" && typeof parts.name === "string"

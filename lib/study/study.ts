@@ -14,6 +14,8 @@ import { type Executor, inThisThread } from "../runs/executor.ts";
 import { openPlace } from "../runs/places.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { atOnce, inTurns } from "../runs/turns.ts";
+import type { DayAnswer } from "./day/day-answer.ts";
+import type { DayOptions } from "./day/day-setup.ts";
 import { clientsFirst, measuresOfAsked, measuresOfUnasked } from "./default-measures.ts";
 import {
   type ComparableModel,
@@ -29,8 +31,10 @@ import { longReplications, replications } from "./estimation/replication.ts";
 import type { ReplicationTask, TaskResult } from "./estimation/task.ts";
 import type { IdlePart } from "./idle-machines.ts";
 import { readJournal, readOn } from "./job-options.ts";
-import { quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "./options.ts";
+import { overriding, quantilesWith, type RunOptions, type RunSettings, readRunOptions } from "./options.ts";
 import { askedAt, requireSpec } from "./own-function.ts";
+import type { DesignComparison } from "./paired/design-answer.ts";
+import type { DifferenceOptions } from "./paired/session.ts";
 import { dealt, partOf } from "./part.ts";
 import {
   type PointBuilder,
@@ -47,9 +51,13 @@ import {
   gridSize,
   type NumericPoint,
   type PointShape,
+  replaceAxes,
+  withQuantities,
   zipFactor,
 } from "./points.ts";
 import type { StudyPresets } from "./presets.ts";
+import { Questions } from "./questions.ts";
+import { withSource } from "./results/origin.ts";
 import { StudyResult } from "./results/result.ts";
 import { runPlans } from "./schedule.ts";
 import type { SensitivityAnswer } from "./sensitivity/answer.ts";
@@ -129,12 +137,36 @@ export class Study<P extends PointShape = NumericPoint> {
 
   /** Crosses the grid with more axes: `{ rate: perSecond.logspace(10, 1000, 5), payload: [KiB(1), MiB(1)] }`. */
   sweep(axes: Axes<P>): Study<P> {
-    return this.with({ factors: [...this.parts.factors, ...gridFactors(axes as Record<string, unknown>)] });
+    return this.with({ factors: [...this.parts.factors, ...gridFactors(this.read(axes))] });
   }
 
   /** Crosses the grid with parameters that go together: `{ nodes: [3, 5], quorum: [2, 3] }` is two points. */
   zip(axes: Axes<P>): Study<P> {
-    return this.with({ factors: [...this.parts.factors, zipFactor(axes as Record<string, unknown>)] });
+    return this.with({ factors: [...this.parts.factors, zipFactor(this.read(axes))] });
+  }
+
+  /**
+   * Replaces the values of swept parameters. In a study of a scenario, it can also sweep any other setting.
+   *
+   * @throws UsageError for a parameter that the study does not have
+   */
+  resweep(axes: Axes<P>): Study<P> {
+    const { factors } = this.parts;
+    const replaced = gridFactors(this.read(axes));
+    if (this.definition.presets === undefined)
+      refuseUnknown(
+        "study",
+        "swept parameter",
+        Object.keys(axes),
+        factors.flatMap(({ names }) => names),
+      );
+    return this.with({ factors: replaceAxes(factors, replaced) });
+  }
+
+  /** In a scenario, `"10 ms"` and 0.01 must be the same point, so that both get the same random numbers. */
+  private read(axes: Axes<P>): Record<string, unknown> {
+    const given = axes as Record<string, unknown>;
+    return this.definition.presets === undefined ? given : withQuantities(given, (name) => this.unitOf(name));
   }
 
   /** Keeps the points for which `keep` is true. */
@@ -231,12 +263,15 @@ export class Study<P extends PointShape = NumericPoint> {
     const { presets } = this.definition;
     if (presets !== undefined && this.parts.defaultMachines === undefined) {
       refuseLargeGrid(this.parts.factors, readRunOptions({ ...options, seed: 0 }));
-      const { run, compared, machines } = presets.at(this.points());
+      const { factors, filters, compared } = this.parts;
+      const defaults = presets.at(this.points(), options?.seed);
       const preset = this.with({
-        defaultMachines: machines,
-        ...(this.compared.length === 0 ? { compared } : {}),
+        defaultMachines: defaults.machines,
+        compared: compared.length > 0 ? compared : defaults.compared,
       });
-      return preset.runWith({ ...run, ...options }, given, onPlanned);
+      const unprintable = filters.length > 0 ? "filter" : compared.length > 0 ? "compareWith" : undefined;
+      const result = await preset.runWith(overriding(defaults.run, options), given, onPlanned);
+      return withSource(result, presets.source({ method: "run", options, factors, unprintable }));
     }
     return this.runAsStated(options, given, onPlanned);
   }
@@ -313,40 +348,60 @@ export class Study<P extends PointShape = NumericPoint> {
   }
 
   /**
-   * The lowest value of a parameter with which the system meets its targets: how many servers, replicas, nodes.
+   * Finds the lowest value of a parameter that meets the targets, such as the fewest servers. With several parameters, it
+   * finds the cheapest combination: the first range of numbers is searched for every combination of the others.
    *
-   * @param range the parameter and what it may be: `{ servers: [1, 200] }`
-   * @throws UsageError for unknown measures and options; DomainError for values that cannot be
+   * @param ranges the values that each parameter may take: `{ servers: [1, 200] }`, or as text, `{ timeout: "10 ms:1 s" }`
+   * @throws UsageError for unknown metrics and options; DomainError for invalid values
    */
-  async smallest(range: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
-    const { findSmallest } = await import("./sizing/smallest.ts");
-    return findSmallest("study: smallest", this as never, range, options);
+  size(ranges: Readonly<Record<string, Range | string>>, options: SizingOptions): Promise<SizingAnswer> {
+    return this.questions.size("size", ranges, options);
+  }
+
+  /** The same as `size`. */
+  smallest(range: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
+    return this.questions.size("study: smallest", range, options);
+  }
+
+  /** The same as `size`. */
+  cheapest(ranges: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
+    return this.questions.size("study: cheapest", ranges, options);
   }
 
   /**
-   * The cheapest values of several parameters with which the system meets its targets: how many of which machine, and where.
+   * Ranks parameters by how far each one moves a metric over its range.
    *
-   * @param ranges the first range of numbers is counted up, such as servers; the others are tried in every combination
-   * @param options as for `smallest`, with a `price`
-   * @throws as `smallest` does
+   * @param ranges both ends of each uncertain parameter, `{ rate: [800, 1200] }`, or `"±20%"` around its value
+   * @throws UsageError for unknown metrics and options; DomainError for invalid values
    */
-  async cheapest(ranges: Readonly<Record<string, Range>>, options: SizingOptions): Promise<SizingAnswer> {
-    const { findSmallest } = await import("./sizing/smallest.ts");
-    return findSmallest("study: cheapest", this as never, ranges, options);
-  }
-
-  /**
-   * What matters most: by how much a measure moves when each parameter moves over its range.
-   *
-   * @param ranges both ends of each uncertain parameter, `{ rate: [800, 1200] }`, or `"±20 %"` around its value in `at`
-   * @throws UsageError for unknown measures and options; DomainError for values that cannot be
-   */
-  async sensitivity(
+  sensitivity(
     ranges: Readonly<Record<string, UncertainRange>>,
     options: SensitivityOptions,
   ): Promise<SensitivityAnswer> {
-    const { findSensitivity } = await import("./sensitivity/sensitivity.ts");
-    return findSensitivity(this as never, ranges, options);
+    return this.questions.sensitivity(ranges, options);
+  }
+
+  /**
+   * Compares designs with the first one, on common random numbers.
+   *
+   * @param designs a point for each design: `{ three: { nodes: 3 }, five: { nodes: 5 } }`
+   * @throws UsageError for fewer than two designs, or designs with different loads
+   */
+  difference(designs: Readonly<Record<string, P>>, options: DifferenceOptions): Promise<DesignComparison> {
+    return this.questions.difference(designs, options);
+  }
+
+  /**
+   * Estimates the latencies, losses, and costs of a whole day. The workload must be a schedule.
+   *
+   * @throws as `simulateDay`; UsageError for a study of several points
+   */
+  day(options: Omit<DayOptions, "system" | "workload">): Promise<DayAnswer> {
+    return this.questions.day(options);
+  }
+
+  private get questions(): Questions {
+    return new Questions(this as never, this.definition.presets);
   }
 
   /** Every point with what the models say of it; null when the signal aborts first. */

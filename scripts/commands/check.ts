@@ -1,20 +1,17 @@
 /** `protolab check [PROTOCOL…]`: protocols, and known bugs of theirs, under walks and fault schedules. */
 
 import { availableParallelism } from "node:os";
-import { type CampaignResult, campaignSystem, reportWalk, runsFor95 } from "../../lib/campaign/campaign.ts";
+import { type CampaignResult, reportWalk } from "../../lib/campaign/campaign.ts";
 import { type CampaignTask, runCampaigns } from "../../lib/campaign/run-campaigns.ts";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { spaceTime } from "../../lib/charts/space-time.ts";
-import { refuseUnknown, UsageError } from "../../lib/core/errors.ts";
-import { readParameter } from "../../lib/core/parameters.ts";
-import { readSettings } from "../../lib/core/setting-texts.ts";
-import { columns } from "../../lib/core/text-table.ts";
+import { UsageError } from "../../lib/core/errors.ts";
 import { readFileText } from "../../lib/input/file-text.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
-import { mutantNamed, mutantsOf } from "../../lib/protocols/mutants.ts";
-import { requireCalls } from "../../lib/protocols/require-calls.ts";
-import { checkAlone, scheduleOf, scheduleText, seeLines, triedBy } from "../../lib/scenario/check/replay.ts";
-import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
+import { mutantNamed } from "../../lib/protocols/mutants.ts";
+import { scheduleOf, scheduleText, seeLines, triedBy } from "../../lib/scenario/check/replay.ts";
+import { lineOf, nameOf } from "../../lib/scenario/check/report.ts";
+import { type CheckSettings, tasksOf, whole } from "../../lib/scenario/check/tasks.ts";
 import { protocolOf, protocolTexts } from "../../lib/scenario/systems.ts";
 import {
   fallen,
@@ -27,17 +24,10 @@ import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
+import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";
 
-export interface CheckFlags {
-  readonly walks: string;
-  readonly schedules: string;
-  readonly from: string;
-  readonly nodes: string;
-  readonly hasDefaultNodes?: boolean;
-  readonly set: readonly string[];
-  readonly mutants?: boolean;
-  readonly mutant?: string;
+export interface CheckFlags extends CheckSettings {
   readonly seed?: string;
   readonly schedule?: string;
   readonly diagram?: string;
@@ -48,11 +38,6 @@ export interface CheckFlags {
   readonly quiet?: boolean;
   readonly json?: boolean;
 }
-
-const whole = (name: string, text: string, min: number): number => {
-  const rule = { dimension: "one", integer: true, min, meaning: name } as const;
-  return readParameter("check", name, text, rule, true) as number;
-};
 
 /** Tries protocols; exit code 1 when a correct one goes wrong or a mutant is caught half as often as it was. */
 export async function check(
@@ -131,142 +116,6 @@ function rowOf({ protocol, mutant }: CampaignTask, result: CampaignResult): Muta
 /** Protocols whose nodes can come back after a crash. */
 const recovers = (name: string): boolean => protocolNamed(name).durable !== undefined;
 
-/** By default, a protocol that bears lying nodes gets the smallest group in which one may lie. */
-function nodesOf(name: string, flags: CheckFlags): number {
-  const nodes = whole("nodes", flags.nodes, 1);
-  const protocol = protocolNamed(name);
-  const { liars } = protocol;
-  if (!flags.hasDefaultNodes || liars === undefined) return nodes;
-  const given = settingsOf(name, flags);
-  const bearsOne = (size: number): boolean => liars(size, campaignSystem(protocol, size, given).settings) > 0;
-  return [0, 1, 2, 3].map((more) => nodes + more).find(bearsOne) ?? nodes;
-}
-
-function tasksOf(protocol: string, flags: CheckFlags): CampaignTask[] {
-  const counts = ["walks", "schedules"] as const;
-  if (counts.every((name) => whole(name, flags[name], 0) === 0))
-    throw new UsageError("check: walks or schedules must be > 0, got 0 of both");
-  const base = {
-    protocol,
-    nodes: nodesOf(protocol, flags),
-    settings: settingsOf(protocol, flags),
-    ...semanticsIn(flags),
-    walks: whole("walks", flags.walks, 0),
-    schedules: whole("schedules", flags.schedules, 0),
-    from: whole("from", flags.from, 0),
-  };
-  const mutants = flags.mutant !== undefined ? [mutantNamed(protocol, flags.mutant)] : mutantsOf(protocol);
-  // Settings that cannot be are refused here: an error that crosses a thread has lost its kind.
-  if (flags.mutant !== undefined || flags.mutants) {
-    for (const { nodes, settings, semantics } of mutants)
-      refuseEarly(
-        protocol,
-        nodes ?? base.nodes,
-        { ...settings, ...base.settings },
-        base.semantics ?? semantics,
-      );
-    return mutants.map(({ id, semantics }) => ({
-      ...(semantics === undefined ? {} : { semantics }),
-      ...base,
-      mutant: id,
-    }));
-  }
-  refuseEarly(protocol, base.nodes, base.settings, base.semantics);
-  return [{ ...base, mutant: null }];
-}
-
-function refuseEarly(
-  name: string,
-  nodes: number,
-  given: CampaignTask["settings"],
-  semantics: CampaignTask["semantics"],
-): void {
-  const protocol = protocolNamed(name);
-  const { settings } = campaignSystem(protocol, nodes, given);
-  requireCalls("check", protocol, settings, { semantics });
-}
-
-/** Settings as values: a command line gives all of them as text. */
-function settingsOf(protocol: string, flags: CheckFlags): CampaignTask["settings"] {
-  const { parameters } = protocolNamed(protocol);
-  const { semantics: _, ...texts } = readSettings("check", "--set", flags.set);
-  refuseUnknown(`check ${protocol}`, "setting", Object.keys(texts), [
-    ...Object.keys(parameters),
-    "semantics",
-  ]);
-  return Object.fromEntries(
-    Object.entries(texts).map(([key, text]) => [
-      key,
-      readParameter(protocol, key, text, parameters[key], true),
-    ]),
-  );
-}
-
-/** What clients ask for, which is no setting of the protocol. */
-function semanticsIn(flags: CheckFlags): Pick<CampaignTask, "semantics"> {
-  const { semantics } = readSettings("check", "--set", flags.set);
-  return semantics === undefined ? {} : { semantics };
-}
-
-const nameOf = ({ protocol, mutant }: CampaignTask): string =>
-  mutant === null ? protocol : `${protocol} ${mutant}`;
-
-function lineOf(task: CampaignTask, { walks, schedules }: CampaignResult): string {
-  const name = task.mutant === null ? null : mutantNamed(task.protocol, task.mutant).name;
-  const label = name === task.mutant ? "" : ` ${name}`;
-  const count = (tally: CampaignResult["walks"], what: string): string[] => [
-    `  ${tally.tried} ${what}`,
-    `${tally.violations} violations`,
-    tally.first === null
-      ? ""
-      : `first with seed ${tally.first}; ${runsFor95(tally.violations / tally.tried)} runs show it with 95 %`,
-    tally.violation === null ? "" : `${tally.violation.kind} ${tally.violation.name}`,
-  ];
-  const rows = [
-    ...(walks.tried > 0 ? [count(walks, "walks")] : []),
-    ...(schedules.tried > 0
-      ? [
-          [
-            ...count(schedules, "fault schedules"),
-            schedules.stuck === 0 ? "" : `${schedules.stuck} stuck, first ${schedules.firstStuck}`,
-          ],
-        ]
-      : []),
-  ];
-  const result = { walks, schedules };
-  return [
-    `${nameOf(task)}${label}`,
-    ...columns(rows),
-    ...undecidedLines(result),
-    ...rareLines(task, result),
-  ].join("\n");
-}
-
-/** Histories of which nobody knows whether they are right. */
-function undecidedLines({ walks, schedules }: CampaignResult): string[] {
-  const parts = [
-    ...(walks.undecided > 0 ? [`${walks.undecided} walks`] : []),
-    ...(schedules.undecided > 0 ? [`${schedules.undecided} fault schedules`] : []),
-  ];
-  if (parts.length === 0) return [];
-  return [
-    `  undecided: ${parts.join(" and ")}, an order of whose calls was neither found in time nor ruled out`,
-  ];
-}
-
-/** Events that ought to happen now and then, and hardly did: what was not reached was not checked. */
-function rareLines(task: CampaignTask, { walks, schedules }: CampaignResult): string[] {
-  if (task.mutant !== null) return [];
-  return Object.keys(schedules.sometimes).flatMap((name) => {
-    const most = Math.max(share(walks, name), share(schedules, name));
-    if (most === 0) return [`  ${name} never happened: not checked under these settings`];
-    return most < 0.01 ? [`  ${name} happened in less than 1 % of the runs`] : [];
-  });
-}
-
-const share = ({ sometimes, tried }: CampaignResult["walks"], name: string): number =>
-  tried === 0 ? 0 : (sometimes[name] ?? 0) / tried;
-
 function verdict(
   terminal: Terminal,
   tasks: readonly CampaignTask[],
@@ -333,4 +182,12 @@ async function reproduceWalk(
     `${[`${nameOf(task)}, walk ${seed}, trace ${hash}`, `${violation.kind} ${violation.name}: ${violation.detail}`, "", ...actions].join("\n")}\n`,
   );
   return 0;
+}
+
+/** Refuses what says nothing of one walk or schedule. */
+function checkAlone(what: "seed" | "schedule", flags: CheckFlags): void {
+  const others = what === "seed" ? [] : (["seed", "diagram"] as const);
+  for (const other of [...others, "mutants", "out", "against"] as const)
+    if (flags[other] !== undefined)
+      throw new UsageError(`check: ${what} must be given without --${other}, got both`);
 }

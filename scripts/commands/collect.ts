@@ -1,10 +1,10 @@
 /** `protolab collect FOLDER`: what the parts of a sweep have simulated, as the table and files of the whole. */
 import { DataError } from "../../lib/core/errors.ts";
-import { readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { journalOf, openParts } from "../../lib/study/results/parts-folder.ts";
 import { Inventory } from "../../lib/study/results/parts-inventory.ts";
 import { checkOutputFolder } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
+import { readWorkers } from "./run-flags.ts";
 import { runStudy } from "./run-study.ts";
 import type { Terminal } from "./terminal.ts";
 

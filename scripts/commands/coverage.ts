@@ -17,11 +17,11 @@ import {
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
 import { processors } from "../../lib/runs/builtin.ts";
 import { openPlace } from "../../lib/runs/places.ts";
-import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { replications } from "../../lib/study/estimation/replication.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
+import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface CoverageFlags {

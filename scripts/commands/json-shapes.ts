@@ -13,6 +13,7 @@ const INTERVAL = "mean, low, high, halfWidth, level, n";
 const QUANTILES = `quantiles: { LABEL: { ${INTERVAL} } }`;
 
 const WARNINGS = "warnings: [{ kind, message }]";
+const CAVEATS = `${WARNINGS}, assumptions: []`;
 const BOTTLENECK = `bottleneck: { resource, utilization: { ${INTERVAL} }, demand }`;
 const DIAGNOSIS = `${WARNINGS}, ${BOTTLENECK}, unfinished: { MEASURE }`;
 
@@ -31,7 +32,7 @@ const COMPARED =
   "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], ";
 
 const SIMULATED =
-  `{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, ${DIAGNOSIS}, replications, ` +
+  `{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, ${DIAGNOSIS}, assumptions: [], replications, ` +
   `operations, warmUp, precisionReached, requests, answers, refused, unanswered, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
   COMPARED +
   "utilisation: { unit, cpu: [], egress: [], ingress: [], disk: [] }, messages: { unit, perOperation, byKind: { KIND } }, " +
@@ -48,7 +49,7 @@ const ROW =
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, minOperations?, warmUp, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
-  `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], rows: [${ROW}], files: [], skipped: [] }`;
+  `compared: [{ model, title, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], ${CAVEATS}, rows: [${ROW}], files: [], skipped: [] }`;
 
 const CORNER = `{ at: { PARAMETER }, value: { ${INTERVAL} }, reason }`;
 const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason }`;
@@ -91,7 +92,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
     [
       "",
       "{ answer: { PARAMETER }, confidence, cost, formula: { model, title, value, note, ignores: [] }, text, reasons: [], " +
-        `scenarios: [{ scenario, crashed: [], needs, added: [], measured }], ${WARNINGS}, ` +
+        `scenarios: [{ scenario, crashed: [], needs, added: [], measured }], ${CAVEATS}, headline, ` +
         `tried: [{ point: { PARAMETER }, scenario, meets, doubt, state, operations, lost, ${BOTTLENECK}, measured: { MEASURE: { mean, low, high } } }], seed }`,
     ],
   ],
@@ -101,20 +102,20 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       `{ text, effects: [{ parameter, measure, from: ${RANGE_END}, to: ${RANGE_END}, swing: { ${INTERVAL} } }], ` +
         `together: { lowest: ${CORNER}, highest: ${CORNER} }, ` +
         `shares: [{ parameter, firstOrder: { ${INTERVAL} }, total: { ${INTERVAL} } }], ` +
-        `at: { PARAMETER }, models: [], ${WARNINGS}, level, seed }`,
+        `at: { PARAMETER }, models: [], ${CAVEATS}, level, seed }`,
     ],
   ],
   difference: [
     [
       "",
       `{ text, designs: [{ design, state, reason, replications, goodput: { ${INTERVAL} }, lost, ${BOTTLENECK}, ${WARNINGS}, measures: { MEASURE: { ${INTERVAL} } } }], ` +
-        `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], ${WARNINGS}, level, seed }`,
+        `differences: [{ design, than, measure, difference: { ${INTERVAL}, varianceReduction } }], ${CAVEATS}, level, seed }`,
     ],
   ],
   day: [
     [
       "",
-      `{ protocol, requests, length, simulated, pieceLength, runs, isFull, summary, billed, ${WARNINGS}, measures: { MEASURE: { title, unit, ${INTERVAL} } }, ` +
+      `{ protocol, requests, length, simulated, pieceLength, runs, isFull, summary, billed, ${CAVEATS}, measures: { MEASURE: { title, unit, ${INTERVAL} } }, ` +
         `parts: [{ name, share, pieces, simulated, rate, clientLatency: { ${INTERVAL} }, p99, lostShare, busiestAt }], timeline: [{ at, clientLatency, lostShare }], seed }`,
     ],
   ],
@@ -194,71 +195,4 @@ function wrapped(text: string): string[] {
     line += line === "" ? word : ` ${word}`;
   }
   return [...lines, line];
-}
-
-/** `any` is a description as it was stated; `leaf` a number, a text, true, false or null. */
-export type Shape = "leaf" | "any" | readonly [Shape] | ReadonlyMap<string, Shape>;
-
-/** Whether a name stands for any names: `MEASURE`. */
-export const isAnyName = (name: string): boolean => /^[A-Z]+$/.test(name);
-
-/** The first field that a shape has always and a value has not, `rows[2].state`; null may stand for anything. */
-export function missingField(value: unknown, shape: Shape, path = ""): string | undefined {
-  if (typeof shape === "string") return value === undefined ? path : undefined;
-  if (value === null) return undefined;
-  if (typeof value !== "object") return path;
-  if (!(shape instanceof Map)) {
-    if (!Array.isArray(value)) return path;
-    return firstOf(value.entries(), ([i, item]) =>
-      missingField(item, (shape as readonly [Shape])[0], `${path}[${i}]`),
-    );
-  }
-  const given = value as Readonly<Record<string, unknown>>;
-  return firstOf(shape, ([name, inner]) => {
-    const names = isAnyName(name) ? Object.keys(given) : [name];
-    return firstOf(names, (one) => {
-      const at = path === "" ? one : `${path}.${one}`;
-      return Object.hasOwn(given, one) ? missingField(given[one], inner, at) : at;
-    });
-  });
-}
-
-function firstOf<T>(items: Iterable<T>, find: (item: T) => string | undefined): string | undefined {
-  for (const item of items) {
-    const found = find(item);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-/** Reads a shape as the help prints it. */
-export function readShape(text: string): Shape {
-  const tokens = text.match(/\{…\}|[{}[\],:]|[\w?]+/g) ?? [];
-  let at = 0;
-  const take = (wanted: string): boolean => tokens[at] === wanted && at++ >= 0;
-  const expect = (wanted: string): void => {
-    if (!take(wanted))
-      throw new Error(`${wanted} must follow ${tokens[at - 1]}, got ${tokens[at]} in ${text}`);
-  };
-  const value = (): Shape => {
-    if (take("{…}")) return "any";
-    if (take("[")) {
-      if (take("]")) return ["leaf"];
-      const inner = value();
-      expect("]");
-      return [inner];
-    }
-    expect("{");
-    const fields = new Map<string, Shape>();
-    do {
-      const name = tokens[at++];
-      fields.set(name, take(":") ? value() : "leaf");
-    } while (take(","));
-    expect("}");
-    return fields;
-  };
-  const whole = value();
-  if (at !== tokens.length)
-    throw new Error(`shape must end after ${tokens[at - 1]}, got ${tokens[at]} in ${text}`);
-  return whole;
 }

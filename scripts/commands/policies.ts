@@ -5,11 +5,11 @@ import { columns, paragraph, significant } from "../../lib/core/text-table.ts";
 import { policyGrid } from "../../lib/evidence/policies/policy-grid.ts";
 import type { Grid, GridRow, OrderRow } from "../../lib/evidence/policies/run-grid.ts";
 import { publishFile } from "../../lib/notebook/notebook-file.ts";
-import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
 import type { Interval } from "../../lib/statistics/interval.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
+import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface PolicyFlags {

@@ -1,4 +1,5 @@
 /** A protocol on a command line: the name of one that is shipped, or a file that exports one of the user's own. */
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/core/errors.ts";
@@ -6,9 +7,9 @@ import { productIndex } from "../../lib/products/index.ts";
 import type { OwnSystemBuilder } from "../../lib/protocols/define-protocol.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
 import { registerProtocol } from "../../lib/protocols/registry.ts";
+import { protocolFiles } from "../../lib/scenario/source.ts";
 import { loadUserModule } from "../../lib/study/study-file.ts";
 
-const files = new Map<string, { readonly file: string; readonly name: string }>();
 const allowedFiles = new AsyncLocalStorage<readonly string[]>();
 
 /** Runs `action` so that it can import only the protocol files in `paths`. */
@@ -51,12 +52,6 @@ export async function protocolArgument(text: string): Promise<string> {
   // The file may import another copy of this package than the one that runs.
   registerProtocol(chosen);
   const name = Object.keys(module).find((key) => module[key] === chosen) ?? "default";
-  files.set(chosen.protocol.name, { file: text, name });
+  protocolFiles.set(chosen.protocol.name, { file: text, name });
   return chosen.protocol.name;
 }
-
-/** How a command line names a protocol: `raft`, `./my-store.ts`. */
-export const argumentOf = (protocol: string): string => files.get(protocol)?.file ?? protocol;
-
-/** The file that defines one of the user's protocols, and the name of its export. */
-export const sourceOf = (protocol: string): ReturnType<typeof files.get> => files.get(protocol);

@@ -15,10 +15,10 @@ import {
 } from "../../lib/evidence/published/reproduced-table.ts";
 import { classify, GROUPS, tally } from "../../lib/evidence/published/tally.ts";
 import { publishedTable } from "../../lib/input/published-table.ts";
-import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
+import { readOn, readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface ReproduceFlags {

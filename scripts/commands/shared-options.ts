@@ -29,3 +29,10 @@ export interface RunFlags {
   readonly quiet?: boolean;
   readonly json?: boolean;
 }
+
+/** Flags of the commands that take a scenario. */
+export interface ScenarioFlags extends RunFlags {
+  readonly set: readonly string[];
+  readonly fault: readonly string[];
+  readonly printScript?: true;
+}

@@ -1,8 +1,6 @@
-/** The commands that answer one question about one system: how fast it is, and how many machines it needs. */
-
+/** Declares the commands that take one scenario: `simulate`, `day`, `size`, `sensitivity`, and `difference`. */
+import { type Command, Option } from "commander";
 import { settingsHelp } from "../../lib/scenario/names.ts";
-import type { SimulateFlags } from "../../lib/scenario/simulation/report.ts";
-import type { DayFlags } from "./day.ts";
 import {
   type Add,
   type Choose,
@@ -10,77 +8,75 @@ import {
   collect,
   JSON_OPTION,
   QUIET_OPTION,
-  type RunFlags,
+  type ScenarioFlags,
   WORKERS_OPTION,
 } from "./shared-options.ts";
-import type { SizeFlags } from "./size.ts";
+import type { Terminal } from "./terminal.ts";
 
-export function addSimulation(add: Add, choose: Choose): void {
-  const simulate = 'simulate raft --set nodes=5 --set rtt="10 ms" --set fsync="1 ms" --set rate="2000 1/s"';
-  add(
-    "simulate <protocol> [settings...]",
-    "simulate a protocol (a name, or a file with your own) with the machines and the load that you set",
-    simulate,
-  )
+type Run<Flags> = (terminal: Terminal, name: string, flags: Flags) => Promise<number>;
+
+/** Adds the flags that all these commands share, and the action. */
+function withScenario<Flags extends ScenarioFlags>(
+  command: Command,
+  choose: Choose,
+  load: () => Promise<Run<Flags>>,
+): Command {
+  const listed = command.name() === "simulate" ? "listed below" : "as for simulate";
+  return command
     .option(
       "--set <key=value>",
-      "a setting; may be repeated; values take units; also as --key value, or key=value alone",
+      `a setting, ${listed}; may be repeated; also as key=value alone, or --key value`,
       collect,
       [],
     )
     .option("--fault <what>", 'a fault; may be repeated: "crash node=leader at=5s lasts=2s"', collect, [])
-    .option(...CONTROL_VARIATE_OPTION)
+    .option("--print-script", "print the equivalent TypeScript program, and exit")
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)
     .option(...JSON_OPTION)
-    .addHelpText("after", () => settingsHelp())
-    .action(
-      (
-        name: string,
-        more: readonly string[],
-        options: RunFlags & Pick<SimulateFlags, "set" | "fault" | "controlVariate">,
-      ) =>
-        choose(async (t) =>
-          (await import("../../lib/scenario/simulation/report.ts")).simulate(t, name, {
-            ...options,
-            set: [...options.set, ...more],
-          }),
-        ),
+    .action((name: string, more: readonly string[], flags: Flags) =>
+      choose(async (terminal) => (await load())(terminal, name, { ...flags, set: [...flags.set, ...more] })),
     );
+}
+
+const questions = () => import("./questions.ts");
+
+export function addSimulation(add: Add, choose: Choose): void {
+  const simulate = add(
+    "simulate <protocol> [settings...]",
+    "simulate a protocol, a product, or your own protocol file, and compare it with its model",
+    "simulate raft nodes=5 rtt=10ms fsync=1ms rate=2000/s",
+  ).option(...CONTROL_VARIATE_OPTION);
+  withScenario(simulate, choose, async () => (await import("./simulate.ts")).simulate).addHelpText(
+    "after",
+    () => settingsHelp(),
+  );
 }
 
 export function addDay(add: Add, choose: Choose): void {
-  add(
+  const day = add(
     "day <protocol> [settings...]",
     "estimate the latencies, losses, and costs of a whole day",
-    'day balancer --set schedule=load_llm_day#chat --requests 1e8 --set nodes=95 --set serviceTime="50 ms"',
+    "day balancer schedule=load_llm_day#chat --requests 1e8 nodes=95 serviceTime=50ms",
   )
-    .option("--set <key=value>", "a setting, as for simulate; schedule is the load of the day", collect, [])
     .option("--requests <count>", "scale the load to this many requests in all (default: as recorded)")
-    .option("--within <time>", "also count the requests answered within this time")
+    .option("--within <time>", "also count the requests that succeed within this time")
+    .option("--survive <machines>", 'keep these machines down all day: "1 server", "1 zone"', collect, [])
     .option("--piece <time>", "length of the pieces that are simulated (default: 2 min, or more)")
-    .option("--before <time>", "time simulated before each piece, not measured (default: 30 s, or more)")
-    .option("--effort <factor>", "multiply the number of simulated requests by this (default: 1)")
-    .option(...WORKERS_OPTION)
-    .option(...QUIET_OPTION)
-    .option(...JSON_OPTION)
-    .action((name: string, more: readonly string[], options: DayFlags) =>
-      choose(async (t) =>
-        (await import("./day.ts")).day(t, name, { ...options, set: [...options.set, ...more] }),
-      ),
-    );
+    .option("--before <time>", "unmeasured lead-in before each piece (default: 30 s, or more)")
+    .option("--effort <factor>", "multiply the number of simulated requests by this (default: 1)");
+  withScenario(day, choose, async () => (await questions()).day);
 }
 
 export function addSizing(add: Add, choose: Choose): void {
-  const size = 'size balancer --find servers=1:200 --meet "clientLatency.p99 <= 100 ms" --set rate="900 1/s"';
-  add(
+  const size = add(
     "size <protocol> [settings...]",
-    "find the fewest machines that meet a target, and what they cost",
-    size,
+    "find the fewest machines that meet an SLO, and their cost",
+    'size balancer --find servers=1:200 --meet "clientLatency.p99 <= 100 ms" rate=900/s',
   )
     .option(
       "--find <parameter=from:to>",
-      "parameter to minimise, with its range: servers=1:200; if repeated, find the cheapest combination",
+      "setting to minimize, with its range: servers=1:200; if repeated, find the cheapest combination",
       collect,
       [],
     )
@@ -92,25 +88,47 @@ export function addSizing(add: Add, choose: Choose): void {
       [],
     )
     .option("--highest", "find the highest value that meets the target, such as the highest rate")
-    .option("--during <peak>", "meet the targets at the highest load of the schedule or recorded day")
-    .option(
-      "--machine <name>",
-      "price of a machine: aws/c7g.large@eu-central-1, prices.csv#ours, or US dollars an hour",
-    )
-    .option("--set <key=value>", "a setting, as for simulate; may be repeated", collect, [])
-    .option("--fault <what>", "a fault, as for simulate; may be repeated", collect, [])
-    .option("--confidence <share>", "probability that the answer is right (default: 0.95)")
+    .option("--during <period>", "with a changing load: meet the targets at its peak, or over the whole day")
+    .addOption(new Option("--machine <name>", "the same as the setting price").hideHelp())
+    .option("--confidence <probability>", "probability that the result is right (default: 0.95)")
     .option(
       "--effort <factor>",
       "multiply the operations by this for candidates close to a target (default: 1)",
-    )
-    .option(...WORKERS_OPTION)
-    .option(...QUIET_OPTION)
-    .option(...JSON_OPTION)
-    .addHelpText("after", "\nExit code 1: no value meets the targets.")
-    .action((name: string, more: readonly string[], options: SizeFlags) =>
-      choose(async (t) =>
-        (await import("./size.ts")).size(t, name, { ...options, set: [...options.set, ...more] }),
-      ),
     );
+  withScenario(size, choose, async () => (await questions()).size).addHelpText(
+    "after",
+    "\nExit code 1: no value meets the targets.",
+  );
+}
+
+export function addComparisons(add: Add, choose: Choose): void {
+  const sensitivity = add(
+    "sensitivity <protocol> [settings...]",
+    "rank uncertain settings by their effect, to see which one to measure better",
+    'sensitivity balancer --vary "rate=±20%" --vary "serviceTime=±20%" measure=clientLatency.p99',
+  )
+    .option(
+      "--vary <parameter=range>",
+      'an uncertain setting and its range; may be repeated: "rate=±20%", servers=8:12',
+      collect,
+      [],
+    )
+    .option("--no-simulate", "use the system's analytical model instead, which takes milliseconds")
+    .option(
+      "--interactions",
+      "also show how settings act together; takes thousands of runs, unless a model is used",
+    )
+    .option("--out <file>", "write a tornado chart there, as .svg, .png, .pdf, or .html");
+  withScenario(sensitivity, choose, async () => (await questions()).sensitivity);
+  const difference = add(
+    "difference <protocol> [settings...]",
+    "find out which design is faster under the same load, and by how much",
+    "difference balancer --design policy=random --design policy=d-choices",
+  ).option(
+    "--design <settings>",
+    'the settings of one design; needed at least twice: "policy=d-choices choices=3", "zab nodes=5"',
+    collect,
+    [],
+  );
+  withScenario(difference, choose, async () => (await questions()).difference);
 }

@@ -2,9 +2,9 @@
 import { dirname, relative, resolve } from "node:path";
 import { writeAtomic } from "../../lib/charts/atomic-file.ts";
 import { readSettings } from "../../lib/core/setting-texts.ts";
-import { readAxes, type SweepPlan, scriptOf } from "../../lib/scenario/sweep-plan.ts";
+import { readAxes, type SweepPlan, studyFileOf } from "../../lib/scenario/sweep-plan.ts";
 import { inParts } from "../../lib/study/results/parts-folder.ts";
-import { protocolArgument, sourceOf } from "./protocol-argument.ts";
+import { protocolArgument } from "./protocol-argument.ts";
 
 const WHERE = "sweep";
 
@@ -27,13 +27,10 @@ export async function readSweep(
 
 /** Returns the sweep as a TypeScript module for a folder. */
 export function scriptIn(folder: string, plan: SweepPlan): string {
-  const imports = plan.systems.flatMap((system) => {
-    const source = sourceOf(system);
-    if (source === undefined) return [];
-    const path = relative(resolve(folder), resolve(source.file)).replaceAll("\\", "/");
-    return [[system, { path: path.startsWith("../") ? path : `./${path}`, name: source.name }] as const];
+  return studyFileOf(plan, (file) => {
+    const path = relative(resolve(folder), resolve(file)).replaceAll("\\", "/");
+    return path.startsWith("../") ? path : `./${path}`;
   });
-  return scriptOf(plan, new Map(imports));
 }
 
 /** Writes the sweep as a study file for the parts that share an output folder, and returns its path. */

@@ -32,7 +32,7 @@ function addSweep(add: Add, choose: Choose): void {
     )
     .option(
       "--set <key=value>",
-      "with --over: a fixed setting, as for simulate; may be repeated",
+      "a fixed setting, as for simulate, or the value of a parameter that a study file sweeps; may be repeated",
       collect,
       [],
     )

@@ -1,4 +1,5 @@
 /** `protolab sweep FILE.ts --on slurm`: the parts of a sweep as a job array of Slurm's, followed to its end and collected. */
+
 import { randomInt } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
@@ -14,6 +15,7 @@ import {
 import { layParts, type StudyInParts, type Wanted } from "../../lib/study/results/parts-folder.ts";
 import { type Inventory, takeInventory } from "../../lib/study/results/parts-inventory.ts";
 import { type CollectFlags, collect } from "./collect.ts";
+import { PROGRAM } from "./program-path.ts";
 import { type Progress, progressOf } from "./progress.ts";
 import type { Stated, SweepFlags } from "./sweep.ts";
 import type { Terminal } from "./terminal.ts";
@@ -129,6 +131,7 @@ async function jobsOf(
   if (running.length + waiting.length > 0) return noted;
   const jobs = await submitParts({
     folder,
+    program: PROGRAM,
     name: study.name,
     unfinished,
     parts: asked.parts,

@@ -4,17 +4,18 @@ import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/core/errors.ts";
 import { readParameter } from "../../lib/core/parameters.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
 import { productIndex } from "../../lib/products/index.ts";
 import { findProtocol } from "../../lib/protocols/index.ts";
 import { readSeed } from "../../lib/scenario/input.ts";
-import { readOn, readWorkers } from "../../lib/scenario/simulation/report.ts";
-import { studyOf } from "../../lib/scenario/sweep-plan.ts";
+import { studyOf, withSettings } from "../../lib/scenario/sweep-plan.ts";
 import type { RunOptions } from "../../lib/study/options.ts";
 import { readPart } from "../../lib/study/part.ts";
 import { journalOf, layParts } from "../../lib/study/results/parts-folder.ts";
-import { loadStudyFile, type StudyFile } from "../../lib/study/study-file.ts";
+import { isStudy, loadStudyFile, loadUserModule, type StudyFile } from "../../lib/study/study-file.ts";
 import { checkOutputFolder } from "./output-place.ts";
 import { progressOf } from "./progress.ts";
+import { readOn, readWorkers } from "./run-flags.ts";
 import { runStudy, type StudyRun } from "./run-study.ts";
 import { fileForParts, type NamedSweepFlags, readSweep, scriptIn } from "./sweep-by-name.ts";
 import { SLURM, slurmRun, sweepOnSlurm } from "./sweep-on-slurm.ts";
@@ -67,10 +68,7 @@ function readFlags(flags: SweepFlags): Stated {
 
 /** Runs a sweep, prints its table, and writes its files. After Ctrl-C, the finished points are kept. */
 export async function sweep(terminal: Terminal, target: string, flags: SweepFlags): Promise<number> {
-  if ((flags.over ?? []).length === 0) {
-    checkStudyFile(target, flags);
-    return sweepStudy(terminal, target, flags, () => loadStudyFile(target));
-  }
+  if (!(await namesSystems(target, flags))) return sweepFile(terminal, target, flags);
   const plan = await readSweep(target, flags);
   if (flags.printScript) {
     terminal.out(scriptIn(".", plan));
@@ -87,17 +85,39 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
   return sweepStudy(terminal, file, given, async () => ({ study: studyOf(plan), run: {} }));
 }
 
-/** Without `--over`, the target must be a study file, which has its own settings. */
-function checkStudyFile(target: string, { set = [], fault = [], printScript }: SweepFlags): void {
-  const [first] = target.split(",");
-  if (!existsSync(target) && (findProtocol(first) !== undefined || productIndex.has(first)))
+/** Whether the target is a list of systems. A single file is a study unless it is swept with `--over` and exports a protocol. */
+async function namesSystems(target: string, { over = [] }: SweepFlags): Promise<boolean> {
+  const isNamed = findProtocol(target) !== undefined || productIndex.has(target);
+  if (!isNamed && existsSync(target))
+    return over.length > 0 && !Object.values(await loadUserModule(target)).some(isStudy);
+  if (isNamed && over.length === 0)
     throw new UsageError(
       `sweep: --over is missing: a setting of ${target} and its values, such as rate=500/s,1000/s`,
     );
-  if (set.length > 0 || fault.length > 0 || printScript)
+  return over.length > 0 || target.includes(",");
+}
+
+function sweepFile(terminal: Terminal, file: string, flags: SweepFlags): Promise<number> {
+  const { fault = [], printScript, on, part, out } = flags;
+  const [set, over] = [
+    readSettings("sweep", "--set", flags.set ?? []),
+    readSettings("sweep", "--over", flags.over ?? []),
+  ];
+  if (fault.length > 0 || printScript)
+    throw new UsageError("sweep: --fault and --print-script need the name of a system, got a study file");
+  if (
+    Object.keys({ ...set, ...over }).length > 0 &&
+    (on === SLURM || (part !== undefined && out !== undefined))
+  )
     throw new UsageError(
-      "sweep: settings, --fault, and --print-script need a system and --over; a study file has its own settings",
+      `sweep: the parts of a study file load the file as it is, so put the settings into ${file}`,
     );
+  return sweepStudy(terminal, file, flags, async () => {
+    const loaded = await loadStudyFile(file);
+    const { study, run } = withSettings(loaded.study, set, over);
+    const { minRuns, maxRuns, ...others } = loaded.run;
+    return { study, run: { ...(run.minReplications === undefined ? loaded.run : others), ...run } };
+  });
 }
 
 /** @param file names the study in errors. Parts and Slurm load the study from it. */

@@ -86,3 +86,14 @@ function leaveOnBrokenPipe(error: NodeJS.ErrnoException): void {
     process.exit(1);
   }
 }
+
+/** Prints data as JSON if `--json` was given, and otherwise the lines. Returns exit code 0. */
+export function print(
+  terminal: Terminal,
+  { json }: { readonly json?: boolean },
+  data: unknown,
+  lines: () => readonly string[],
+): number {
+  terminal.out(`${json ? JSON.stringify(data, null, 2) : lines().join("\n")}\n`);
+  return 0;
+}

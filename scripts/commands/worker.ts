@@ -4,7 +4,7 @@ import { processors } from "../../lib/runs/builtin.ts";
 import { isRedis } from "../../lib/runs/place-name.ts";
 import { serveRedis } from "../../lib/runs/redis-worker.ts";
 import { WORK_MODULES } from "../../lib/runs/work-modules.ts";
-import { readWorkers } from "../../lib/scenario/simulation/report.ts";
+import { readWorkers } from "./run-flags.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface WorkerFlags {

@@ -90,7 +90,11 @@ function rejectProductFile(tool: string, given: Arguments): void {
   const systems = [String(given["system"]), ...designs.map(([first]) => first)];
   if (!systems.some((name) => productIndex.has(name))) return;
   const settings = [
-    ...Object.keys({ ...(given["settings"] as object), ...(given["vary"] as object) }),
+    ...Object.keys({
+      ...(given["settings"] as object),
+      ...(given["vary"] as object),
+      ...(given["over"] as object),
+    }),
     ...((given["find"] ?? []) as string[]),
     ...designs.flat(),
   ];

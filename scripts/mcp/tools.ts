@@ -71,6 +71,40 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     required: ["system"],
     words: (given) => ["simulate", String(given["system"]), ...scenario(given)],
   },
+  sweep: {
+    description:
+      "Simulates a system at every combination of some settings, and compares each point with its analytical model.",
+    properties: {
+      system: SYSTEM,
+      over: values('values by setting: {"nodes": "3,5,7", "rate": "log(100/s,20000/s,6)"}'),
+      settings: SETTINGS,
+      faults: FAULTS,
+    },
+    required: ["system", "over"],
+    words: (given) => [
+      "sweep",
+      String(given["system"]),
+      ...pairs(given["over"], "--over"),
+      ...scenario(given),
+    ],
+  },
+  day: {
+    description:
+      "Estimates the latencies, losses, and costs of a whole day. The setting schedule gives its load.",
+    properties: {
+      system: SYSTEM,
+      survive: texts('machines that are down all day: ["1 server"]'),
+      settings: SETTINGS,
+      faults: FAULTS,
+    },
+    required: ["system", "settings"],
+    words: (given) => [
+      "day",
+      String(given["system"]),
+      ...listed(given["survive"], "--survive"),
+      ...scenario(given),
+    ],
+  },
   size: {
     description:
       "Finds how many machines a target needs, also while some are down, and what they cost a month.",

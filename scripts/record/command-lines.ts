@@ -5,6 +5,7 @@
  * A line is a name and, after a colon, what holds for it.
  */
 import type { Command } from "commander";
+import { readShape, type Shape } from "../../lib/core/json-shape.ts";
 import type { Parameter } from "../../lib/core/parameters.ts";
 import { modelIndex } from "../../lib/models/index.ts";
 import { protocolIndex, protocolNamed } from "../../lib/protocols/index.ts";
@@ -12,7 +13,7 @@ import { KINDS, TIMES } from "../../lib/scenario/fault-text.ts";
 import { defaultOf, SHARED_KEYS } from "../../lib/scenario/names.ts";
 import { usualOf } from "../../lib/simulation/usual-settings.ts";
 import { buildProgram, runCli } from "../cli.ts";
-import { JSON_SHAPES, readShape, type Shape } from "../commands/json-shapes.ts";
+import { JSON_SHAPES } from "../commands/json-shapes.ts";
 import { recordingTerminal } from "../commands/recording-terminal.ts";
 
 const withDefault = (value: unknown): string =>

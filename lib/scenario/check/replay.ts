@@ -1,10 +1,7 @@
 /** Failures of `protolab check` again: the command that shows one with the same hash, and what `--schedule` prints. */
 
-import type { CheckFlags } from "../../../scripts/commands/check.ts";
-import { argumentOf } from "../../../scripts/commands/protocol-argument.ts";
 import { type CampaignResult, campaignSystem, walkJudge } from "../../campaign/campaign.ts";
 import type { CampaignTask } from "../../campaign/run-campaigns.ts";
-import { UsageError } from "../../core/errors.ts";
 import { tellingPlaces } from "../../protocols/handler-error.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { mutantNamed } from "../../protocols/mutants.ts";
@@ -12,6 +9,7 @@ import { ownProtocol } from "../../protocols/registry.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { recordWalk } from "../../simulation/untimed/walk.ts";
 import { reportSchedule, type ScheduleReport } from "../../study/results/schedule-report.ts";
+import { argumentOf } from "../source.ts";
 
 /** What a task tries: a mutant brings its own nodes and settings. */
 export function triedBy(task: CampaignTask): {
@@ -63,14 +61,6 @@ function walkHash(task: CampaignTask, seed: number): string {
 export function scheduleOf(task: CampaignTask, seed: number): ScheduleReport {
   const { protocol, system } = triedBy(task);
   return reportSchedule(protocol, seed, system);
-}
-
-/** Refuses what says nothing of one walk or schedule. */
-export function checkAlone(what: "seed" | "schedule", flags: CheckFlags): void {
-  const others = what === "seed" ? [] : (["seed", "diagram"] as const);
-  for (const other of [...others, "mutants", "out", "against"] as const)
-    if (flags[other] !== undefined)
-      throw new UsageError(`check: ${what} must be given without --${other}, got both`);
 }
 
 /** A schedule as text: what was drawn, and what came of it. */

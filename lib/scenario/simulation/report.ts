@@ -1,15 +1,10 @@
-/** `protolab simulate NAME --set key=value`: one protocol, on stated machines, under a stated load. */
+/** The outcome of one simulation as text and as JSON. */
 
-import { progressOf } from "../../../scripts/commands/progress.ts";
-import { protocolArgument } from "../../../scripts/commands/protocol-argument.ts";
-import type { Terminal } from "../../../scripts/commands/terminal.ts";
-import { UsageError } from "../../core/errors.ts";
-import { readParameter } from "../../core/parameters.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { columns, significant } from "../../core/text-table.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
-import { readPlace } from "../../runs/place-name.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { freeResources } from "../../study/diagnosis/free-resources.ts";
 import { mayLimit } from "../../study/diagnosis/resources.ts";
 import { warningSentences } from "../../study/diagnosis/warning-text.ts";
 import { GENERAL_NAMES, isCountedShare } from "../../study/estimation/measures.ts";
@@ -17,59 +12,9 @@ import { isRequestLoss } from "../../study/requests.ts";
 import { columnUnit, headed, intervalText, plusMinus } from "../../study/results/result-table.ts";
 import { billingSentence } from "../../study/run-cost.ts";
 import { percentSpan } from "../../study/span-text.ts";
-import { withoutIdleDefaults } from "../idle-defaults.ts";
 import type { SimulateInput } from "../input.ts";
-import { withFewerRequests } from "../rare-requests.ts";
-import { readSystem } from "../systems.ts";
 import { modelLines } from "./model-lines.ts";
-import { runDecisions, runSteady, type ShownMeasure, type SimulateOutcome } from "./simulate.ts";
-
-export interface SimulateFlags {
-  readonly set: readonly string[];
-  readonly fault?: readonly string[];
-  readonly controlVariate?: true;
-  readonly workers?: string;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
-}
-
-/** Simulates and prints measures with intervals, counts, audits, and the protocol's own outcome at the end. */
-export async function simulate(terminal: Terminal, name: string, flags: SimulateFlags): Promise<number> {
-  const asked = withFewerRequests(
-    readSystem("simulate", await protocolArgument(name), flags.set, flags.fault),
-  );
-  const workers = readWorkers("simulate", flags.workers);
-  const { controlVariate = false } = flags;
-  if (controlVariate && asked.decidesOnce)
-    throw new UsageError("simulate: --control-variate has no effect where a run ends with a decision");
-  const progress = progressOf(terminal, flags.quiet ?? false);
-  // At once: whoever stops the run can still repeat it.
-  if (asked.seedChosen) progress.note(`seed ${asked.seed} (chosen)`);
-  for (const note of asked.notes) progress.note(note);
-  const { input, outcome } = await withoutIdleDefaults(asked, (given) =>
-    given.decidesOnce
-      ? runDecisions(given, progress, terminal.signal)
-      : runSteady(given, { workers, controlVariate }, progress, terminal.signal),
-  );
-  if (outcome === null) {
-    terminal.err("protolab: simulate: stopped before anything was finished\n");
-    return 1;
-  }
-  if (flags.json) terminal.out(`${JSON.stringify(simulateJson(input, outcome), null, 2)}\n`);
-  else terminal.out(`${simulateText(input, outcome).join("\n")}\n`);
-  return 0;
-}
-
-/** Where a command line wants its work done; undefined: here. */
-export const readOn = (where: string, text?: string, more: readonly string[] = []): string | undefined =>
-  text === undefined ? undefined : readPlace(where, text, more);
-
-/** Number of worker threads of a command line; undefined leaves it to the study. */
-export function readWorkers(where: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const rule = { dimension: "one", integer: true, min: 1, max: 256, meaning: "threads" } as const;
-  return readParameter(where, "workers", text, rule, true) as number;
-}
+import type { ShownMeasure, SimulateOutcome } from "./simulate.ts";
 
 /** The sentence that says what was billed, or null for a system without prices. */
 function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): string | null {
@@ -78,7 +23,7 @@ function billingOf(system: SystemSpec, measures: readonly ShownMeasure[]): strin
 
 // ---- JSON ---------------------------------------------------------------------------------------------------------
 
-function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
+export function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
   const { state, reason, replications, operations, warmUp, measures, unadjusted, first } = outcome;
   const billed = billingOf(input.system, measures);
   return {
@@ -92,6 +37,7 @@ function simulateJson(input: SimulateInput, outcome: SimulateOutcome): object {
     state,
     reason,
     warnings: outcome.warnings,
+    assumptions: freeResources([input]),
     bottleneck: outcome.bottleneck,
     unfinished: outcome.unfinished,
     replications,
@@ -130,7 +76,7 @@ function perOperation({ messages, operations }: SimulateOutcome["first"]): Recor
 
 // ---- text ---------------------------------------------------------------------------------------------------------
 
-function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] {
+export function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] {
   const { protocol, seed, seedChosen, used } = input;
   const { replications, operations, warmUp, state, reason, first, audits } = outcome;
   const billed = billingOf(input.system, outcome.measures);
@@ -160,6 +106,7 @@ function simulateText(input: SimulateInput, outcome: SimulateOutcome): string[] 
       outcome.warnings.filter(({ message }) => message !== reason && !isRequestLoss(message)),
       Number.POSITIVE_INFINITY,
     ),
+    ...freeResources([input]),
     "",
     ...measureLines(outcome.measures, protocol.name, isUnstable),
     ...unadjustedLines(outcome),

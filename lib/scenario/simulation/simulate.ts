@@ -1,7 +1,6 @@
 /** Runs what `simulate` was asked for: a steady state through a study, or independent decisions one after the other. */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Progress } from "../../../scripts/commands/progress.ts";
 import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/no-clients.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
@@ -30,8 +29,9 @@ import { pointKey } from "../../study/points.ts";
 import { countRequests, type EndedRequests, lossMessage, type RequestCounts } from "../../study/requests.ts";
 import type { StudyRow } from "../../study/results/row.ts";
 import { study } from "../../study/study.ts";
+import { withoutIdleDefaults } from "../idle-defaults.ts";
 import { runOptionsOf, type SimulateInput } from "../input.ts";
-import { ownModels } from "../own-models.ts";
+import { ownComparison, ownModels } from "../own-models.ts";
 
 /** A measure with its interval; SI units. */
 export interface ShownMeasure {
@@ -74,40 +74,51 @@ const QUANTILES = [0.5, 0.9, 0.99] as const;
 /** What a run of no point is called in seeds. */
 const KEY = pointKey({});
 
-/** Simulates a steady state. @returns null when it was interrupted first */
-export async function runSteady(
+export interface SimulateOptions extends Pick<RunOptions, "workers" | "controlVariate"> {
+  readonly signal: AbortSignal;
+  /** Receives the fraction that is done, and a line that describes it. */
+  readonly progress: (fraction: number, text: string) => void;
+}
+
+/** Simulates one system. Returns the input without any idle defaults, and a null outcome if the signal aborted first. */
+export async function simulateOnce(
+  asked: SimulateInput,
+  options: SimulateOptions,
+): Promise<{ readonly input: SimulateInput; readonly outcome: SimulateOutcome | null }> {
+  if (options.controlVariate && asked.decidesOnce)
+    throw new UsageError("simulate: --control-variate has no effect where a run ends with a decision");
+  return withoutIdleDefaults(asked, (input) =>
+    (input.decidesOnce ? runDecisions : runSteady)(input, options),
+  );
+}
+
+async function runSteady(
   input: SimulateInput,
-  { workers, controlVariate }: { readonly workers: number | undefined; readonly controlVariate: boolean },
-  progress: Progress,
-  signal: AbortSignal,
+  { progress, ...given }: SimulateOptions,
 ): Promise<SimulateOutcome | null> {
   const { system, workload, seed, replications, protocol, horizon } = input;
   const options: RunOptions = {
     seed,
-    signal,
-    progress: false,
+    ...given,
     onProgress: ({ done, total, rate, secondsLeft }) => {
       const left = secondsLeft === null ? "" : `, ${Math.ceil(secondsLeft)} s left`;
       const text = `${protocol.name}: replication ${done} of about ${total}, ${Math.round(rate)} operations/s${left}`;
-      progress.update(done / Math.max(1, total), text);
+      progress(done / Math.max(1, total), text);
     },
-    ...(workers === undefined ? {} : { workers }),
-    ...(controlVariate ? { controlVariate } : {}),
     ...runOptionsOf(input),
   };
-  const { progress: _, ...stated } = options;
   const asked = hasClients(workload);
   const flood = floodOf(system, workload);
   if (flood !== null)
     throw new UsageError(
       `simulate ${protocol.name}: rate must be one that can be served: ${overloadText(flood)}`,
     );
-  const compared = asked ? ownModels([{ point: {}, system, workload }]) : [];
-  const presets = { axes: {}, at: () => ({ run: {}, compared, machines: [] }) };
-  const result = await study({ system, ...(asked ? { workload } : {}), name: protocol.name, presets }).run(
-    stated,
-  );
-  progress.end();
+  const [model] = asked ? ownModels([{ point: {}, system, workload }]) : [];
+  const plain = study({ system, ...(asked ? { workload } : {}), name: protocol.name });
+  const result = await (model === undefined
+    ? plain
+    : plain.compareWith(model.model, ownComparison(model.model))
+  ).run(options);
   const [row] = result.rows;
   if (row === undefined) return null;
   const moments = momentsAmong(result.facts.measures);
@@ -134,7 +145,7 @@ export async function runSteady(
     warmUp: row.warmUp,
     precisionReached: replications === null && hasMeans(row.state) ? row.precisionReached : null,
     measure: result.mainMeasure.measure,
-    precision: readRunOptions(stated).precision,
+    precision: readRunOptions(options).precision,
     measures: measuresOf(row, protocol.name, result.facts.measures),
     ...(row.unadjusted === undefined ? {} : { unadjusted: row.unadjusted }),
     first,
@@ -179,10 +190,9 @@ const BATCH = 25;
 const DUEL = 1e5;
 
 /** Simulates independent runs that end with a decision. @returns null when it was interrupted before two were done */
-export async function runDecisions(
+async function runDecisions(
   input: SimulateInput,
-  progress: Progress,
-  signal: AbortSignal,
+  { progress, signal }: SimulateOptions,
 ): Promise<SimulateOutcome | null> {
   const { protocol, system, workload, seed } = input;
   const replications = input.replications ?? 1000;
@@ -218,9 +228,8 @@ export async function runDecisions(
     for (const [key, value] of Object.entries(run.outcome))
       if (typeof value === "number") numbers.set(key, [...(numbers.get(key) ?? []), value]);
     if (i % BATCH === BATCH - 1) await nextTurn();
-    progress.update((i + 1) / replications, `${protocol.name}: decision ${i + 1} of ${replications}`);
+    progress((i + 1) / replications, `${protocol.name}: decision ${i + 1} of ${replications}`);
   }
-  progress.end();
   const done = messages.length;
   if (first === undefined || done < 2) return null;
   const latencies = [

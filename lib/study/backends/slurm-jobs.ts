@@ -2,7 +2,6 @@
 
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { PROGRAM } from "../../../scripts/commands/program-path.ts";
 import { writeAtomic } from "../../charts/atomic-file.ts";
 import {
   type ArrayJob,
@@ -23,6 +22,8 @@ export interface PartsJob extends ArrayJob {
 /** What is submitted. */
 export interface Submission {
   readonly folder: string;
+  /** Absolute path of `protolab.mjs`. */
+  readonly program: string;
   /** Name of the study. */
   readonly name: string;
   /** Parts that lack something. */
@@ -44,7 +45,7 @@ const RETRIES = 2;
  * What a task of the array runs. Slurm runs a task once at a time, so a lock that is there is of a node that was lost. In an
  * array `SLURM_JOB_ID` may be the number of the whole array: only the number with the task's index names this task alone.
  */
-const scriptOf = (folder: string, parts: number, offset: number): string => `#!/bin/sh
+const scriptOf = ({ folder, parts, program }: Submission, offset: number): string => `#!/bin/sh
 # Some parts of a study, ${parts} in all. "protolab sweep" has written this and submits it.
 folder=${quoted(resolve(folder))}
 part=${offset === 0 ? "$SLURM_ARRAY_TASK_ID" : `$((${offset} + SLURM_ARRAY_TASK_ID))`}
@@ -53,7 +54,7 @@ rm -f "$folder/parts/$part.journal.lock"
 unset SLURM_CLUSTERS
 stopped=
 trap 'stopped=1' TERM
-${quoted(process.execPath)} ${quoted(PROGRAM)} sweep "$folder/parts/study.mjs" --part "$part/${parts}" \\
+${quoted(process.execPath)} ${quoted(program)} sweep "$folder/parts/study.mjs" --part "$part/${parts}" \\
   --out "$folder" --workers "\${SLURM_CPUS_ON_NODE:-1}" --quiet && exit
 code=$?
 if [ -n "$stopped" ] || [ "$code" -eq 143 ]; then
@@ -177,14 +178,15 @@ const startOf = (part: number, size: number): number =>
 
 /** @param after jobs that must end first: a limit of parts at a time holds for one array, not for several */
 async function submitBlock(
-  { folder, name, parts: all, atOnce, words }: Submission,
+  submission: Submission,
   parts: readonly number[],
   offset: number,
   size: number,
   after: readonly PartsJob[],
 ): Promise<PartsJob> {
+  const { folder, name, atOnce, words } = submission;
   const script = inParts(folder, offset === 0 ? "slurm.sh" : `slurm-${offset}.sh`);
-  await writeAtomic(script, scriptOf(folder, all, offset));
+  await writeAtomic(script, scriptOf(submission, offset));
   const place = resolve(inParts(folder, "")).replaceAll("%", "%%");
   // With offset 3000 task 7 writes 3007.log.
   const log = offset === 0 ? "%a" : `${offset / size}%${Math.log10(size)}a`;

@@ -1,4 +1,5 @@
 /** The result of a day: its data, a summary, tables, and a chart. */
+
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { seriesFigure } from "../../charts/series-figure.ts";
@@ -8,7 +9,9 @@ import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { percent } from "../diagnosis/state.ts";
 import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
+import { asResult, type Result } from "../results/common.ts";
 import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
+import type { ExportedFiles } from "../results/result-export.ts";
 import {
   type ColumnUnit,
   columnUnit,
@@ -18,6 +21,7 @@ import {
   TextTable,
   withTable,
 } from "../results/result-table.ts";
+import type { RowExportOptions } from "../results/row-export.ts";
 import type { DayMeasure } from "./day-measures.ts";
 import { countText } from "./day-warnings.ts";
 
@@ -71,7 +75,10 @@ export interface DayData {
 }
 
 /** The result of `simulateDay`. `String(answer)` is its summary. */
-export interface DayAnswer extends DayData {
+export interface DayAnswer extends DayData, Result<DayPoint> {
+  /** The timeline. */
+  readonly rows: readonly DayPoint[];
+  export(folder: string, options?: RowExportOptions): Promise<ExportedFiles>;
   /** The main figures in one sentence, followed by the warnings. */
   readonly summary: string;
   /** One row per metric. The notes give the warnings and say what was billed. */
@@ -114,7 +121,7 @@ function summaryOf({ requests, measures, warnings }: DayData): string {
   );
 }
 
-function tableOf({ measures, warnings, billed }: DayData): TextTable {
+function tableOf({ measures, warnings, billed, assumptions }: DayAnswer): TextTable {
   const cells = Object.values(measures).map((measure) => {
     const { title, dimension, mean, high } = measure;
     const size = mean || (Number.isFinite(high) ? high : 0);
@@ -127,7 +134,7 @@ function tableOf({ measures, warnings, billed }: DayData): TextTable {
     { heading: "whole day", align: "left" },
   ] as const;
   const records = Object.entries(measures).map(([name, measure]) => ({ name, ...measure }));
-  const notes = [...warningSentences(warnings, 4), ...(billed === null ? [] : [billed])];
+  const notes = [...warningSentences(warnings, 4), ...assumptions, ...(billed === null ? [] : [billed])];
   return new TextTable(columns, cells, records, notes);
 }
 
@@ -150,19 +157,19 @@ function plotOf({ timeline, warnings, runs, isFull, seed }: DayData, options: Fi
   });
 }
 
-/** Adds the methods to a day's data. They are not enumerable, so the result still copies and compares as plain data. */
+/** Adds the methods to a day's data. */
 export function answerOf(data: DayData): DayAnswer {
-  const fields = { ...data, summary: summaryOf(data) };
-  const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(data));
-  const methods = {
-    table: () => tableOf(data),
+  const summary = summaryOf(data);
+  const shown = () => withTable(summaryOf({ ...data, warnings: [] }), tableOf(answer));
+  const members = {
+    rows: data.timeline,
+    warnings: data.warnings,
+    table: () => tableOf(answer),
     plot: (options: FigureWords = {}) => plotOf(data, options),
-    toJSON: () => ({ ...fields }),
-    toString: () => fields.summary,
+    toString: () => summary,
     [inspect.custom]: () => shown().text,
     [RICH_DISPLAY]: () => ({ "text/html": shown().html, "text/plain": shown().text }),
   };
-  const answer = { ...fields, ...methods };
-  for (const key of Reflect.ownKeys(methods)) Object.defineProperty(answer, key, { enumerable: false });
+  const answer = asResult({ ...data, summary }, members) as DayAnswer;
   return answer;
 }

@@ -25,6 +25,8 @@ export interface PlanInput extends Pick<Probed, "safeRate" | "lead"> {
   /** Rate at which demand reaches the capacity of the bottleneck, or null if it is unknown. */
   readonly capacity: number | null;
   readonly isAutoscaled: boolean;
+  /** Whether a fault begins or ends during the day. */
+  readonly hasEvents: boolean;
   /** Pieces in which an earlier attempt met a backlog. */
   readonly surprises: readonly DayPiece[];
 }
@@ -59,7 +61,7 @@ export function planDay(input: PlanInput): DayPlan {
     stressed: [],
     strata: [],
   });
-  if (LEAST_RUNS * day.whole <= budget && day.whole <= limit) return full(LEAST_RUNS);
+  if (input.hasEvents || (LEAST_RUNS * day.whole <= budget && day.whole <= limit)) return full(LEAST_RUNS);
   const stressed = stressedPieces(input);
   const busiest = [
     ...highest(pieces, ({ peak }) => peak).slice(0, BUSIEST_PIECES),

@@ -1,5 +1,6 @@
 /** Validates the options of a day, and derives its pieces, time scales, and capacity. */
-import { DomainError, refuseMisplaced, show, UsageError } from "../../core/errors.ts";
+
+import { DomainError, refuseMisplaced, show } from "../../core/errors.ts";
 import { LoadSchedule } from "../../core/load-schedule.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import type { ScheduleSpec, SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -8,6 +9,8 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import { demandsOf } from "../diagnosis/demand.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
+import { isPermanent } from "../requests.ts";
+import { recoveryTime } from "../sizing/staging.ts";
 import { type DayPart, type DayPiece, partsOf, piecesOf } from "./day-parts.ts";
 import type { DaySystemTask } from "./day-session.ts";
 import type { DayBottleneck } from "./day-warnings.ts";
@@ -29,6 +32,8 @@ export interface DayOptions extends JobOptions {
   readonly before?: TimeInput;
   /** Multiplies the number of simulated requests, which is about 6 million by default. Overloads may need more. */
   readonly effort?: number;
+  /** Machines that are down all day, written as for sizing: `"1 server"`, `"1 zone"`. The result is the worst case. */
+  readonly survive?: string | readonly string[];
 }
 
 export interface DaySetup extends Pick<DaySystemTask, "system" | "load"> {
@@ -50,10 +55,22 @@ export interface DaySetup extends Pick<DaySystemTask, "system" | "load"> {
   readonly bottleneck: DayBottleneck | null;
   /** Rate from which a backlog is known to grow without bound, or null. */
   readonly overloadRate: number | null;
+  /** Whether a fault begins or ends during the day, so that no piece can be left out. */
+  readonly hasEvents: boolean;
 }
 
 const WHERE = "simulateDay";
-const KEYS = ["system", "workload", "seed", "requests", "within", "piece", "before", "effort"] as const;
+const KEYS = [
+  "system",
+  "workload",
+  "seed",
+  "requests",
+  "within",
+  "piece",
+  "before",
+  "effort",
+  "survive",
+] as const;
 const USUAL_BUDGET = 6e6;
 const USUAL_LIMIT = 1e7;
 /** A run simulates about this many lead-ins. */
@@ -64,12 +81,15 @@ export function setupOf(options: DayOptions): DaySetup {
   checkListeners(WHERE, options);
   const { system, workload, effort = 1 } = options;
   const load = { ...workload, arrivals: arrivalsOf(options) };
-  if ((system.faults ?? []).length > 0)
-    throw new UsageError(`${WHERE}: system must be without faults, which would strike in every piece`);
   const seed = checkSeed(options.seed);
   checkNumber(WHERE, "effort", effort, { dimension: "one", above: 0, max: 1000, meaning: "effort" });
   const limit = USUAL_LIMIT * Math.max(1, effort);
   const day = new LoadSchedule(load.arrivals);
+  const hasEvents = !(system.faults ?? []).every(isPermanent);
+  if (hasEvents && day.whole > limit)
+    throw new DomainError(
+      `${WHERE}: a day with faults is simulated in full, so it must have at most ${limit} requests, got ${Math.round(day.whole)}; raise effort, shorten the schedule, or use survive`,
+    );
   const { length, ...times } = timeScalesOf(options, day, limit);
   const pieces = piecesOf(load.arrivals, length);
   const within = options.within === undefined ? null : readTime("within", options.within);
@@ -86,6 +106,7 @@ export function setupOf(options: DayOptions): DaySetup {
     parts: partsOf(pieces),
     within,
     limit,
+    hasEvents,
     ...times,
     budget: USUAL_BUDGET * effort,
     bottleneck:
@@ -113,14 +134,16 @@ const readTime = (name: string, given: TimeInput): number =>
   });
 
 function timeScalesOf(
-  { system, piece, before }: DayOptions,
+  { system, workload, piece, before }: DayOptions,
   day: LoadSchedule,
   limit: number,
 ): Pick<DaySetup, "settle" | "lead" | "expiry"> & { readonly length: number } {
   const { stay, adapts, cacheExpiries } = protocolNamed(system.protocol);
   const { settings } = system;
   const given = before === undefined ? null : readTime("before", before);
-  const settle = given ?? Math.max(30, 3 * (stay?.(settings) ?? 0));
+  // A lasting fault strikes anew at the start of every lead-in.
+  const recovery = system.faults?.some(isPermanent) ? 2 * recoveryTime(system, workload) : 0;
+  const settle = given ?? Math.max(30, 3 * (stay?.(settings) ?? 0), recovery);
   const adapt = given ?? Math.max(settle, adapts?.seconds(settings) ?? 0);
   const length = piece === undefined ? Math.max(120, adapt / 3) : readTime("piece", piece);
   if (4 * length > day.length)

@@ -1,7 +1,10 @@
 /** Describes a day's overloads, its losses, and whatever its runs had to cut short. */
+
 import type { LoadSchedule } from "../../core/load-schedule.ts";
+import type { SystemSpec } from "../../core/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { startOf } from "../diagnosis/lasting-faults.ts";
 import { percent } from "../diagnosis/state.ts";
 import type { DayPiece } from "./day-parts.ts";
 import type { Cut, DayRun } from "./day-run.ts";
@@ -156,3 +159,12 @@ export function expiryWarning(expiry: number, lead: number): Warning {
   const message = `cached entries expire after ${expires}, but only ${simulated} were simulated before each sampled piece, so hit rates and latencies are unreliable; increase "effort" or the lead-in, "before"`;
   return { kind: "short-run", message };
 }
+
+/** Warns of faults that begin after a day of `length` seconds has ended. */
+export const lateFaultWarnings = ({ faults = [] }: SystemSpec, length: number): Warning[] =>
+  faults
+    .filter((fault) => startOf(fault) >= length)
+    .map(({ fault }) => ({
+      kind: "no-effect",
+      message: `the ${fault} fault has no effect, because it begins after the schedule has ended`,
+    }));

@@ -5,15 +5,20 @@
  * independent runs then simulate those pieces without gaps, and sample the others. Small days are simulated in full.
  */
 
-import { DomainError } from "../../core/errors.ts";
+import { DomainError, UsageError } from "../../core/errors.ts";
 import { randomStreams } from "../../core/random.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { lostWorkOf } from "../diagnosis/metrics.ts";
 import { settingWarnings } from "../diagnosis/setup.ts";
 import { runJob } from "../job.ts";
+import { isPermanent } from "../requests.ts";
+import { factsSince, withOrigin } from "../results/origin.ts";
 import { billingSentence, isAutoscaled } from "../run-cost.ts";
+import { readFailures, type Scenario, UNDISTURBED } from "../sizing/scenarios.ts";
+import { type Staged, stage } from "../sizing/staging.ts";
 import { answerOf, type DayAnswer, type DayPartAnswer, type DayPoint } from "./day-answer.ts";
 import { DayEstimator } from "./day-estimates.ts";
 import { type Bias, meanLatency, measuresOf, opened } from "./day-measures.ts";
@@ -30,6 +35,7 @@ import {
   capacityWarnings,
   cutWarnings,
   expiryWarning,
+  lateFaultWarnings,
   lossWarnings,
 } from "./day-warnings.ts";
 
@@ -42,15 +48,65 @@ const MOST_ATTEMPTS = 3;
 
 /**
  * Simulates a day of changing load. Small days are simulated in full. Larger ones are sampled, except for their busiest
- * minutes, their backlogs, and the time in which their caches fill.
+ * minutes, their backlogs, and the time in which their caches fill. Faults strike at their time of day.
  *
- * @throws DomainError for a load that does not change, a system with faults, or values outside their domain
+ * @throws DomainError for a load that does not change, a day with faults that is too large to simulate in full, or
+ *   values outside their domain
  * @example
  * (await simulateDay({ system: balancer({ network: network.lan({ nodes: 3, rtt: 0 }), serviceTime: ms(10) }), workload: workload.schedule("load_llm_day#chat"), requests: 1e6, seed: 1, effort: 0.001, workers: 1, progress: false })).length; // => 86_400
  */
 export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
+  const { system, survive = [] } = options;
+  const { load, within } = setupOf(options);
+  const failures = readFailures(survive, system).flatMap((failure) => failure(system));
+  // A failure can give a setting an effect.
+  if (failures.length === 0) rejectIdleSettings([options]);
+  const { requests: _, ...scaled } = options;
+  const days: DayAnswer[] = [];
+  for (const failure of failures.length === 0 ? [UNDISTURBED] : failures)
+    days.push(await simulateStaged(stageDay(failure, system, load, within ?? 0), scaled));
+  return days.reduce((worst, day) => (isWorse(day, worst) ? day : worst));
+}
+
+/** Compares days by their losses if these clearly differ, and otherwise by their p99. */
+function isWorse({ measures: one }: DayAnswer, { measures: other }: DayAnswer): boolean {
+  if (one["answeredShare"].high < other["answeredShare"].low) return true;
+  if (one["answeredShare"].low > other["answeredShare"].high) return false;
+  return one["clientLatency.p99"]?.mean > other["clientLatency.p99"]?.mean;
+}
+
+type StagedDay = Staged & { readonly failure: string | null };
+
+/** Takes a scenario's machines down for a whole day. `limit` is the latency target in seconds, or 0. */
+export function stageDay(
+  scenario: Scenario,
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  limit: number,
+): StagedDay {
+  if (scenario.within !== null)
+    throw new UsageError(
+      `day: survive must be without "within", because the machines are down all day, got "${scenario.asked}"`,
+    );
+  const staged = stage(scenario, system, workload, limit);
+  const added =
+    staged.added.length === 0 ? "" : `, with ${new Intl.ListFormat("en-US").format(staged.added)}`;
+  return { ...staged, failure: scenario.down.length === 0 ? null : `${scenario.text} all day${added}` };
+}
+
+/** Simulates the day of one system. */
+export async function simulateStaged(
+  { system, workload, failure }: StagedDay,
+  given: Omit<DayOptions, "system" | "workload">,
+): Promise<DayAnswer> {
+  const started = new Date();
+  const options = { ...given, system, workload };
   const setup = setupOf(options);
-  rejectIdleSettings([options]);
+  const notes: Warning[] = [
+    ...lateFaultWarnings(system, setup.day.length),
+    ...settingWarnings(system, workload),
+  ];
+  const origin = { name: "day", cases: [{ system, workload }], added: failure === null ? [] : [failure] };
   const probed = await probe(setup, options);
   const surprises: DayPiece[] = [];
   let simulated = probed.simulated;
@@ -67,7 +123,10 @@ export async function simulateDay(options: DayOptions): Promise<DayAnswer> {
     const found = runs.flatMap((run) => run.surprises);
     const isCut = runs.some(({ cuts }) => cuts.length > 0);
     if (found.length === 0 || isCut || attempt === MOST_ATTEMPTS)
-      return resultOf(setup, plan, runs, simulated, settingWarnings(options.system, options.workload));
+      return withOrigin(resultOf(setup, plan, runs, simulated, notes), {
+        ...origin,
+        facts: factsSince(started, options),
+      });
     surprises.push(...found.map((index) => setup.pieces[index]));
   }
 }
@@ -80,7 +139,7 @@ async function probe(setup: DaySetup, options: DayOptions): Promise<Probed> {
     point: "",
     first: 0,
     seeds: [replicationSeed(seed, "day probe", 0)],
-    system,
+    system: setup.hasEvents ? { ...system, faults: system.faults?.filter(isPermanent) ?? [] } : system,
     load,
     pieces,
     settle,

@@ -1,11 +1,21 @@
 /** What a comparison of designs found: sentences, a table and plain data. */
+import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { percent } from "../diagnosis/state.ts";
 import { mergeWarnings, warningSentences } from "../diagnosis/warning-text.ts";
-import { measureInfo, measureTitle, readMeasure, shownReference } from "../estimation/measures.ts";
+import {
+  measureInfo,
+  measureTitle,
+  readMeasure,
+  shownReference,
+  statisticTitle,
+} from "../estimation/measures.ts";
 import { isRequestLoss } from "../requests.ts";
+import { BaseResult, plotEstimates, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { notesOf } from "../results/metric-table.ts";
 import { columnUnit, digits, headed, plusMinus, TextTable, withTable } from "../results/result-table.ts";
 import { spanText } from "../span-text.ts";
 import type { DesignDifference, SimulatedDesign } from "./designs.ts";
@@ -19,7 +29,7 @@ interface Facts {
 }
 
 /** Designs compared with the first of them. `String(comparison)` is its text. */
-export class DesignComparison {
+export class DesignComparison extends BaseResult implements Result<SimulatedDesign> {
   /** The answer in one sentence: `B is 12 to 15 ms faster than A (mean client latency, 95 %).` */
   readonly headline: string;
   readonly differences: readonly DesignDifference[];
@@ -32,6 +42,7 @@ export class DesignComparison {
   private readonly protocols: readonly string[];
 
   constructor({ designs, differences, protocols, level, seed }: Facts) {
+    super();
     this.designs = designs;
     this.differences = differences;
     this.protocols = protocols;
@@ -39,6 +50,24 @@ export class DesignComparison {
     this.seed = seed;
     this.warnings = mergeWarnings(designs.map(({ design, warnings }) => ({ label: design, warnings })));
     this.headline = this.sentences()[0];
+  }
+
+  /** The designs. */
+  get rows(): readonly SimulatedDesign[] {
+    return this.designs;
+  }
+
+  /** Charts the first metric of each design. The differences are more precise than these intervals suggest. */
+  plot(words?: FigureWords): Chart {
+    const [{ measure }] = this.differences;
+    const reference = readMeasure("compareDesigns", measure);
+    const name = statisticTitle(reference, this.protocols);
+    const metric = { name, dimension: measureInfo(reference.measure, this.protocols).dimension };
+    const entries = this.designs.map(({ design, measures }) => [design, measures[measure]] as const);
+    return plotEstimates(
+      { title: `Designs by ${name}`, name: "design", metric, entries, warnings: this.warnings },
+      words,
+    );
   }
 
   /** One sentence a difference. */
@@ -119,23 +148,23 @@ export class DesignComparison {
       { heading: headed(`less ${this.designs[0].design}`, { unit: "", factor: 1 }) },
       { heading: "relative" },
     ] as const;
-    return new TextTable(columns, cells, [this.toJSON()], warningSentences(this.warnings));
+    return new TextTable(columns, cells, [this.toJSON()], notesOf(this));
   }
 
-  toString(): string {
+  override toString(): string {
     return [...this.sentences(), ...this.cautions()].join("\n");
   }
 
-  toJSON(): object {
-    const { headline, designs, differences, warnings, level, seed } = this;
-    return { text: headline, designs, differences, warnings, level, seed };
+  override toJSON(): object {
+    const { headline, designs, differences, warnings, assumptions, level, seed } = this;
+    return { text: headline, designs, differences, warnings, assumptions, level, seed };
   }
 
-  [inspect.custom](): string {
+  override [inspect.custom](): string {
     return withTable(String(this), this.table()).text;
   }
 
-  [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+  override [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
     const { text, html } = withTable(String(this), this.table());
     return { "text/html": html, "text/plain": text };
   }

@@ -1,4 +1,5 @@
 /** Which of several designs is faster, and by how much: differences on the same random numbers. */
+
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -8,6 +9,7 @@ import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { intervalOf } from "../estimation/estimates.ts";
 import { type MeasureReference, referenceText } from "../estimation/measures.ts";
 import { countRequests, lostShare } from "../requests.ts";
+import { factsSince, withOrigin } from "../results/origin.ts";
 import { DesignComparison } from "./design-answer.ts";
 import { differenceOf } from "./differences.ts";
 import { enoughFor, type PairedPoint, type Pursued } from "./paired-run.ts";
@@ -63,6 +65,7 @@ export async function compareDesigns(
   systems: Readonly<Record<string, SystemSpec>>,
   options: DesignOptions,
 ): Promise<DesignComparison> {
+  const started = new Date();
   const names = readNames(systems);
   const difference = readDifference(WHERE, options, names.length - 1, ["workload"]);
   const { workload } = options;
@@ -83,12 +86,19 @@ export async function compareDesigns(
     );
   const found = await session.together(points, look).finally(() => session.close());
   const differences = differencesFrom(found, references, settings.level);
-  return new DesignComparison({
+  const result = new DesignComparison({
     designs: found.map((point, i) => simulated(names[i], point, references, difference.level)),
     differences: differences.map(({ size: _, ...one }) => one),
     protocols: names.map((name) => systems[name].protocol),
     level: difference.level,
     seed: settings.seed,
+  });
+  const cases = names.map((name) => ({ system: systems[name], workload }));
+  return withOrigin(result, {
+    name: "difference",
+    facts: factsSince(started, options),
+    cases,
+    inputs: { systems, workload },
   });
 }
 

@@ -1,9 +1,11 @@
 /** The figures that a sweep suggests, for reports nobody has chosen figures for. */
+
 import type { Chart } from "../../charts/chart.ts";
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { canonicalJson } from "../../core/system.ts";
-import { hasQuantiles } from "../estimation/measures.ts";
+import { hasQuantiles, measureInfo, measureTitle, protocolsOf } from "../estimation/measures.ts";
 import type { PointValue } from "../points.ts";
+import { plotEstimates } from "./common.ts";
 import type { StudyResult } from "./result.ts";
 import { parameterNames, simulatedAt } from "./result-tables.ts";
 import type { StudyRow } from "./row.ts";
@@ -37,6 +39,23 @@ export function defaultFigures(
     }
   }
   return figures;
+}
+
+/** Returns the first of the default figures. Without a sweep, it shows the mean and the percentiles of the main metric. */
+export function mainFigure(result: StudyResult): Chart {
+  const [first] = alongParameters(thinned(result));
+  if (first !== undefined) return first[1]();
+  const { rows, warnings, mainMeasure, study } = result;
+  const { measure } = mainMeasure;
+  const estimate = rows.length === 1 ? rows[0].measures[measure] : null;
+  const name = measureTitle(measure, protocolsOf(rows));
+  return plotEstimates({
+    title: `${study.title}: ${name}`,
+    name: "statistic",
+    metric: { name, dimension: measureInfo(measure, protocolsOf(rows)).dimension },
+    entries: [["mean", estimate], ...Object.entries(estimate?.quantiles ?? {})],
+    warnings,
+  });
 }
 
 const valuesOf = (rows: readonly StudyRow[], name: string): PointValue[] => [

@@ -26,6 +26,7 @@ import {
   SHARE_NAMES,
   shownReference,
 } from "../estimation/measures.ts";
+import { LEAST_STEADY } from "../options.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { faultNotes, unsafeNotes } from "./fault-words.ts";
 import type { KneeRow } from "./knee.ts";
@@ -102,7 +103,7 @@ function shownMeasures(result: StudyResult, asked: readonly string[] | undefined
   const { measure } = result.mainMeasure;
   const p99 = { measure, statistic: "p99" };
   const tail = result.rows.some((row) => simulatedAt(row, p99) !== undefined) ? [referenceText(p99)] : [];
-  const served = result.rows.some((row) => hasClients(row.workload)) ? ["throughput"] : [];
+  const served = result.rows.some((row) => row.operations >= LEAST_STEADY) ? ["throughput"] : [];
   return [...new Set([...main, ...tail, ...served])].map((text) => readMeasure("study: table", text));
 }
 
@@ -239,6 +240,7 @@ function range(values: readonly number[]): string {
 const tableNotes = (result: StudyResult): string[] => [
   ...notesOf(result),
   ...warningSentences(warningsOf(result)),
+  ...result.assumptions,
   ...networkNotes(result.rows).map((note) => `network's file: ${note}`),
   ...measuredNotes(result.rows),
 ];

@@ -1,16 +1,19 @@
 /** The result of a study: its rows, and the tables, figures, knees and files made of them. */
+
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { refuseUnknown, UsageError } from "../../core/errors.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { freeResources } from "../diagnosis/free-resources.ts";
 import type { MeasureReference } from "../estimation/measures.ts";
 import { measureInfo, protocolsOf, referenceText } from "../estimation/measures.ts";
 import type { RunSettings } from "../options.ts";
 import { warmUpText } from "../plan.ts";
 import { type PointShape, pointKey } from "../points.ts";
 import type { Study } from "../study.ts";
+import type { Result } from "./common.ts";
 import {
   type AttributionPlotOptions,
   attributionPlot,
@@ -20,8 +23,10 @@ import {
   errorMap,
 } from "./comparison-figures.ts";
 import { type KneeRequest, type KneeRow, kneesOf } from "./knee.ts";
+import { sourceOf } from "./origin.ts";
 import { PointResult } from "./replay.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "./result-export.ts";
+import { mainFigure } from "./result-figure-set.ts";
 import { type PlotOptions, plot } from "./result-figures.ts";
 import { shownAs, type TextTable } from "./result-table.ts";
 import {
@@ -60,7 +65,7 @@ function unitsOf({ study, rows }: StudyResult): Readonly<Record<string, string>>
 }
 
 /** The rows of a study, in the order of the sweep, with methods for tables, charts and files. */
-export class StudyResult<P extends PointShape = PointShape> {
+export class StudyResult<P extends PointShape = PointShape> implements Result<StudyRow<P>> {
   readonly study: Study<P>;
   readonly rows: readonly StudyRow<P>[];
   readonly facts: RunFacts;
@@ -83,6 +88,21 @@ export class StudyResult<P extends PointShape = PointShape> {
   /** The warnings of all rows, each with its point. Tables and charts show them too. */
   get warnings(): readonly Warning[] {
     return warningsOf(this.plain);
+  }
+
+  /** Sentences about costs that the systems leave out, such as CPU time. */
+  get assumptions(): readonly string[] {
+    return freeResources(this.rows);
+  }
+
+  /** Returns the shell command that repeats the study. @throws UsageError unless it is a study of a `scenario` */
+  toCommand(): string {
+    return sourceOf(this).command();
+  }
+
+  /** Returns a TypeScript program that repeats the study. @throws UsageError unless it is a study of a `scenario` */
+  toScript(): string {
+    return sourceOf(this).script();
   }
 
   /** The measure that the run asked its precision of first. */
@@ -133,9 +153,9 @@ export class StudyResult<P extends PointShape = PointShape> {
     return attributionTable(this.plain);
   }
 
-  /** A figure of a measure along a swept parameter; models as dashed lines. */
-  plot(options: PlotOptions): Chart {
-    return plot(this.plain, options);
+  /** Charts a metric over a swept parameter, with the models as dashed lines. By default, it charts the main metric. */
+  plot(options?: PlotOptions): Chart {
+    return options === undefined ? mainFigure(this.plain) : plot(this.plain, options);
   }
 
   /** The relative error of a model over two swept parameters. */
@@ -201,6 +221,8 @@ export class StudyResult<P extends PointShape = PointShape> {
         map: Object.fromEntries(map.map(({ reference, output }) => [referenceText(reference), output])),
         tolerances: Object.fromEntries(map.map((entry) => [referenceText(entry.reference), entry.tolerance])),
       })),
+      warnings: this.warnings,
+      assumptions: this.assumptions,
       rows: this.rows,
     };
   }

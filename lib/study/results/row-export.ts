@@ -1,34 +1,22 @@
 /** Rows as files: CSV, Parquet and JSON with a description of their columns, and where they come from. */
+import type { Chart } from "../../charts/chart.ts";
+import { staticSvg } from "../../charts/static-svg.ts";
 import { DomainError, refuseUnknown, show, unknownName } from "../../core/errors.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
-import type { JobFacts } from "../job.ts";
-import { checkColumn, type DataColumn } from "./columns.ts";
+import type { CellValue, DataColumn } from "./columns.ts";
+import type { Result } from "./common.ts";
+import { type Origin, originOf } from "./origin.ts";
 import type { ExportedFiles, ExportOptions } from "./result-export.ts";
 import { PROVENANCE, ResultFolder } from "./result-folder.ts";
 import { provenanceOf } from "./result-provenance.ts";
 import { csvParts, jsonParts, jsonText, parquetBytes } from "./table-files.ts";
 
-const ROW_FORMATS = ["csv", "parquet", "json"] as const;
+const ROW_FORMATS = ["csv", "parquet", "json", "tex", "svg"] as const;
 
-/** What to write of rows. */
+/** Options of `export` for every result except a sweep's. */
 export interface RowExportOptions extends Pick<ExportOptions, "warn" | "signal" | "onFile"> {
-  /** Default: all. */
+  /** Defaults to all. For a PNG or PDF, use `result.plot().save(file)`. */
   readonly formats?: readonly (typeof ROW_FORMATS)[number][];
-}
-
-/** Rows of independent runs, and what they are of. */
-export interface MeasuredRows<Row> {
-  /** What was measured: `elections`. */
-  readonly name: string;
-  readonly rows: readonly Row[];
-  /** Unit and meaning of every number of a row; the unit of a plain number is "". */
-  readonly columns: Readonly<Record<keyof Row, readonly [unit: string, meaning: string]>>;
-  /** What they were measured of, as plain data. */
-  readonly of:
-    | { readonly system: SystemSpec; readonly workload: WorkloadSpec | null }
-    | { readonly group: object; readonly service: object };
-  readonly facts: JobFacts;
 }
 
 /** Writes a table: `rows.csv`, `rows.parquet`, and `columns.json`, which describes both. */
@@ -62,13 +50,14 @@ export function checkExport(folder: unknown, formats: readonly unknown[], known:
 }
 
 /**
- * Writes `rows.csv`, `rows.parquet`, `columns.json`, `rows.json` and `provenance.json`.
+ * Writes `rows.csv`, `rows.parquet`, `columns.json`, `rows.json`, `table.tex`, `chart.svg`, and `provenance.json`.
+ * A result without any estimate has no chart.
  *
- * @throws DataError naming what could not be written, once all else is; UsageError for unknown formats
+ * @throws DataError for files that could not be written, after writing the others; UsageError for unknown formats
  */
-export async function exportRows<Row extends object>(
+export async function exportRows(
   folder: string,
-  measured: MeasuredRows<Row>,
+  result: Result,
   options: RowExportOptions,
 ): Promise<ExportedFiles> {
   refuseUnknown("export", "option", Object.getOwnPropertyNames(options), [
@@ -79,13 +68,18 @@ export async function exportRows<Row extends object>(
   ]);
   const { formats = ROW_FORMATS, onFile } = options;
   checkExport(folder, formats, ROW_FORMATS);
-  const { name, rows, of, facts } = measured;
+  const { rows, warnings, assumptions } = result;
+  const { name, facts, cases, inputs = cases[0], columns } = originOf(result);
   const into = new ResultFolder(folder, options);
   try {
-    await writeTables(into, () => columnsOf(measured), formats);
-    const head = { measured: name, seed: facts.seed, ...of };
-    if (formats.includes("json")) await into.write("rows.json", () => jsonParts(head, "rows", rows));
-    const provenance = provenanceOf({ ...facts, complete: true }, "system" in of ? [of] : []);
+    await writeTables(into, () => columnsOf(rows, columns), formats);
+    const head = { measured: name, seed: facts.seed, ...inputs, warnings, assumptions };
+    if (formats.includes("json"))
+      await into.write("rows.json", () => jsonParts(head, "rows", rows.map(withoutNaN)));
+    if (formats.includes("tex")) await into.write("table.tex", () => `${result.table().latex()}\n`);
+    const chart = formats.includes("svg") ? chartOf(result) : null;
+    if (chart !== null) await into.write("chart.svg", () => staticSvg(chart));
+    const provenance = provenanceOf({ ...facts, complete: true }, cases);
     await into.write(PROVENANCE, () => jsonText(provenance));
     const files = into.finish(true);
     if (onFile === undefined) sayWhere(folder, files);
@@ -96,15 +90,43 @@ export async function exportRows<Row extends object>(
   }
 }
 
-function columnsOf<Row extends object>({ rows, columns }: MeasuredRows<Row>): DataColumn[] {
-  const described = Object.entries(columns) as [keyof Row & string, readonly [string, string]][];
-  return described.map(([name, [unit, meaning]]) =>
-    checkColumn({
+/** A metric that a run could not measure is NaN in memory, and null in a file. */
+const withoutNaN = (row: object): object => JSON.parse(JSON.stringify(row));
+
+function chartOf(result: Result): Chart | null {
+  try {
+    return result.plot();
+  } catch (error) {
+    if (error instanceof DomainError) return null;
+    throw error;
+  }
+}
+
+/** Lists the values in an object by their paths, such as `measured.clientLatency.mean`. Arrays become JSON. */
+function leavesOf(value: unknown, path: string): [string, CellValue][] {
+  if (Array.isArray(value)) return [[path, JSON.stringify(value)]];
+  if (typeof value === "object" && value !== null)
+    return Object.entries(value).flatMap(([key, one]) => leavesOf(one, path === "" ? key : `${path}.${key}`));
+  return [
+    [path, typeof value === "number" && !Number.isFinite(value) ? null : ((value ?? null) as CellValue)],
+  ];
+}
+
+function columnsOf(rows: readonly object[], described: Origin["columns"]): DataColumn[] {
+  const flat = rows.map((row) => new Map(leavesOf(row, "")));
+  const names =
+    described === undefined ? new Set(flat.flatMap((row) => [...row.keys()])) : Object.keys(described);
+  return [...names].map((name) => {
+    const values = flat.map((row) => row.get(name) ?? null);
+    const all = (kind: string): boolean => values.every((value) => value === null || typeof value === kind);
+    const type = all("number") ? "number" : all("boolean") ? "boolean" : "text";
+    const [unit, meaning] = described?.[name] ?? ["", type === "number" ? `${name}, in SI units` : name];
+    return {
       name,
-      type: "number",
+      type,
       unit,
       meaning,
-      values: rows.map((row) => row[name] as number | null),
-    }),
-  );
+      values: type === "text" ? values.map((one) => (one === null ? null : String(one))) : values,
+    };
+  });
 }

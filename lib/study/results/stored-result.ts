@@ -6,9 +6,9 @@
  */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { missingField, readShape } from "../../../scripts/commands/json-shapes.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { readFormat } from "../../core/file-format.ts";
+import { missingField, readShape } from "../../core/json-shape.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { kindOfFile } from "../../input/file-text.ts";
 import { jsonLines } from "../../notebook/json-lines.ts";

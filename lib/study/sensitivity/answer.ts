@@ -1,4 +1,5 @@
 /** What matters most: sentences, a table, a tornado chart and plain data. */
+
 import type { Chart } from "../../charts/chart.ts";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { type TornadoEnd, tornadoFigure } from "../../charts/tornado-figure.ts";
@@ -10,6 +11,7 @@ import type { VarianceShare } from "../../statistics/variance-shares.ts";
 import { warningMessages, warningSentences } from "../diagnosis/warning-text.ts";
 import { measureInfo, measureTitle, readMeasure, shownReference } from "../estimation/measures.ts";
 import type { PointShape, PointValue } from "../points.ts";
+import { BaseResult, type Result } from "../results/common.ts";
 import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
 import { columnUnit, digits, plusMinus, TextTable, withTable } from "../results/result-table.ts";
 import { spanText } from "../span-text.ts";
@@ -52,7 +54,7 @@ const NOTABLE = 0.1;
 const sizeOf = ({ swing }: ParameterEffect): number => swing?.mean ?? Number.POSITIVE_INFINITY;
 
 /** The result of `sensitivity`. `String(answer)` is its text. */
-export class SensitivityAnswer {
+export class SensitivityAnswer extends BaseResult implements Result<ParameterEffect> {
   /** One for each parameter and measure, the largest first. */
   readonly effects: readonly ParameterEffect[];
   /** The lowest and the highest value of the first measure, all parameters at their ends; null with a single one. */
@@ -73,6 +75,7 @@ export class SensitivityAnswer {
   private readonly facts: Facts;
 
   constructor(facts: Facts) {
+    super();
     const measures = facts.centres.map(([measure]) => measure);
     this.facts = facts;
     this.effects = measures.flatMap((measure) =>
@@ -86,6 +89,11 @@ export class SensitivityAnswer {
     this.seed = facts.seed;
     this.warnings = facts.warnings;
     this.headline = this.headlineOf(measures[0]);
+  }
+
+  /** The effects. */
+  get rows(): readonly ParameterEffect[] {
+    return this.effects;
   }
 
   private effectsOn(measure: string): ParameterEffect[] {
@@ -173,6 +181,7 @@ export class SensitivityAnswer {
     const { shares } = this.facts;
     return [
       ...warningSentences(this.warnings),
+      ...this.assumptions,
       ...this.togetherText(measure),
       ...(typeof shares === "string" ? [`No shares of the variance: ${shares}.`] : this.sharesText(measure)),
       this.source(),
@@ -268,7 +277,7 @@ export class SensitivityAnswer {
     };
   }
 
-  toString(): string {
+  override toString(): string {
     // The headline already gives the reason for an end that has no steady state.
     const others = this.warnings.filter(
       ({ message }) => !this.headline.includes(message.replace(/^at .*?, /, "")),
@@ -276,16 +285,16 @@ export class SensitivityAnswer {
     return [this.headline, ...warningSentences(others)].join(" ");
   }
 
-  toJSON(): object {
-    const { headline, effects, together, shares, at, models, warnings, level, seed } = this;
-    return { text: headline, effects, together, shares, at, models, warnings, level, seed };
+  override toJSON(): object {
+    const { headline, effects, together, shares, at, models, warnings, assumptions, level, seed } = this;
+    return { text: headline, effects, together, shares, at, models, warnings, assumptions, level, seed };
   }
 
-  [inspect.custom](): string {
+  override [inspect.custom](): string {
     return withTable(this.headline, this.table()).text;
   }
 
-  [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+  override [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
     const { text, html } = withTable(this.headline, this.table());
     return { "text/html": html, "text/plain": text };
   }

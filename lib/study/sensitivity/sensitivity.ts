@@ -3,6 +3,7 @@
  *
  * All points are simulated on the same random numbers, or asked of a formula.
  */
+
 import { DomainError, show } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { MOST_INPUTS } from "../../statistics/variance-shares.ts";
@@ -18,6 +19,7 @@ import {
 } from "../paired/session.ts";
 import { refuseIdleParameters } from "../plan.ts";
 import type { PointShape, PointValue } from "../points.ts";
+import { factsSince, withOrigin } from "../results/origin.ts";
 import { SensitivityAnswer } from "./answer.ts";
 import { byFormula } from "./by-formula.ts";
 import { bySimulation } from "./by-simulation.ts";
@@ -56,6 +58,7 @@ export async function findSensitivity(
   ranges: Readonly<Record<string, UncertainRange>>,
   options: SensitivityOptions,
 ): Promise<SensitivityAnswer> {
+  const started = new Date();
   const difference = readDifference(WHERE, options, Object.keys(ranges ?? {}).length, KEYS);
   const { references, level, settings } = difference;
   const { at = {}, simulate = true, interactions = false } = options;
@@ -89,7 +92,7 @@ export async function findSensitivity(
       : await cornersOf(respondent, uncertain, effects.slice(0, parameters.length), settings.precision);
     const isAsked = interactions && corners !== null;
     const overload = corners?.highest.reason ?? corners?.lowest.reason ?? null;
-    return new SensitivityAnswer({
+    const result = new SensitivityAnswer({
       ...uncertain,
       effects,
       corners,
@@ -101,6 +104,8 @@ export async function findSensitivity(
       level,
       seed: settings.seed,
     });
+    const cases = [{ system: from.systemAt(centre), workload: from.workloadAt(centre) }];
+    return withOrigin(result, { name: "sensitivity", facts: factsSince(started, options), cases });
   } finally {
     await respondent.close();
   }

@@ -1,13 +1,19 @@
 /** The result of a sizing search: one sentence, its reasons, every scenario, and every candidate that was tried. */
+import type { Chart } from "../../charts/chart.ts";
+import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Bottleneck } from "../diagnosis/diagnose.ts";
 import { mergeWarnings, warningSentences } from "../diagnosis/warning-text.ts";
 import { referenceText } from "../estimation/measures.ts";
 import type { PointShape, PointValue } from "../points.ts";
 import { isRequestLoss } from "../requests.ts";
-import { TextTable } from "../results/result-table.ts";
+import { BaseResult, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { originOf } from "../results/origin.ts";
+import { TextTable, withTable } from "../results/result-table.ts";
 import type { Facts } from "./facts.ts";
 import type { FormulaAnswer } from "./formula.ts";
+import { sizingPlot } from "./plot.ts";
 import { doubtText, formulaText, growthText, headlineOf, measuredText, reasonsOf } from "./sentences.ts";
 import type { Trial } from "./trials.ts";
 import { type Sought, valueText } from "./value-words.ts";
@@ -52,7 +58,7 @@ export interface SizingScenario {
 }
 
 /** The result of `smallest` or `cheapest`. `String(answer)` is its text. */
-export class SizingAnswer {
+export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
   /** The values found, such as `{ servers: 11 }`. Null if no candidate meets the targets. */
   readonly answer: PointShape | null;
   /** Lower bound on the probability that the result is right. */
@@ -70,10 +76,13 @@ export class SizingAnswer {
   /** The result in one sentence. */
   readonly headline: string;
   readonly #sought: Sought;
+  readonly #facts: Facts;
   /** The candidate that the scenarios were measured with. */
   readonly #shown: string;
 
   constructor(facts: Facts) {
+    super();
+    this.#facts = facts;
     const { sought, points, index, needs, misses, trials, formula, protocol, billed } = facts;
     this.#sought = sought;
     this.#shown = valueText(sought, (needs[0]?.trial.point ?? points[0])[sought.name]);
@@ -127,10 +136,34 @@ export class SizingAnswer {
       headings.map((heading) => ({ heading, align: "left" })),
       cells,
       this.scenarios,
+      this.assumptions,
     );
   }
 
-  toString(): string {
+  /** The candidates that were tried. */
+  get rows(): readonly TriedCandidate[] {
+    return this.tried;
+  }
+
+  /** Charts the first target's metric over the simulated candidates, with a line for each scenario. */
+  plot(words?: FigureWords): Chart {
+    return sizingPlot(this.#facts, this.warnings, words);
+  }
+
+  override toJSON(): object {
+    return { ...super.toJSON(), text: this.headline, seed: originOf(this).facts.seed };
+  }
+
+  override [inspect.custom](): string {
+    return withTable(String(this), this.table()).text;
+  }
+
+  override [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+    const { text, html } = withTable(String(this), this.table());
+    return { "text/html": html, "text/plain": text };
+  }
+
+  override toString(): string {
     return [this.headline, ...this.reasons].join(" ");
   }
 }

@@ -1,7 +1,10 @@
 /** What a search may try: whole numbers from 1 to 200, times between two ends, or a list of words. */
+
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import type { Dimension } from "../../core/units.ts";
+import { namesIn } from "../../core/names-in.ts";
+import { type Dimension, parseQuantity } from "../../core/units.ts";
 import type { PointValue } from "../points.ts";
+import { dimensionOf } from "../sensitivity/ranges.ts";
 
 /** `[1, 200]`: all whole numbers between; of times, rates and sizes steps of about 2 %; or `{ values: [3, 5, 7] }`. */
 export type Range<Value extends PointValue = PointValue> =
@@ -68,3 +71,34 @@ function roundValues(from: number, to: number): number[] {
   }
   return [...values];
 }
+
+/** Reads a range from text: `1:200`, `2:64:2`, `10 ms:1 s`, or `Frankfurt,Tokyo`. The text's units give the dimension. */
+export function parseRange(where: string, name: string, text: string): readonly [Range, Dimension] {
+  const ends = text.split(":").map((part) => part.trim());
+  const isRange = ends.length > 1 && /^[\d.+-]/.test(ends[0]);
+  const values = isRange ? ends : namesIn(text, []);
+  const dimension = dimensionOf(values[0]) ?? "one";
+  const isNumber = (value: string): boolean =>
+    dimension === "one" ? Number.isFinite(Number(value)) : dimensionOf(value) === dimension;
+  const numbers =
+    isRange || values.every(isNumber)
+      ? values.map((value) => parseQuantity(`${where}: ${name}`, value, dimension))
+      : null;
+  if (values.length < 2 || (isRange && (ends.length > 3 || Number(numbers?.[2]) <= 0)))
+    throw new UsageError(
+      `${where}: ${name} must be FROM:TO, FROM:TO:STEP, or a list, such as 1:200, got ${show(text)}`,
+    );
+  if (numbers === null || !isRange)
+    return [{ values: dimension === "one" ? (numbers ?? values) : values }, "one"];
+  const [from, to, step] = numbers;
+  if (step === undefined) return [[from, to], dimension];
+  const length = Math.floor((to - from) / step + 1e-9) + 1;
+  if (length > MOST_VALUES)
+    throw new DomainError(`${where}: ${name} must have at most ${MOST_VALUES} values, got ${length}`);
+  return [{ values: Array.from({ length }, (_, i) => from + i * step) }, dimension];
+}
+
+/** Returns the last value of a range. A malformed range gives 0 here, and `readCandidates` rejects it. */
+export const lastOf = (range: Range): PointValue =>
+  (Array.isArray(range) ? range : (range as { readonly values?: PointValue[] } | null)?.values)?.at?.(-1) ??
+  0;

@@ -54,7 +54,7 @@ export const LOST = "lostShare";
 
 const LEVEL = 0.95;
 /** Losses that pass without a target on them: next to a mean latency, and next to any other metric. */
-const LOST_BESIDE_MEAN = 0.005;
+export const LOST_BESIDE_MEAN = 0.005;
 const LOST_OTHERWISE = 0.01;
 const REJECTION_METRICS = ["failedShare", "refusedShare", "rejectedShare", "abortShare"];
 /** Runs that are needed to estimate the slope of a control variate. */
@@ -90,18 +90,18 @@ function estimateOf({ replications, control }: Evidence, { reference }: Requirem
   );
 }
 
-function judgeInterval(requirement: Requirement, estimate: Interval | undefined): Judgement {
+export function judgeInterval(requirement: Requirement, estimate: Interval | undefined): Judgement {
   if (estimate === undefined) return { requirement, estimate, isMet: false, doubt: 0.5 };
   return { requirement, estimate, ...compare(estimate, requirement.limit, requirement.isUpper) };
 }
 
-function compare(
-  { mean, low, high, n }: Interval,
+export function compare(
+  { mean, low, high, n, level }: Interval,
   limit: number,
   isUpper: boolean,
 ): Pick<Judgement, "isMet" | "doubt"> {
   // Intervals of rare events are asymmetric, so use the side on which the limit lies.
-  const error = (limit > mean ? high - mean : mean - low) / criticalValue(LEVEL, n - 1);
+  const error = (limit > mean ? high - mean : mean - low) / criticalValue(level, n - 1);
   const doubt = error === 0 ? 0 : studentCdf(-Math.abs(mean - limit) / error, n - 1);
   return { isMet: isUpper ? mean <= limit : mean >= limit, doubt };
 }

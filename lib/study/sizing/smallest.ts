@@ -26,11 +26,13 @@ import {
 import type { PointShape } from "../points.ts";
 import type { PriceOptions } from "../prices.ts";
 import { runCounter } from "../progress.ts";
+import { factsSince, withOrigin } from "../results/origin.ts";
 import { machineCost } from "../run-cost.ts";
 import { stopSignal } from "../stop-signal.ts";
 import type { SizingAnswer } from "./answer.ts";
 import { type Candidates, type Range, readCandidates } from "./candidates.ts";
 import { cheapestOf } from "./cheapest.ts";
+import { runDayTrial } from "./day-trial.ts";
 import { type Question, type Run, Search, type SizingSource } from "./decide.ts";
 import { atPeak } from "./loads.ts";
 import { readRequirements, type Targets } from "./requirements.ts";
@@ -50,8 +52,11 @@ export interface SizingOptions extends JobOptions {
    * Default: none.
    */
   readonly survive?: string | readonly string[];
-  /** `"peak"`: the targets must hold at the highest load of a recorded or scheduled day; default: over all of it. */
-  readonly during?: "peak";
+  /**
+   * Where in a changing load the targets must hold. `"peak"` is its highest rate. `"day"` is all of a schedule, which
+   * is sampled as in `simulateDay`. By default, every run simulates the whole load.
+   */
+  readonly during?: "peak" | "day";
   /** What a machine costs: `"aws/c7g.large@eu-central-1"`, or US dollars an hour; a function where it depends on the point. */
   readonly price?: Price | ((point: never) => Price);
   /** Whole number from 0 to 2^53 − 1; the same seed gives the same answer. */
@@ -78,6 +83,7 @@ export async function findSmallest(
   ranges: Readonly<Record<string, Range>>,
   options: SizingOptions,
 ): Promise<SizingAnswer> {
+  const started = new Date();
   checkOptions(where, ranges, options);
   const from = await priced(source, options);
   const all = Object.entries(ranges).map(([name, range]) =>
@@ -113,18 +119,26 @@ export async function findSmallest(
       signal: stopSignal(options.signal),
     };
     const run: Run = async (point, scenario) => {
-      const trial = await runTrial(from, point, scenario, context);
+      const trial = await (options.during === "day"
+        ? runDayTrial(from, point, scenario, requirements, options)
+        : runTrial(from, point, scenario, context));
       counter.finished(++trials);
       return trial;
     };
-    if (questions.length > 1) return await cheapestOf(questions, run);
-    const search = new Search(questions[0], run);
-    await search.find();
-    return await search.explain();
+    const result = await (questions.length > 1 ? cheapestOf(questions, run) : searched(questions[0], run));
+    const shown = result.answer ?? points[points.length - 1];
+    const cases = [{ system: from.systemAt(shown), workload: from.workloadAt(shown) }];
+    return withOrigin(result, { name: "size", facts: factsSince(started, options), cases });
   } finally {
     counter.end();
     await place.close();
   }
+}
+
+async function searched(question: Question, run: Run): Promise<SizingAnswer> {
+  const search = new Search(question, run);
+  await search.find();
+  return search.explain();
 }
 
 function checkOptions(where: string, ranges: unknown, options: SizingOptions): void {
@@ -145,8 +159,8 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
     meaning: "confidence",
   });
   checkNumber(where, "effort", effort, { dimension: "one", above: 0, max: 1000, meaning: "effort" });
-  if (during !== undefined && during !== "peak")
-    throw new UsageError(`${where}: during must be "peak", got ${show(during)}`);
+  if (during !== undefined && during !== "peak" && during !== "day")
+    throw new UsageError(`${where}: during must be "peak" or "day", got ${show(during)}`);
 }
 
 /** The study with prices, and at the peak of its load where that is asked. */

@@ -148,7 +148,7 @@ function peerOf(
 }
 
 /** Seconds until the system and its clients have adapted to a crash at the start. */
-function recoveryTime({ protocol, settings }: SystemSpec, { retry = 0 }: WorkloadSpec): number {
+export function recoveryTime({ protocol, settings }: SystemSpec, { retry = 0 }: WorkloadSpec): number {
   const { noticesCrash, parameters, adapts } = protocolNamed(protocol);
   // If the protocol does not say, its failure detector takes about as long as its longest time setting.
   const times = Object.entries(parameters).flatMap(([name, parameter]) =>

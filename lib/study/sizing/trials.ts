@@ -99,7 +99,7 @@ export async function runTrial(
 }
 
 /** Rejects a candidate without simulating it, if demand reaches the capacity of one of its resources. */
-function overloaded({ system, workload }: Staged): Measured | null {
+export function overloaded({ system, workload }: Staged): Measured | null {
   // With a deadline the crash comes later, but the nodes stay down, so the same capacity remains in the end.
   const demand = provenOverload(system, workload, "end");
   if (demand === null) return null;
@@ -238,7 +238,7 @@ function failureOf({ state, reason, warnings, isAtCapacity, bottleneck }: Diagno
 }
 
 /** Meeting all targets is as doubtful as all of them together. Missing is as doubtful as the clearest miss. */
-function combined(judgements: readonly Judgement[]): Verdict {
+export function combined(judgements: readonly Judgement[]): Verdict {
   const missed = judgements.filter(({ isMet }) => !isMet);
   if (missed.length > 0) return { isMet: false, doubt: Math.min(...missed.map(({ doubt }) => doubt)) };
   return {

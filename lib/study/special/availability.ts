@@ -4,19 +4,26 @@
  * Service needs a quorum of nodes that are up and a leader that has committed in its term. Each replication is a run of
  * its own; its first tenth is left out, since all nodes begin up.
  */
+import type { Chart } from "../../charts/chart.ts";
 import { meanOf } from "../../core/distributions.ts";
 import { refuseMisplaced, UsageError } from "../../core/errors.ts";
+import { NO_CLIENTS } from "../../core/no-clients.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import type { SystemSpec } from "../../core/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed, replicationSeed } from "../../runs/seeds.ts";
 import { countedInterval } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
+import { settingWarnings } from "../diagnosis/setup.ts";
 import { hereSince, type JobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
-import type { ExportedFiles } from "../results/result-export.ts";
-import { exportRows, type RowExportOptions } from "../results/row-export.ts";
+import { BaseResult, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { type Metric, metricPlot, metricTable, notesOf } from "../results/metric-table.ts";
+import { withOrigin } from "../results/origin.ts";
+import type { TextTable } from "../results/result-table.ts";
 import {
   type AvailabilityTask,
   availabilityRuns,
@@ -63,13 +70,13 @@ const repairTime = ({ faults = [] }: SystemSpec): number =>
   );
 
 /** Availability of one group over its replications. */
-export class AvailabilityResult {
+export class AvailabilityResult extends BaseResult implements Result<AvailabilityRow> {
   readonly system: SystemSpec;
   /** One a replication. */
   readonly rows: readonly AvailabilityRow[];
   /** Measured of each replication, in seconds. */
   readonly #seconds: number;
-  readonly #facts: JobFacts;
+  readonly warnings: readonly Warning[];
 
   constructor(
     system: SystemSpec,
@@ -77,6 +84,7 @@ export class AvailabilityResult {
     span: number,
     facts: JobFacts = { ...hereSince(new Date()), seed: Number.NaN },
   ) {
+    super();
     this.system = system;
     this.#seconds = (1 - WARM_UP) * span;
     this.rows = runs.map(({ quorum, service, failovers }) => ({
@@ -85,7 +93,13 @@ export class AvailabilityResult {
       failoverUnavailability: quorum - service,
       failoverRate: failovers,
     }));
-    this.#facts = facts;
+    withOrigin(this, { name: WHERE, facts, cases: [{ system, workload: null }], columns: COLUMNS });
+    const message = "no outage occurred, so the unavailability is only bounded; simulate a longer span";
+    const sawNone = this.rows.every(({ unavailability }) => unavailability <= 0);
+    this.warnings = [
+      ...(sawNone ? [{ kind: "short-run", message } as const] : []),
+      ...settingWarnings(system, NO_CLIENTS),
+    ];
   }
 
   private interval(measure: keyof AvailabilityRow, level = DEFAULT_LEVEL): Interval {
@@ -116,12 +130,21 @@ export class AvailabilityResult {
     return this.interval("failoverRate", level);
   }
 
-  /** Writes one row a replication into a folder, as CSV, Parquet and JSON, with their provenance. */
-  export(folder: string, options: RowExportOptions = {}): Promise<ExportedFiles> {
-    const { rows, system } = this;
-    const facts = this.#facts;
-    const of = { system, workload: null };
-    return exportRows(folder, { name: WHERE, rows, columns: COLUMNS, of, facts }, options);
+  private metrics(): Metric[] {
+    return [
+      ["unavailability", "one", this.unavailability()],
+      ["without a quorum", "one", this.quorumUnavailability()],
+      ["during failovers", "one", this.failoverUnavailability()],
+      ["failovers", "rate", this.failoverRate()],
+    ];
+  }
+
+  table(): TextTable {
+    return metricTable(this.metrics(), notesOf(this));
+  }
+
+  plot(words?: FigureWords): Chart {
+    return metricPlot(["Time without service", "fraction of time"], this.metrics(), this.warnings, words);
   }
 }
 

@@ -4,10 +4,14 @@
  * Every election is a run of its own, with its own seed: results are independent, as their intervals assume. The crash
  * comes at a random time between two heartbeats, so what it finds is what a crash of any moment finds.
  */
+import type { Chart } from "../../charts/chart.ts";
 import { refuseMisplaced, UsageError } from "../../core/errors.ts";
+import { fault } from "../../core/faults.ts";
+import { NO_CLIENTS } from "../../core/no-clients.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed, replicationSeed } from "../../runs/seeds.ts";
 import type { Work } from "../../runs/task.ts";
@@ -15,10 +19,14 @@ import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { shareOfRuns } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval, momentsInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
+import { settingWarnings } from "../diagnosis/setup.ts";
 import { hereSince, type JobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
-import type { ExportedFiles } from "../results/result-export.ts";
-import { exportRows, type RowExportOptions } from "../results/row-export.ts";
+import { BaseResult, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { type Metric, metricPlot, metricTable, notesOf } from "../results/metric-table.ts";
+import { withOrigin } from "../results/origin.ts";
+import type { TextTable } from "../results/result-table.ts";
 import { TimeSample } from "../results/time-sample.ts";
 import {
   type Election,
@@ -69,7 +77,7 @@ const COLUMNS: Readonly<Record<keyof ElectionRow, readonly [unit: string, meanin
 type ElectionFacts = Omit<JobFacts, "seed"> & { readonly workload?: WorkloadSpec | undefined };
 
 /** Elections of one group. */
-export class ElectionResult {
+export class ElectionResult extends BaseResult implements Result<ElectionRow> {
   readonly system: SystemSpec;
   readonly seed: number;
   /** From the crash until a node has become leader: detection, terms without a winner, votes. */
@@ -83,7 +91,7 @@ export class ElectionResult {
   /** One an election, in the order of their random numbers. */
   readonly rows: readonly ElectionRow[];
   private readonly termMoments: Moments;
-  readonly #facts: ElectionFacts & { readonly seed: number };
+  readonly warnings: readonly Warning[];
 
   constructor(
     system: SystemSpec,
@@ -92,9 +100,18 @@ export class ElectionResult {
     withClients: boolean,
     facts: ElectionFacts = hereSince(new Date()),
   ) {
+    super();
     this.system = system;
     this.seed = seed;
-    this.#facts = { ...facts, seed };
+    const { workload = null, ...job } = facts;
+    withOrigin(this, {
+      name: WHERE,
+      facts: { ...job, seed },
+      cases: [{ system, workload }],
+      columns: COLUMNS,
+    });
+    const faults = [...(system.faults ?? []), fault.crash({ node: "leader", at: 1 })];
+    this.warnings = settingWarnings({ ...system, faults }, workload ?? NO_CLIENTS);
     this.rows = elections.map(({ elected, serves, answered, terms }) => ({
       electionTime: elected,
       recovery: serves - elected,
@@ -126,12 +143,27 @@ export class ElectionResult {
     ) as Interval;
   }
 
-  /** Writes one row an election into a folder, as CSV, Parquet and JSON, with their provenance. */
-  export(folder: string, options: RowExportOptions = {}): Promise<ExportedFiles> {
-    const { rows, system } = this;
-    const { workload = null, ...facts } = this.#facts;
-    const of = { system, workload };
-    return exportRows(folder, { name: WHERE, rows, columns: COLUMNS, of, facts }, options);
+  private metrics(): Metric[] {
+    return [
+      ["election time", "time", this.electionTime.mean()],
+      ["from the election to the first commit", "time", this.recovery.mean()],
+      ["unavailability", "time", this.unavailability.mean()],
+      ["time to the first reply", "time", this.firstAnswer?.mean() ?? null],
+      ["terms", "one", this.terms()],
+    ];
+  }
+
+  table(): TextTable {
+    return metricTable(this.metrics(), notesOf(this));
+  }
+
+  plot(words?: FigureWords): Chart {
+    return metricPlot(
+      ["Recovery from a crash of the leader", "mean time"],
+      this.metrics(),
+      this.warnings,
+      words,
+    );
   }
 }
 

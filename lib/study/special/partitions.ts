@@ -5,19 +5,27 @@
  * Partition-Tolerant Web Services", SIGACT News 33(2), 2002; Abadi, "Consistency Tradeoffs in Modern Distributed Database System
  * Design", Computer 45(2), 2012 (PACELC: else latency or consistency).
  */
+import type { Chart } from "../../charts/chart.ts";
 import { DomainError, refuseMisplaced, UsageError, unknownName } from "../../core/errors.ts";
 import { fault } from "../../core/faults.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
+import type { Warning } from "../../core/warning.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { checkSeed, replicationSeed } from "../../runs/seeds.ts";
 import { countedInterval } from "../../statistics/counted.ts";
 import { DEFAULT_LEVEL, type Interval } from "../../statistics/interval.ts";
+import { settingWarnings } from "../diagnosis/setup.ts";
+import { mergeWarnings } from "../diagnosis/warning-text.ts";
 import { meanInterval } from "../estimation/estimates.ts";
 import { runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
+import { BaseResult, plotEstimates, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { notesOf } from "../results/metric-table.ts";
+import { factsSince, withOrigin } from "../results/origin.ts";
 import { columnUnit, headed, intervalText, type TableColumn, TextTable } from "../results/result-table.ts";
 import { type CountedMeasure, type PartitionTask, partitionRuns, type SideRun } from "./partition-run.ts";
 
@@ -73,13 +81,21 @@ const WHERE = "partitions";
 const KEYS = ["systems", "workload", "sides", "lasts", "before", "after", "replications", "seed"];
 
 /** Several systems under one partition. */
-export class PartitionResult {
+export class PartitionResult extends BaseResult implements Result<PartitionRow> {
   readonly systems: readonly string[];
   readonly sides: readonly string[];
   /** One a system, run and side. */
   readonly rows: readonly PartitionRow[];
+  readonly warnings: readonly Warning[];
 
-  constructor(systems: readonly string[], sides: readonly string[], rows: readonly PartitionRow[]) {
+  constructor(
+    systems: readonly string[],
+    sides: readonly string[],
+    rows: readonly PartitionRow[],
+    warnings: readonly Warning[] = [],
+  ) {
+    super();
+    this.warnings = warnings;
     this.systems = systems;
     this.sides = sides;
     this.rows = rows;
@@ -130,7 +146,26 @@ export class PartitionResult {
       ...place,
       ...Object.fromEntries(measures.map((measure, j) => [measure, found[i][j]])),
     }));
-    return new TextTable(columns, cells, records);
+    return new TextTable(columns, cells, records, notesOf(this));
+  }
+
+  /** Charts one metric for each system and side. It defaults to the fraction of writes that succeeded. */
+  plot({ y = "writesAnswered", ...words }: FigureWords & { readonly y?: PartitionMeasure } = {}): Chart {
+    const entries = this.systems.flatMap((system) =>
+      this.sides.map((side) => [`${system}, ${side}`, this.interval(system, side, y)] as const),
+    );
+    const [dimension, name] = MEASURES[y];
+    const { warnings } = this;
+    return plotEstimates(
+      {
+        title: `During the partition: ${name}`,
+        name: "system and side",
+        metric: { name, dimension },
+        entries,
+        warnings,
+      },
+      words,
+    );
   }
 }
 
@@ -153,6 +188,7 @@ export class PartitionResult {
 export async function runPartitions(options: PartitionOptions & JobOptions): Promise<PartitionResult> {
   refuseMisplaced(WHERE, "option", options, [...KEYS, ...JOB_KEYS]);
   checkListeners(WHERE, options);
+  const started = new Date();
   const sides = Object.keys(options.sides);
   const tasks = Object.entries(options.systems).map(
     ([name, system]) => [name, taskOf(options, name, system)] as const,
@@ -163,7 +199,13 @@ export async function runPartitions(options: PartitionOptions & JobOptions): Pro
     const { values } = await runJob(partitionRuns, task, options);
     for (const run of values) rows.push(...run.map((seen, side) => ({ system, side: sides[side], ...seen })));
   }
-  return new PartitionResult(Object.keys(options.systems), sides, rows);
+  const warnings = mergeWarnings(
+    tasks.map(([label, task]) => ({ label, warnings: settingWarnings(task.system, task.workload) })),
+    "in",
+  );
+  const result = new PartitionResult(Object.keys(options.systems), sides, rows, warnings);
+  const cases = tasks.map(([, { system, workload }]) => ({ system, workload }));
+  return withOrigin(result, { name: WHERE, facts: factsSince(started, options), cases, inputs: { cases } });
 }
 
 const seconds = (name: string, given: TimeInput): number =>

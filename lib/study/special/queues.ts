@@ -5,6 +5,7 @@
  * these in it, the same policies before the same queues run here at ten times the speed, and one may hold one against
  * the other.
  */
+
 import {
   type Distribution,
   type DistributionSpec,
@@ -22,8 +23,12 @@ import { valueIn } from "../../runs/task.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { hereSince, type JobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
+import { asResult, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { type Metric, metricPlot, metricTable } from "../results/metric-table.ts";
+import { withOrigin } from "../results/origin.ts";
 import type { ExportedFiles } from "../results/result-export.ts";
-import { exportRows, type RowExportOptions } from "../results/row-export.ts";
+import type { RowExportOptions } from "../results/row-export.ts";
 import { type QueueTask, queueRuns, runQueueTask } from "./queue-task.ts";
 
 /** Queues in parallel, and who chooses among them. Settings of a policy are those of the balancer. */
@@ -70,7 +75,7 @@ const COLUMNS: Readonly<Record<keyof QueueTotals, readonly [unit: string, meanin
 };
 
 /** Means with their 95 % intervals over replications, in seconds; the utilisation of a worker is a share. */
-export interface QueueResult {
+export interface QueueResult extends Result<QueueTotals> {
   readonly responseTime: Interval;
   /** Time in queue, service excluded. */
   readonly waitingTime: Interval;
@@ -177,10 +182,19 @@ function resultOf(
     utilisation: over("utilisation"),
     replications: rows,
   };
+  const metrics: Metric[] = [
+    ["response time", "time", numbers.responseTime],
+    ["waiting time", "time", numbers.waitingTime],
+    ["utilization", "one", numbers.utilisation],
+  ];
+  const result = asResult(numbers, {
+    rows,
+    warnings: [],
+    table: () => metricTable(metrics, []),
+    plot: (words?: FigureWords) => metricPlot(["Time in the queues", "mean time"], metrics, [], words),
+  });
   const facts = { ...given, seed: group.seed };
-  const measured = { name: WHERE, rows, columns: COLUMNS, of: { group, service }, facts };
-  const write: QueueResult["export"] = (folder, options = {}) => exportRows(folder, measured, options);
-  return Object.defineProperty(numbers, "export", { value: write }) as typeof numbers & QueueResult;
+  return withOrigin(result, { name: WHERE, facts, cases: [], inputs: { group, service }, columns: COLUMNS });
 }
 
 function serviceLaw(given: QueueGroup["serviceTime"]): Distribution {

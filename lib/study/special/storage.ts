@@ -5,6 +5,7 @@
  * lost once in 10^8 years. What is measured here is measured at rates that make losses happen, where the formulas can be tried;
  * `models.timeToDataLoss` then carries them to where nothing can be simulated.
  */
+
 import {
   type Distribution,
   type DistributionSpec,
@@ -18,10 +19,15 @@ import type { StorageSystem, StorageTotals } from "../../protocols/replication/s
 import { valueIn } from "../../runs/task.ts";
 import { rateInterval, shareInterval } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
+import { warningSentences } from "../diagnosis/warning-text.ts";
 import { hereSince, type JobFacts, runJob } from "../job.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../job-options.ts";
+import { asResult, type Result } from "../results/common.ts";
+import type { FigureWords } from "../results/figure-words.ts";
+import { type Metric, metricPlot, metricTable } from "../results/metric-table.ts";
+import { withOrigin } from "../results/origin.ts";
 import type { ExportedFiles } from "../results/result-export.ts";
-import { exportRows, type RowExportOptions } from "../results/row-export.ts";
+import type { RowExportOptions } from "../results/row-export.ts";
 import { runStorageTask, type StorageTask, storageRuns } from "./storage-task.ts";
 
 /** Nodes, what they hold, and how they fail and are rebuilt. */
@@ -62,7 +68,7 @@ export interface StorageOptions {
 }
 
 /** Estimates with their 95 % intervals over replications. */
-export interface StorageResult {
+export interface StorageResult extends Result<StorageTotals> {
   /** Moments per second at which anything is lost; where none was, how often it may be at most. */
   readonly lossRate: Interval;
   /** Chance that anything is lost within the time. */
@@ -234,13 +240,29 @@ function resultOf(
     recoveryTime: over(rows.map((row) => row.recoveryTime).filter(Number.isFinite)),
     replications: rows,
   };
-  const measured = {
-    name: WHERE,
+  const metrics: Metric[] = [
+    ["probability of a loss", "one", numbers.lossProbability],
+    ["objects one failure from loss", "one", numbers.exposure],
+    ["losses", "rate", numbers.lossRate],
+    ["time to the first loss", "time", numbers.firstLoss],
+    ["recovery time", "time", numbers.recoveryTime],
+    ["repair reads", "rate", numbers.repairReads],
+  ];
+  const message =
+    "no data was lost, so the loss rate is only bounded; models.timeToDataLoss estimates rare losses";
+  const warnings = hit.length === 0 ? [{ kind: "short-run", message } as const] : [];
+  const result = asResult(numbers, {
     rows,
-    columns: COLUMNS,
-    of: { group: { ...group, rebuildTime }, service: lifetime },
+    warnings,
+    table: () => metricTable(metrics, warningSentences(warnings)),
+    plot: (words?: FigureWords) => metricPlot(["Risk of data loss", "fraction"], metrics, warnings, words),
+  });
+  const inputs = { group: { ...group, rebuildTime }, service: lifetime };
+  return withOrigin(result, {
+    name: WHERE,
     facts: { ...given, seed: group.seed },
-  };
-  const write: StorageResult["export"] = (folder, options = {}) => exportRows(folder, measured, options);
-  return Object.defineProperty(numbers, "export", { value: write }) as typeof numbers & StorageResult;
+    cases: [],
+    inputs,
+    columns: COLUMNS,
+  });
 }

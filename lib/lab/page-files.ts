@@ -1,0 +1,20 @@
+/** Replaces `scenario/files.ts` in Explore, which has one table of round trips built in. */
+import { networks } from "../core/networks.ts";
+import { parseQuantity } from "../core/units.ts";
+import type * as files from "../scenario/files.ts";
+import { measuredRoundTrips } from "./measured-regions.ts";
+
+export { fileExists, fileText, measuredLatency, replayedLoad, scheduledLoad } from "../in-page.ts";
+
+export const rttNetwork: typeof files.rttNetwork = (_table, { place, within = 0, window: _, ...options }) => {
+  const { sites: all, rtt } = measuredRoundTrips();
+  const sites = Object.keys(place);
+  const local = parseQuantity("explore: within", within, "time");
+  const between = (a: string, b: string): number => (a === b ? local : rtt[all.indexOf(a)][all.indexOf(b)]);
+  return networks.fromMatrix({
+    ...options,
+    sites,
+    place,
+    rtt: sites.map((a) => sites.map((b) => between(a, b))),
+  });
+};

@@ -1,0 +1,64 @@
+/** The result of one fuzzing task as text. */
+import { type CampaignResult, runsFor95 } from "../../campaign/campaign.ts";
+import type { CampaignTask } from "../../campaign/run-campaigns.ts";
+import { columns } from "../../core/text-table.ts";
+import { mutantNamed } from "../../protocols/mutants.ts";
+
+export const nameOf = ({ protocol, mutant }: CampaignTask): string =>
+  mutant === null ? protocol : `${protocol} ${mutant}`;
+
+export function lineOf(task: CampaignTask, { walks, schedules }: CampaignResult): string {
+  const name = task.mutant === null ? null : mutantNamed(task.protocol, task.mutant).name;
+  const label = name === task.mutant ? "" : ` ${name}`;
+  const count = (tally: CampaignResult["walks"], what: string): string[] => [
+    `  ${tally.tried} ${what}`,
+    `${tally.violations} violations`,
+    tally.first === null
+      ? ""
+      : `first with seed ${tally.first}; ${runsFor95(tally.violations / tally.tried)} runs show it with 95 %`,
+    tally.violation === null ? "" : `${tally.violation.kind} ${tally.violation.name}`,
+  ];
+  const rows = [
+    ...(walks.tried > 0 ? [count(walks, "walks")] : []),
+    ...(schedules.tried > 0
+      ? [
+          [
+            ...count(schedules, "fault schedules"),
+            schedules.stuck === 0 ? "" : `${schedules.stuck} stuck, first ${schedules.firstStuck}`,
+          ],
+        ]
+      : []),
+  ];
+  const result = { walks, schedules };
+  return [
+    `${nameOf(task)}${label}`,
+    ...columns(rows),
+    ...undecidedLines(result),
+    ...rareLines(task, result),
+  ].join("\n");
+}
+
+/** Histories of which nobody knows whether they are right. */
+function undecidedLines({ walks, schedules }: CampaignResult): string[] {
+  const parts = [
+    ...(walks.undecided > 0 ? [`${walks.undecided} walks`] : []),
+    ...(schedules.undecided > 0 ? [`${schedules.undecided} fault schedules`] : []),
+  ];
+  if (parts.length === 0) return [];
+  return [
+    `  undecided: ${parts.join(" and ")}, an order of whose calls was neither found in time nor ruled out`,
+  ];
+}
+
+/** Events that ought to happen now and then, and hardly did: what was not reached was not checked. */
+function rareLines(task: CampaignTask, { walks, schedules }: CampaignResult): string[] {
+  if (task.mutant !== null) return [];
+  return Object.keys(schedules.sometimes).flatMap((name) => {
+    const most = Math.max(share(walks, name), share(schedules, name));
+    if (most === 0) return [`  ${name} never happened: not checked under these settings`];
+    return most < 0.01 ? [`  ${name} happened in less than 1 % of the runs`] : [];
+  });
+}
+
+const share = ({ sometimes, tried }: CampaignResult["walks"], name: string): number =>
+  tried === 0 ? 0 : (sometimes[name] ?? 0) / tried;

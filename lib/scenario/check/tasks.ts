@@ -1,0 +1,103 @@
+/** Turns the settings of `check` into fuzzing tasks, and rejects invalid ones before any thread starts. */
+import { campaignSystem } from "../../campaign/campaign.ts";
+import type { CampaignTask } from "../../campaign/run-campaigns.ts";
+import { refuseUnknown, UsageError } from "../../core/errors.ts";
+import { readParameter } from "../../core/parameters.ts";
+import { readSettings } from "../../core/setting-texts.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { mutantNamed, mutantsOf } from "../../protocols/mutants.ts";
+import { requireCalls } from "../../protocols/require-calls.ts";
+
+/** The amount of fuzzing and the system to fuzz, as text. */
+export interface CheckSettings {
+  readonly walks: string;
+  readonly schedules: string;
+  readonly from: string;
+  readonly nodes: string;
+  readonly hasDefaultNodes?: boolean;
+  readonly set: readonly string[];
+  readonly mutants?: boolean;
+  readonly mutant?: string;
+}
+
+export const whole = (name: string, text: string, min: number): number => {
+  const rule = { dimension: "one", integer: true, min, meaning: name } as const;
+  return readParameter("check", name, text, rule, true) as number;
+};
+
+/** By default, a protocol that bears lying nodes gets the smallest group in which one may lie. */
+function nodesOf(name: string, flags: CheckSettings): number {
+  const nodes = whole("nodes", flags.nodes, 1);
+  const protocol = protocolNamed(name);
+  const { liars } = protocol;
+  if (!flags.hasDefaultNodes || liars === undefined) return nodes;
+  const given = settingsOf(name, flags);
+  const bearsOne = (size: number): boolean => liars(size, campaignSystem(protocol, size, given).settings) > 0;
+  return [0, 1, 2, 3].map((more) => nodes + more).find(bearsOne) ?? nodes;
+}
+
+export function tasksOf(protocol: string, flags: CheckSettings): CampaignTask[] {
+  const counts = ["walks", "schedules"] as const;
+  if (counts.every((name) => whole(name, flags[name], 0) === 0))
+    throw new UsageError("check: walks or schedules must be > 0, got 0 of both");
+  const base = {
+    protocol,
+    nodes: nodesOf(protocol, flags),
+    settings: settingsOf(protocol, flags),
+    ...semanticsIn(flags),
+    walks: whole("walks", flags.walks, 0),
+    schedules: whole("schedules", flags.schedules, 0),
+    from: whole("from", flags.from, 0),
+  };
+  const mutants = flags.mutant !== undefined ? [mutantNamed(protocol, flags.mutant)] : mutantsOf(protocol);
+  // Settings that cannot be are refused here: an error that crosses a thread has lost its kind.
+  if (flags.mutant !== undefined || flags.mutants) {
+    for (const { nodes, settings, semantics } of mutants)
+      refuseEarly(
+        protocol,
+        nodes ?? base.nodes,
+        { ...settings, ...base.settings },
+        base.semantics ?? semantics,
+      );
+    return mutants.map(({ id, semantics }) => ({
+      ...(semantics === undefined ? {} : { semantics }),
+      ...base,
+      mutant: id,
+    }));
+  }
+  refuseEarly(protocol, base.nodes, base.settings, base.semantics);
+  return [{ ...base, mutant: null }];
+}
+
+function refuseEarly(
+  name: string,
+  nodes: number,
+  given: CampaignTask["settings"],
+  semantics: CampaignTask["semantics"],
+): void {
+  const protocol = protocolNamed(name);
+  const { settings } = campaignSystem(protocol, nodes, given);
+  requireCalls("check", protocol, settings, { semantics });
+}
+
+/** Settings as values: a command line gives all of them as text. */
+function settingsOf(protocol: string, flags: CheckSettings): CampaignTask["settings"] {
+  const { parameters } = protocolNamed(protocol);
+  const { semantics: _, ...texts } = readSettings("check", "--set", flags.set);
+  refuseUnknown(`check ${protocol}`, "setting", Object.keys(texts), [
+    ...Object.keys(parameters),
+    "semantics",
+  ]);
+  return Object.fromEntries(
+    Object.entries(texts).map(([key, text]) => [
+      key,
+      readParameter(protocol, key, text, parameters[key], true),
+    ]),
+  );
+}
+
+/** What clients ask for, which is no setting of the protocol. */
+function semanticsIn(flags: CheckSettings): Pick<CampaignTask, "semantics"> {
+  const { semantics } = readSettings("check", "--set", flags.set);
+  return semantics === undefined ? {} : { semantics };
+}

@@ -1,0 +1,15 @@
+/** Everything that a scenario needs from Node. In a browser, `in-page.ts` replaces this module. */
+import { existsSync } from "node:fs";
+import { readFileText } from "../input/file-text.ts";
+import { projectFile } from "../input/project-file.ts";
+import { workload } from "../input/recorded-load.ts";
+import { network } from "../input/rtt-matrix.ts";
+
+export { measuredLatency } from "../input/latency-file.ts";
+
+/** Whether a file exists in the working folder or among those that ship with Protolab. */
+export const fileExists = (path: string): boolean => existsSync(projectFile(path));
+export const fileText = (path: string): string => readFileText(fileExists(path) ? projectFile(path) : path);
+export const rttNetwork = network.fromRttMatrix;
+export const replayedLoad = workload.replay;
+export const scheduledLoad = workload.schedule;

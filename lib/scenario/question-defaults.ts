@@ -1,0 +1,55 @@
+/** Derives the options of `size`, `sensitivity`, `difference`, and `day` from a scenario's settings. */
+import { UsageError } from "../core/errors.ts";
+import { productIndex } from "../products/index.ts";
+import type { JobOptions } from "../study/job-options.ts";
+import type { PointShape } from "../study/points.ts";
+import type { StudyQuestion } from "../study/presets.ts";
+import type { SimulateInput } from "./input.ts";
+import { RUN_SETTINGS } from "./names.ts";
+import type { Described } from "./source.ts";
+
+/** Settings that fix the length or number of runs. Paired comparisons choose these themselves. */
+const LENGTHS = ["runs", "replications", "warmUp", "horizon"];
+
+/** @throws UsageError for a setting that the method cannot honor */
+export function questionDefaults(
+  { systems, settings }: Described,
+  question: StudyQuestion,
+  read: () => SimulateInput,
+): object {
+  const { method, subject = {}, options } = question;
+  const stated = Object.keys(settings);
+  if (method === "day") checkDay([...stated, ...Object.keys(subject)]);
+  const input = read();
+  for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
+  const seed = input.seedChosen ? {} : { seed: input.seed };
+  if (method === "size" || method === "day") return seed;
+  const idle = LENGTHS.find((key) => stated.includes(key));
+  if (idle !== undefined)
+    throw new UsageError(
+      `${method}: ${idle} has no effect here; precision says how exact differences must be`,
+    );
+  const run = Object.entries({
+    measure: input.measure,
+    precision: input.precision,
+    operations: input.operations,
+  });
+  const paired = { ...seed, ...Object.fromEntries(run.filter(([, value]) => value !== null)) };
+  if (method === "difference") return paired;
+  const own = productIndex.get(systems[0])?.settings ?? {};
+  // A range with two ends needs no value. Its middle is then the value at which the others are varied.
+  const at = Object.entries(subject).flatMap(([key, range]) => {
+    const used = input.used.find((one) => one.key === key)?.text;
+    const value = Object.hasOwn(own, key) ? (settings[key] ?? own[key].default) : used;
+    return value !== undefined && (stated.includes(key) || typeof range === "string") ? [[key, value]] : [];
+  });
+  return { ...paired, at: Object.fromEntries(at) as PointShape };
+}
+
+function checkDay(stated: readonly string[]): void {
+  if (!stated.includes("schedule"))
+    throw new UsageError("day: schedule is missing: the load of the day, such as schedule=load_llm_day#chat");
+  const idle = stated.find((key) => key !== "seed" && Object.hasOwn(RUN_SETTINGS, key));
+  if (idle !== undefined)
+    throw new UsageError(`day: ${idle} has no effect here, use --effort to simulate more or fewer requests`);
+}

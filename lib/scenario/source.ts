@@ -1,0 +1,222 @@
+/** Writes a question about a scenario as a shell command and as a TypeScript program. */
+import { UsageError } from "../core/errors.ts";
+import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { ownProtocol } from "../protocols/registry.ts";
+import { JOB_KEYS } from "../study/job-options.ts";
+import type { RunOptions } from "../study/options.ts";
+import type { PointShape, PointValue } from "../study/points.ts";
+import type { StudyQuestion } from "../study/presets.ts";
+import { fileExists, fileText } from "./files.ts";
+import { dimensionsOf, SYSTEM } from "./systems.ts";
+
+/** The arguments of `scenario`. */
+export interface Described {
+  readonly systems: readonly string[];
+  readonly settings: PointShape;
+  readonly faults: readonly string[];
+}
+
+/** The file that defines one of the user's protocols, and the name of its export. */
+export interface ProtocolFile {
+  readonly file: string;
+  readonly name: string;
+}
+
+/** Files that a command line has named, by protocol. */
+export const protocolFiles = new Map<string, ProtocolFile>();
+
+/** Returns the word for a protocol on a command line: `raft`, `./my-store.ts`. */
+export const argumentOf = (protocol: string): string => protocolFiles.get(protocol)?.file ?? protocol;
+
+/** Returns undefined for a shipped system. @throws UsageError for a protocol that no file exports */
+function fileOf(system: string): ProtocolFile | undefined {
+  const own = ownProtocol(system);
+  if (own === undefined || protocolFiles.has(system)) return protocolFiles.get(system);
+  const file = own.place?.file ?? "";
+  const exports = file !== "" && fileExists(file) ? [...fileText(file).matchAll(EXPORTED)] : [];
+  if (exports.length === 1) return { file, name: exports[0][1] ?? "default" };
+  throw new UsageError(
+    `result: ${system} must be the only protocol that its file exports, to be named in a command or script`,
+  );
+}
+
+const EXPORTED = /^export (?:default|const (\w+) =) defineProtocol\b/gm;
+
+type Entries = readonly (readonly [name: string, value: unknown])[];
+
+/** Drops the options that change no number, such as `workers`. */
+const statedOptions = ({ options }: StudyQuestion): Entries =>
+  Object.entries(options ?? {}).filter(
+    ([name, value]) => value !== undefined && !(JOB_KEYS as string[]).includes(name),
+  );
+
+function rejectUnprintable({ unprintable }: StudyQuestion): void {
+  if (unprintable !== undefined)
+    throw new UsageError(`result: a study with ${unprintable} cannot be printed as a command or script`);
+}
+
+function literal(value: unknown): string {
+  if (typeof value === "function")
+    throw new UsageError("result: an option that is a function cannot be printed");
+  if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  const fields = Object.entries(value).map(
+    ([key, one]) => `${/^[a-z_]\w*$/i.test(key) ? key : literal(key)}: ${literal(one)}`,
+  );
+  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
+}
+
+/**
+ * Returns the lines that define `described`, and the expression for its study.
+ *
+ * @param pathOf turns the path of a protocol's file into the one to import
+ */
+export function studyCode(
+  { systems, settings, faults }: Described,
+  { factors = [] }: Pick<StudyQuestion, "factors">,
+  pathOf = (file: string): string => (/^[./]/.test(file) ? file : `./${file}`),
+): readonly [lines: string, study: string] {
+  const imports: string[] = [];
+  const names = systems.map((system) => {
+    const own = fileOf(system);
+    if (own === undefined) return literal(system);
+    imports.push(`import { ${own.name} as own${imports.length + 1} } from ${literal(pathOf(own.file))};\n`);
+    return `own${imports.length}`;
+  });
+  const parts = [
+    names.length > 1 ? `[${names.join(", ")}]` : names[0],
+    literal(settings),
+    ...(faults.length > 0 ? [literal(faults)] : []),
+  ];
+  const calls = factors
+    .filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1)
+    .map(
+      ({ names: keys, values }) =>
+        `.${keys.length > 1 ? "zip" : "sweep"}(${literal(Object.fromEntries(keys.map((key, i) => [key, values[i]])))})`,
+    );
+  return [
+    `import { scenario, study } from "protolab";\n${imports.join("")}\nconst described = scenario(${parts.join(", ")});\n`,
+    `study(described)${calls.join("")}`,
+  ];
+}
+
+export function scriptOf(described: Described, question: StudyQuestion): string {
+  rejectUnprintable(question);
+  const { method, subject } = question;
+  const isDay = method === "day";
+  const [lines, study] = studyCode(
+    isDay ? { ...described, settings: { ...described.settings, ...(subject as PointShape) } } : described,
+    question,
+  );
+  const given = [
+    ...(subject === undefined || isDay ? [] : [subject]),
+    Object.fromEntries(statedOptions(question)),
+  ];
+  return `${lines}const result = await ${study}.${method}(${given.map(literal).join(", ")});\nconsole.log(result);\n`;
+}
+
+const quoted = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word)
+    ? word
+    : /["$`\\!]/.test(word)
+      ? `'${word.replaceAll("'", "'\\''")}'`
+      : `"${word}"`;
+
+/** Writes a value so that it reads back as exactly the same number. */
+function valueText(value: unknown, dimension: Dimension = "one"): string {
+  if (typeof value !== "number" || dimension === "one") return String(value);
+  const short = formatQuantity(value, dimension);
+  const text = parseQuantity("", short, dimension) === value ? short : `${value} ${SI_UNIT[dimension]}`;
+  return text.replace(" 1/s", "/s").replace(" ", "");
+}
+
+const listText = (texts: readonly string[]): string =>
+  texts.join(texts.some((text) => text.includes(",")) ? ";" : ",");
+
+/** Options that the commands take as flags, and the dimensions of those that have one. */
+const FLAGS = ["meet", "survive", "during", "confidence", "effort", "requests", "within", "piece", "before"];
+const SWITCHES: Readonly<Record<string, readonly [when: boolean, flag: string]>> = {
+  highest: [true, "--highest"],
+  interactions: [true, "--interactions"],
+  controlVariate: [true, "--control-variate"],
+  simulate: [false, "--no-simulate"],
+};
+const TIMES = ["within", "piece", "before", "horizon"];
+const SETTINGS = ["seed", "precision", "operations", "measure", "horizon"];
+
+/** Splits a question's options into settings and flags. */
+function optionWords(question: StudyQuestion): readonly [settings: Record<string, unknown>, flags: string[]] {
+  const settings: Record<string, unknown> = {};
+  const flags: string[] = [];
+  const run = question.options as Partial<RunOptions>;
+  const [least, most] = [run.minRuns ?? run.minReplications, run.maxRuns ?? run.maxReplications];
+  for (const [name, value] of statedOptions(question)) {
+    const texts = [value].flat().map((one) => valueText(one, TIMES.includes(name) ? "time" : "one"));
+    const isPlain = [value].flat().every((one) => typeof one !== "object" && typeof one !== "function");
+    if (Object.hasOwn(SWITCHES, name))
+      flags.push(...(value === SWITCHES[name][0] ? [SWITCHES[name][1]] : []));
+    else if (FLAGS.includes(name) && isPlain) flags.push(...texts.flatMap((text) => [`--${name}`, text]));
+    else if (SETTINGS.includes(name) || (name === "price" && isPlain)) settings[name] = texts.join();
+    else if (name === "at") Object.assign(settings, value);
+    else if (name === "warmUp")
+      settings[name] = run.warmUp?.rule === "fixed" ? run.warmUp.operations : "mser-5";
+    else if (/^m(?:in|ax)R/.test(name) && least === most) settings["runs"] = least;
+    else
+      throw new UsageError(
+        `result: the commands have no option like ${name}: ${literal(value)}; use toScript`,
+      );
+  }
+  return [settings, flags];
+}
+
+export function commandOf(described: Described, question: StudyQuestion): string {
+  rejectUnprintable(question);
+  const { method, subject = {}, factors = [] } = question;
+  const { systems, faults } = described;
+  const units = dimensionsOf(systems);
+  const nameOf = (system: string): string => fileOf(system)?.file ?? system;
+  const pairs = (values: object): string[] =>
+    Object.entries(values).map(([key, value]) => `${key}=${valueText(value, units[key])}`);
+  const texts = (key: string, values: readonly unknown[]): string[] =>
+    values.map((value) => valueText(value, units[key]));
+  const rangeText = (key: string, range: unknown): string => {
+    if (typeof range === "string") return range;
+    const values = texts(key, Array.isArray(range) ? range : (range as { values: PointValue[] }).values);
+    const isPair =
+      Array.isArray(range) && range.length === 2 && (method !== "size" || typeof range[0] === "number");
+    return values.join(isPair ? ":" : ",");
+  };
+  if (factors.some(({ names }) => names.length > 1))
+    throw new UsageError("result: the commands have no option like zip; use toScript");
+  const [options, flags] = optionWords(question);
+  const over = factors.filter(({ names: [name] }) => name !== SYSTEM || systems.length === 1);
+  const asked = Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => {
+    if (method !== "difference")
+      return [method === "size" ? "--find" : "--vary", `${key}=${rangeText(key, value)}`];
+    const { [SYSTEM]: system, ...own } = value as PointShape;
+    return [
+      "--design",
+      [...(system === undefined ? [] : [nameOf(String(system))]), ...pairs(own)].join(" ") || systems[0],
+    ];
+  });
+  const settings: Record<string, unknown> = {
+    ...described.settings,
+    ...(method === "day" ? subject : {}),
+    ...options,
+  };
+  for (const key of method === "size" ? Object.keys(subject) : over.map(({ names }) => names[0]))
+    delete settings[key];
+  const words = [
+    method !== "run" ? method : factors.length === 0 ? "simulate" : "sweep",
+    systems.map(nameOf).join(),
+    ...over.flatMap(({ names: [key], values: [values] }) => [
+      "--over",
+      `${key}=${listText(texts(key, values))}`,
+    ]),
+    ...asked,
+    ...pairs(settings),
+    ...faults.flatMap((fault) => ["--fault", fault]),
+    ...flags,
+  ];
+  return `npx protolab ${words.map(quoted).join(" ")}`;
+}

@@ -1,0 +1,41 @@
+/** Reports costs that a system leaves out. Typed builders charge nothing by default, unlike `scenario`. */
+import { meanOf } from "../../core/distributions.ts";
+import { hasClients } from "../../core/no-clients.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { usualOf } from "../../simulation/usual-settings.ts";
+import type { Case } from "../results/origin.ts";
+
+const PARTS = ["CPU time", "link bandwidth", "payloads"] as const;
+/** A large sweep is judged by this many evenly spaced points. */
+const SAMPLED = 100;
+
+/** Returns one sentence if any of the systems has a free resource that `scenario` would charge for. */
+export function freeResources(cases: readonly Case[]): string[] {
+  const stride = Math.ceil(cases.length / SAMPLED);
+  const sample = cases.filter((_, i) => i % stride === 0).map(freeIn);
+  const free = PARTS.filter((_, part) => sample.some((one) => one[part]));
+  if (free.length === 0) return [];
+  const verb = free.length > 1 || free[0] === "payloads" ? "are" : "is";
+  const where = sample.every((one) => String(one) === String(sample[0])) ? "here" : "at some points";
+  const list = new Intl.ListFormat("en-US").format(free);
+  return [`${list} ${verb} free ${where}, unlike in the defaults of simulate and scenario`];
+}
+
+function freeIn({ system, workload }: Case): readonly boolean[] {
+  const { protocol, settings, cpu, network, machines = [] } = system;
+  const usual = usualOf(findProtocol(protocol) ?? {}, settings);
+  const isZero = (text: string | number | undefined): boolean => Number.parseFloat(String(text)) === 0;
+  const costs = [cpu, ...machines.flatMap((one) => one.cpu ?? [])];
+  const hasCpu = costs.some(({ receive, send, perByte }) => meanOf(receive) + meanOf(send) + perByte > 0);
+  const hasLinks =
+    network.egress !== null ||
+    network.ingress !== null ||
+    machines.some((one) => one.bandwidth !== undefined);
+  const isEmpty = workload !== null && hasClients(workload) && meanOf(workload.payload) === 0;
+  const needsLinks = network.placement.length > 1 && usual.bandwidth !== "none";
+  return [
+    !hasCpu && !isZero(usual.cpuSend),
+    needsLinks && !hasLinks,
+    needsLinks && isEmpty && !isZero(usual.payload),
+  ];
+}

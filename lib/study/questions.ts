@@ -1,0 +1,138 @@
+/** Connects the methods of `Study` other than `run` to their runners, and applies a scenario's defaults to them. */
+import { show, UsageError } from "../core/errors.ts";
+import { canonicalJson } from "../core/system.ts";
+import { type Dimension, SI_UNIT } from "../core/units.ts";
+import type { DayOptions } from "./day/day-setup.ts";
+import type { DifferenceOptions } from "./paired/session.ts";
+import type { PointShape } from "./points.ts";
+import type { StudyPresets, StudyQuestion } from "./presets.ts";
+import { withSource } from "./results/origin.ts";
+import { dimensionOf, type UncertainRange } from "./sensitivity/ranges.ts";
+import type { SensitivityOptions } from "./sensitivity/sensitivity.ts";
+import { lastOf, parseRange, type Range } from "./sizing/candidates.ts";
+import type { SizingSource } from "./sizing/decide.ts";
+import type { SizingOptions } from "./sizing/smallest.ts";
+import type { Study } from "./study.ts";
+
+type Subject<Value> = Readonly<Record<string, Value>>;
+
+export class Questions {
+  private readonly study: Study<PointShape>;
+  private readonly presets: StudyPresets | undefined;
+
+  constructor(study: Study<PointShape>, presets: StudyPresets | undefined) {
+    this.study = study;
+    this.presets = presets;
+  }
+
+  async size(where: string, given: Subject<Range | string>, options: SizingOptions) {
+    const { findSmallest } = await import("./sizing/smallest.ts");
+    const ranges: Record<string, Range> = {};
+    const units: Record<string, Dimension> = {};
+    for (const [name, range] of Object.entries(isObject(given) ? given : {}))
+      if (typeof range === "string") [ranges[name], units[name]] = parseRange(where, name, range);
+      else ranges[name] = range;
+    const point = this.withUnits(mapValues(ranges, lastOf), units);
+    return this.ask({ method: "size", subject: given, options }, point, (all: SizingOptions) =>
+      findSmallest(where, this.sourceWith(units), isObject(given) ? ranges : (given as never), all),
+    );
+  }
+
+  async sensitivity(ranges: Subject<UncertainRange>, options: SensitivityOptions) {
+    const { findSensitivity } = await import("./sensitivity/sensitivity.ts");
+    return this.ask({ method: "sensitivity", subject: ranges, options }, {}, (all: SensitivityOptions) => {
+      const units = Object.entries(this.presets === undefined ? {} : { ...all.at, ...ranges }).flatMap(
+        ([name, range]) =>
+          [all.at?.[name], range]
+            .flat()
+            .flatMap((text) => dimensionOf(text) ?? [])
+            .slice(0, 1)
+            .map((unit) => [name, unit]),
+      );
+      return findSensitivity(this.sourceWith(Object.fromEntries(units)), ranges, all);
+    });
+  }
+
+  async difference(designs: Subject<PointShape>, options: DifferenceOptions) {
+    const { compareDesigns } = await import("./paired/designs.ts");
+    const points = Object.entries(isObject(designs) ? designs : {});
+    if (points.length < 2 || !points.every(([, point]) => isObject(point)))
+      throw new UsageError(
+        `difference needs two designs, such as { A: { nodes: 3 }, B: { nodes: 5 } }, got ${show(designs)}`,
+      );
+    const [[, first]] = points;
+    const { study } = this;
+    return this.ask({ method: "difference", subject: designs, options }, first, (all: DifferenceOptions) => {
+      const workload = study.workloadAt(first);
+      const odd = points.find(
+        ([, point]) => canonicalJson(study.workloadAt(point)) !== canonicalJson(workload),
+      );
+      if (odd !== undefined)
+        throw new UsageError(
+          `difference: all designs must have the same load, got another for ${show(odd[0])}`,
+        );
+      return compareDesigns(
+        mapValues(designs, (point) => study.systemAt(point)),
+        { ...all, workload },
+      );
+    });
+  }
+
+  async day(options: Omit<DayOptions, "system" | "workload">) {
+    const { simulateDay } = await import("./day/simulate-day.ts");
+    const { study } = this;
+    const [point, ...others] = study.points();
+    if (others.length > 0) throw new UsageError(`day: the study must have 1 point, got ${others.length + 1}`);
+    return this.ask({ method: "day", subject: point, options }, point, (all: typeof options) =>
+      simulateDay({ ...all, system: study.systemAt(point), workload: study.workloadAt(point) }),
+    );
+  }
+
+  private async ask<Options, Answer extends object>(
+    question: StudyQuestion,
+    point: PointShape,
+    run: (options: Options) => Promise<Answer>,
+  ): Promise<Answer> {
+    const { presets, study } = this;
+    if (presets === undefined) return run(question.options as Options);
+    const unprintable = study.compared.length > 0 ? "compareWith" : undefined;
+    const defaults = presets.optionsFor(question, point) as Pick<SensitivityOptions, "at">;
+    const { at } = (question.options ?? {}) as typeof defaults;
+    const options = {
+      ...defaults,
+      ...question.options,
+      ...(defaults.at && { at: { ...defaults.at, ...at } }),
+    };
+    return withSource(await run(options as Options), presets.source({ ...question, unprintable }));
+  }
+
+  /** Returns the study's systems for ranges whose texts have shown their units. */
+  private sourceWith(units: Subject<Dimension>): SizingSource {
+    const { study } = this;
+    return {
+      compared: study.compared,
+      unitOf: (name) => units[name] ?? study.unitOf(name),
+      systemAt: (point) => study.systemAt(this.withUnits(point, units)),
+      workloadAt: (point) => study.workloadAt(this.withUnits(point, units)),
+    };
+  }
+
+  /** A scenario must get the unit as well, because a product reads a plain number in the unit of its manual. */
+  private withUnits(point: PointShape, units: Subject<Dimension>): PointShape {
+    if (this.presets === undefined) return point;
+    return mapValues(point, (value, name) =>
+      typeof value !== "number" || units[name] === undefined
+        ? value
+        : `${value}${units[name] === "one" ? "" : ` ${SI_UNIT[units[name]]}`}`,
+    );
+  }
+}
+
+const isObject = (value: unknown): value is object =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+const mapValues = <From, To>(
+  values: Subject<From>,
+  map: (value: From, name: string) => To,
+): Record<string, To> =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, map(value, name)]));

@@ -1,0 +1,125 @@
+/** The interface that every result implements, and the parts of it that all results share. */
+
+import type { AxisInput } from "../../charts/axis.ts";
+import type { Chart } from "../../charts/chart.ts";
+import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { dotsFigure } from "../../charts/dots-figure.ts";
+import { DomainError, refuseUnknown } from "../../core/errors.ts";
+import type { Warning } from "../../core/warning.ts";
+import { freeResources } from "../diagnosis/free-resources.ts";
+import { warningMessages } from "../diagnosis/warning-text.ts";
+import { type FigureWords, WORD_KEYS } from "./figure-words.ts";
+import { originOf, sourceOf } from "./origin.ts";
+import type { ExportedFiles } from "./result-export.ts";
+import type { TextTable } from "./result-table.ts";
+import { exportRows, type RowExportOptions } from "./row-export.ts";
+
+/** The members of every result, whether it comes from a sweep, a search, a day, or one of the special runners. */
+export interface Result<Row extends object = object> {
+  /** The data, in SI units. */
+  readonly rows: readonly Row[];
+  /** Reasons to distrust the numbers or to read them with care. */
+  readonly warnings: readonly Warning[];
+  /** Sentences about what the numbers assume, such as CPU time that is free. */
+  readonly assumptions: readonly string[];
+  /** Returns the main figures with their confidence intervals. */
+  table(): TextTable;
+  /** Returns a chart of the main metric. */
+  plot(): Chart;
+  /** Returns the result as plain data, including its warnings. */
+  toJSON(): object;
+  /** Writes the rows, the table, the chart, and the provenance into a folder. */
+  export(folder: string): Promise<ExportedFiles>;
+  /** Returns the shell command that repeats the result. @throws UsageError unless it comes from a `scenario` */
+  toCommand(): string;
+  /** Returns a TypeScript program that repeats the result. @throws UsageError unless it comes from a `scenario` */
+  toScript(): string;
+}
+
+/** Implements the members of `Result` that depend only on the result's origin. */
+export abstract class BaseResult {
+  abstract table(): TextTable;
+  abstract plot(): Chart;
+
+  get assumptions(): readonly string[] {
+    const { added = [], cases } = originOf(this);
+    return [...added, ...freeResources(cases)];
+  }
+
+  export(folder: string, options: RowExportOptions = {}): Promise<ExportedFiles> {
+    return exportRows(folder, this as unknown as Result, options);
+  }
+
+  toCommand(): string {
+    return sourceOf(this).command();
+  }
+
+  toScript(): string {
+    return sourceOf(this).script();
+  }
+
+  toJSON(): object {
+    return { ...this, assumptions: this.assumptions };
+  }
+
+  [inspect.custom](): string {
+    return String(this.table());
+  }
+
+  [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
+    const table = this.table();
+    return { "text/html": table.html(), "text/plain": String(table) };
+  }
+}
+
+/**
+ * Turns plain data into a result. The added members are not enumerable, so the data still copies and compares as it
+ * did before it had them.
+ */
+export function asResult<Data extends object, Row extends object>(
+  data: Data,
+  own: Pick<Result<Row>, "rows" | "warnings" | "table" | "plot">,
+): Data & Result<Row> {
+  const toJSON = (): object => ({ ...result, warnings: own.warnings, assumptions: result.assumptions });
+  const { constructor: _, ...shared } = Object.getOwnPropertyDescriptors(BaseResult.prototype);
+  const result = Object.defineProperties({ ...data }, shared) as Data & Result<Row>;
+  const members = { toJSON, ...own };
+  for (const key of Reflect.ownKeys(members))
+    if (!Object.hasOwn(data, key)) Object.defineProperty(result, key, { value: Reflect.get(members, key) });
+  return result;
+}
+
+/** One metric for several names, such as designs. */
+export interface NamedEstimates {
+  readonly title: string;
+  /** The kind of the names: "design". */
+  readonly name: string;
+  readonly metric: AxisInput;
+  /** Names without an estimate get an empty row. */
+  readonly entries: readonly (readonly [name: string, estimate: Estimate | null | undefined])[];
+  readonly warnings: readonly Warning[];
+}
+
+type Estimate = Readonly<Record<"mean" | "low" | "high", number>> & { readonly level?: number };
+
+/** Draws estimates as dots with their confidence intervals. @throws DomainError if there is none */
+export function plotEstimates(input: NamedEstimates, words: FigureWords = {}): Chart {
+  const { title, name, metric, entries, warnings } = input;
+  refuseUnknown("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
+  const simulated = entries.flatMap(([, one], x) =>
+    one ? [{ x, y: one.mean, low: one.low, high: one.high }] : [],
+  );
+  if (simulated.length === 0)
+    throw new DomainError(`plot: there is no estimate of the ${metric.name} to draw; table() says why`);
+  const level = entries.find(([, one]) => one)?.[1]?.level ?? 0.95;
+  return dotsFigure({
+    title,
+    ...words,
+    ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+    name,
+    names: entries.map(([label]) => label),
+    x: metric,
+    series: [{ simulated }],
+    level: Number((100 * level).toPrecision(6)),
+  });
+}

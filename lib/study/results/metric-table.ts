@@ -1,0 +1,45 @@
+/** The table and the chart of a result that is a handful of metrics, each with one estimate. */
+import type { Chart } from "../../charts/chart.ts";
+import type { Dimension } from "../../core/units.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { warningSentences } from "../diagnosis/warning-text.ts";
+import { plotEstimates, type Result } from "./common.ts";
+import type { FigureWords } from "./figure-words.ts";
+import { columnUnit, headed, intervalText, TextTable } from "./result-table.ts";
+
+/** The estimate is null if the metric could not be measured. */
+export type Metric = readonly [title: string, dimension: Dimension, estimate: Interval | null];
+
+/** Returns the lines below a table. */
+export const notesOf = ({ warnings, assumptions }: Pick<Result, "warnings" | "assumptions">): string[] => [
+  ...warningSentences(warnings),
+  ...assumptions,
+];
+
+export function metricTable(metrics: readonly Metric[], notes: readonly string[]): TextTable {
+  const cells = metrics.map(([title, dimension, estimate]) => {
+    if (estimate === null) return [title, "not measured"];
+    const unit = columnUnit(dimension, [estimate.mean || estimate.high]);
+    return [headed(title, unit), intervalText(estimate, unit)];
+  });
+  const columns = [{ heading: "metric", align: "left" }, { heading: "estimate" }] as const;
+  const records = metrics.map(([metric, , estimate]) => ({ metric, ...estimate }));
+  return new TextTable(columns, cells, records, notes);
+}
+
+/** Draws the metrics that have the same dimension as the first. */
+export function metricPlot(
+  [title, axis]: readonly [title: string, axis: string],
+  metrics: readonly Metric[],
+  warnings: Result["warnings"],
+  words?: FigureWords,
+): Chart {
+  const [[, dimension]] = metrics;
+  const entries = metrics.flatMap(([name, own, estimate]) =>
+    own === dimension && estimate ? [[name, estimate] as const] : [],
+  );
+  return plotEstimates(
+    { title, name: "metric", metric: { name: axis, dimension }, entries, warnings },
+    words,
+  );
+}

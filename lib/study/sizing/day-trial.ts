@@ -1,0 +1,83 @@
+/** Judges one candidate by the metrics of a whole day. */
+
+import { unknownName } from "../../core/errors.ts";
+import type { Interval } from "../../statistics/interval.ts";
+import { simulateStaged, stageDay } from "../day/simulate-day.ts";
+import { quantileOfLabel, referenceText } from "../estimation/measures.ts";
+import type { PointShape } from "../points.ts";
+import { SECONDS_PER_MONTH } from "../run-cost.ts";
+import { compare, type Judgement, judgeInterval, LOST, LOST_BESIDE_MEAN } from "./judgement.ts";
+import type { Requirement } from "./requirements.ts";
+import type { Scenario } from "./scenarios.ts";
+import type { SizingOptions } from "./smallest.ts";
+import { combined, overloaded, type Trial, type TrialSystem } from "./trials.ts";
+
+const FEW_LOSSES: Requirement = {
+  reference: { measure: LOST, statistic: "mean" },
+  dimension: "one",
+  isUpper: true,
+  limit: LOST_BESIDE_MEAN,
+};
+
+const complement = (one: Interval): Interval => ({
+  ...one,
+  mean: 1 - one.mean,
+  low: 1 - one.high,
+  high: 1 - one.low,
+});
+
+/**
+ * Simulates a day of one candidate in one scenario. An overload at the peak counts only through the latencies and losses
+ * that it causes. The first target on a latency percentile counts lost requests as late. Without one, at most 0.5% may be lost.
+ */
+export async function runDayTrial(
+  from: TrialSystem,
+  point: PointShape,
+  scenario: Scenario,
+  requirements: readonly Requirement[],
+  { meet, survive, during, price, highest, confidence, onProgress, ...options }: SizingOptions,
+): Promise<Trial> {
+  const tail = requirements.find(
+    ({ reference, isUpper }) =>
+      isUpper && reference.measure === "clientLatency" && reference.statistic !== "mean",
+  );
+  const staged = stageDay(scenario, from.systemAt(point), from.workloadAt(point), tail?.limit ?? 0);
+  const known = { point, scenario, added: staged.added };
+  const hopeless = overloaded(staged);
+  if (hopeless !== null) return { ...known, ...hopeless };
+  const day = await simulateStaged(staged, {
+    ...options,
+    progress: false,
+    ...(tail && { within: tail.limit }),
+  });
+  const { answeredShare, inTimeShare, serversInUse, totalCost, machineCost } = day.measures;
+  const judgements = requirements.map((requirement): Judgement => {
+    const name = referenceText(requirement.reference);
+    const estimate = day.measures[name];
+    if (requirement === tail) {
+      const late = complement(inTimeShare);
+      const allowed = 1 - Number(quantileOfLabel(tail.reference.statistic));
+      return { requirement, estimate, late, ...compare(late, allowed, true) };
+    }
+    if (estimate === undefined && answeredShare.mean > 0)
+      throw unknownName("size", "metric of a day", name, Object.keys(day.measures));
+    return judgeInterval(requirement, estimate);
+  });
+  const lost = complement(answeredShare);
+  if (tail === undefined && lost.mean > 0) judgements.push(judgeInterval(FEW_LOSSES, lost));
+  const cost = totalCost ?? machineCost;
+  return {
+    ...known,
+    ...combined(judgements),
+    isWhole: true,
+    judgements,
+    state: "steady",
+    failure: null,
+    bottleneck: null,
+    warnings: day.warnings,
+    lost: lost.mean,
+    operations: day.simulated,
+    monthlyCost: cost === undefined ? null : (cost.mean * SECONDS_PER_MONTH) / day.length,
+    serversInUse: serversInUse?.mean ?? Number.NaN,
+  };
+}

@@ -1,0 +1,57 @@
+/** Charts the candidates of a sizing search against its first target. */
+import type { Chart } from "../../charts/chart.ts";
+import { seriesFigure } from "../../charts/series-figure.ts";
+import { DomainError, refuseUnknown } from "../../core/errors.ts";
+import type { Warning } from "../../core/warning.ts";
+import { warningMessages } from "../diagnosis/warning-text.ts";
+import { statisticTitle } from "../estimation/measures.ts";
+import { plotEstimates } from "../results/common.ts";
+import { type FigureWords, WORD_KEYS } from "../results/figure-words.ts";
+import type { Facts } from "./facts.ts";
+
+/** The palette has no more colors than this. */
+const MOST_LINES = 8;
+
+/** Overloaded candidates have no steady value and are left out. @throws DomainError if that leaves none */
+export function sizingPlot(facts: Facts, warnings: readonly Warning[], words: FigureWords = {}): Chart {
+  const { sought, protocol, points, index, targets } = facts;
+  refuseUnknown("size: plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
+  const measured = facts.trials.flatMap(({ point, scenario, failure, judgements: [first] }) =>
+    first?.estimate === undefined || failure !== null || scenario.load !== 1
+      ? []
+      : [
+          {
+            value: point[sought.name],
+            scenario: scenario.text,
+            estimate: first.estimate,
+            ...first.requirement,
+          },
+        ],
+  );
+  if (measured.length === 0)
+    throw new DomainError("size: plot needs a candidate with a steady state, got none");
+  const [{ reference, dimension, limit }] = measured;
+  const metric = { name: statisticTitle(reference, [protocol]), dimension };
+  const title = `Candidates for ${targets[0]}`;
+  if (measured.some(({ value }) => typeof value !== "number")) {
+    const entries = measured.map((one) => [`${one.value}, ${one.scenario}`, one.estimate] as const);
+    return plotEstimates({ title, name: sought.name, metric, entries, warnings }, words);
+  }
+  const series = [...new Set(measured.map(({ scenario }) => scenario))].slice(0, MOST_LINES).map((name) => ({
+    series: name,
+    simulated: measured
+      .filter(({ scenario }) => scenario === name)
+      .map(({ value, estimate: { mean, low, high } }) => ({ x: Number(value), y: mean, low, high })),
+  }));
+  return seriesFigure({
+    title,
+    ...words,
+    ...(warnings.length === 0 ? {} : { warning: warningMessages(warnings) }),
+    x: { name: sought.name, dimension: sought.dimension },
+    y: metric,
+    series,
+    level: Math.round(100 * measured[0].estimate.level),
+    target: { y: limit },
+    knees: index === null ? [] : [{ x: Number(points[index][sought.name]), label: "result" }],
+  });
+}

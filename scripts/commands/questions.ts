@@ -1,0 +1,204 @@
+/** `size`, `sensitivity`, `difference`, and `day`: each turns its flags into one call of a method of `Study`. */
+import { show, UsageError } from "../../lib/core/errors.ts";
+import { readSettings } from "../../lib/core/setting-texts.ts";
+import { parseQuantity } from "../../lib/core/units.ts";
+import { chooseSeed } from "../../lib/scenario/input.ts";
+import { scenario } from "../../lib/scenario/scenario.ts";
+import { scriptOf } from "../../lib/scenario/source.ts";
+import { protocolOf } from "../../lib/scenario/systems.ts";
+import { dayJson, dayLines } from "../../lib/study/day/day-report.ts";
+import type { JobOptions } from "../../lib/study/job-options.ts";
+import type { PointShape } from "../../lib/study/points.ts";
+import type { StudyQuestion } from "../../lib/study/presets.ts";
+import { type Study, study } from "../../lib/study/study.ts";
+import { checkOutputFile } from "./output-place.ts";
+import { progressOf } from "./progress.ts";
+import { protocolArgument } from "./protocol-argument.ts";
+import { defined, readWorkers } from "./run-flags.ts";
+import type { ScenarioFlags } from "./shared-options.ts";
+import { print, type Terminal } from "./terminal.ts";
+
+type Asked = StudyQuestion["method"];
+type Texts<Name extends string> = Readonly<Partial<Record<Name, string>>>;
+
+/** Runs a question with progress. With `--print-script`, it prints the program instead and returns null. */
+async function ask<Method extends Exclude<Asked, "run">>(
+  terminal: Terminal,
+  name: string,
+  flags: ScenarioFlags,
+  { method, subject, options }: StudyQuestion & { readonly method: Method },
+): Promise<Awaited<ReturnType<Study<PointShape>[Method]>> | null> {
+  const settings = readSettings(method, "--set", flags.set);
+  const described = { systems: [name], settings, faults: flags.fault };
+  const asked = study(scenario(name, settings, flags.fault));
+  const seed = Object.hasOwn(settings, "seed") ? undefined : chooseSeed();
+  const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };
+  if (flags.printScript) {
+    terminal.out(
+      scriptOf(described, {
+        ...question,
+        options: { ...question.options, seed: seed ?? Number(settings["seed"]) },
+      }),
+    );
+    return null;
+  }
+  const progress = progressOf(terminal, flags.quiet ?? false);
+  if (seed !== undefined) progress.note(`seed ${seed} (chosen)`);
+  const job: JobOptions = {
+    ...defined({ workers: readWorkers(method, flags.workers) }),
+    signal: terminal.signal,
+    warn: progress.note,
+    // A search does not know how many candidates it will need.
+    onProgress: ({ done, total }) =>
+      method === "size"
+        ? progress.update(0, `${name}: ${done} candidates simulated`)
+        : progress.update(done / Math.max(1, total), `${name}: run ${done} of about ${total}`),
+  };
+  const given = [...(subject === undefined ? [] : [subject]), { ...question.options, ...job }];
+  try {
+    return await Reflect.apply(asked[method], asked, given);
+  } finally {
+    progress.end();
+  }
+}
+
+const numberOf = (where: string, text: string | undefined): number | undefined =>
+  text === undefined ? undefined : parseQuantity(where, text, "one");
+
+function required(where: string, flag: string, texts: readonly string[], example: string): readonly string[] {
+  if (texts.length === 0) throw new UsageError(`${where}: ${flag} is missing: ${example}`);
+  return texts;
+}
+
+export interface SizeFlags extends ScenarioFlags, Texts<"during" | "machine" | "confidence" | "effort"> {
+  readonly find: readonly string[];
+  readonly meet: readonly string[];
+  readonly survive: readonly string[];
+  readonly highest?: boolean;
+}
+
+/** Returns exit code 1 if no candidate meets the targets. */
+export async function size(terminal: Terminal, given: string, flags: SizeFlags): Promise<number> {
+  const name = await protocolArgument(given);
+  const { survive, during, highest, machine } = flags;
+  const meet = required("size", "--meet", flags.meet, 'the target, such as "clientLatency.p99 <= 100 ms"');
+  const find = required("size", "--find", flags.find, "the setting to search, such as servers=1:200");
+  const [confidence, effort] = [
+    numberOf("size: --confidence", flags.confidence),
+    numberOf("size: --effort", flags.effort),
+  ];
+  const subject = readSettings("size", "--find", find);
+  const twice = Object.keys(readSettings("size", "--set", flags.set)).find((key) =>
+    Object.hasOwn(subject, key),
+  );
+  if (twice !== undefined) throw new UsageError(`size: ${twice} must be set once, got it twice`);
+  const set = machine === undefined ? flags.set : [...flags.set, `price=${machine}`];
+  const options = {
+    meet,
+    survive: survive.length > 0 ? survive : undefined,
+    during,
+    highest,
+    confidence,
+    effort,
+  };
+  const result = await ask(terminal, name, { ...flags, set }, { method: "size", subject, options });
+  if (result === null) return 0;
+  const table =
+    result.scenarios.length > 1
+      ? ["", String(result.table())]
+      : result.assumptions.map((line) => `  ${line}`);
+  print(terminal, flags, result, () => [
+    result.headline,
+    ...result.reasons.map((reason) => `  ${reason}`),
+    ...table,
+  ]);
+  return result.answer === null ? 1 : 0;
+}
+
+export interface SensitivityFlags extends ScenarioFlags, Texts<"out"> {
+  readonly vary: readonly string[];
+  /** False with `--no-simulate`. */
+  readonly simulate: boolean;
+  readonly interactions?: true;
+}
+
+export async function sensitivity(
+  terminal: Terminal,
+  given: string,
+  flags: SensitivityFlags,
+): Promise<number> {
+  const name = await protocolArgument(given);
+  const vary = required("sensitivity", "--vary", flags.vary, 'an uncertain setting, such as rate="±20%"');
+  const ranges = Object.entries(readSettings("sensitivity", "--vary", vary)).map(([key, text]) => {
+    const ends = text.split(":").map((end) => end.trim());
+    if (ends.length > 2)
+      throw new UsageError(`sensitivity: --vary ${key} must be FROM:TO or "±20%", got ${show(text)}`);
+    return [key, ends.length === 2 ? ends : text];
+  });
+  checkOutputFile(flags.out);
+  const options = { simulate: flags.simulate && undefined, interactions: flags.interactions };
+  const result = await ask(terminal, name, flags, {
+    method: "sensitivity",
+    subject: Object.fromEntries(ranges),
+    options,
+  });
+  if (result === null) return 0;
+  const file = flags.out === undefined ? [] : ["", await result.plot().save(flags.out)];
+  return print(terminal, flags, result, () => [result.headline, "", String(result.table()), ...file]);
+}
+
+export interface DifferenceFlags extends ScenarioFlags {
+  readonly design: readonly string[];
+}
+
+/** A design is a list of settings, and may begin with another system: `zab nodes=5`. */
+export async function difference(terminal: Terminal, given: string, flags: DifferenceFlags): Promise<number> {
+  if (flags.design.length < 2)
+    throw new UsageError(
+      `difference: two designs are needed, such as --design policy=random --design policy=d-choices, got ${flags.design.length}`,
+    );
+  const name = await protocolArgument(given);
+  const subject: Record<string, PointShape> = {};
+  for (const text of flags.design) {
+    if (Object.hasOwn(subject, text))
+      throw new UsageError(`difference: designs must differ, got ${show(text)} twice`);
+    // A value may contain spaces, as in `rtt=10 ms` or `fsync=lognormal(p50=1 ms, p99=6 ms)`.
+    const words = text
+      .trim()
+      .split(/\s+(?=[\w.-]+=)(?![^(]*\))/)
+      .filter((word) => word !== "");
+    const system =
+      words[0]?.includes("=") === false ? await protocolArgument(words.shift() as string) : undefined;
+    subject[text] = { ...defined({ system }), ...readSettings("difference", "--design", words) };
+  }
+  const result = await ask(terminal, name, flags, { method: "difference", subject, options: {} });
+  return result === null
+    ? 0
+    : print(terminal, flags, result, () => [...result.sentences(), "", String(result.table())]);
+}
+
+export interface DayFlags
+  extends ScenarioFlags,
+    Texts<"requests" | "within" | "piece" | "before" | "effort"> {
+  readonly survive: readonly string[];
+}
+
+export async function day(terminal: Terminal, given: string, flags: DayFlags): Promise<number> {
+  const name = await protocolArgument(given);
+  const { within, piece, before, survive } = flags;
+  const [requests, effort] = [
+    numberOf("day: --requests", flags.requests),
+    numberOf("day: --effort", flags.effort),
+  ];
+  const options = {
+    requests,
+    effort,
+    within,
+    piece,
+    before,
+    survive: survive.length > 0 ? survive : undefined,
+  };
+  const result = await ask(terminal, name, flags, { method: "day", options });
+  if (result === null) return 0;
+  return print(terminal, flags, dayJson(protocolOf(name).name, result), () => dayLines(name, result));
+}

@@ -1,0 +1,41 @@
+/** `protolab simulate NAME key=value`: one system under one load, beside its model. */
+import { readSettings } from "../../lib/core/setting-texts.ts";
+import { withFewerRequests } from "../../lib/scenario/rare-requests.ts";
+import { simulateJson, simulateText } from "../../lib/scenario/simulation/report.ts";
+import { simulateOnce } from "../../lib/scenario/simulation/simulate.ts";
+import { scriptOf } from "../../lib/scenario/source.ts";
+import { readSystem } from "../../lib/scenario/systems.ts";
+import { progressOf } from "./progress.ts";
+import { protocolArgument } from "./protocol-argument.ts";
+import { defined, readWorkers } from "./run-flags.ts";
+import type { ScenarioFlags } from "./shared-options.ts";
+import { print, type Terminal } from "./terminal.ts";
+
+export interface SimulateFlags extends ScenarioFlags {
+  readonly controlVariate?: true;
+}
+
+export async function simulate(terminal: Terminal, given: string, flags: SimulateFlags): Promise<number> {
+  const { set, fault, controlVariate } = flags;
+  const name = await protocolArgument(given);
+  const asked = withFewerRequests(readSystem("simulate", name, set, fault));
+  if (flags.printScript) {
+    const described = { systems: [name], settings: readSettings("simulate", "--set", set), faults: fault };
+    terminal.out(scriptOf(described, { method: "run", options: { seed: asked.seed, controlVariate } }));
+    return 0;
+  }
+  const options = defined({ workers: readWorkers("simulate", flags.workers), controlVariate });
+  const progress = progressOf(terminal, flags.quiet ?? false);
+  // Print the seed first, so that a run can be repeated even if it is stopped.
+  if (asked.seedChosen) progress.note(`seed ${asked.seed} (chosen)`);
+  for (const note of asked.notes) progress.note(note);
+  const { input, outcome } = await simulateOnce(asked, {
+    ...options,
+    signal: terminal.signal,
+    progress: progress.update,
+  }).finally(progress.end);
+  if (outcome !== null)
+    return print(terminal, flags, simulateJson(input, outcome), () => simulateText(input, outcome));
+  terminal.err("protolab: simulate: stopped before anything was finished\n");
+  return 1;
+}
