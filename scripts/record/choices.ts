@@ -92,7 +92,7 @@ export function choicesOf(declarations: Declarations, folder: string): Choices {
   return found;
 }
 
-/** The interfaces of a state; `folder` as for `choicesOf`. */
+/** Finds the named interfaces and type aliases. `folder` is the import path of the declarations. */
 export function interfacesOf(
   declarations: Declarations,
   folder: string,
@@ -100,11 +100,13 @@ export function interfacesOf(
 ): Members {
   const found = new Map<string, { readonly named: string; readonly names: readonly string[] }>();
   for (const [path, text] of declarations) {
-    if (![...wanted].some((name) => text.includes(`interface ${name}`))) continue;
+    if (![...wanted].some((name) => text.includes(` ${name}`))) continue;
     const file = ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true);
-    for (const node of file.statements.filter(ts.isInterfaceDeclaration)) {
+    for (const node of file.statements) {
+      if (!ts.isInterfaceDeclaration(node) && !ts.isTypeAliasDeclaration(node)) continue;
       if (!wanted.has(node.name.text)) continue;
-      const names = node.members.flatMap(({ name }) => (name === undefined ? [] : [name.getText(file)]));
+      const members: readonly ts.TypeElement[] = ts.isInterfaceDeclaration(node) ? node.members : [];
+      const names = members.flatMap(({ name }) => (name === undefined ? [] : [name.getText(file)]));
       found.set(node.name.text, { named: `import("${folder}/${path}").${node.name.text}`, names });
     }
   }

@@ -34,6 +34,12 @@ export const HANDED_OUT: ReadonlySet<string> = new Set(["Context", "SystemFacts"
 /** What users write and the library calls. Where the library gives one it is to be handed on, not to be called. */
 export const HANDED_IN: ReadonlySet<string> = new Set(["Protocol"]);
 
+/**
+ * Types that map each choice of a union to another type. A released union is extended by its later choices, so its map
+ * must be too. `released-programs.test.ts` checks that the released choices still map to the same types.
+ */
+export const BY_CHOICE: ReadonlySet<string> = new Set(["ValueOf"]);
+
 /** What a later state has added that is no break: this one is to know it too. */
 export interface Later {
   readonly choices: Choices;
@@ -99,6 +105,12 @@ class Rewriter {
   /** What stands in place of a node; undefined where only its parts may change. */
   #replacement(node: ts.Node): string | undefined {
     if (ts.isClassDeclaration(node)) return this.#class(node);
+    const current =
+      ts.isTypeAliasDeclaration(node) &&
+      BY_CHOICE.has(node.name.text) &&
+      this.#later.members.get(node.name.text);
+    if (current)
+      return `export type ${node.name.text}${this.#generics(node)} = ${current.named}${namesOf(node.typeParameters)};`;
     if (ts.isInterfaceDeclaration(node) || ts.isTypeLiteralNode(node)) {
       const isNamed = ts.isInterfaceDeclaration(node);
       const added = isNamed ? this.#added(node) : "";
@@ -163,7 +175,9 @@ class Rewriter {
     return `${this.#generics(node)}(${parameters}): ${result}`;
   }
 
-  #generics({ typeParameters }: Callable | ts.ClassDeclaration | ts.InterfaceDeclaration): string {
+  #generics({
+    typeParameters,
+  }: Callable | ts.ClassDeclaration | ts.InterfaceDeclaration | ts.TypeAliasDeclaration): string {
     return typeParameters === undefined ? "" : `<${typeParameters.map((one) => this.#text(one)).join(", ")}>`;
   }
 

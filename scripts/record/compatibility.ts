@@ -6,7 +6,7 @@
  */
 import ts from "typescript";
 import { choicesOf, interfacesOf } from "./choices.ts";
-import { comparable, HANDED_IN, HANDED_OUT } from "./comparable.ts";
+import { BY_CHOICE, comparable, HANDED_IN, HANDED_OUT } from "./comparable.ts";
 import { compilerOptions, type Declarations, packageHost } from "./declarations.ts";
 import { isGroup, libraryLines } from "./library-lines.ts";
 
@@ -36,7 +36,7 @@ function hostOf(root: string, released: Declarations, current: Declarations): Ho
   const folder = `${root}/${AREAS[1]}`;
   const later = {
     choices: choicesOf(current, folder),
-    members: interfacesOf(current, folder, new Set([...HANDED_IN, ...HANDED_OUT])),
+    members: interfacesOf(current, folder, new Set([...HANDED_IN, ...HANDED_OUT, ...BY_CHOICE])),
   };
   const place = (area: string, path: string): string => `${root}/${area}/${path.replace(/\.ts$/, ".d.ts")}`;
   for (const [path, text] of released) texts.set(place(AREAS[0], path), comparable(path, text, later));

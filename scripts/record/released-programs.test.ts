@@ -1,0 +1,41 @@
+/** Generic code that compiled against the first release. `npm run check` fails if it no longer compiles. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  type AnyProtocol,
+  erased,
+  type MessageShape,
+  type NumberParameter,
+  type ParameterTable,
+  type Protocol,
+  protocolNamed,
+  readParameters,
+  type SystemBuilder,
+  systemBuilder,
+} from "../../lib/index.ts";
+
+const valuesOf = <T extends ParameterTable>(table: T): Readonly<Record<string, number | boolean | string>> =>
+  readParameters("x", table, {});
+
+const numberOf = <T extends Record<string, NumberParameter>>(table: T, key: keyof T): number =>
+  readParameters("x", table, {})[key];
+
+const both = <T extends ParameterTable, Node extends object, Message extends MessageShape>(
+  protocol: Protocol<T, Node, Message>,
+): [AnyProtocol, SystemBuilder<T>] => [erased(protocol), systemBuilder(protocol)];
+
+test("readParameters, erased, and systemBuilder keep their types for numbers, switches, and choices", () => {
+  const table = {
+    wait: { dimension: "time", default: 2, meaning: "" },
+    on: { kind: "boolean", default: true, meaning: "" },
+    mode: { kind: "choice", choices: ["a", "b"], default: "a", meaning: "" },
+  } as const;
+  const typed: { readonly wait: number; readonly on: boolean; readonly mode: "a" | "b" } = readParameters(
+    "x",
+    table,
+    {},
+  );
+  assert.deepEqual(valuesOf(table), typed);
+  assert.equal(numberOf({ wait: table.wait }, "wait"), 2);
+  assert.equal(both(protocolNamed("raft"))[0].name, "raft");
+});
