@@ -36,11 +36,13 @@ function section(command: Command): string {
     const shown = argument.name() + (argument.variadic ? "..." : "");
     return argument.required ? `<${shown}>` : `[${shown}]`;
   });
-  const flags = command.options.map(({ flags: text, defaultValue, description }) => [
-    code(text),
-    code(Array.isArray(defaultValue) || defaultValue === undefined ? "" : `${defaultValue}`),
-    plain(description),
-  ]);
+  const flags = command.options
+    .filter(({ hidden }) => !hidden)
+    .map(({ flags: text, defaultValue, description }) => [
+      code(text),
+      code(Array.isArray(defaultValue) || defaultValue === undefined ? "" : `${defaultValue}`),
+      plain(description),
+    ]);
   const json = jsonHelp(name).trim();
   return [
     `### ${name}`,

@@ -1,25 +1,10 @@
 /** What the type checker knows of the library's door: public names and their docstrings, read once. */
+
 import { dirname } from "node:path";
 import ts from "typescript";
 import { libraryProgram } from "../record/declarations.ts";
 import { code, plain, table } from "./markdown.ts";
-
-/** Rooms of the library in the order of the manual, and what they hold. */
-const ROOMS: Readonly<Record<string, string>> = {
-  scenario: "Systems by name",
-  protocols: "Protocols",
-  study: "Studies",
-  runs: "Workers",
-  evidence: "Evidence",
-  core: "Quantities, machines, loads, faults, distributions",
-  models: "Formulas",
-  formula: "Your own formulas",
-  charts: "Charts",
-  notebook: "Notebooks",
-  simulation: "Simulation",
-  checkers: "Checkers",
-  statistics: "Statistics",
-};
+import { AUDIENCES, CORE, UNLISTED } from "./visible-names.ts";
 
 /** As `npm run record` and its test name it. */
 const root = process.cwd().replaceAll("\\", "/");
@@ -49,26 +34,43 @@ function library(): Library {
 const commentOf = (symbol: ts.Symbol): string =>
   ts.displayPartsToString(symbol.getDocumentationComment(library().checker));
 
-/** Values and functions by room, each with its first sentence; types are told by the editor. */
+/** Lists the core names by task, and then the other values by audience, each with its first sentence. */
 export function publicNames(): string {
-  const values = [...library().names].filter(([, symbol]) => symbol.flags & ts.SymbolFlags.Value);
-  const roomOf = (symbol: ts.Symbol): string =>
-    dirname(symbol.declarations![0].getSourceFile().fileName).slice(`${root}/lib/`.length).split("/")[0];
-  return Object.entries(ROOMS)
-    .map(([room, title]) => {
-      const rows = values
-        .filter(([, symbol]) => roomOf(symbol) === room)
-        .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([name, symbol]) => [code(name), plain(firstSentence(commentOf(symbol)))]);
-      return `## ${title}\n\n${table(["name", "what it is"], rows)}`;
-    })
-    .join("\n\n");
+  const values = new Map([...library().names].filter(([, symbol]) => symbol.flags & ts.SymbolFlags.Value));
+  const core = Object.values(CORE).flat();
+  const stale = [...core, ...UNLISTED].find((name) => !values.has(name));
+  if (stale !== undefined) throw new Error(`docs: visible-names.ts must list public names, got ${stale}`);
+  const folderOf = (name: string): string =>
+    dirname(values.get(name)!.declarations![0].getSourceFile().fileName)
+      .slice(`${root}/lib/`.length)
+      .split("/")[0];
+  const others = [...values.keys()]
+    .filter((name) => !core.includes(name) && !UNLISTED.includes(name))
+    .sort((a, b) => a.localeCompare(b, "en"));
+  const homeless = others.find((name) => !Object.values(AUDIENCES).flat().includes(folderOf(name)));
+  if (homeless !== undefined)
+    throw new Error(`docs: lib/${folderOf(homeless)} must have an audience in visible-names.ts`);
+  const section = (title: string, names: readonly string[]): string => {
+    const rows = names.map((name) => [code(name), plain(firstSentence(commentOf(values.get(name)!)))]);
+    return `### ${title}\n\n${table(["name", "purpose"], rows)}`;
+  };
+  return [
+    "## Core",
+    ...Object.entries(CORE).map(([title, names]) => section(title, names)),
+    "## Further names",
+    ...Object.entries(AUDIENCES).map(([title, folders]) =>
+      section(
+        title,
+        others.filter((name) => folders.includes(folderOf(name))),
+      ),
+    ),
+  ].join("\n\n");
 }
 
-/** Up to the first full stop that ends a sentence. */
+/** Returns the first sentence. A period after an initial or after "et al" does not end it. */
 function firstSentence(comment: string): string {
   const [paragraph] = comment.split(/\n\s*\n/);
-  return /^.*?[.:](?=\s+[A-Z`]|$)/s.exec(paragraph)?.[0].replace(/:$/, ".") ?? paragraph;
+  return /^.*?(?<!\b[A-Z]|et al)\.(?=\s+[A-Z`]|$)/s.exec(paragraph)?.[0] ?? paragraph;
 }
 
 /** The fields of a public type, as its comments tell them. */
@@ -78,6 +80,8 @@ export function fieldsOf(type: string): string {
   if (symbol === undefined) throw new Error(`docs: the library has no type ${type}`);
   const rows = checker
     .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
+    // Older names of options still work, but the manual shows only one name.
+    .filter((field) => !/^The same as `\w+`\.$/.test(commentOf(field)))
     .map((field) => [code(field.name), plain(commentOf(field))]);
   return table(["option", "meaning"], rows);
 }
