@@ -1,17 +1,21 @@
-/** Files that are either whole or absent. */
+/** Atomic file writes. */
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 
 let written = 0;
 
-/** The system's error with the path that was asked for: a full disk names none, and other refusals name the draft. */
+/**
+ * Sets a system error's `path` to the path that the caller requested. Otherwise, a disk-full error would name
+ * no path, and other errors would name the temporary file.
+ */
 export function atPath(error: unknown, path: string): unknown {
   return error instanceof Error && "code" in error ? Object.assign(error, { path }) : error;
 }
 
 /**
- * Writes a file under a temporary name beside it, makes it durable, then renames it: a reader, or a crash, meets the
- * old file or the new one, never half of one. A content may come in parts, for files longer than any text can be.
+ * Writes a file atomically: writes a temporary file in the same directory, fsyncs it, and renames it. Readers
+ * see either the old file or the new one, even after a crash. Pass an iterable of chunks for content that
+ * exceeds the maximum string length.
  */
 export async function writeAtomic(
   path: string,

@@ -1,4 +1,4 @@
-/** Where latency goes: stacked components, simulated beside the model's own terms. */
+/** Latency breakdown as stacked bars, with the simulation next to the model. */
 import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "./axis.ts";
@@ -11,35 +11,35 @@ import { INK, seriesStyles } from "./palette.ts";
 import { hatchLines } from "./svg-marks.ts";
 import { escapeText, joinLines, wrap } from "./text.ts";
 
-/** One case: what its latency is made of. All in SI. */
+/** The latency breakdown of one case, in SI units. */
 export interface AttributionGroup {
-  /** The case: `1 MiB`. */
+  /** Label of the case, such as `1 MiB`. */
   readonly label: string;
   readonly simulated: Readonly<Record<string, number>>;
-  /** The terms of the formula under the same names; a term that it lacks is left out. */
+  /** The model's terms, keyed like `simulated`. Omit components that the model lacks. */
   readonly model?: Readonly<Record<string, number>>;
-  /** Interval of the simulated total. */
+  /** `low` and `high` bound the confidence interval of the simulated total. */
   readonly low?: number;
   readonly high?: number;
 }
 
-/** Stacked components of several cases. */
+/** Input to `attributionFigure`: the latency components of several cases. */
 export interface AttributionFigureInput extends FigureText {
   readonly y: AxisInput;
   readonly groups: readonly AttributionGroup[];
-  /** Names of the components from the bottom up; in the order of the first case unless given. */
+  /** Component names, from the bottom of the stack up. Defaults to the order of first appearance. */
   readonly components?: readonly string[];
-  /** What the cases differ in: `payload`. */
+  /** The parameter that varies between cases, such as `payload`. */
   readonly groupName?: string;
 }
 
 const KEYS = ["y", "groups", "components", "groupName"];
 const GROUP_KEYS = ["label", "simulated", "model", "low", "high"];
-/** Places of the two bars about the middle of a case, and their width; a case is 1 wide. */
+/** Offset of each bar from the center of its group, and the bar width. A group is 1 unit wide. */
 const ASIDE = 0.21;
 const BAR = 0.36;
 
-/** One bar: its place, whether it is the model's, and its parts. */
+/** One stacked bar. `at` is the index of its group. */
 interface Bar {
   readonly at: number;
   readonly model: boolean;
@@ -49,11 +49,13 @@ interface Bar {
 }
 
 /**
- * Stacked bars: solid for the simulation, hatched for the model, one colour a component, totals above.
+ * Draws a latency breakdown as stacked bars, solid for the simulation and hatched for the model. Each
+ * component has its own color, and totals appear above the bars.
  *
- * @param input components in SI, none negative
- * @throws DomainError for no groups, negative or non-finite parts, more than 8 components; UsageError for a component
- * that is not in `components`, and for a log axis, on which stacked parts cannot be compared
+ * @param input non-negative components, in SI units
+ * @throws DomainError if there are no groups, a component is negative or not finite, or there are more than 8
+ *   components
+ * @throws UsageError if a component is missing from `components`, or if the y-axis is logarithmic
  * @example
  * attributionFigure({ title: "T", y: { name: "latency", dimension: "time" }, groups: [{ label: "1 KiB", simulated: { disk: 0.001, network: 0.002 } }] }).data.slice(0, 2).map((trace) => trace.y[0]); // => [1, 2]
  */
@@ -139,7 +141,7 @@ function readGroup(where: string, group: AttributionGroup, i: number, names: rea
     return { at: i, model: what === "model", group, parts: given, total };
   };
   const simulated = bar("simulated", group.simulated);
-  // The whisker stands on the stacked total: its interval must hold it, up to the rounding of the sum.
+  // The error bar is drawn on the stacked total, so the interval must contain it, up to rounding error.
   const slack = simulated.total * 1e-9;
   const { low, high } = group;
   interval(where, `${at} total`, simulated.total, {
@@ -149,7 +151,7 @@ function readGroup(where: string, group: AttributionGroup, i: number, names: rea
   return group.model === undefined ? [simulated] : [simulated, bar("model", group.model)];
 }
 
-/** Where a bar stands: in the middle when its case has no model. */
+/** Returns a bar's x position. The bar is centered if its group has no model. */
 function placeOf(bar: Bar): number {
   if (bar.group.model === undefined) return bar.at;
   return bar.at + (bar.model ? ASIDE : -ASIDE);
@@ -185,8 +187,9 @@ function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis
 }
 
 /**
- * Hatching of the model's bars as lines: plotly's patterns would make a PDF a hundred times as large. They would not
- * move with the bars if a component were hidden, so the legend of this figure hides nothing.
+ * Draws the hatching of the model's bars as lines, because Plotly's fill patterns make a PDF 100 times
+ * larger. The lines would not move with the bars if a component were hidden, so legend clicks are disabled
+ * for this figure.
  */
 function hatching(
   bars: readonly Bar[],
@@ -231,7 +234,7 @@ function hatching(
   });
 }
 
-/** Intervals of the simulated totals. */
+/** Draws the confidence intervals of the simulated totals. */
 function whiskers(bars: readonly Bar[], y: Axis): Data[] {
   const own = bars.filter((bar) => !bar.model && endsOf(bar.group).length === 2);
   if (own.length === 0) return [];
@@ -266,7 +269,7 @@ function whiskers(bars: readonly Bar[], y: Axis): Data[] {
   ];
 }
 
-/** The totals above the bars, `lift` clear of whiskers. */
+/** Labels each bar with its total, `lift` above the bar or its error bar. Skips narrow bars. */
 function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number): Data[] {
   if (groupWidth * BAR < 40) return [];
   const top = (bar: Bar) => Math.max(bar.total, ...(bar.model ? [] : endsOf(bar.group)));
@@ -311,7 +314,10 @@ function meaningKeys(bars: readonly Bar[]): Data[] {
   return [key("simulated: solid", ""), key("model: hatched", "/")];
 }
 
-/** Cases side by side, named below; where there is room each bar says what it is. Texts are as plotly has them. */
+/**
+ * Builds the x-axis, with one label per group. If `labelBars` is true, each bar is also labeled "simulated"
+ * or "model". The returned `texts` are already escaped for Plotly.
+ */
 function groupAxis(
   input: Framed<AttributionFigureInput>,
   bars: readonly Bar[],

@@ -1,7 +1,8 @@
 /**
- * Axes: SI values in, a readable unit, range and ticks out.
+ * Chooses a readable unit, range, and ticks for values given in SI units.
  *
- * The unit is chosen once for an axis (0.012 s is drawn as 12 ms) and stands in its title: `commit latency [ms]`.
+ * Each axis uses one unit, which appears in its title. For example, 0.012 s is drawn as 12 on an axis titled
+ * `commit latency [ms]`.
  */
 import type { Layout, LayoutAxis } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
@@ -11,43 +12,43 @@ import { INK } from "./palette.ts";
 import { escapeText, textWidth } from "./text.ts";
 import { extent, linearTicks, logMinor, logTicks, ticksToAsk, tickText } from "./ticks.ts";
 
-/** What an axis shows. Values are in SI: seconds, bytes, bits per second, per second. */
+/** Describes an axis. Values are in SI units: seconds, bytes, bits per second, or events per second. */
 export interface AxisInput {
-  /** The quantity in words: `commit latency`. */
+  /** Name of the quantity, such as `commit latency`. */
   readonly name: string;
-  /** Which units it may have; `one` (a plain number) unless given. */
+  /** Dimension of the quantity, which determines the possible units. Defaults to `one` (dimensionless). */
   readonly dimension?: Dimension;
-  /** The unit to show, instead of the one chosen from the values. */
+  /** Display unit. By default, it is chosen from the values. */
   readonly unit?: string;
   readonly scale?: "linear" | "log";
-  /** Ends of the axis in SI, instead of those chosen from the values. */
+  /** Axis limits, in SI units. By default, they are chosen from the values. */
   readonly range?: readonly [number, number];
 }
 
-/** A tick: where (in the unit shown) and what it says. */
+/** A tick's position, in display units, and its label. */
 export interface Tick {
   readonly at: number;
   readonly text: string;
 }
 
-/** An axis ready to draw. `factor` is the SI size of one unit. */
+/** An axis that is ready to draw. `factor` is the size of one display unit in SI units. */
 export interface Axis {
   readonly name: string;
   readonly unit: string;
   readonly title: string;
   readonly log: boolean;
   readonly factor: number;
-  /** Ends in the unit shown (not logarithms). */
+  /** Limits in display units. These are not logarithms, even on a log axis. */
   readonly range: readonly [number, number];
   readonly ticks: readonly Tick[];
   readonly minor: readonly number[];
-  /** Ticks are fixed (log axes, few integers); elsewhere plotly chooses them anew on each zoom. */
+  /** True for log axes and axes with only a few integers. Otherwise, Plotly picks new ticks on each zoom. */
   readonly fixedTicks: boolean;
 }
 
 const KEYS = ["name", "dimension", "unit", "scale", "range"];
 
-/** Units by dimension, each with the least SI value from which it is used. */
+/** Units for each dimension, largest first, each with the smallest SI value for which it is used. */
 const LADDERS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
   time: [
     ["d", 864_000],
@@ -90,7 +91,7 @@ const BINARY_SIZES: readonly (readonly [string, number])[] = [
   ["B", 0],
 ];
 
-/** Sizes are binary when every one that could be is a whole number of KiB, else decimal. */
+/** Returns the candidate units. Sizes use binary units if all values of 1000 B or more are whole KiB. */
 function ladderOf(dimension: Dimension, values: readonly number[]): readonly (readonly [string, number])[] {
   if (dimension !== "size") return LADDERS[dimension];
   const large = values.filter((v) => v >= 1000);
@@ -98,8 +99,8 @@ function ladderOf(dimension: Dimension, values: readonly number[]): readonly (re
 }
 
 /**
- * The unit in which values are best read: that of the largest value on a linear axis, of the geometric middle on a
- * logarithmic one.
+ * Picks the most readable unit, based on the largest value for a linear axis or the geometric midpoint for a
+ * log axis.
  */
 export function chooseUnit(
   values: readonly number[],
@@ -114,18 +115,19 @@ export function chooseUnit(
   return (ladder.find(([, least]) => typical >= least) ?? ladder[ladder.length - 1])[0];
 }
 
-/** The SI size of a unit of a dimension. */
+/** Returns the size of `unit` in SI units. */
 export function unitFactor(where: string, unit: string, dimension: Dimension): number {
   if (unit === "" || unit === SI_UNIT[dimension]) return 1;
   return parseQuantity(`${where}: unit`, `1 ${unit}`, dimension);
 }
 
 /**
- * Makes an axis for values in SI.
+ * Builds an axis for values in SI units.
  *
- * @param where builder and axis, first words of any error
- * @param values everything the axis must show, finite
- * @throws DomainError for an empty name or range, and for values <= 0 on a log axis; UsageError for unknown keys
+ * @param where prefix for error messages, naming the figure builder and the axis
+ * @param values all values that the axis must cover; they must be finite
+ * @throws DomainError if the name or range is empty, or if a value on a log axis is <= 0
+ * @throws UsageError for an unknown option
  */
 export function makeAxis(
   where: string,
@@ -163,16 +165,17 @@ export function makeAxis(
   };
 }
 
-/** The axis with ticks at given places (in the unit shown), each with a text. */
+/** Returns a copy of the axis with the given fixed ticks. */
 export function withTicks(axis: Axis, ticks: readonly Tick[]): Axis {
   return { ...axis, ticks, minor: [], fixedTicks: true };
 }
 
-/** Pixels between two texts that are read apart. */
+/** Minimum gap between tick labels, in pixels. */
 const APART = 8;
 
 /**
- * A horizontal axis of so many pixels, on which no two texts of fixed ticks run into one another: the rounder ones stay.
+ * Blanks fixed tick labels that would overlap on a horizontal axis `pixels` long. Rounder values take
+ * priority.
  */
 export function withRoom(axis: Axis, pixels: number, size = 12): Axis {
   if (!axis.fixedTicks) return axis;
@@ -189,12 +192,12 @@ export function withRoom(axis: Axis, pixels: number, size = 12): Axis {
   return { ...axis, ticks: axis.ticks.map((tick) => (stay.has(tick) ? tick : { ...tick, text: "" })) };
 }
 
-/** The axis below a plot of so many pixels, in plotly's words. */
+/** Returns the Plotly layout of an x-axis that is `pixels` long. */
 function axisBelow(axis: Axis, pixels: number): Partial<LayoutAxis> {
   return plotlyAxis(withRoom(axis, pixels), { pixels, each: tickWidth(axis, 12) + APART });
 }
 
-/** Both axes of a figure with one plot. */
+/** Returns the Plotly layout of both axes of a single-panel figure. */
 export function axesIn(
   area: { width: number; height: number; left: number; right: number; top: number; bottom: number },
   x: Axis,
@@ -207,7 +210,7 @@ export function axesIn(
   };
 }
 
-/** How round a number is: its leading digits, 1 before 5 before all others. */
+/** Ranks a number by roundness, lowest first: mantissa 1, then 5, then all others. */
 function digitsOf(value: number): number {
   const digits = Number(value.toExponential().split("e")[0]);
   return digits === 1 ? 0 : digits === 5 ? 1 : digits;
@@ -253,7 +256,7 @@ function linearRange(values: readonly number[], pad: number, fromZero: boolean):
   return [zero ? 0 : low - room, high + room];
 }
 
-/** Distinct values where an axis has only a few whole numbers, such as node counts. */
+/** Returns the distinct values if they are a few well-spaced integers, such as node counts. */
 function fewIntegers(values: readonly number[]): number[] | undefined {
   const distinct = [...new Set(values)].sort((a, b) => a - b);
   if (distinct.length < 2 || distinct.length > 9 || !distinct.every(Number.isInteger)) return undefined;
@@ -261,40 +264,40 @@ function fewIntegers(values: readonly number[]): number[] | undefined {
   return distinct.slice(1).every((v, i) => v - distinct[i] >= span / 18) ? distinct : undefined;
 }
 
-/** A number cut to what a reader needs: three digits, or all of them from 1,000 to 100,000. */
+/** Rounds to three significant digits, or to the nearest integer between 1,000 and 100,000. */
 export function shortened(value: number): number {
   const size = Math.abs(value);
   return size >= 1000 && size < 1e5 ? Math.round(value) : Number(value.toPrecision(3));
 }
 
-/** A value of an axis with its unit: for hovering and labels. */
+/** Formats an SI value in the axis's unit, for tooltips and labels. */
 export function valueText(axis: Axis, si: number): string {
   if (!Number.isFinite(si)) return si > 0 ? "∞" : "−∞";
   const text = tickText(shortened(si / axis.factor));
   return axis.unit === "" ? text : `${text} ${axis.unit}`;
 }
 
-/** Width in pixels of the widest tick text. */
+/** Returns the width of the widest tick label, in pixels. */
 export function tickWidth(axis: Axis, size: number): number {
   return Math.max(0, ...axis.ticks.map((tick) => textWidth(tick.text, size)));
 }
 
-/** A place in the coordinates in which plotly wants ranges and annotations: the logarithm on a log axis. */
+/** Converts a value to the coordinate that Plotly expects for ranges and annotations: log10 on a log axis. */
 export function coordinate(axis: Axis, shown: number): number {
   return axis.log ? Math.log10(shown) : shown;
 }
 
-/** Where in the range a value lies, 0 to 1. */
+/** Returns a value's position along the axis, from 0 to 1. */
 export function fractionAt(axis: Axis, shown: number): number {
   const [low, high] = axis.range.map((end) => coordinate(axis, end));
   return (coordinate(axis, shown) - low) / (high - low);
 }
 
 /**
- * The axis in plotly's words.
+ * Converts an axis to a Plotly layout axis.
  *
- * @param options.pixels its length
- * @param options.each what a number on it takes of that; a line of text unless given
+ * @param options.pixels length of the axis
+ * @param options.each pixels needed per tick label; defaults to the height of one line of text
  */
 export function plotlyAxis(
   axis: Axis,

@@ -1,13 +1,15 @@
 /**
- * What is used of a browser, in types of our own: playwright's are two megabytes, which a notebook's compiler would read at
- * the first import of this library. That playwright has all of it is checked where it is loaded (`export.campaign.test.ts`).
+ * The subset of Playwright's API that Protolab uses.
+ *
+ * Playwright's own type declarations are 2 MB, and a notebook's compiler would load them on the first import
+ * of this library. `export.campaign.test.ts` checks that Playwright satisfies these types.
  */
 
-/** One page of a started browser. */
+/** A page in a running browser. */
 export interface BrowserPage {
   setContent(html: string): Promise<void>;
   addScriptTag(script: { readonly content: string }): Promise<unknown>;
-  /** Evaluates an expression in the page; its value must be JSON. */
+  /** Evaluates an expression in the page. The result must be JSON-serializable. */
   evaluate(expression: string): Promise<unknown>;
   screenshot(): Promise<Uint8Array>;
   pdf(options: {
@@ -19,14 +21,13 @@ export interface BrowserPage {
   close(): Promise<void>;
 }
 
-/** A page whose requests can be refused before they leave. */
+/** A page whose network requests can be intercepted and blocked. */
 interface RoutedPage extends BrowserPage {
   route(pattern: string, handle: (route: { abort(): Promise<void> }) => Promise<void>): Promise<unknown>;
 }
 
-/** A started browser. */
 export interface StartedBrowser {
-  /** A page with all that belongs to it: closing the page closes that too. */
+  /** Opens a page in its own browser context. Closing the page also closes the context. */
   newPage(options: {
     readonly viewport: { readonly width: number; readonly height: number };
     readonly deviceScaleFactor: number;
@@ -37,7 +38,7 @@ export interface StartedBrowser {
   close(): Promise<void>;
 }
 
-/** The module `playwright-core`. */
+/** The `playwright-core` module. */
 export interface Playwright {
   readonly chromium: {
     executablePath(): string;

@@ -1,5 +1,6 @@
 /**
- * A Chromium of the machine, for drawing figures into files: found, started, kept off the network, always closed.
+ * Finds, launches, and closes a local Chromium for rendering figures to files. Its pages have no network
+ * access.
  */
 import { accessSync, constants, statSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -7,13 +8,13 @@ import { delimiter, isAbsolute, join } from "node:path";
 import { show, UsageError } from "../core/errors.ts";
 import type { BrowserPage, Playwright, StartedBrowser } from "./browser-page.ts";
 
-/** A browser on this machine and where it was named. */
+/** The path of a local browser. `source` is an environment variable's name, `system`, or `playwright`. */
 export interface FoundBrowser {
   readonly path: string;
   readonly source: string;
 }
 
-/** The environment in which a browser is looked for; the process's own unless given. */
+/** The environment to search for a browser. Defaults to that of the current process. */
 export interface BrowserPlace {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly platform?: NodeJS.Platform;
@@ -25,12 +26,12 @@ const INSTALL: Readonly<Record<string, string>> = {
   linux: "install one with: apt-get install -y chromium",
 };
 
-/** The line for a user of a platform who has no browser: what is missing and which command installs it. */
+/** Returns the message shown when no browser is found, with installation advice for the platform. */
 export function noBrowserHint(platform: NodeJS.Platform): string {
   return `No Chromium found, so no PNG or PDF was written; ${INSTALL[platform] ?? INSTALL["linux"]} (or set PROTOLAB_BROWSER to its path)`;
 }
 
-/** Says how to install a browser on this machine. */
+/** The message shown when no browser is found, with installation advice for the current platform. */
 export const NO_BROWSER_HINT = noBrowserHint(process.platform);
 
 const NAMES: Readonly<Record<string, readonly string[]>> = {
@@ -46,7 +47,7 @@ const NAMES: Readonly<Record<string, readonly string[]>> = {
   win32: [],
 };
 
-/** Fixed places of browsers that do not stand on the PATH. */
+/** Returns well-known install locations that are not on the PATH. */
 function fixedPlaces(platform: string, env: Readonly<Record<string, string | undefined>>): string[] {
   if (platform === "darwin") {
     const names = ["Chromium", "Google Chrome", "Microsoft Edge"];
@@ -76,11 +77,12 @@ function isExecutable(path: string): boolean {
 }
 
 /**
- * Finds a browser: PROTOLAB_BROWSER, then CHROME_PATH or CHROMIUM, then Chromium, Chrome or Edge of the system, then
- * the one that playwright installed.
+ * Finds a browser for PNG and PDF export. It tries PROTOLAB_BROWSER, then CHROME_PATH and CHROMIUM, then the
+ * system's Chromium, Chrome, or Edge, and finally the browser that Playwright installed.
  *
- * @returns its path and where that was named, or `undefined` when there is none or PROTOLAB_BROWSER is `none`
- * @throws UsageError when PROTOLAB_BROWSER names something that is not a program
+ * @returns the browser's path and how it was found, or `undefined` if there is none or PROTOLAB_BROWSER is
+ *   `none`
+ * @throws UsageError if PROTOLAB_BROWSER is not the path of an executable
  * @example
  * findBrowser({ env: { PROTOLAB_BROWSER: "none" } }); // => undefined
  */
@@ -108,7 +110,7 @@ export function findBrowser(place: BrowserPlace = {}): FoundBrowser | undefined 
   return own !== undefined && isExecutable(own) ? { path: own, source: "playwright" } : undefined;
 }
 
-/** Loaded only when a browser is wanted: it takes a third of a second. */
+/** Loads Playwright lazily, because loading takes about 0.3 s. */
 function playwright(): Playwright {
   return createRequire(import.meta.url)("playwright-core") as Playwright;
 }
@@ -117,7 +119,7 @@ function playwrightBrowser(): string | undefined {
   try {
     return playwright().chromium.executablePath();
   } catch {
-    return undefined; // playwright knows no browser for this platform
+    return undefined; // Playwright has no browser for this platform.
   }
 }
 
@@ -130,14 +132,14 @@ const FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
-  // Same glyph places on every screen and in every run.
+  // Keep glyph positions identical across displays and runs.
   "--font-render-hinting=none",
 ];
 
-/** A started browser: gives pages that cannot reach the network. */
+/** A running browser whose pages have no network access. */
 export interface BrowserSession {
   readonly path: string;
-  /** A new page of a size in pixels, with so many device pixels to each. */
+  /** Opens a page. The size is in CSS pixels, and `scale` is the device pixel ratio. */
   newPage(size?: {
     readonly width: number;
     readonly height: number;
@@ -145,7 +147,7 @@ export interface BrowserSession {
   }): Promise<BrowserPage>;
 }
 
-/** No browser was found, or it did not start; the message is the line to show. */
+/** Thrown if no browser is found or the browser fails to start. The message is meant for the user. */
 export class NoBrowserError extends Error {
   override readonly name = "NoBrowserError";
 }
@@ -153,14 +155,18 @@ export class NoBrowserError extends Error {
 /** A browser that runs until it is closed. */
 export interface OpenBrowser {
   readonly session: BrowserSession;
-  /** False once it has ended, by whatever cause. */
+  /** Returns false once the browser has exited, for any reason. */
   isRunning(): boolean;
-  /** Whether it keeps this process from ending by itself; it does unless told otherwise. */
+  /** Sets whether the browser keeps this process alive. By default, it does. */
   holdProcess(held: boolean): void;
   close(): Promise<void>;
 }
 
-/** Starts a browser, which ends with this process at the latest. @throws NoBrowserError when it does not start */
+/**
+ * Launches a browser, which exits no later than this process.
+ *
+ * @throws NoBrowserError if the browser fails to start
+ */
 export async function openBrowser(found: FoundBrowser): Promise<OpenBrowser> {
   const browser = await start(found);
   const stopListening = endBySignals();
@@ -179,11 +185,12 @@ export async function openBrowser(found: FoundBrowser): Promise<OpenBrowser> {
 }
 
 /**
- * Starts one browser for a batch of work and closes it whatever happens, also when the signal aborts.
+ * Launches a browser, runs `work`, and closes the browser, even after an error or abort.
  *
- * @param work gets a session; pages it opens can load nothing from any network
- * @returns what `work` returns
- * @throws NoBrowserError when no browser is found or it does not start; the signal's reason when it aborts
+ * @param work receives a session whose pages have no network access
+ * @returns the result of `work`
+ * @throws NoBrowserError if no browser is found or it fails to start
+ * @throws the signal's reason if it aborts
  */
 export async function withBrowser<T>(
   work: (session: BrowserSession) => Promise<T>,
@@ -201,7 +208,7 @@ export async function withBrowser<T>(
   }
 }
 
-/** What some work gives, or the signal's reason as soon as it aborts. */
+/** Returns the result of `work`, or rejects with the signal's reason as soon as the signal aborts. */
 export async function unlessAborted<T>(signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
   signal?.throwIfAborted();
   if (signal === undefined) return work();
@@ -223,7 +230,8 @@ async function start(found: FoundBrowser): Promise<StartedBrowser> {
       executablePath: found.path,
       args: FLAGS,
       timeout: 60_000,
-      // Playwright's own answers end a process that others want to go on (a kernel), or keep one that should end.
+      // Playwright's signal handlers would kill a process that should survive, such as a notebook kernel, or
+      // keep alive one that should exit.
       handleSIGINT: false,
       handleSIGTERM: false,
       handleSIGHUP: false,
@@ -239,8 +247,9 @@ async function start(found: FoundBrowser): Promise<StartedBrowser> {
 const SIGNALS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
 /**
- * Lets a signal that nobody else hears end this process as ever, but in order: playwright ends the browser and removes its
- * files when a process exits, not when the system ends it. Where somebody else listens, they decide.
+ * Turns an otherwise unhandled signal into `process.exit`. Playwright closes the browser and removes its
+ * files on exit, but not when a signal kills the process. Does nothing if the signal has another listener.
+ * Returns a function that removes the handlers.
  */
 function endBySignals(): () => void {
   const names = Object.keys(SIGNALS) as (keyof typeof SIGNALS)[];
@@ -253,13 +262,16 @@ function endBySignals(): () => void {
   };
 }
 
-/** What Node waits for before a process may end. */
+/** A handle that keeps Node's event loop alive. */
 interface Handle {
   ref?(): void;
   unref?(): void;
 }
 
-/** The browser's process and the pipes to it, which playwright shows to nobody; none where it hides them in another way. */
+/**
+ * Returns the browser's child process and its pipes, using Playwright internals. Returns an empty list if
+ * those internals have changed.
+ */
 function handlesOf(browser: StartedBrowser): Handle[] {
   type Inner = { options?: { browserProcess?: { process?: Handle & { stdio?: (Handle | null)[] } } } };
   const { _connection: connection } = browser as { _connection?: { toImpl?(browser: unknown): Inner } };

@@ -1,4 +1,4 @@
-/** Distribution functions: the empirical one as a staircase, a model's as a dashed line. */
+/** CDF plots. The empirical CDF is a step function, and the model's CDF is a dashed line. */
 import type { Dash, Data } from "plotly.js";
 import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth } from "./axis.ts";
@@ -12,44 +12,45 @@ import { INK, type SeriesStyle, seriesStyles } from "./palette.ts";
 import { checkLevel } from "./series-figure.ts";
 import { escapeText } from "./text.ts";
 
-/** A point of a distribution function: P(X <= x) = p. */
+/** A point on a CDF: P(X <= x) = p. */
 export interface ProbabilityPoint {
   readonly x: number;
   readonly p: number;
 }
 
-/** One distribution: samples, a model's function, or both. SI units. */
+/** One distribution, given as samples, a model's CDF, or both. Values are in SI units. */
 export interface CdfSeries {
   readonly name: string;
   readonly samples?: ArrayLike<number>;
   readonly model?: readonly ProbabilityPoint[];
 }
 
-/** Distributions of one quantity. */
+/** Input to `cdfFigure`: one or more distributions of the same quantity. */
 export interface CdfFigureInput extends FigureText {
   readonly x: AxisInput;
   readonly series: readonly CdfSeries[];
-  /** Draw P(X > x) on a log axis instead of P(X <= x): shows the tail. */
+  /** Whether to plot the CCDF, P(X > x), on a log axis, which makes the tail visible. */
   readonly complementary?: boolean;
   /**
-   * Percent of a confidence band about each staircase, by the inequality of Dvoretzky, Kiefer and Wolfowitz with
-   * Massart's constant (Ann. Prob. 18(3), 1990). It holds for independent samples only: one run's consecutive
-   * latencies are not.
+   * Confidence level, in percent, of a band around each empirical CDF. The band uses the
+   * Dvoretzky-Kiefer-Wolfowitz inequality with Massart's constant (Ann. Prob. 18(3), 1990). It is valid only
+   * for independent samples, and consecutive latencies from one run are not independent.
    */
   readonly band?: number;
 }
 
 const KEYS = ["x", "series", "complementary", "band"];
-/** Points kept of a long staircase: enough for a page, and more in the tail. */
+/** Maximum number of steps drawn per CDF. Half are spaced evenly, and half are concentrated in the tail. */
 const KEPT = 400;
 
 type Point = readonly [number, number];
 
 /**
- * A figure of distribution functions.
+ * Draws the cumulative distribution functions (CDFs) of samples and models.
  *
- * @param input samples in SI; at most 8 series
- * @throws DomainError for no series, empty samples, values not finite, probabilities outside 0 to 1
+ * @param input up to 8 series, in SI units
+ * @throws DomainError if there are no series, a sample list is empty, a value is not finite, or a probability
+ *   is outside 0 to 1
  * @example
  * cdfFigure({ title: "Half within 1 ms", x: { name: "latency", dimension: "time" }, series: [{ name: "run", samples: [0.001, 0.002] }] }).layout.xaxis.title.text; // => "latency [ms]"
  */
@@ -123,12 +124,12 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   };
 }
 
-/** Half the width of the band: sqrt(ln(2/alpha) / 2n), Massart 1990. */
+/** Returns the band's half-width, sqrt(ln(2/alpha) / 2n) (Massart 1990). */
 function massart(count: number, percent: number): number {
   return Math.sqrt(Math.log(2 / (1 - percent / 100)) / (2 * count));
 }
 
-/** Steps of the empirical function: at each kept sample the share of samples up to it. */
+/** Returns the downsampled steps of the empirical CDF as [sample, cumulative fraction] pairs. */
 function empirical(where: string, at: string, samples: ArrayLike<number>): Point[] {
   if (samples.length === 0)
     throw new DomainError(`${where}: ${at}.samples must hold at least one sample, got []`);
@@ -140,13 +141,13 @@ function empirical(where: string, at: string, samples: ArrayLike<number>): Point
   else {
     const half = KEPT / 2;
     for (let k = 0; k <= half; k++) ranks.add(Math.round(((n - 1) * k) / half));
-    // The upper tail on a log scale: 1 - p from 1 down to 1/n.
+    // Sample the upper tail on a log scale, with 1 - p going from 1 down to 1/n.
     for (let k = 0; k <= half; k++) ranks.add(n - Math.max(1, Math.round(n ** (1 - k / half))));
   }
   return [...ranks].sort((a, b) => a - b).map((i) => [sorted[i], (i + 1) / n] as const);
 }
 
-/** Corners of a staircase that is 0 before its first step. */
+/** Returns the corners of a step function that starts at 0. */
 function staircase(steps: readonly Point[]): Point[] {
   let before = 0;
   return steps.flatMap(([x, p]) => {
@@ -178,7 +179,7 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis):
       legendgroup: series.name,
       name: escapeText(`${series.name} · ${what}`),
       showlegend: false,
-      // A template, not a text a point: staircases have many points.
+      // Use a template instead of one string per point, because a CDF has many points.
       hovertemplate: `${escapeText(`${series.name} · ${what}`)}<br>${escapeText(x.name)} %{x:.4~g} ${escapeText(x.unit)}<br>${escapeText(y.name)} %{y:.4~g}<extra></extra>`,
       ...parts,
     }) as Data;
@@ -225,7 +226,7 @@ function bandTrace(series: Distribution, x: Axis, y: Axis, style: SeriesStyle): 
   ];
 }
 
-/** What line and dash mean, where both occur. */
+/** Returns the legend entries that explain the solid line, the band, and the dashed line. */
 function meaningKeys(series: readonly Distribution[], band: number | undefined): Data[] {
   const key = (name: string, parts: Partial<Data>): Data =>
     ({

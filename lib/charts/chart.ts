@@ -1,7 +1,8 @@
 /**
- * What every builder of figures gives: plain plotly JSON that can also save itself and says in one line what it is.
+ * The return type of all figure builders: plain Plotly JSON with a `save` method and a one-line description.
  *
- * A chart remembers how it was drawn: for a column of a page it is drawn anew, its words laid out for that width.
+ * A chart keeps its input, so `save` can redraw it with the text laid out for another width, such as a
+ * paper's column.
  */
 import { inspect } from "./display-symbols.ts";
 import type { Figure } from "./figure.ts";
@@ -9,24 +10,25 @@ import { changed, checkInput, type FigureText, type Framed } from "./figure-text
 import { type SaveOptions, saveEdited, saveFigure } from "./save-figure.ts";
 import { escapeText, plainLines } from "./text.ts";
 
-/** A figure of one of the builders. `data`, `layout` and `config` are plotly's; `JSON.stringify` gives these alone. */
+/** A Plotly figure that can save itself. `JSON.stringify` outputs only `data`, `layout`, and `config`. */
 export interface Chart extends Figure {
   /**
-   * Writes the chart into a file: svg, png, pdf, html or json by the file's ending.
+   * Saves the chart as SVG, PNG, PDF, HTML, or JSON, depending on the file extension.
    *
-   * @param file `latency.pdf`, `figures/latency.svg`
-   * @param options.width `"column"` (3.5 in), `"two columns"`, `"89 mm"` or pixels
-   * @param options.fontSize points of the type in print
+   * @param file a path such as `latency.pdf` or `figures/latency.svg`
+   * @param options.width `"column"` (3.5 in), `"two columns"`, a length such as `"89 mm"`, or a number of
+   *   pixels
+   * @param options.fontSize printed font size, in points
    * @returns the path of the file
-   * @throws UsageError for an ending or option that there is not; DataError where the file cannot be written or needs a
-   * browser that is missing
+   * @throws UsageError for an unknown extension or option
+   * @throws DataError if the file cannot be written, or if the format needs a browser and none is available
    * @example
    * cdfFigure({ x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] }).save.length; // => 1
    */
   save(file: string, options?: SaveOptions): Promise<string>;
 }
 
-/** Draws a builder's input, checked, and gives the figure what charts can do. */
+/** Validates a builder's input, draws the figure, and adds the `Chart` methods. */
 export function chart<Input extends FigureText>(
   where: string,
   keys: readonly string[],
@@ -37,7 +39,7 @@ export function chart<Input extends FigureText>(
   const { title, subtitle, note, warning, xLabel, yLabel, width, height, ...own } = input;
   const figure = labelled(draw(where, { ...own, ...text } as Framed<Input>), xLabel, yLabel);
   const again = (changes: FigureText): Figure => chart(where, keys, changed(input, changes), draw);
-  // Not enumerable: whoever copies, compares or stores the figure has plain JSON.
+  // The methods are non-enumerable, so the figure is plain JSON when copied, compared, or stored.
   return Object.defineProperties(figure, {
     save: {
       value: async (file: string, options: SaveOptions = {}) => {
@@ -49,7 +51,7 @@ export function chart<Input extends FigureText>(
   }) as Chart;
 }
 
-/** The figure with axes called otherwise; their units stay. */
+/** Overrides the axis titles. Each keeps its unit unless the new label has one. */
 function labelled(figure: Figure, x: string | undefined, y: string | undefined): Figure {
   if (x === undefined && y === undefined) return figure;
   const layout = Object.fromEntries(
@@ -65,7 +67,7 @@ function labelled(figure: Figure, x: string | undefined, y: string | undefined):
   return { ...figure, layout };
 }
 
-/** `Figure "Raft: commit latency" (860 × 500 px); await figure.save("figure.pdf") writes it, …`. */
+/** Returns the one-line description that `console.log` prints: title, size, and how to save the figure. */
 function described({ layout }: Figure): string {
   const title = plainLines((layout.title as { text?: string } | undefined)?.text ?? "").join(" ");
   const name = title === "" ? "Figure" : `Figure "${title}"`;

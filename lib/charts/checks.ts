@@ -1,19 +1,22 @@
-/** Checks of plotted data: every number finite, every list filled, and the error says which one is not. */
+/** Validation of plotted data. */
 import { DomainError, show } from "../core/errors.ts";
 
-/** A finite number, or an error that names it. */
+/** Returns `value` if it is a finite number, and throws a DomainError otherwise. */
 export function finite(where: string, name: string, value: unknown): number {
   if (typeof value === "number" && Number.isFinite(value)) return value;
   throw new DomainError(`${where}: ${name} must be finite, got ${show(value)}`);
 }
 
-/** A list with at least one element. */
+/** Returns `list` if it is a non-empty array, and throws a DomainError otherwise. */
 export function filled<T>(where: string, name: string, list: readonly T[], what: string): readonly T[] {
   if (Array.isArray(list) && list.length > 0) return list;
   throw new DomainError(`${where}: ${name} must hold at least one ${what}, got ${show(list)}`);
 }
 
-/** An estimate with its interval: both ends or neither, low <= value <= high; an end may be infinite. */
+/**
+ * Validates a confidence interval and returns its bounds, or undefined if neither is given. The interval must
+ * contain `value`. A bound may be infinite.
+ */
 export function interval(
   where: string,
   name: string,

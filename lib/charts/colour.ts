@@ -1,15 +1,17 @@
 /**
- * Colour arithmetic: relative luminance, contrast, and colours of a chosen OKLCH lightness, chroma and hue.
+ * Color math: relative luminance, contrast ratio, and OKLCH conversion.
  *
- * Source: sRGB transfer function IEC 61966-2-1; luminance and contrast ratio WCAG 2.2 (W3C, 2023); OKLab
- * B. Ottosson, "A perceptual color space for image processing", 2020.
+ * Sources:
+ * - sRGB transfer function: IEC 61966-2-1
+ * - luminance and contrast ratio: WCAG 2.2 (W3C, 2023)
+ * - OKLab: B. Ottosson, "A perceptual color space for image processing", 2020
  */
 import { DomainError, show } from "../core/errors.ts";
 
-/** Red, green, blue as linear light, 0 to 1. */
+/** Linear red, green, and blue, each from 0 to 1. */
 export type LinearRgb = readonly [number, number, number];
 
-/** Linear light of a colour written as `#rrggbb`. */
+/** Converts `#rrggbb` to linear RGB. */
 export function linearRgb(hex: string): LinearRgb {
   if (!/^#[0-9a-f]{6}$/i.test(hex))
     throw new DomainError(`colour: hex must be written as #rrggbb, got ${show(hex)}`);
@@ -20,7 +22,7 @@ export function linearRgb(hex: string): LinearRgb {
   return [channel(1), channel(3), channel(5)];
 }
 
-/** `#rrggbb` of linear light; values outside 0 to 1 are cut. */
+/** Converts linear RGB to `#rrggbb`, clamping each channel to the range 0 to 1. */
 export function hexOf(rgb: LinearRgb): string {
   const channel = (c: number) => {
     const cut = Math.min(1, Math.max(0, c));
@@ -32,25 +34,24 @@ export function hexOf(rgb: LinearRgb): string {
   return `#${rgb.map(channel).join("")}`;
 }
 
-/** Relative luminance of a colour, 0 (black) to 1 (white): what a greyscale print keeps of it. */
+/** Returns the relative luminance, from 0 (black) to 1 (white). This is the color's shade in grayscale. */
 export function luminance(hex: string): number {
   const [r, g, b] = linearRgb(hex);
   return 0.2126 * r + 0.7152 * g + 0.0722 * b;
 }
 
 /**
- * Contrast ratio of two colours, 1 to 21. WCAG 2.2 asks 3 for lines (1.4.11) and 4.5 for text (1.4.3).
+ * Returns the contrast ratio of two `#rrggbb` colors, from 1 to 21. WCAG 2.2 requires 3 for lines (1.4.11)
+ * and 4.5 for text (1.4.3).
  *
- * @param first a colour as `#rrggbb`
- * @param second a colour as `#rrggbb`
- * @throws DomainError for a colour written otherwise
+ * @throws DomainError if a color is not in `#rrggbb` form
  */
 export function contrastRatio(first: string, second: string): number {
   const [a, b] = [luminance(first), luminance(second)];
   return (Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05);
 }
 
-/** OKLab coordinates of a colour: lightness 0 to 1, and two opponent axes. */
+/** Returns a color's OKLab coordinates: lightness (0 to 1) and the two opponent axes. */
 export function oklab(hex: string): LinearRgb {
   const [r, g, b] = linearRgb(hex);
   const l = Math.cbrt(0.4122214708 * r + 0.5363325363 * g + 0.0514459929 * b);
@@ -64,8 +65,8 @@ export function oklab(hex: string): LinearRgb {
 }
 
 /**
- * The colour of an OKLCH lightness (0 to 1), chroma and hue (degrees). Where the screen cannot show it, chroma is
- * lowered and lightness kept: lightness is what must stay even along a scale.
+ * Converts OKLCH lightness (0 to 1), chroma, and hue (degrees) to `#rrggbb`. A color outside the sRGB gamut
+ * loses chroma but keeps its lightness, so that lightness changes evenly along a color scale.
  */
 export function oklch(lightness: number, chroma: number, hue: number): string {
   const angle = (hue * Math.PI) / 180;
@@ -87,13 +88,13 @@ function linearOfOklab(lightness: number, a: number, b: number): LinearRgb {
   ];
 }
 
-/** A colour with an opacity, as CSS `rgba(...)`. */
+/** Returns a CSS `rgba(...)` color with the given opacity. */
 export function withOpacity(hex: string, opacity: number): string {
   const channel = (at: number) => Number.parseInt(hex.slice(at, at + 2), 16);
   return `rgba(${channel(1)},${channel(3)},${channel(5)},${opacity})`;
 }
 
-/** Black or white, whichever is better read on a background: the better one always has a contrast above 4.5. */
+/** Returns black or white, whichever contrasts more with `background`. The ratio always exceeds 4.5. */
 export function inkOn(background: string): string {
   return contrastRatio(background, "#ffffff") >= contrastRatio(background, "#000000") ? "#ffffff" : "#000000";
 }

@@ -1,4 +1,4 @@
-/** How good a model is, point by point: predicted against simulated, or the relative error of each point. */
+/** Model accuracy plots: simulated against predicted values, or the relative error of each point. */
 import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "./axis.ts";
@@ -12,9 +12,9 @@ import { heightBelow, isNarrow, withEntries } from "./narrow.ts";
 import { INK, VERDICT_STYLE } from "./palette.ts";
 import { escapeText } from "./text.ts";
 
-/** One point of a sweep: simulated, predicted, judged. SI units. */
+/** One point of a sweep, with its simulated value, predicted value, and verdict. Values are in SI units. */
 export interface ComparisonPoint {
-  /** Which point: `1 MiB, 1000/s`. */
+  /** Label of the point, such as `1 MiB, 1000/s`. */
   readonly label: string;
   readonly simulated: number;
   readonly low?: number;
@@ -23,14 +23,14 @@ export interface ComparisonPoint {
   readonly verdict: "agrees" | "differs" | "undecided";
 }
 
-/** Points of one measure against one model. */
+/** Input to `comparisonFigure`: simulated and predicted values of one metric. */
 export interface ComparisonFigureInput extends FigureText {
-  /** The measure: `commit latency`, a time. */
+  /** The metric being compared, such as commit latency. */
   readonly quantity: AxisInput;
   readonly points: readonly ComparisonPoint[];
-  /** The tolerance stated before the run, relative to the prediction: 0.05. */
+  /** Tolerance as a fraction of the prediction, such as 0.05. Choose it before the run. */
   readonly tolerance: number;
-  /** `scatter`: simulated over predicted. `error`: the relative error of each point, named. */
+  /** `scatter` (default) plots simulated against predicted. `error` plots each point's relative error. */
   readonly view?: "scatter" | "error";
 }
 
@@ -40,12 +40,14 @@ const VERDICTS = ["agrees", "differs", "undecided"] as const;
 const MOST_NAMED = 60;
 
 /**
- * A figure of agreement: the identity (or zero) line, the band of tolerance about it, and every point with its
- * interval; verdicts by symbol and colour, counted in the legend.
+ * Draws simulated values against a model's predictions. The figure shows the line of exact agreement, the
+ * tolerance band, and each point with its confidence interval. Symbol and color indicate the verdict, and the
+ * legend counts each verdict.
  *
- * @param input values in SI
- * @throws DomainError for no points, values not finite, an interval that does not hold its value, a tolerance < 0, a
- * prediction of 0 where relative errors are drawn; UsageError for unknown verdicts
+ * @param input values in SI units
+ * @throws DomainError if there are no points, a value is not finite, an interval does not contain its value,
+ *   the tolerance is negative, or the `error` view has a prediction of 0 or more than 60 points
+ * @throws UsageError for an unknown verdict or view
  * @example
  * comparisonFigure({ title: "T", quantity: { name: "latency", dimension: "time" }, points: [{ label: "a", simulated: 0.011, predicted: 0.01, verdict: "differs" }], tolerance: 0.05 }).layout.xaxis.title.text; // => "predicted latency [ms]"
  */
@@ -75,7 +77,7 @@ function checkPoint(where: string, at: string, point: ComparisonPoint): void {
     );
 }
 
-/** The ends of a point's interval, or the point itself. */
+/** Returns the bounds of a point's confidence interval. Both default to the simulated value. */
 function ends(point: ComparisonPoint): [number, number] {
   return [point.low ?? point.simulated, point.high ?? point.simulated];
 }
@@ -94,7 +96,7 @@ function hover(point: ComparisonPoint, axis: Axis): string {
     .join("<br>");
 }
 
-/** The intervals of points as bars, in the coordinates given. */
+/** Draws error bars from [x0, y0, x1, y1] segments. */
 function intervalBars(
   strokes: readonly (readonly [number, number, number, number])[],
   color: string,
@@ -116,7 +118,7 @@ function intervalBars(
   ];
 }
 
-/** One trace a verdict, with how many points have it. */
+/** Draws the points grouped by verdict, with each verdict's count in the legend. */
 function verdictTraces(
   points: readonly ComparisonPoint[],
   axis: Axis,
@@ -209,7 +211,7 @@ function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figur
       (p) => [unit(p.predicted), cut(unit(ends(p)[0])), unit(p.predicted), cut(unit(ends(p)[1]))],
     ),
   ];
-  // Nearly square, as both axes are the same.
+  // Make the plot nearly square, because both axes have the same range.
   const text = { width: 700, ...(isNarrow(input.width) ? {} : { height: 560 }), ...input };
   const needs = { tickWidth: tickWidth(axis, 12), shape: 0.85 };
   const data = withEntries(traces, text.width);
@@ -221,11 +223,11 @@ function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figur
   };
 }
 
-/** Corners of simulated = predicted (1 ± tolerance) inside the square of the axes. */
+/** Returns the polygon of the band simulated = predicted × (1 ± tolerance). */
 function bandCorners(low: number, high: number, tolerance: number): { x: number[]; y: number[] } {
   const up = 1 + tolerance;
   const down = Math.max(0, 1 - tolerance);
-  // Every edge is cut where it leaves the square, so nothing has to be clipped.
+  // End each edge at the border of the plot area, so that no clipping is needed.
   const upper: [number, number][] = [
     [low, Math.min(high, Math.max(low, low * up))],
     [high / up, high],

@@ -1,14 +1,14 @@
-/** The names under which a value says how it is shown: to whoever prints it, and to a notebook. */
+/** Symbols that let a value customize how it appears in the console and in notebooks. */
 import type * as util from "node:util";
 
-/** Node's own `inspect.custom`, for `[inspect.custom](): string`: a browser has no `node:util` to take it from. */
+/** Node's `inspect.custom` symbol, redefined here because browsers have no `node:util`. */
 export const inspect: Pick<typeof util.inspect, "custom"> = {
   custom: Symbol.for("nodejs.util.inspect.custom") as typeof util.inspect.custom,
 };
 
 /**
- * The method by which a value says how a notebook shows it: `[RICH_DISPLAY](): MimeBundle`.
+ * The key of the method that renders a value in a notebook: `[RICH_DISPLAY](): MimeBundle`.
  *
- * The same symbol as in Deno's Jupyter kernel, so that such a value is shown richly by both.
+ * Deno's Jupyter kernel uses the same symbol, so such values also get rich output there.
  */
 export const RICH_DISPLAY: unique symbol = Symbol.for("Jupyter.display");

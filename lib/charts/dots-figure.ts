@@ -1,4 +1,4 @@
-/** A measure over names: a row a name, dots with their intervals, the model as a short upright line. */
+/** Dot plots: one row per category, with error bars and a short vertical line for the model's prediction. */
 import type { Data } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "./axis.ts";
@@ -14,32 +14,32 @@ import { legendTraces } from "./series-legend.ts";
 import { type Styling, styleLines, styleOf } from "./series-traces.ts";
 import { escapeText } from "./text.ts";
 
-/** Dots over names. All numbers in SI. */
+/** Input to `dotsFigure`. All values are in SI units. */
 export interface DotsFigureInput extends FigureText {
-  /** What the rows are: `policy`. */
+  /** Title of the category axis, such as `policy`. */
   readonly name: string;
-  /** The names from the top down. */
+  /** Category names, from top to bottom. */
   readonly names: readonly string[];
-  /** The measure. */
+  /** The metric, which is plotted horizontally. */
   readonly x: AxisInput;
-  /** Points whose `x` is the number of a name, from 0, and whose `y` is the measure. */
+  /** Series whose points have an index into `names` as `x` and the metric's value as `y`. */
   readonly series: readonly SeriesInput[];
   readonly seriesName?: string;
-  /** Percent of the intervals; 95 unless given. */
+  /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
 }
 
 const KEYS = ["name", "names", "x", "series", "seriesName", "level"];
-/** Share of a row's height that its dots stand in. */
+/** Fraction of a row's height over which its dots are spread. */
 const SPREAD = 0.6;
 const ROW = 22;
 const SIZE = 9;
 const MOST_NAMES = 60;
 
 /**
- * A figure of one measure for several names, as dots without a line.
+ * Draws a dot plot of one metric across several categories.
  *
- * @throws DomainError for more names than a reader finds one in, and as `seriesFigure` does
+ * @throws DomainError if there are more than 60 names, or for input that `seriesFigure` rejects
  * @example
  * dotsFigure({ title: "T", name: "policy", names: ["random", "round-robin"], x: { name: "latency", dimension: "time" }, series: [{ simulated: [{ x: 0, y: 0.002 }, { x: 1, y: 0.001 }] }] }).layout.yaxis.ticktext; // => ["random", "round-robin"]
  */
@@ -52,7 +52,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const names = filled(where, "names", input.names, "name");
   if (names.length > MOST_NAMES)
     throw new DomainError(`${where}: names must be at most ${MOST_NAMES} in one figure, got ${names.length}`);
-  // Where a model has no stable answer, there is nothing to mark.
+  // Drop the points at which the model is unstable, because they have no value to draw.
   const lines = readLines(where, { series: input.series }).map((line) => ({
     ...line,
     model: line.model.filter((point) => "y" in point),
@@ -65,7 +65,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
     );
   const { ys } = valuesOf([{ lines, input: { series: input.series } }], input.x);
   const x = makeAxis(`${where}: x`, input.x, ys, { fromZero: true });
-  // The first name on top.
+  // Negate the positions so that the first name is at the top.
   const rows = withTicks(
     makeAxis(`${where}: name`, { name: input.name, range: [0.5 - names.length, 0.5] }, []),
     names.map((text, i) => ({ at: -i, text })),
@@ -88,7 +88,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   };
 }
 
-/** Keys as the dots are drawn: no line leads from one to the next, an interval is a bar. */
+/** Restyles a legend entry for a dot plot: markers have no connecting line, and intervals are bars. */
 function asDots(key: Data): Data {
   const trace = key as Data & { mode?: string; fill?: string; line?: object; marker?: object };
   if (trace.mode === "lines+markers")
@@ -109,7 +109,7 @@ interface Rows {
   readonly styling: Styling;
 }
 
-/** One series or measure: bars of its intervals, marks of its model, dots. */
+/** Draws the error bars, dots, and model marks of one series. */
 function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows): Data[] {
   const { style, fill } = styleOf(styling, line);
   const place = (row: number): number => -row - aside * SPREAD;
@@ -128,7 +128,7 @@ function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows):
     y: from.flatMap(([, y0, , y1]) => [y0, y1, null]),
   });
   const common = { type: "scatter", showlegend: false } as const;
-  // Taller than a dot, which it may stand on.
+  // Make the model's mark taller than a dot, because the two may overlap.
   const half = 0.16;
   return [
     {

@@ -1,7 +1,8 @@
 /**
- * One browser a process for all pictures: it has read plotly when the second export comes.
+ * A browser shared by all exports in this process, so that Plotly is loaded only once.
  *
- * An idle one neither keeps the process from ending nor outlives it, and is closed after a while: a kernel may run for days.
+ * An idle browser neither keeps the process alive nor outlives it. It closes after a timeout, because a
+ * notebook kernel may run for days.
  */
 import {
   type BrowserSession,
@@ -14,14 +15,14 @@ import {
 import type { BrowserPage } from "./browser-page.ts";
 import { plotlyLibrary } from "./plotly-file.ts";
 
-/** What pictures are drawn with. */
+/** The browser pages used for rendering. */
 export interface DrawingPages {
   readonly session: BrowserSession;
-  /** A page that has read plotly. */
+  /** A page with Plotly loaded. */
   readonly plotter: BrowserPage;
-  /** Another one, for images of points: they need not wait until the vectors are drawn. */
+  /** A second page with Plotly loaded, so that raster images can render in parallel with vector ones. */
   readonly painter: BrowserPage;
-  /** A page to be printed. */
+  /** A page for printing PDFs. */
   readonly printer: BrowserPage;
 }
 
@@ -31,7 +32,7 @@ interface Kept {
   readonly pages: Promise<DrawingPages>;
 }
 
-/** Milliseconds for which a browser without work is kept: it may have been started for a picture after a study. */
+/** Idle timeout, in milliseconds. It is long because the browser may be started early, while a study runs. */
 const IDLE = 60_000;
 
 let kept: Kept | undefined;
@@ -39,9 +40,11 @@ let idle: NodeJS.Timeout | undefined;
 let turn: Promise<unknown> = Promise.resolve();
 
 /**
- * Draws with the browser of this process, started unless it runs. Exports take turns: a page draws one figure at a time.
+ * Runs `work` with the shared browser, launching it if necessary. Calls are serialized, because a page draws
+ * one figure at a time. Any error closes the browser.
  *
- * @throws NoBrowserError when it does not start; the signal's reason when it aborts. After any error it is closed.
+ * @throws NoBrowserError if the browser fails to start
+ * @throws the signal's reason if it aborts
  */
 export function withDrawingPages(
   found: FoundBrowser,
@@ -73,7 +76,7 @@ async function drawNow(
   }
 }
 
-/** Starts the browser while something else still runs, so that the first picture need not wait for it. */
+/** Launches the browser in the background, so that the first export does not have to wait for it. */
 export function startDrawingBrowser(): void {
   if (kept !== undefined) return;
   try {
@@ -82,7 +85,7 @@ export function startDrawingBrowser(): void {
     kept = open(found);
     kept.browser.then(rest, () => undefined);
   } catch {
-    // Whoever draws is told why there is none.
+    // The first export reports the error.
   }
 }
 
@@ -97,7 +100,7 @@ function rest(browser: OpenBrowser): void {
   idle = setTimeout(closeDrawingBrowser, IDLE).unref();
 }
 
-/** Closes it, if there is one; the next picture starts another. */
+/** Closes the shared browser, if any. The next export launches a new one. */
 async function closeDrawingBrowser(): Promise<void> {
   clearTimeout(idle);
   const closing = kept;

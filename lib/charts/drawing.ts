@@ -1,21 +1,21 @@
-/** A picture that is not a plotly figure: what it can be asked for, by files, pages and notebooks. */
+/** The interface for graphics that are not Plotly figures, such as space-time diagrams. */
 
-/** A drawing with its own static and interactive form. */
+/** A graphic that renders its own static and interactive forms, without Plotly. */
 export interface Drawing {
   readonly title: string;
-  /** Its static form as a complete SVG document. */
+  /** Returns a complete, static SVG document. */
   svg(): string;
-  /** A page that works alone, with the network off. */
+  /** Returns a self-contained HTML page that works offline. */
   html(): string;
-  /** The part of such a page that can stand in another one. */
+  /** Returns an HTML fragment for embedding in another page. */
   fragment(): string;
-  /** Jupyter's MIME bundle. */
+  /** Returns a Jupyter MIME bundle. */
   bundle(): Readonly<Record<string, unknown>>;
-  /** What it draws, as JSON can hold it. */
+  /** Returns the underlying data in JSON-serializable form. */
   data(): unknown;
 }
 
-/** Whether a thing to export is a drawing, not a plotly figure. */
+/** Returns true if `value` is a `Drawing` rather than a Plotly figure. */
 export function isDrawing(value: object): value is Drawing {
   return "svg" in value && typeof value.svg === "function";
 }

@@ -1,7 +1,8 @@
 /**
- * Figures to files: svg, png and pdf through a Chromium of the machine, html and json without one.
+ * Exports figures to files. SVG, PNG, and PDF are rendered by a local Chromium. HTML and JSON need no
+ * browser.
  *
- * The same figure gives the same bytes: plotly's random names are fixed, and dates are taken out of PDFs.
+ * Output is byte-for-byte reproducible: Plotly's random IDs are seeded, and PDF timestamps are fixed.
  */
 import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -15,56 +16,61 @@ import type { Figure } from "./figure.ts";
 import { escapeHtml, figureTitle, standaloneHtml } from "./html.ts";
 import { staticSvg } from "./static-svg.ts";
 
-/** A kind of file. */
+/** A file format for exported figures. */
 export type FigureFormat = "svg" | "png" | "pdf" | "html" | "json";
 
-/** The formats in the order in which they are written. */
+/** All export formats, in the order in which they are written. */
 export const FIGURE_FORMATS: readonly FigureFormat[] = ["json", "html", "svg", "png", "pdf"];
 
-/** One figure or drawing and the files wanted of it. */
+/** A figure or drawing, and the formats to export it in. */
 export interface ExportJob {
   readonly figure: Figure | Drawing;
-  /** Path without extension: `report/raft/latency` gives `report/raft/latency.svg` and so on. */
+  /** Output path without the extension. For example, `report/latency` produces `report/latency.svg`. */
   readonly path: string;
   readonly formats: readonly FigureFormat[];
   /**
-   * Pixels; the figure's own unless given. Words stay as the builder laid them out: for a narrow figure tell the
-   * builder. A drawing has no other size than its own.
+   * Output width in pixels. Defaults to the figure's width. Text is not laid out again, so for a narrow
+   * figure, pass the width to the builder instead. A `Drawing` cannot be resized.
    */
   readonly width?: number;
   readonly height?: number;
-  /** Image pixels to a pixel, for png; 2 unless given. */
+  /** Pixel ratio for PNG output. Defaults to 2. */
   readonly scale?: number;
 }
 
-/** How the export runs. */
+/** Options for `exportFigures`. */
 export interface ExportOptions {
   readonly signal?: AbortSignal;
-  /** Where the one line about a missing browser goes; standard error unless given. */
+  /** Receives the warning about a missing browser. Defaults to `console.warn`. */
   readonly warn?: (line: string) => void;
-  /** Told the path of each file as soon as it is whole: what there is when the signal aborts. */
+  /** Called with each file's path once the file is complete. Use it to track progress before an abort. */
   readonly onFile?: (path: string) => void;
-  /** Told of a figure that cannot be drawn or written, by its path without extension: the others go on. Default: the first ends all. */
+  /**
+   * Called with a job's `path` if the job fails, after which the remaining jobs continue. Without this
+   * callback, the first failure ends the export.
+   */
   readonly onFailure?: (path: string, error: unknown) => void;
 }
 
-/** What was written and what was not. */
+/** The files that an export wrote and skipped. */
 export interface ExportResult {
   readonly files: string[];
-  /** Files that need a browser and were not written; what stood there of an earlier run is gone. */
+  /** Files that were skipped because no browser was available. Any older copies have been deleted. */
   readonly skipped: string[];
-  /** Why files are missing, in one line with the command that helps. */
+  /** A one-line explanation of why files were skipped, with advice on how to fix it. */
   readonly hint?: string;
 }
 
 /**
- * Writes figures to files. All figures of this process share one browser.
+ * Exports figures as SVG, PNG, PDF, HTML, or JSON files.
  *
- * Without a browser html, json and svg (by `staticSvg`) are still written, and one line says which command installs
- * one; pictures of an earlier run under the names that are missing are removed. A file appears whole or not at all.
+ * Each file is written atomically, and all exports in a process share one browser. Without a browser, HTML,
+ * JSON, and SVG (using `staticSvg`) are still written. PNG and PDF are then skipped with a warning, and older
+ * copies of them are deleted.
  *
- * @throws DomainError for sizes out of range or two jobs for one file; UsageError for unknown formats; the signal's
- * reason when it aborts: files already written stay
+ * @throws DomainError if a size is out of range or two jobs write the same file
+ * @throws UsageError for an unknown format
+ * @throws the signal's reason if it aborts; files already written are kept
  * @example
  * exportFigures([]) instanceof Promise; // => true
  */
@@ -97,7 +103,7 @@ export async function exportFigures(
     const { plain, page } = textsOf(job);
     if (job.formats.includes("json")) await write(job, "json", `${JSON.stringify(plain())}\n`);
     if (job.formats.includes("html")) await write(job, "html", page());
-    // The static form of a drawing is its picture: no browser draws a better one.
+    // A drawing renders its own SVG, so it needs no browser.
     if (job.formats.includes("svg") && isDrawing(job.figure)) await write(job, "svg", job.figure.svg());
   });
   const drawn = jobs.filter((job) => job.formats.some((format) => needsBrowser(format, job)));
@@ -118,7 +124,7 @@ export async function exportFigures(
         (f) => `${job.path}.${f}`,
       ),
     );
-    // A picture of earlier figures beside the data of these would be taken for theirs.
+    // Delete stale images, which could be mistaken for renderings of the new data.
     for (const path of skipped) rmSync(path, { force: true });
     if (skipped.length === 0) return { files, skipped };
     warn(error.message);
@@ -130,7 +136,7 @@ function needsBrowser(format: FigureFormat, { figure }: ExportJob): boolean {
   return (format === "svg" && !isDrawing(figure)) || format === "png" || format === "pdf";
 }
 
-/** The forms that need no browser, made when they are asked for. */
+/** Returns lazy renderers for the JSON and HTML formats, which need no browser. */
 function textsOf(job: ExportJob): { plain: () => unknown; page: () => string } {
   const { figure } = job;
   if (isDrawing(figure)) return { plain: () => figure.data(), page: () => figure.html() };
@@ -193,13 +199,13 @@ async function drawAll(
       if (png !== undefined) await write(job, "png", Buffer.from(await png, "base64"));
       if (pdf !== undefined) await write(job, "pdf", pdf);
     };
-    // Both pages are free again before the next figure, whichever failed.
+    // Wait for both pages, even if one fails, so that they are free for the next figure.
     const [drawn] = await Promise.allSettled([vectors(), png]);
     if (drawn.status === "rejected") throw drawn.reason;
   });
 }
 
-/** The static picture of a drawing as an image and as a page. */
+/** Renders a drawing's SVG to PNG and PDF. */
 async function drawDrawing(
   session: BrowserSession,
   job: ExportJob,
@@ -219,8 +225,9 @@ async function drawDrawing(
 }
 
 /**
- * Runs in the page, as text: a compiler's helper functions do not exist there. Plotly names clip paths at random;
- * with a generator that starts anew for each figure the names are the same each time.
+ * Script that renders a figure in the page. It is a string because a compiled function may call compiler
+ * helpers that the page lacks. Plotly gives clip paths random IDs, so the script reseeds `Math.random` for
+ * each figure.
  */
 const DRAW = `async ({ figure, format, width, height, scale }) => {
   let state = 1;
@@ -247,7 +254,9 @@ async function image(
 const TAG = /<([A-Za-z][\w:]*)((?:\s+[\w:.-]+="[^"]*")+)\s*(\/?)>/g;
 const ATTRIBUTE = /[\w:.-]+="[^"]*"/g;
 
-/** Attributes by name: plotly sets them in another order when it draws for the second time. */
+/**
+ * Sorts each tag's attributes by name, because Plotly's order differs between the first and later renders.
+ */
 function sortedAttributes(svg: string): string {
   return svg.replace(TAG, (_, name: string, attributes: string, end: string) => {
     const sorted = (attributes.match(ATTRIBUTE) ?? []).sort((a, b) => (a < b ? -1 : 1));
@@ -256,8 +265,8 @@ function sortedAttributes(svg: string): string {
 }
 
 /**
- * An SVG that stands alone and can stand beside others in one page: its ids are numbered in order and carry a mark of
- * its content.
+ * Makes an SVG's IDs deterministic and unique, so that several SVGs can be embedded in one page. IDs are
+ * numbered in order and prefixed with a hash of the content.
  */
 export function cleanSvg(drawn: string): string {
   const svg = sortedAttributes(drawn);
@@ -274,7 +283,7 @@ export function cleanSvg(drawn: string): string {
   return `${renamed(`f${mark}-`).trim()}\n`;
 }
 
-/** One vector page of exactly the figure's size. */
+/** Prints an SVG as a one-page vector PDF of exactly the figure's size. */
 async function pdfOf(
   page: BrowserPage,
   svg: string,
@@ -294,7 +303,7 @@ async function pdfOf(
   return withoutDates(pdf);
 }
 
-/** Sets the dates in a PDF to one day, in place: offsets stay right since no length changes. */
+/** Replaces a PDF's timestamps with a fixed date of the same length, so that byte offsets stay valid. */
 function withoutDates(pdf: Uint8Array): Uint8Array {
   const text = Buffer.from(pdf).toString("latin1");
   const fixed = text.replace(

@@ -1,31 +1,33 @@
-/** The words and the size of a figure: what a caller may say, checked, and as it is drawn. */
+/** Text and size options shared by all figures, and their validation. */
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import { type FigureWidth, pixelsOf } from "./page-width.ts";
 
-/** The words around a figure, the same for all builders. */
+/** Text and size options accepted by every figure builder. */
 export interface FigureText {
   /**
-   * What the figure shows, as a finding: `At 1 MiB the egress link, not the round trip, sets the latency`. Without one
-   * (none, or false) the plot has that room, for a figure with a caption of its own.
+   * The title, ideally a finding: `At 1 MiB, the egress link dominates latency`. Omit it or pass false to
+   * give the space to the plot, for example when the figure has its own caption.
    */
   readonly title?: string | false;
-  /** The parameters held fixed: `3 regions, 1 Gbit/s, fsync 1 ms`. */
+  /** The parameters that are held fixed, such as `3 regions, 1 Gbit/s, fsync 1 ms`. */
   readonly subtitle?: string | false;
-  /** Where the numbers come from: data file, seed, replications. */
+  /** A footnote on the source of the data, such as the file, seed, and number of runs. */
   readonly note?: string | false;
-  /** What is wrong with the run (`unsafe: R+W<=N`, `audit failed`): drawn as a banner across the figure. */
+  /** Problems with the run, such as `unsafe: R+W<=N` or `audit failed`. They are drawn as a banner. */
   readonly warning?: string | readonly string[];
-  /** What the horizontal axis is called, in place of its quantity; its unit is added. */
+  /** Overrides the x-axis title. The unit is appended. */
   readonly xLabel?: string;
-  /** What the vertical axis is called. */
+  /** Overrides the y-axis title. The unit is appended. */
   readonly yLabel?: string;
-  /** Pixels, `"column"`, `"two columns"`, `"89 mm"` or `"3.5 in"`; 860 pixels unless given. */
+  /**
+   * A number of pixels, `"column"`, `"two columns"`, or a length such as `"89 mm"`. Defaults to 860 pixels.
+   */
   readonly width?: FigureWidth;
-  /** Pixels; 500 unless given, and less where the figure is narrow. */
+  /** Height in pixels. Defaults to 500. For a narrow figure, the default depends on the width. */
   readonly height?: number;
 }
 
-/** The keys of FigureText, for builders that refuse unknown options. */
+/** The keys of `FigureText`, used to reject unknown options. */
 export const TEXT_KEYS = [
   "title",
   "subtitle",
@@ -37,7 +39,7 @@ export const TEXT_KEYS = [
   "height",
 ] as const satisfies readonly (keyof FigureText)[];
 
-/** The words as they are drawn: no title is an empty one, a width is in pixels. */
+/** Normalized `FigureText`: a missing title is an empty string, and the width is in pixels. */
 export interface FrameText {
   readonly title: string;
   readonly subtitle?: string;
@@ -47,10 +49,10 @@ export interface FrameText {
   readonly height?: number;
 }
 
-/** A builder's input with its words as they are drawn. */
+/** A builder's input with its text options normalized. */
 export type Framed<Input extends FigureText> = Omit<Input, keyof FigureText> & FrameText;
 
-/** Checks the words of a figure, and gives them as they are drawn. */
+/** Validates and normalizes a figure's text and size options. */
 export function frameText(where: string, text: FigureText): FrameText {
   for (const key of ["title", "subtitle", "note", "xLabel", "yLabel"] as const) {
     const value: unknown = text[key];
@@ -77,7 +79,7 @@ export function frameText(where: string, text: FigureText): FrameText {
   };
 }
 
-/** Checks a builder's whole input: it is an object, has only known options, and its words are in order. */
+/** Checks that a builder's input is an object with only known options, and returns its normalized text. */
 export function checkInput(where: string, input: FigureText, keys: readonly string[]): FrameText {
   if (input === null || typeof input !== "object")
     throw new DomainError(`${where}: input must be an object, got ${show(input)}`);
@@ -85,7 +87,9 @@ export function checkInput(where: string, input: FigureText, keys: readonly stri
   return frameText(where, input);
 }
 
-/** Words with changes: a figure that loses its title loses what stands below it, unless that is asked for. */
+/**
+ * Applies overrides to text options. Removing the title also removes the subtitle, unless a new one is given.
+ */
 export function changed<Text extends FigureText>(text: Text, changes: FigureText): Text {
   const below = changes.title === false && changes.subtitle === undefined ? { subtitle: false } : {};
   return { ...text, ...below, ...changes };

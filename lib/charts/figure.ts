@@ -1,9 +1,9 @@
 /**
- * The frame that all figures share: title, subtitle, banner, margins, legend and source note.
+ * The layout shared by all figures: title, subtitle, warning banner, margins, legend, and source note.
  *
- * A figure is plain plotly JSON: it can be stored, compared and sent, and nothing here needs a browser. Every place
- * is computed in pixels beforehand, so that nothing overlaps: title and parameters above, then a banner if the run is
- * unsafe, then labels of vertical lines, then the plot; the legend stands to the right of the data, never on it.
+ * A figure is plain Plotly JSON, and building one needs no browser. All positions are computed in pixels up
+ * front, so that nothing overlaps. From the top, a figure has its title, subtitle, warning banner, labels for
+ * vertical lines, and plot. The legend is always outside the plot.
  */
 import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
 import type { FrameText } from "./figure-text.ts";
@@ -11,48 +11,48 @@ import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";
 import { INK } from "./palette.ts";
 import { FONT_FAMILY, joinLines, plainLines, textWidth, wrap, wrapEvenly } from "./text.ts";
 
-/** A figure as plotly takes it; JSON all through. */
+/** A Plotly figure, as plain JSON. */
 export interface Figure {
   readonly data: Data[];
   readonly layout: Partial<Layout>;
   readonly config: Partial<Config>;
 }
 
-/** A label above the plot, for a vertical line or a region. */
+/** A label above the plot, for a vertical line or a shaded region. */
 export interface TopLabel {
   readonly text: string;
   readonly color: string;
-  /** Whether it names a region (an unstable model) or a line. */
+  /** True if it labels a region, such as the range where a model is unstable. False for a line. */
   readonly region: boolean;
-  /** Where in the width of the panel, 0 to 1. */
+  /** Horizontal position within the panel, from 0 to 1. */
   readonly fraction: number;
-  /** The same place on the axis, in plotly's coordinate (logarithm on a log axis). */
+  /** The same position as a Plotly axis coordinate (log10 on a log axis). */
   readonly coordinate: number;
 }
 
-/** A label with its row above the plot and its pixels left or right of the place that it names. */
+/** A label with its assigned row above the plot and its horizontal offset in pixels. */
 export interface PlacedLabel extends TopLabel {
   readonly row: number;
   readonly shift: number;
 }
 
-/** What the frame must make room for. */
+/** The space that the margins must provide. */
 export interface FrameNeeds {
-  /** Width of the widest tick text on the left, pixels. */
+  /** Width of the widest y-axis tick label, in pixels. */
   readonly tickWidth: number;
   readonly labels?: readonly TopLabel[];
-  /** Rows of text above the plot besides the labels, pixels. */
+  /** Extra space above the plot, not counting `labels`, in pixels. */
   readonly above?: number;
-  /** Rows of text below the axis title, pixels. */
+  /** Extra space below the x-axis title, in pixels. */
   readonly below?: number;
-  /** Width and least height of a colour bar below the legend, pixels. */
+  /** `right` and `barHeight` are the color bar's width and minimum height, in pixels. */
   readonly right?: number;
   readonly barHeight?: number;
-  /** Height of the plot over its width where the figure is narrow and has no height of its own. */
+  /** Aspect ratio (height / width) of the plot in a narrow figure with no explicit height. */
   readonly shape?: number;
 }
 
-/** Where the plot lies in the figure, pixels. */
+/** The figure's size and the margins around the plot, in pixels. */
 export interface Area {
   readonly width: number;
   readonly height: number;
@@ -62,14 +62,14 @@ export interface Area {
   readonly bottom: number;
 }
 
-/** From the plot's lower edge to below the title of its axis. */
+/** Pixels from the bottom of the plot to the bottom of the x-axis title. */
 const BELOW_AXIS = 52;
 const SHAPE = 0.66;
 const LEGEND_SIZE = 12;
 const LEGEND_TEXT_WIDTH = 170;
 const LABEL_SIZE = 11;
 const LABEL_ROW = 16;
-/** Between the lowest label and the plot: crosses on the edge of the plot stand in it. */
+/** Gap between the lowest label and the plot. It leaves space for markers on the plot's top edge. */
 const LABEL_GAP = 7;
 
 interface Lines {
@@ -79,7 +79,7 @@ interface Lines {
   readonly note: readonly string[];
 }
 
-/** Size of the title: a column of a page has no room for a headline. */
+/** Returns the title's font size, which is smaller in narrow figures. */
 const titleSize = (width: number): number => (isNarrow(width) ? 14 : 17);
 
 function linesOf(text: FrameText, width: number, plotWidth: number): Lines {
@@ -100,7 +100,7 @@ interface LegendParts {
   readonly showlegend?: boolean;
 }
 
-/** The traces that the legend shows, and the headings of its groups, in order. */
+/** Returns the names of all legend entries and their group headings. */
 function legendTexts(data: readonly Data[]): string[] {
   return data
     .map((trace) => trace as LegendParts)
@@ -109,17 +109,17 @@ function legendTexts(data: readonly Data[]): string[] {
     .filter((text) => text !== "");
 }
 
-/** Breaks a name so that the legend stays narrow. */
+/** Wraps a name so that the legend stays narrow. */
 export function legendName(name: string): string {
   return joinLines(wrap(name, LEGEND_TEXT_WIDTH, LEGEND_SIZE));
 }
 
-/** Height of the legend in pixels, as plotly draws it. */
+/** Returns the height of the legend as Plotly draws it, in pixels. */
 export function legendHeight(data: readonly Data[]): number {
   return legendTexts(data).reduce((sum, text) => sum + 6 + 16 * plainLines(text).length, 14);
 }
 
-/** Places labels in rows so that none covers another; the shift keeps a label inside the panel. */
+/** Assigns labels to rows so that they do not overlap, and shifts them to stay inside the panel. */
 export function placeLabels(labels: readonly TopLabel[], panelWidth: number): PlacedLabel[] {
   const rows: [number, number][][] = [];
   return [...labels]
@@ -135,7 +135,7 @@ export function placeLabels(labels: readonly TopLabel[], panelWidth: number): Pl
     });
 }
 
-/** Height of placed labels above a panel, pixels. */
+/** Returns the height of the label rows above a panel, in pixels. */
 export function labelsHeight(labels: readonly PlacedLabel[]): number {
   return labels.length === 0
     ? 0
@@ -143,8 +143,8 @@ export function labelsHeight(labels: readonly PlacedLabel[]): number {
 }
 
 /**
- * The margins: computed from what must stand in them. A figure grows where its legend is longer than its plot:
- * plotly would cut the legend off.
+ * Computes the figure's size and margins from their contents. The figure grows if its legend is taller than
+ * its plot, because Plotly would clip the legend.
  */
 export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds): Area {
   const width = text.width ?? 860;
@@ -176,14 +176,14 @@ export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds
 }
 
 /**
- * Plotly's distance of a title from the top. It draws one of several lines half a line higher: without this the first
- * would be cut off.
+ * Returns the title's top padding. Plotly draws a multi-line title about half a line higher, which would clip
+ * the first line without extra padding.
  */
 export function titlePad(lines: number, size = 17): number {
   return 16 + Math.min(1, lines - 1) * size * 0.65;
 }
 
-/** A text placed in pixels from the corner of the plot. */
+/** Returns an annotation positioned by a pixel offset from the plot. */
 function pinned(
   lines: readonly string[],
   place: { x: number; y: number; xshift: number; yshift: number; xanchor: "left" | "center" },
@@ -202,7 +202,7 @@ function pinned(
   };
 }
 
-/** Labels above a panel, as annotations; `top` is the panel's upper end in paper coordinates. */
+/** Converts placed labels to annotations. `panel.top` is the panel's top edge in paper coordinates. */
 export function labelAnnotations(
   labels: readonly PlacedLabel[],
   panel: { readonly xref: string; readonly top: number },
@@ -252,7 +252,7 @@ function banner(
   return { shapes: [band], annotations: [words] };
 }
 
-/** The layout without axes, for traces that are already made. */
+/** Builds the Plotly layout for the given traces, except for the axes. */
 export function baseLayout(
   text: FrameText,
   data: readonly Data[],
@@ -300,7 +300,7 @@ export function baseLayout(
   };
 }
 
-/** The legend from the figure's left edge, under the title of the axis. */
+/** Positions the legend below the x-axis title, aligned with the figure's left edge. */
 function belowPlot(data: readonly Data[], area: Area, needs: FrameNeeds): Partial<Legend> {
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const x = -(area.left - EDGE) / plot.width;
@@ -320,7 +320,9 @@ const LEGEND: Partial<Legend> = {
   itemsizing: "trace",
 };
 
-/** Settings of the interactive figure: no logo, no upload, no formulas fetched from elsewhere. */
+/**
+ * Plotly config that disables the logo, cloud upload, and math typesetting, which would fetch remote scripts.
+ */
 export const CONFIG: Partial<Config> = {
   displaylogo: false,
   responsive: true,

@@ -1,4 +1,4 @@
-/** A map over two swept quantities: the error of a formula, or an amount, in every cell. */
+/** Heatmaps over two swept parameters, showing either a model's error or a metric. */
 import type { ColorBar, Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import {
@@ -23,7 +23,7 @@ import { colourAt, INK } from "./palette.ts";
 import { escapeText, joinLines, textWidth, wrap } from "./text.ts";
 import { extent, tickText } from "./ticks.ts";
 
-/** One cell. Without a value it is grey and shows its note: `unstable`. */
+/** One heatmap cell. A cell without a value is gray and shows its note, such as `unstable`. */
 export interface HeatmapCell {
   readonly x: number;
   readonly y: number;
@@ -32,16 +32,18 @@ export interface HeatmapCell {
   readonly note?: string;
 }
 
-/** What the colours mean. */
+/** The quantity that the color encodes. */
 export interface HeatmapValue extends AxisInput {
   /**
-   * `error`: a signed relative error, (simulated - predicted)/predicted, blue below 0 and orange above; on a log
-   * scale by the ratio simulated/predicted, so that ÷2 and ×2 are equally strong. `amount`: pale to dark.
+   * Selects the color scale:
+   * - `error`: signed relative error, (simulated - predicted) / predicted. Negative is blue and positive is
+   *   orange. A log scale uses the ratio simulated / predicted, so ÷2 and ×2 are equally intense.
+   * - `amount`: a magnitude, from pale to dark.
    */
   readonly kind: "error" | "amount";
 }
 
-/** A map. x, y and amounts in SI; errors as fractions. */
+/** Input to `heatmapFigure`. Errors are fractions, and all other values are in SI units. */
 export interface HeatmapFigureInput extends FigureText {
   readonly x: AxisInput;
   readonly y: AxisInput;
@@ -54,7 +56,7 @@ const CELL_KEYS = ["x", "y", "value", "verdict", "note"];
 const BAR_ROOM = 118;
 const LEAST_BAR = 130;
 
-/** The cells in rows of rising y. */
+/** The cells, arranged in rows of increasing y. */
 interface Grid {
   readonly xs: readonly number[];
   readonly ys: readonly number[];
@@ -62,11 +64,12 @@ interface Grid {
 }
 
 /**
- * A map whose cells carry their number, and whose verdicts show without colour: cells where the model differs are
- * framed, undecided ones have a hatched strip, cells without a value are grey with their note.
+ * Draws a heatmap with each cell's value printed in it. Verdicts do not rely on color: `differs` cells are
+ * outlined, and `undecided` cells have a hatched strip. Cells without a value are gray and show their note.
  *
- * @param input cells in any order; the places of x and y are cell centres
- * @throws DomainError for no cells, a cell given twice, values not finite, errors below -1 on a log scale
+ * @param input cells in any order; `x` and `y` are cell centers
+ * @throws DomainError if there are no cells, a cell is duplicated, a value is not finite, or an error is
+ *   below -1 on a log scale
  * @example
  * heatmapFigure({ title: "T", x: { name: "nodes" }, y: { name: "rate", dimension: "rate" }, value: { name: "error", kind: "error" }, cells: [{ x: 3, y: 10, value: 0.5 }] }).data[0].z; // => [[50]]
  */
@@ -145,7 +148,7 @@ function readGrid(where: string, input: HeatmapFigureInput): Grid {
   return { xs, ys, rows };
 }
 
-/** An axis from the first cell's edge to the last one's, with a tick at each centre. */
+/** Builds an axis that spans all cells, with a tick at each cell center. */
 function cellAxis(
   where: string,
   input: AxisInput,
@@ -162,7 +165,7 @@ function cellAxis(
   );
 }
 
-/** Drops labels that would touch their neighbours: every second, third, ... stays. */
+/** Keeps every nth tick, for the smallest n at which the labels do not overlap. */
 function thinned(axis: Axis, pixels: number, height?: number): Axis {
   const spans = axis.ticks.map((tick) => height ?? textWidth(tick.text, 12) + 10);
   const coordinates = axis.ticks.map(({ at }) => (axis.log ? Math.log10(at) : at));
@@ -182,7 +185,7 @@ function thinned(axis: Axis, pixels: number, height?: number): Axis {
   return withTicks(axis, axis.ticks.slice(0, 1));
 }
 
-/** The largest size up to 12 at which every text fits its cell, or 0 where none of 8 or more does. */
+/** Returns the largest font size from 8 to 12 at which every label fits its cell, or 0 if there is none. */
 function cellTextSize(
   grid: Grid,
   scale: ColourScale,
@@ -243,17 +246,17 @@ function heatmap(
     showscale: true,
     showlegend: false,
     colorbar: bar,
-  } as unknown as Data; // the types know texts of points, not of cells
+  } as unknown as Data; // Plotly's types lack 2D `hovertext`.
 }
 
-/** The middles of the cells as drawn: unequal steps of a sweep stand off the middle of their cells. */
+/** Returns the visual center of each cell, which differs from its swept value if the steps are uneven. */
 function middles(edges: CellEdges, axes: { x: Axis; y: Axis }): CellEdges {
   const between = (list: readonly number[], log: boolean) =>
     list.slice(1).map((v, i) => (log ? Math.sqrt(v * list[i]) : (v + list[i]) / 2));
   return { x: between(edges.x, axes.x.log), y: between(edges.y, axes.y.log) };
 }
 
-/** The numbers in the cells. Plotly's own texts of cells stand off-centre on log axes, so these are points. */
+/** Draws the cell labels as a text scatter trace, because Plotly's own are off-center on log axes. */
 function cellTexts(grid: Grid, scale: ColourScale, at: CellEdges, size: number): Data[] {
   if (size === 0) return [];
   const cells = grid.rows.flatMap((row, j) => row.map((cell, i) => ({ cell, x: at.x[i], y: at.y[j] })));
@@ -311,7 +314,7 @@ function verdictCells(grid: Grid): VerdictCell[] {
   );
 }
 
-/** The legend of the verdicts that occur. */
+/** Returns legend entries for the verdicts that occur. */
 function verdictKeys(grid: Grid): Data[] {
   const found = new Set(grid.rows.flat().map((cell) => cell?.verdict));
   const key = (name: string, shape: string, frame: number, first: boolean): Data =>

@@ -1,16 +1,16 @@
-/** From a value of a map to its place on the colour scale, its text and the ticks of the colour bar. */
+/** Heatmap color scales: maps values to scale positions, cell labels, and color bar ticks. */
 import { DomainError, show } from "../core/errors.ts";
 import { coordinate, makeAxis, shortened, type Tick } from "./axis.ts";
 import type { HeatmapValue } from "./heatmap-figure.ts";
 import { DIVERGING, type Scale, SEQUENTIAL } from "./palette.ts";
 import { tickText } from "./ticks.ts";
 
-/** A colour scale for one map. */
+/** The color scale of one heatmap. */
 export interface ColourScale {
   readonly name: string;
   readonly unit: string;
   readonly colours: Scale;
-  /** Ends of the scale, in the coordinates that `place` gives. */
+  /** `low` and `high` are the limits of the scale, in the coordinates that `place` returns. */
   readonly low: number;
   readonly high: number;
   readonly place: (value: number) => number;
@@ -18,7 +18,7 @@ export interface ColourScale {
   readonly ticks: readonly Tick[];
 }
 
-/** The colour scale of a map's values. */
+/** Builds the color scale for a heatmap's values. */
 export function colourScale(where: string, value: HeatmapValue, values: readonly number[]): ColourScale {
   const { kind, ...axis } = value;
   if (kind === "error")
@@ -36,7 +36,7 @@ export function colourScale(where: string, value: HeatmapValue, values: readonly
   };
 }
 
-/** A relative error as a reader says it: `+4.2 %`, `−37 %`, `×12`. */
+/** Formats a relative error, such as `+4.2 %`, `−37 %`, or `×12`. */
 export function errorText(error: number): string {
   if (error >= 9.95) return `×${tickText(Number((1 + error).toPrecision(2)))}`;
   const percent = Math.abs(error) * 100;
@@ -45,10 +45,10 @@ export function errorText(error: number): string {
   return `${sign}${digits} %`;
 }
 
-/** Small errors stay pale: no scale ends below this. */
+/** Minimum half-range of an error scale, so that small errors stay pale. */
 const LEAST_REACH = 0.1;
 
-/** The scale reaches as far as the largest error, so zero is in the middle. */
+/** Builds a linear scale that is symmetric around zero and extends to the largest error. */
 function errorScale(where: string, value: HeatmapValue, values: readonly number[]): ColourScale {
   const reach = 100 * values.reduce((most, error) => Math.max(most, Math.abs(error)), LEAST_REACH);
   const axis = makeAxis(`${where}: value`, { name: value.name, range: [-reach, reach] }, [
@@ -68,10 +68,10 @@ function errorScale(where: string, value: HeatmapValue, values: readonly number[
   };
 }
 
-/** Ratios that may stand at the colour bar. */
+/** Candidate ratios for the color bar's ticks. */
 const RATIOS = [1e6, 1e5, 1e4, 1000, 100, 30, 10, 5, 3, 2, 1.5, 1.2, 1.1, 1.05];
 
-/** By the logarithm of simulated/predicted. A ratio of 0 (error -1) is drawn at the end of the scale. */
+/** Builds a scale of log(simulated / predicted). A ratio of 0 (error -1) is clamped to the low end. */
 function ratioScale(where: string, value: HeatmapValue, values: readonly number[]): ColourScale {
   for (const error of values) {
     if (!(error >= -1))

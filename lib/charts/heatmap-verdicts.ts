@@ -1,31 +1,36 @@
-/** Marks of verdicts on a map that need no colour: frames about cells that differ, hatched strips on undecided ones. */
+/**
+ * Verdict marks that do not rely on color: outlines for `differs` cells and hatching for `undecided` cells.
+ */
 import type { Data } from "plotly.js";
 import { type Axis, coordinate } from "./axis.ts";
 import { hatchLines } from "./svg-marks.ts";
 
-/** Edges of the cells, one more than cells, rising. */
+/** Cell boundaries in increasing order. There are n + 1 boundaries for n cells. */
 export interface CellEdges {
   readonly x: readonly number[];
   readonly y: readonly number[];
 }
 
-/** A cell by its column and row, with its verdict. */
+/** The verdict of the cell in column `i` and row `j`. */
 export interface VerdictCell {
   readonly i: number;
   readonly j: number;
   readonly verdict: "agrees" | "differs" | "undecided";
 }
 
-/** Where marks are drawn. */
+/** The geometry needed to draw verdict marks. */
 export interface MarkPlace {
   readonly edges: CellEdges;
   readonly x: Axis;
   readonly y: Axis;
-  /** Pixels of the plot. */
+  /** Size of the plot, in pixels. */
   readonly plot: { readonly width: number; readonly height: number };
 }
 
-/** Edges half-way between centres (geometrically on a log axis), the outer ones as far out as the next is in. */
+/**
+ * Returns cell boundaries halfway between the centers (the geometric mean on a log axis). The first and last
+ * cells are symmetric around their centers.
+ */
 export function bounds(centres: readonly number[], log: boolean): number[] {
   const to = log ? Math.log : (v: number) => v;
   const from = log ? Math.exp : (v: number) => v;
@@ -42,7 +47,7 @@ export function bounds(centres: readonly number[], log: boolean): number[] {
 
 type Segment = readonly [readonly [number, number], readonly [number, number]];
 
-/** A line around each region of cells where the model differs: black on white, so that it shows on any colour. */
+/** Outlines each region of `differs` cells. The line is black on white, so it is visible on any color. */
 export function outline(cells: readonly VerdictCell[], { edges }: MarkPlace): Data[] {
   const differs = new Set(cells.filter((cell) => cell.verdict === "differs").map(({ i, j }) => `${i} ${j}`));
   const outside = (i: number, j: number) => !differs.has(`${i} ${j}`);
@@ -75,7 +80,7 @@ export function outline(cells: readonly VerdictCell[], { edges }: MarkPlace): Da
   return [lines(segments, "differs", "#ffffff", 5), lines(segments, "differs", "#000000", 2.5)];
 }
 
-/** A hatched strip along the lower edge of each undecided cell: its number stays readable. */
+/** Hatches only the bottom strip of each `undecided` cell, so that its label stays readable. */
 export function strips(cells: readonly VerdictCell[], { edges, x, y, plot }: MarkPlace): Data[] {
   const scaleOf = (axis: Axis, list: readonly number[], pixels: number) => {
     const from = coordinate(axis, list[0]);

@@ -1,6 +1,4 @@
-/**
- * Figures as HTML: fragments for a page that has plotly, and whole pages that work with the network off.
- */
+/** Renders figures as HTML fragments or as self-contained pages that work offline. */
 import { DomainError, show } from "../core/errors.ts";
 import { sha256Hex } from "../core/sha256.ts";
 import type { Figure } from "./figure.ts";
@@ -9,17 +7,17 @@ import { plotlyLibrary } from "./plotly-file.ts";
 import { staticSvg } from "./static-svg.ts";
 import { FONT_FAMILY, plainLines, textWidth } from "./text.ts";
 
-/** A script's text that cannot end its element or open a comment. */
+/** Escapes JavaScript source so that it cannot close its `<script>` element or open an HTML comment. */
 function inScript(source: string): string {
   return source.replace(/<(?=\/script|!--|script)/gi, "\\x3c");
 }
 
-/** JSON inside a script element. */
+/** Serializes a value as JSON that is safe inside a `<script>` element. */
 function jsonInScript(value: unknown): string {
   return JSON.stringify(value).replaceAll("<", "\\u003c");
 }
 
-/** A text as HTML. */
+/** Escapes text for use in HTML content or a double-quoted attribute. */
 export function escapeHtml(text: string): string {
   return text
     .replaceAll("&", "&amp;")
@@ -28,23 +26,23 @@ export function escapeHtml(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** The title of a figure as one line of plain text. */
+/** Returns a figure's title as one line of plain text. */
 export function figureTitle(figure: Figure): string {
   return plainLines((figure.layout.title as { text?: string } | undefined)?.text ?? "").join(" ");
 }
 
-/** A text's bytes in base64: `btoa` takes bytes as letters. */
+/** Encodes text as base64 UTF-8. `btoa` expects one character per byte. */
 function base64(text: string): string {
   const letters = Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte));
   return btoa(letters.join(""));
 }
 
-/** A static picture as an image element: ids inside it cannot meet those of the page, and cleaners keep it. */
+/** Wraps an SVG in an `<img>`, so that its IDs cannot collide with the page's and HTML sanitizers keep it. */
 export function svgImage(svg: string, title: string): string {
   return `<img alt="${escapeHtml(title)}" style="max-width:100%" src="data:image/svg+xml;base64,${base64(svg)}">`;
 }
 
-/** The width below which the figure's words would be cut: narrower pages scroll instead. */
+/** Returns the minimum width at which the figure's text is not clipped. Narrower pages scroll. */
 function leastWidth(figure: Figure): number {
   const { title, annotations = [], width } = figure.layout;
   const heading = plainLines((title as { text?: string } | undefined)?.text ?? "").map((line) =>
@@ -55,19 +53,19 @@ function leastWidth(figure: Figure): number {
     .flatMap((note) =>
       plainLines(note.text ?? "").map((line) => textWidth(line, Number(note.font?.size ?? 12))),
     );
-  // Labels and texts in cells were placed for the figure's own width: a little narrower, and they still fit.
+  // Labels were laid out for the figure's full width, and they still fit at 85% of it.
   const own = 0.85 * (width ?? 860);
   return Math.ceil(Math.max(own, ...heading.map((w) => w + 32), ...words.map((w) => w + 32)));
 }
 
 /**
- * A figure as an HTML fragment for a page that holds plotly (see `plotlyLibrary`): it follows the width of the page,
- * and without scripts it shows the static picture.
+ * Renders a figure as an HTML fragment for a page that has already loaded Plotly. The figure resizes with the
+ * page and falls back to a static image if scripts are disabled.
  *
- * @param figure from one of the builders
- * @param options.id the element's id; made from the figure's content unless given
- * @param options.svg the static picture; drawn by `staticSvg` unless given
- * @throws DomainError for an id that is not a letter followed by letters, digits, - or _
+ * @param figure the result of a figure builder
+ * @param options.id the element's ID; defaults to a hash of the figure
+ * @param options.svg the fallback image; defaults to the output of `staticSvg`
+ * @throws DomainError unless the ID is a letter followed by letters, digits, `-`, or `_`
  * @example
  * figureHtml(cdfFigure({ title: "T", x: { name: "latency" }, series: [{ name: "a", samples: [1] }] }), { id: "tail" }).includes('<div id="tail"'); // => true
  */
@@ -76,7 +74,7 @@ export function figureHtml(
   options: { readonly id?: string; readonly svg?: string } = {},
 ): string {
   const { width, ...layout } = figure.layout;
-  // The legend below a narrow figure is placed for its width alone.
+  // Do not resize a narrow figure, because its legend is laid out for one exact width.
   const fixed = isNarrow(width);
   const content = jsonInScript({
     data: figure.data,
@@ -104,11 +102,11 @@ export function figureHtml(
 }
 
 /**
- * A whole page with figures and one copy of plotly: one file that works offline.
+ * Renders figures as a single HTML page that embeds Plotly and works offline.
  *
- * @param figures shown below each other
- * @param options.title of the page; the first figure's title unless given
- * @throws DomainError without figures
+ * @param figures the figures, from top to bottom
+ * @param options.title the page title; defaults to the first figure's title
+ * @throws DomainError if `figures` is empty
  * @example
  * standaloneHtml([cdfFigure({ title: "T", x: { name: "latency" }, series: [{ name: "a", samples: [1] }] })]).startsWith("<!DOCTYPE html>"); // => true
  */
@@ -130,7 +128,7 @@ export function standaloneHtml(
     `<script>${inScript(plotlyLibrary())}</script>`,
     "</head>",
     "<body>",
-    // Numbered, so that the same figure twice is two elements.
+    // Use numbered IDs, because two identical figures would have the same hash.
     ...figures.map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` })),
     "</body>",
     "</html>",

@@ -1,17 +1,17 @@
-/** A figure as Jupyter's MIME bundle: interactive where plotly is known, a static picture everywhere else. */
+/** Converts figures to Jupyter MIME bundles. */
 import type { Figure } from "./figure.ts";
 import { figureTitle, svgImage } from "./html.ts";
 import { staticSvg } from "./static-svg.ts";
 
 /**
- * The bundle of a figure, richest first: plotly's JSON (VS Code, JupyterLab with plotly), an HTML image and an SVG
- * (GitHub, JupyterLab without plotly, exported documents), and its title as text.
+ * Returns a figure's MIME bundle, richest format first:
+ * - Plotly JSON, for VS Code and JupyterLab with the Plotly extension
+ * - an HTML image and an SVG, for GitHub, plain JupyterLab, and exported documents
+ * - the title, as plain text
  *
- * The HTML holds the picture as a data address, not inlined: viewers of notebooks clean inlined SVG until its texts
- * are lost, and keep images.
+ * The HTML embeds the SVG as a data URL, because notebook viewers strip the text from inline SVG.
  *
- * @param figure from one of the builders
- * @param options.svg a picture drawn by a browser; drawn by `staticSvg` unless given, so that there always is one
+ * @param options.svg an SVG rendered by a browser; defaults to the output of `staticSvg`
  */
 export function figureBundle(
   figure: Figure,

@@ -1,16 +1,16 @@
 /**
- * Figures for a column of a page: the legend stands in rows below the plot, where it stands to the right of it in a wide
- * one. Its entries have one width, so that plotly and the static drawing place them alike.
+ * Legend layout for narrow figures, such as one column of a paper. The legend goes below the plot instead of
+ * to its right. All entries have the same width, so Plotly and the static renderer place them identically.
  */
 import type { Data, Legend } from "plotly.js";
 import { joinLines, plainLines, textWidth, wrap } from "./text.ts";
 
-/** Narrower figures have no room for a legend beside the plot. */
+/** Minimum figure width, in pixels, for a legend beside the plot. */
 const LEAST_BESIDE = 560;
-/** Free on the left and right of a figure, pixels. */
+/** Left and right padding of a figure, in pixels. */
 export const EDGE = 16;
 const TEXT_SIZE = 12;
-/** Pixels that plotly puts before an entry's text, and between two entries. */
+/** Plotly's spacing before a legend entry's text and between entries, in pixels. */
 const BEFORE = 40;
 const BETWEEN = 5;
 const LINE = 16;
@@ -25,7 +25,7 @@ interface Entry {
 
 const isShown = (trace: Data): boolean => (trace as Entry).showlegend === true;
 
-/** The whole text of an entry on one line; the heading of its group goes before it. */
+/** Returns a legend entry's text on one line, prefixed with its group heading. */
 function textOf(trace: Data): string {
   const { name = "", legendgrouptitle } = trace as Entry;
   return [legendgrouptitle?.text ?? "", name]
@@ -34,17 +34,17 @@ function textOf(trace: Data): string {
     .join(" ");
 }
 
-/** Width of a column of the legend, for as many columns as its texts allow between the edge and the right margin. */
+/** Returns the width of one legend column, using up to four columns if the entries fit. */
 function columnWidth(texts: readonly string[], width: number, right: number): number {
   const full = width - EDGE - right;
   const widest = Math.max(0, ...texts.map((text) => textWidth(text, TEXT_SIZE)));
   const fits = (columns: number): boolean => full / columns >= widest + BEFORE + BETWEEN;
-  // Two columns of broken lines are read more easily than one of long ones.
+  // Two columns of wrapped text are easier to read than one column of long lines.
   const columns = [4, 3].find((count) => count <= texts.length && fits(count)) ?? (texts.length > 1 ? 2 : 1);
   return Math.floor(full / columns);
 }
 
-/** The traces with entries of the legend as a figure of this width has them. */
+/** Wraps the traces' legend names to the column width if the figure is narrow. */
 export function withEntries(data: readonly Data[], width: number | undefined, right = EDGE): Data[] {
   if (width === undefined || !isNarrow(width)) return [...data];
   const column = columnWidth(data.filter(isShown).map(textOf), width, right);
@@ -55,7 +55,7 @@ export function withEntries(data: readonly Data[], width: number | undefined, ri
   });
 }
 
-/** Height of the legend below a plot, of traces that `withEntries` gave. */
+/** Returns the height of a legend below the plot. `data` must come from `withEntries`. */
 export function heightBelow(data: readonly Data[], width: number, right = EDGE): number {
   const entries = data.filter(isShown);
   if (entries.length === 0) return 0;
@@ -67,7 +67,9 @@ export function heightBelow(data: readonly Data[], width: number, right = EDGE):
   return height;
 }
 
-/** Plotly's settings of a legend whose upper left corner stands at a place of the paper. */
+/**
+ * Returns the Plotly settings for a horizontal legend with its top left corner at `at`, in paper coordinates.
+ */
 export function legendBelow(
   data: readonly Data[],
   { width, right }: { readonly width: number; readonly right: number },
@@ -86,7 +88,7 @@ export function legendBelow(
   } as Partial<Legend>;
 }
 
-/** The size at which a title of an axis fits its length. */
+/** Returns the font size, at least 9, at which an axis title fits in `pixels`. */
 export function titleSize(title: string, pixels: number, size = 13): number {
   return Math.max(9, Math.min(size, Math.floor((size * pixels) / Math.max(1, textWidth(title, size)))));
 }

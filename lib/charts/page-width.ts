@@ -1,7 +1,10 @@
-/** Widths as papers state them: a column, two columns, inches, millimetres. Inside, all is CSS pixels, 96 to the inch. */
+/** Converts print widths, such as columns, inches, and millimeters, to CSS pixels (96 per inch). */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 
-/** Width of a figure: pixels, `column` (3.5 in), `two columns` (7 in), or a length such as `89 mm`, `3.5 in`, `336 px`. */
+/**
+ * A figure's width: a number of pixels, `column` (3.5 in), `two columns` (7 in), or a length such as `89 mm`,
+ * `3.5 in`, or `336 px`.
+ */
 export type FigureWidth = number | string;
 
 const INCH = 96;
@@ -14,13 +17,14 @@ const UNITS: Readonly<Record<string, number>> = {
   mm: INCH / 25.4,
   pt: INCH / 72,
 };
-/** A column of an IEEE or ACM page, and both. */
+/** Widths of one and two columns on an IEEE or ACM page. */
 const NAMED: Readonly<Record<string, number>> = { column: 3.5 * INCH, "two columns": 7 * INCH };
 
 /**
- * A width in whole pixels: a "column" has 336.
+ * Converts a width to pixels. Strings are rounded to whole pixels, so `"column"` is 336.
  *
- * @throws UsageError for a text that is no width; DomainError where it is no positive number
+ * @throws UsageError if a string cannot be parsed
+ * @throws DomainError if the width is not positive
  */
 export function pixelsOf(where: string, width: FigureWidth): number {
   const pixels = typeof width === "number" ? width : typeof width === "string" ? readWidth(where, width) : 0;

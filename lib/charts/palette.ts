@@ -1,30 +1,30 @@
 /**
- * The colours, dash patterns and symbols of all charts.
+ * The colors, dash patterns, and symbols used by all charts.
  *
- * The eight series colours were found by a search (simulated annealing over hue and chroma, CIE lightness fixed at
- * even steps from 18 to 60.6) that maximised the least CIEDE2000 difference of any two colours as seen with normal
- * vision, protanopia, deuteranopia and tritanopia (G. M. Machado, M. M. Oliveira, L. A. F. Fernandes, IEEE TVCG
- * 15(6), 2009). The least difference is 13; each reads on white with a contrast of at least 3; in greyscale the
- * lightness rises by 6 from one to the next. The test computes all of this anew.
+ * The eight series colors were found by simulated annealing over hue and chroma, with CIE lightness fixed at
+ * even steps from 18 to 60.6. The search maximized the minimum pairwise CIEDE2000 difference under normal
+ * vision, protanopia, deuteranopia, and tritanopia (G. M. Machado, M. M. Oliveira, L. A. F. Fernandes, IEEE
+ * TVCG 15(6), 2009). The minimum difference is 13, each color has a contrast ratio of at least 3 on white,
+ * and lightness rises by 6 from one color to the next. `palette.test.ts` verifies these properties.
  *
- * Colour is never the only channel: each series also has a symbol (simulated points) and a dash pattern (its model).
+ * Color is never the only cue. Each series also has its own symbol and dash pattern.
  */
 import { DomainError, show } from "../core/errors.ts";
 import { oklch } from "./colour.ts";
 
-/** How one series is drawn. */
+/** The visual style of one series. */
 export interface SeriesStyle {
   /** `#rrggbb`. */
   readonly color: string;
-  /** Symbol of the simulated points, in plotly's names. */
+  /** Plotly marker symbol for the simulated points. */
   readonly symbol: string;
-  /** Of the symbol, in pixels: the first series' are the largest, so that they show under another's. */
+  /** Marker size in pixels. Earlier series are larger, so they stay visible under later ones. */
   readonly size: number;
-  /** Dash pattern of the model's line in pixels; never solid, so that a model is known from a simulation. */
+  /** Dash pattern of the model's line, in pixels. It is never solid, because solid lines mean simulation. */
   readonly dash: string;
 }
 
-/** The series colours from dark to light: navy, green, wine, blue, olive, magenta, azure, ochre. */
+/** Series colors from dark to light: navy, green, wine, blue, olive, magenta, azure, and ochre. */
 export const SERIES_COLOURS: readonly string[] = [
   "#1a138a",
   "#004401",
@@ -49,15 +49,15 @@ const DASHES = [
   "12px,3px,4px,3px",
 ];
 
-/** Which colours fewer than eight series take: those furthest apart in lightness and hue first. */
+/** Order in which colors are picked for fewer than eight series. The most distinct colors come first. */
 const PRIORITY = [3, 7, 1, 5, 2, 6, 0, 4];
 
 /**
- * Styles for a number of series: colours dark to light, symbols and dash patterns all different, symbols large to small.
+ * Returns a distinct style for each series. Colors run from dark to light, and markers from large to small.
  *
- * @param count how many series, 1 to 8
- * @param where the builder, first word of any error
- * @throws DomainError for more than 8: nobody tells more lines apart; use small multiples
+ * @param count number of series, from 1 to 8
+ * @param where prefix for error messages
+ * @throws DomainError for more than 8 series, which would be hard to distinguish; use small multiples instead
  */
 export function seriesStyles(count: number, where = "seriesStyles"): SeriesStyle[] {
   if (!Number.isInteger(count) || count < 1 || count > SERIES_COLOURS.length)
@@ -73,7 +73,7 @@ export function seriesStyles(count: number, where = "seriesStyles"): SeriesStyle
   }));
 }
 
-/** Colours of things that are not series. */
+/** Colors of text, axes, and other non-data elements. */
 export const INK = {
   text: "#222222",
   muted: "#595959",
@@ -81,19 +81,19 @@ export const INK = {
   grid: "#e2e2e2",
   minorGrid: "#f2f2f2",
   paper: "#ffffff",
-  /** Banners of unsafe runs and failed audits. */
+  /** Background of the warning banner for unsafe runs and failed audits. */
   alarm: "#b3001b",
   missing: "#d9d9d9",
 } as const;
 
-/** How a verdict is drawn: never by colour alone. */
+/** Color and symbol for each verdict, so that verdicts never rely on color alone. */
 export const VERDICT_STYLE = {
   agrees: { color: "#054fb9", symbol: "circle" },
   differs: { color: "#c23b00", symbol: "x" },
   undecided: { color: "#6b6b6b", symbol: "diamond-open" },
 } as const;
 
-/** A colour scale as plotly wants it: positions 0 to 1 with colours. */
+/** A Plotly color scale: [position, color] pairs with positions from 0 to 1. */
 export type Scale = readonly (readonly [number, string])[];
 
 const STEPS = 17;
@@ -103,24 +103,23 @@ function scale(colourAt: (t: number) => string): Scale {
 }
 
 /**
- * Pale yellow to deep blue, for amounts: OKLab lightness falls evenly, so equal differences look equal and a
- * greyscale print keeps the order.
+ * Pale yellow to deep blue, for magnitudes. OKLab lightness falls linearly, so equal differences look equal
+ * and the order survives in grayscale.
  */
 export const SEQUENTIAL: Scale = scale((t) =>
   oklch(0.96 - 0.7 * t, 0.05 + 0.3 * t * (1 - t) + 0.04 * t, 105 + 170 * t),
 );
 
 /**
- * Blue through near-white to vermilion, for signed errors: both halves have the same lightness at the same
- * distance from zero, so that neither sign looks larger. The axis blue to orange is the one that all three kinds of
- * colour blindness keep.
+ * Blue through near-white to vermilion, for signed errors. Lightness is symmetric around zero, so neither
+ * sign looks larger. Blue and orange stay distinct under all three kinds of color blindness.
  */
 export const DIVERGING: Scale = scale((t) => {
   const away = Math.abs(2 * t - 1);
   return oklch(0.97 - 0.47 * away, 0.17 * away ** 0.8, t < 0.5 ? 258 : 45);
 });
 
-/** The colour of a scale at a position 0 to 1, as drawn: linear between the steps in coded sRGB. */
+/** Returns the color at a position from 0 to 1, interpolating in gamma-encoded sRGB as Plotly does. */
 export function colourAt(scaleOf: Scale, position: number): string {
   const t = Math.min(1, Math.max(0, position)) * (scaleOf.length - 1);
   const at = Math.min(Math.floor(t), scaleOf.length - 2);

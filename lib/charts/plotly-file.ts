@@ -1,10 +1,14 @@
-/** Plotly's browser files: from its package, or carried by ours where that is built. */
+/**
+ * Loads Plotly's browser bundles, from Protolab's built package if present and otherwise from `plotly.js`.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 
-/** The text of a file of plotly's `dist` folder. Our package carries them compressed: that saves 8 MB. */
+/**
+ * Reads a file from Plotly's `dist` folder. Protolab's package ships these files gzipped, which saves 8 MB.
+ */
 export function plotlyFile(name: string): string {
   const carried = new URL(`../../plotly/dist/${name}.gz`, import.meta.url);
   if (existsSync(carried)) return gunzipSync(readFileSync(carried)).toString("utf8");
@@ -14,7 +18,7 @@ export function plotlyFile(name: string): string {
 
 let library: string | undefined;
 
-/** The text of plotly's cartesian bundle; read once. */
+/** Returns the source of Plotly's cartesian bundle, cached after the first call. */
 export function plotlyLibrary(): string {
   library ??= plotlyFile("plotly-cartesian.min.js");
   return library;

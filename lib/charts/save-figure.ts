@@ -1,4 +1,4 @@
-/** One chart into one file, in the size and type of the page on which it will stand. */
+/** Saves one chart to a file, at the size and font size of its target page. */
 import { extname } from "node:path";
 import { DataError, DomainError, refuseUnknown, show, UsageError, unknownName } from "../core/errors.ts";
 import type { Drawing } from "./drawing.ts";
@@ -10,28 +10,29 @@ import { type FigureWidth, pixelsOf } from "./page-width.ts";
 import { staticSvg } from "./static-svg.ts";
 
 /**
- * How a chart is saved. Words that are not given stay as they are. A page (html) follows its reader's window: for it the
- * size and the type have no meaning.
+ * Options for `Chart.save`. Omitted text options keep the chart's values. HTML output resizes with the
+ * browser window, so it ignores the size and font size.
  */
 export interface SaveOptions extends Omit<FigureText, "height"> {
-  /** As `width`: pixels, `"60 mm"`, `"2.5 in"`; what the plot needs unless given. */
+  /** A number of pixels or a length such as `"60 mm"`. Defaults to the height that the plot needs. */
   readonly height?: FigureWidth;
-  /** Size of the type in points as it will be printed; 8 where the width is a length on paper, else 9. */
+  /** Printed font size, in points. Defaults to 8 if `width` is a string, and to 9 otherwise. */
   readonly fontSize?: number;
-  /** Pixels of a png to the inch; 300 unless given. */
+  /** PNG resolution, in dots per inch. Defaults to 300. */
   readonly dpi?: number;
 }
 
-/** Points of the type that builders lay out: 12 pixels. */
+/** The font size that builders use, in points (12 pixels). */
 const OWN_POINTS = 9;
 const PRINTED_POINTS = 8;
-/** Pixels of a page to the inch. */
+/** CSS pixels per inch. */
 const INCH = 96;
 
 /**
- * Draws a figure for its place and writes it.
+ * Redraws a figure at the requested size and writes it to a file.
  *
- * Type of another size is a figure laid out on a smaller or larger sheet, scaled: lines, symbols and gaps go with it.
+ * To change the font size, it lays the figure out on a smaller or larger canvas and scales the result, so
+ * lines, symbols, and gaps scale too.
  */
 export async function saveFigure(
   draw: (changes: FigureText) => Figure,
@@ -59,7 +60,10 @@ export async function saveFigure(
   );
 }
 
-/** Writes a figure whose JSON was changed since it was drawn, as plotly draws it: its words are what stands there. */
+/**
+ * Saves a figure whose JSON was edited after it was built. Redrawing would lose the edits, so Plotly renders
+ * the JSON as is, and text options are rejected.
+ */
 export async function saveEdited(figure: Figure, file: string, options: SaveOptions): Promise<string> {
   const where = "figure.save";
   const { path, format } = placeOf(where, file);
@@ -76,7 +80,7 @@ export async function saveEdited(figure: Figure, file: string, options: SaveOpti
   return written({ figure, path, formats: [format], scale: dpi / INCH, ...size }, file);
 }
 
-/** Writes a picture that has its size already. @returns the path of the file */
+/** Saves a drawing at its own size and returns the file's path. */
 export async function saveDrawing(drawing: Drawing, file: string, dpi = 300): Promise<string> {
   const where = "figure.save";
   const { path, format } = placeOf(where, file);
@@ -84,7 +88,7 @@ export async function saveDrawing(drawing: Drawing, file: string, dpi = 300): Pr
   return written({ figure: drawing, path, formats: [format], scale: dpi / INCH }, file);
 }
 
-/** One file, or the reason why there is none in one line. */
+/** Exports one file and returns its path. Reports a missing browser or an I/O error as a DataError. */
 async function written(job: ExportJob, file: string): Promise<string> {
   try {
     const { hint } = await exportFigures([job], { warn: () => {} });
@@ -97,7 +101,7 @@ async function written(job: ExportJob, file: string): Promise<string> {
   return `${job.path}.${job.formats[0]}`;
 }
 
-/** Where a file stands, without its ending, and which kind it is to be. */
+/** Splits a file name into its path without the extension and its format. */
 function placeOf(where: string, file: unknown): { readonly path: string; readonly format: FigureFormat } {
   if (typeof file !== "string" || file === "")
     throw new UsageError(`${where}: file must be a name such as "latency.pdf", got ${show(file)}`);
@@ -107,7 +111,7 @@ function placeOf(where: string, file: unknown): { readonly path: string; readonl
   return { path: file.slice(0, -extname(file).length), format };
 }
 
-/** Pixels of the sheet on which a figure is laid out before it is scaled. */
+/** Returns the canvas length, in pixels, that becomes `length` after scaling. */
 function sheet(where: string, length: FigureWidth, scale: number): number {
   const pixels = Math.round(pixelsOf(where, length) / scale);
   if (pixels >= 240 || length === undefined) return pixels;
@@ -116,7 +120,7 @@ function sheet(where: string, length: FigureWidth, scale: number): number {
   );
 }
 
-/** A figure whose picture is the static one: no browser is needed for an svg, and each format shows the same. */
+/** Wraps a figure as a drawing that uses `staticSvg`, so SVG needs no browser and all image formats match. */
 function drawingOf(figure: Figure, width: number | undefined, scale: number): Drawing {
   const own = { width: figure.layout.width ?? 860, height: figure.layout.height ?? 500 };
   const factor = width === undefined ? scale : width / own.width;

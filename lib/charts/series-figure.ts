@@ -1,4 +1,4 @@
-/** Measures along a sweep: simulated points with interval bands, the model as a dashed line. */
+/** Line charts of a sweep: simulated points with confidence bands, and the model as a dashed line. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import { type AxisInput, axesIn, makeAxis, tickWidth } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
@@ -9,27 +9,29 @@ import { type PanelInput, readLines, valuesOf } from "./series-input.ts";
 import { legendTraces } from "./series-legend.ts";
 import { drawPanel, type PointWord, styleLines } from "./series-traces.ts";
 
-/** Lines over one quantity. All numbers in SI. */
+/** Input to `seriesFigure`. All values are in SI units. */
 export interface SeriesFigureInput extends FigureText, PanelInput {
   readonly x: AxisInput;
   readonly y: AxisInput;
-  /** What the series differ in (`payload`): heading of the legend. */
+  /** Legend heading: the parameter that varies between series, such as `payload`. */
   readonly seriesName?: string;
-  /** Percent of the intervals; 95 unless given. */
+  /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
-  /** What the legend calls the points: `simulated` unless given. */
+  /** Legend label for the data points. Defaults to `simulated`. */
   readonly points?: PointWord;
 }
 
 const KEYS = ["x", "y", "series", "seriesName", "level", "points", "knees", "target"];
 
 /**
- * A figure of lines: each series a colour, a symbol and (its model) a dash pattern; intervals as bands; places where
- * the model is unstable shaded, with its reason; knees as vertical lines; a target as a horizontal one.
+ * Draws a line chart of simulated points, their confidence bands, and model predictions. Each series has its
+ * own color, symbol, and dash pattern. Ranges where the model is unstable are shaded and labeled with the
+ * reason. `knees` are drawn as vertical lines and `target` as a horizontal line.
  *
- * @param input points in SI units; the axes choose ms, KiB, Mbit/s by themselves
- * @throws DomainError for empty series, numbers that are not finite, intervals that do not hold their estimate, and
- * values <= 0 on a log axis; UsageError for unknown options
+ * @param input points in SI units; the axes pick display units such as ms, KiB, or Mbit/s
+ * @throws DomainError if a series is empty, a value is not finite, an interval does not contain its estimate,
+ *   or a value on a log axis is <= 0
+ * @throws UsageError for an unknown option
  * @example
  * seriesFigure({ title: "Latency doubles at half load", x: { name: "utilisation" }, y: { name: "latency", dimension: "time" }, series: [{ model: [{ x: 0, y: 0.001 }, { x: 0.5, y: 0.002 }] }] }).layout.yaxis.title.text; // => "latency [ms]"
  */
@@ -65,14 +67,14 @@ function draw(where: string, input: Framed<SeriesFigureInput>): Figure {
   };
 }
 
-/** What the points are called. */
+/** Validates the legend label for data points. Defaults to `simulated`. */
 export function checkPoints(where: string, points: PointWord = "simulated"): PointWord {
   if (points !== "simulated" && points !== "measured")
     throw new UsageError(`${where}: points must be simulated or measured, got ${show(points)}`);
   return points;
 }
 
-/** The level of the intervals in percent. */
+/** Validates a confidence level given in percent. Defaults to 95. */
 export function checkLevel(where: string, level = 95): number {
   if (!(level > 0 && level < 100))
     throw new DomainError(`${where}: level must be a percentage between 0 and 100, got ${show(level)}`);

@@ -1,57 +1,60 @@
-/** What series figures are made of: simulated points with intervals, and a model's points. */
+/** Input types and validation for line charts. */
 import { DomainError, refuseStray, refuseUnknown, show } from "../core/errors.ts";
 import type { AxisInput } from "./axis.ts";
 import { filled, finite, interval } from "./checks.ts";
 
-/** A simulated value at one point of the sweep, in SI, with its interval; an infinite end is drawn to the edge. */
+/**
+ * A simulated value and its confidence interval at one point of a sweep, in SI units. An infinite bound is
+ * drawn to the edge of the plot.
+ */
 export interface EstimatePoint {
   readonly x: number;
   readonly y: number;
   readonly low?: number;
   readonly high?: number;
-  /** More about the point, for the pointer on it: `90% got no reply`. */
+  /** Extra tooltip text, such as `90% got no reply`. */
   readonly note?: string;
 }
 
-/** A model's prediction at one point, in SI, or why there is none: `{ x, unstable: "utilisation 1.20" }`. */
+/** A model's prediction at one point, in SI units, or the reason why the model is unstable there. */
 export type ModelPoint =
   | { readonly x: number; readonly y: number }
   | { readonly x: number; readonly unstable: string };
 
-/** One line of a figure: simulated points, a model's points, or both. */
+/** One line of a chart, with simulated points, model points, or both. */
 export interface SeriesInput {
-  /** Which series (`1 MiB`); lines of one series share a colour. */
+  /** Series name, such as `1 MiB`. Lines of the same series share a color. */
   readonly series?: string;
-  /** Which measure of the series (`p50`, `p99`); the measures of one series differ in their symbols' filling. */
+  /** Metric name, such as `p50` or `p99`. Metrics of the same series differ in marker fill. */
   readonly measure?: string;
   readonly simulated?: readonly EstimatePoint[];
   readonly model?: readonly ModelPoint[];
-  /** What the legend calls the model beside the simulated points where there are others; `model` unless given. */
+  /** Legend name for the model, to distinguish it from other models in the chart. Defaults to `model`. */
   readonly modelName?: string;
 }
 
-/** A vertical line: the highest load that still meets a target. */
+/** A vertical line that marks the highest load that meets a target. */
 export interface KneeInput {
   readonly x: number;
-  /** `knee` unless given; the value is added. */
+  /** Label text, to which the value is appended. Defaults to `knee`. */
   readonly label?: string;
 }
 
-/** A horizontal line: a latency target. */
+/** A horizontal line that marks a target, such as a latency SLO. */
 export interface TargetInput {
   readonly y: number;
-  /** `target` unless given; the value is added. */
+  /** Label text, to which the value is appended. Defaults to `target`. */
   readonly label?: string;
 }
 
-/** What one panel shows. */
+/** The contents of one panel. */
 export interface PanelInput {
   readonly series: readonly SeriesInput[];
   readonly knees?: readonly KneeInput[];
   readonly target?: TargetInput;
 }
 
-/** A line, checked and in the order of x. */
+/** A validated line, with its points sorted by x. */
 export interface SeriesLine {
   readonly series: string;
   readonly measure: string;
@@ -63,7 +66,7 @@ export interface SeriesLine {
 const POINT_KEYS = ["x", "y", "low", "high", "note"];
 const SERIES_KEYS = ["series", "measure", "simulated", "model", "modelName"];
 
-/** Checks the lines of a panel. */
+/** Validates a panel and returns its lines. */
 export function readLines(where: string, panel: PanelInput): SeriesLine[] {
   const lines = filled(where, "series", panel.series, "series").map((input, i) =>
     readLine(where, `series[${i}]`, input),
@@ -120,7 +123,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
   };
 }
 
-/** Everything that the axes of some panels must show, in SI. */
+/** Collects all x and y values that the panels' axes must cover, in SI units. */
 export function valuesOf(
   panels: readonly { lines: readonly SeriesLine[]; input: PanelInput }[],
   y: AxisInput,
@@ -138,7 +141,10 @@ export function valuesOf(
   return { xs, ys };
 }
 
-/** Interval ends that the axis makes room for: not infinite ones, and on a log axis none a decade away. */
+/**
+ * Returns the interval bounds that the axis must cover. Skips infinite bounds and, on a log axis, bounds more
+ * than 10 times above or below the estimate.
+ */
 function endsToShow({ y: value, low, high }: EstimatePoint, y: AxisInput): number[] {
   const ends = [low, high].filter((end): end is number => end !== undefined && Number.isFinite(end));
   return y.scale === "log" ? ends.filter((end) => end >= value / 10 && end <= value * 10) : ends;

@@ -1,4 +1,4 @@
-/** The legend of series figures: entries without data of their own. */
+/** Legends for line charts, built from placeholder traces that have no data. */
 import type { Dash, Data } from "plotly.js";
 import { withOpacity } from "./colour.ts";
 import { legendName } from "./figure.ts";
@@ -13,7 +13,7 @@ import {
   throughPoints,
 } from "./series-traces.ts";
 
-/** The legend: the series first, then what markers, bands and dashes mean. */
+/** Returns the legend entries: first the series, then the meaning of the markers, bands, and dashes. */
 export function legendTraces(
   lines: readonly SeriesLine[],
   styling: Styling,
@@ -56,14 +56,17 @@ function markerOf(symbol: string, color: string, size = 8) {
   return { symbol, size, color, line: { width: 1.5, color } };
 }
 
-/** The name of the model beside the simulated points, where all lines have the same one and there is another to tell it from. */
+/** Returns the legend label of the primary model. It includes `modelName` only if all lines share one. */
 function firstModel(lines: readonly SeriesLine[]): string {
   const names = new Set(lines.map(({ modelName }) => modelName));
   const [name] = names;
   return names.size === 1 && name !== "" ? `${name}, model` : "model";
 }
 
-/** Grey keys; with a single unnamed series they carry its colour, symbol and dash instead. */
+/**
+ * Returns the entries that explain markers, bands, and dashes. They are gray unless there is only one series,
+ * in which case they use its style.
+ */
 function meaningKeys(
   lines: readonly SeriesLine[],
   styling: Styling,
@@ -73,7 +76,8 @@ function meaningKeys(
   const color = only?.color ?? INK.muted;
   const symbol = only?.symbol ?? "circle";
   const keys: Data[] = [];
-  // A measure of which only a model speaks (a second model's line) must not be called simulated.
+  // Skip metrics that have only model points, such as a second model's line, so they are not labeled
+  // "simulated".
   const drawn = new Set(lines.filter((line) => line.simulated.length > 0).map((line) => line.measure));
   const measures = [...styling.fills].filter(([measure]) => measure !== "" && drawn.has(measure));
   if (drawn.size > 0) {

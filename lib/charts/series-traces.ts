@@ -1,4 +1,4 @@
-/** Lines, bands, model lines and marks of one panel, and the legend's keys: shared by all figures of series. */
+/** Draws one panel of a line chart: simulated points, confidence bands, model lines, and markers. */
 import type { Dash, Data, Shape } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, coordinate, fractionAt, valueText } from "./axis.ts";
@@ -8,48 +8,51 @@ import { INK, type SeriesStyle, seriesStyles } from "./palette.ts";
 import type { PanelInput, SeriesLine } from "./series-input.ts";
 import { escapeText } from "./text.ts";
 
-/** How lines are told apart: by colour their series (or, with one series, their measure), by filling the measure. */
+/**
+ * The styles of a chart's lines. Color encodes the series, and marker fill encodes the metric. With a single
+ * series, color encodes the metric instead.
+ */
 export interface Styling {
   readonly colours: ReadonlyMap<string, SeriesStyle>;
   readonly fills: ReadonlyMap<string, string>;
-  /** Measures that are models alone, beside others that are simulated: a dash pattern each, whatever the series. */
+  /** Dash pattern of each model-only metric in a chart that also has simulated metrics. */
   readonly further: ReadonlyMap<string, string>;
   readonly bySeries: boolean;
-  /** Some line has a model's answer. */
+  /** True if any line has a model prediction. */
   readonly modelled: boolean;
 }
 
-/** What a panel gives to its figure. */
+/** The traces, labels, and shapes of one panel. */
 export interface Panel {
   readonly data: Data[];
   readonly labels: TopLabel[];
   readonly shapes: Partial<Shape>[];
 }
 
-/** What the points with intervals are. */
+/** The legend's label for data points. */
 export type PointWord = "simulated" | "measured";
 
-/** The axes of a panel and their names in plotly. */
+/** A panel's axes and their Plotly IDs. */
 export interface PanelAxes {
   readonly x: Axis;
   readonly y: Axis;
   readonly xref: string;
   readonly yref: string;
-  /** Height of the panel in paper coordinates, for vertical lines. */
+  /** Vertical extent of the panel in paper coordinates, for drawing vertical lines. */
   readonly domain: readonly [number, number];
-  /** Percent of the intervals, for hovering. */
+  /** Confidence level in percent, shown in tooltips. */
   readonly level: number;
   readonly points: PointWord;
 }
 
-/** Endings of plotly's symbol names for the first, second and third measure: filled, open, open with a dot. */
+/** Plotly symbol suffixes for the first, second, and third metric: filled, open, and open with a dot. */
 const FILLINGS = ["", "-open", "-open-dot"];
 
-/** Dash patterns where several models are told apart by them: the first one's, and those of further ones, thinner. */
+/** Dash patterns of the primary model and of additional models, in charts that compare several. */
 export const FIRST = "7px,4px";
 const FURTHER = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
 
-/** How the legend calls them. */
+/** Legend text for each marker fill. */
 export const FILLING_WORDS: Readonly<Record<string, string>> = {
   "": "filled",
   "-open": "open",
@@ -57,9 +60,9 @@ export const FILLING_WORDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Gives every series and measure of the lines its style.
+ * Assigns a style to each series and metric.
  *
- * @throws DomainError for more series, or measures of several series, than a reader can tell apart
+ * @throws DomainError if there are more than 8 series, or several series with more than 3 metrics
  */
 export function styleLines(where: string, lines: readonly SeriesLine[]): Styling {
   const series = [...new Set(lines.map((line) => line.series))];
@@ -88,7 +91,7 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
   };
 }
 
-/** The style of a line. */
+/** Returns a line's legend group, style, and marker fill. */
 export function styleOf(
   styling: Styling,
   line: SeriesLine,
@@ -99,7 +102,7 @@ export function styleOf(
   return { name, style, fill: styling.fills.get(line.measure) ?? "" };
 }
 
-/** All traces, labels and shapes of one panel. Bands first, so that no band covers another series' points. */
+/** Draws one panel. Bands are drawn first, so that they do not cover the points of other series. */
 export function drawPanel(
   lines: readonly SeriesLine[],
   input: PanelInput,
@@ -144,7 +147,7 @@ function labelOver(x: Axis, from: number, to: number, text: string, color: strin
   };
 }
 
-/** What a point says when the pointer is on it. */
+/** Formats a point's tooltip. */
 function hoverText(head: string, axes: PanelAxes, x: number, values: readonly string[]): string {
   const place = `${axes.x.name} ${valueText(axes.x, x)}`;
   return [head, place, ...values]
@@ -157,7 +160,7 @@ function heading(line: SeriesLine, what: string): string {
   return [line.series, line.measure, what].filter((word) => word !== "").join(" · ");
 }
 
-/** Groups of neighbouring items that satisfy a test. */
+/** Returns the inclusive index ranges of consecutive items that pass `test`. */
 function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: number; to: number }[] {
   const found: { from: number; to: number }[] = [];
   for (const [i, item] of items.entries()) {
@@ -169,7 +172,7 @@ function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: numbe
   return found;
 }
 
-/** The interval as a filled band along each run of points that have one; a lone point gets a bar. */
+/** Draws confidence intervals as filled bands. An isolated point gets an error bar instead. */
 function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   const { name, style } = styleOf(styling, line);
   const [floor, ceiling] = axes.y.range;
@@ -199,7 +202,10 @@ function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
   );
 }
 
-/** Of the line through simulated points: pale where a model's dashes may lie on it, or they would not be seen. */
+/**
+ * Returns the color of the line that connects simulated points. It is pale if the chart has a model, so that
+ * the model's dashes stay visible on top of it.
+ */
 export function throughPoints(styling: Styling, color: string): string {
   return styling.modelled ? withOpacity(color, 0.4) : color;
 }
@@ -240,7 +246,7 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Da
   ];
 }
 
-/** The model's line, always dashed, with gaps where the model has no stable answer. */
+/** Draws the model as a dashed line, with gaps where the model is unstable. */
 function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (!line.model.some((point) => !("unstable" in point))) return [];
   const { name, style } = styleOf(styling, line);
@@ -273,7 +279,7 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
   ];
 }
 
-/** Crosses on the upper edge where the model has no stable answer. */
+/** Draws a cross on the top edge for each point at which the model is unstable. */
 function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   const points = line.model.filter((p): p is { x: number; unstable: string } => "unstable" in p);
   if (points.length === 0) return [];
@@ -304,7 +310,10 @@ interface Region {
   readonly color: string;
 }
 
-/** Where a model is unstable: from half-way to the last stable point up to half-way to the next, or to the edge. */
+/**
+ * Returns the x ranges in which a model is unstable. Each extends halfway to the neighboring stable point, or
+ * to the edge of the plot.
+ */
 function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): Region[] {
   const { style } = styleOf(styling, line);
   const several = styling.bySeries && styling.colours.size > 1;
@@ -312,7 +321,7 @@ function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): R
   const between = (a: number, b: number) => (axes.x.log ? Math.sqrt(a * b) : (a + b) / 2);
   return runs(line.model, (point) => "unstable" in point).map(({ from, to }) => {
     const open = from === 0;
-    // The reason of the point next to the stable ones: where the model ceases to hold.
+    // Use the reason from the point adjacent to the stable range, where the model first breaks down.
     const edge = line.model[open && to < line.model.length - 1 ? to : from];
     const reason = "unstable" in edge ? edge.unstable : "";
     return {
@@ -324,7 +333,9 @@ function unstableRegions(line: SeriesLine, axes: PanelAxes, styling: Styling): R
   });
 }
 
-/** Grey, and darker where more models are unstable; each edge inside the plot in the colour of its series. */
+/**
+ * Shades a region in translucent gray, so that overlaps are darker, and draws its edges in the series' color.
+ */
 function regionShapes(region: Region, axes: PanelAxes): Partial<Shape>[] {
   const shade: Partial<Shape> = {
     type: "rect",

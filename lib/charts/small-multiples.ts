@@ -1,4 +1,4 @@
-/** The same figure of lines several times, in a grid whose panels share their axes. */
+/** Small multiples: a grid of line charts with shared axes. */
 import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly.js";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, withRoom } from "./axis.ts";
@@ -23,22 +23,22 @@ import { legendTraces } from "./series-legend.ts";
 import { drawPanel, type Panel, type PointWord, styleLines } from "./series-traces.ts";
 import { joinLines, textWidth, wrap } from "./text.ts";
 
-/** One panel: its heading (`payload 100 KiB`) and its lines. */
+/** One panel of `smallMultiples`: a title, such as `payload 100 KiB`, and its lines. */
 export interface PanelOfMany extends PanelInput {
   readonly title: string;
 }
 
-/** Panels with common axes. All numbers in SI. */
+/** Input to `smallMultiples`. All values are in SI units. */
 export interface SmallMultiplesInput extends FigureText {
   readonly x: AxisInput;
   readonly y: AxisInput;
   readonly panels: readonly PanelOfMany[];
-  /** Panels in a row; up to 3 unless given. */
+  /** Number of panels per row, from 1 to 6. Defaults to at most 3. */
   readonly columns?: number;
   readonly seriesName?: string;
-  /** Percent of the intervals; 95 unless given. */
+  /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
-  /** What the legend calls the points: `simulated` unless given. */
+  /** Legend label for the data points. Defaults to `simulated`. */
   readonly points?: PointWord;
 }
 
@@ -47,7 +47,7 @@ const PANEL_KEYS = ["title", "series", "knees", "target"];
 const HEADING = 20;
 const GAP = 22;
 
-/** Where the panels stand: fractions of the plot. */
+/** The panel grid. `x(i)` and `y(i)` return the extent of panel `i` as fractions of the plot. */
 interface Grid {
   readonly columns: number;
   readonly rows: number;
@@ -58,10 +58,11 @@ interface Grid {
 }
 
 /**
- * A grid of figures of lines with the same axes, colours and legend, for a further dimension of a sweep.
+ * Draws a grid of line charts with shared axes, colors, and legend. Use it to show one more swept parameter
+ * than `seriesFigure` can.
  *
- * @param input one panel per value of that dimension
- * @throws DomainError as `seriesFigure` does, with the panel named; for more panels than 16
+ * @param input one panel per value of that parameter
+ * @throws DomainError if there are more than 16 panels, or for a panel that `seriesFigure` would reject
  * @example
  * smallMultiples({ title: "Latency by size", x: { name: "nodes" }, y: { name: "latency", dimension: "time" }, panels: [{ title: "a", series: [{ model: [{ x: 3, y: 1 }] }] }, { title: "b", series: [{ model: [{ x: 3, y: 2 }] }] }] }).layout.xaxis2.matches; // => "x"
  */
@@ -156,7 +157,10 @@ function dimensions(
   return { columns, rows, text: narrow ? input : { height: 150 + 230 * rows, ...input } };
 }
 
-/** In a narrow panel one label for an unstable model is read; of several, the crosses and edges remain. */
+/**
+ * Drops a panel's "model unstable" labels if it has several, because they would not fit. The crosses and
+ * shading remain.
+ */
 function withoutManyLabels(panel: Panel): Panel {
   const [regions, others] = [true, false].map((wanted) =>
     panel.labels.filter((label) => label.region === wanted),
@@ -164,7 +168,7 @@ function withoutManyLabels(panel: Panel): Panel {
   return regions.length > 1 ? { ...panel, labels: others } : panel;
 }
 
-/** Small panels have no minor ticks. */
+/** Removes the minor ticks from the axes of small panels. */
 function coarse(axis: Axis, panelWidth: number): Axis {
   return panelWidth < 300 ? { ...axis, minor: [] } : axis;
 }
@@ -200,10 +204,10 @@ function gridOf(
   };
 }
 
-/** The axes of all panels: ticks everywhere, words only on the left and below. */
+/** Builds the axes of all panels. Only the left column and bottom row get titles and tick labels. */
 function panelAxes(x: Axis, y: Axis, grid: Grid, count: number): Partial<Layout> {
   const axes: Record<string, Partial<LayoutAxis>> = {};
-  // A title longer than its panel would meet the next one's: then the middle row speaks for all.
+  // If the y-axis title is longer than a panel is tall, show it only on the middle row to avoid overlap.
   const titled =
     textWidth(y.title, 13) > grid.panelHeight ? Math.floor((Math.ceil(count / grid.columns) - 1) / 2) : null;
   for (let i = 0; i < count; i++) {

@@ -1,30 +1,30 @@
 /**
  * The time axis of a space-time diagram.
  *
- * A window of 40 ms at 12 s into a run is read in milliseconds after 12 s, not as 12.003, 12.004 …: the axis then
- * starts at a round base, which its title names.
+ * A short window late in a run is labeled relative to a round base time, which the axis title states. For
+ * example, a 40 ms window at 12 s has ticks 3, 4, … ms rather than 12.003, 12.004, … s.
  */
 import { chooseUnit, shortened, type Tick, unitFactor } from "./axis.ts";
 import { linearTicks, tickText } from "./ticks.ts";
 
-/** An axis of time: `text` of any moment, ticks, title. */
+/** The unit, title, and ticks of a time axis. */
 export interface TimeScale {
-  /** Seconds that the axis counts from. */
+  /** The time that the axis counts from, in seconds. */
   readonly base: number;
-  /** Seconds in one unit. */
+  /** Seconds per display unit. */
   readonly factor: number;
   readonly unit: string;
   readonly title: string;
-  /** Places in the unit after the base. */
+  /** Ticks, in display units relative to `base`. */
   readonly ticks: readonly Tick[];
-  /** How long the window is: `window of 40 ms`. */
+  /** The window's length as text, such as `window of 40 ms`. */
   readonly lengthText: string;
 }
 
-/** The axis for a window in seconds, with at most so many ticks. */
+/** Builds the axis for a window given in seconds, with at most `most` ticks. */
 export function timeScale(from: number, to: number, most = 12): TimeScale {
   const span = to - from;
-  // Where the window is small against its place, count from a round moment at or before it.
+  // If the window is short relative to its start time, count from a round time at or before the start.
   const grid = 10 ** Math.ceil(Math.log10(span));
   const base = from >= 10 * span ? Number((Math.floor(from / grid + 1e-9) * grid).toPrecision(12)) : 0;
   const unit = chooseUnit([base === 0 ? Math.max(Math.abs(from), to) : to - base], "time");
@@ -40,7 +40,7 @@ export function timeScale(from: number, to: number, most = 12): TimeScale {
   };
 }
 
-/** A duration in a unit that suits it. */
+/** Formats a duration in a readable unit. */
 export function durationText(seconds: number): string {
   const unit = chooseUnit([seconds], "time");
   return `${tickText(shortened(seconds / unitFactor("spaceTime", unit, "time")))} ${unit}`;

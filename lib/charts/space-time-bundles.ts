@@ -1,14 +1,15 @@
 /**
- * Messages drawn together when there are too many to tell apart.
+ * Bundles messages into shared arrows when there are too many to draw individually.
  *
- * One arrow then stands for all messages of one kind and one fate on one link that were sent in the same slot of
- * time; slots are round (1, 2 or 5 times a power of ten seconds) and as narrow as the number of arrows allows.
+ * A bundle contains the messages with the same link, kind, and fate that were sent in the same time slot. The
+ * slot width is the smallest round value (1, 2, or 5 times a power of ten seconds) that satisfies the arrow
+ * limit.
  */
 import type { ViewMessage } from "./space-time-input.ts";
 
-/** One arrow: a single message, or several with their mean times. */
+/** A single message, or a bundle of messages drawn at their mean times. */
 export interface Arrow {
-  /** Positions in the trace. */
+  /** Indexes of the messages in the trace. */
   readonly members: readonly number[];
   readonly from: number;
   readonly to: number;
@@ -19,21 +20,24 @@ export interface Arrow {
   readonly sent: number;
   readonly left: number;
   readonly end: number;
-  /** It reached its receiver: handled or not. */
+  /** Whether the message reached its receiver, even if it was never handled. */
   readonly arrived: boolean;
   readonly handled: number | null;
 }
 
-/** The arrows of a picture. */
+/** All arrows of a diagram. */
 export interface Arrows {
   readonly arrows: readonly Arrow[];
-  /** Width of a slot in seconds; 0 when each arrow is one message. */
+  /** Slot width in seconds, or 0 if messages are not bundled. */
   readonly slot: number;
-  /** Even with the whole window as one slot there are too many. */
+  /** True if there are too many arrows even with the whole window as one slot. */
   readonly tooMany: boolean;
 }
 
-/** One arrow a message if they are at most `most`, else as few slots as that takes. */
+/**
+ * Returns at most `most` arrows: one per message if possible, and otherwise bundles with the narrowest slot
+ * that fits.
+ */
 export function arrowsOf(messages: readonly ViewMessage[], most: number, span: number): Arrows {
   if (messages.length <= most)
     return { arrows: messages.map((message) => together([message])), slot: 0, tooMany: false };
@@ -44,13 +48,13 @@ export function arrowsOf(messages: readonly ViewMessage[], most: number, span: n
   return { arrows: [], slot: span, tooMany: true };
 }
 
-/** The next of 1, 2, 5, 10 … at or above. */
+/** Rounds up to 1, 2, or 5 times a power of ten. */
 function roundUp(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return Number((power * ([1, 2, 5].find((m) => m * power >= value) ?? 10)).toPrecision(3));
 }
 
-/** Messages by slot, link, kind and fate; nothing if there are more than `most` groups. */
+/** Groups messages by slot, link, kind, and fate. Returns undefined if there are more than `most` groups. */
 function grouped(messages: readonly ViewMessage[], slot: number, most: number): ViewMessage[][] | undefined {
   const groups = new Map<string, ViewMessage[]>();
   for (const message of messages) {
@@ -74,7 +78,7 @@ function together(group: readonly ViewMessage[]): Arrow {
     kind: first.kind,
     bytes: mean((message) => message.bytes),
     fate: first.fate,
-    // Among many drawn together nobody could tell which one it was.
+    // Do not highlight a bundle, because it cannot show which message completed the quorum.
     quorum: group.length === 1 && first.quorum,
     sent: mean((message) => message.sent),
     left: mean((message) => message.left),

@@ -1,16 +1,17 @@
 /**
- * Where the strokes of a message lie, in pixels.
+ * Computes the pixel geometry of message arrows.
  *
- * Time runs to the right, processes are lines below each other. A message leaves its sender's line when the handler
- * ended; if it then queues for the port, it first runs beside the line until its last bit left. If it waits for the
- * receiver's processor, it runs beside the receiver's line from its arrival until its handler ran.
+ * Time runs left to right, and each process is a horizontal line. A message starts on its sender's line when
+ * the handler finishes. While it is in the send queue, it runs alongside that line until its last bit is
+ * transmitted. While it waits for the receiver's CPU, it runs alongside the receiver's line until it is
+ * handled.
  */
 
 import type { Arrow } from "./space-time-bundles.ts";
 import { isLost } from "./space-time-input.ts";
 import type { Point } from "./svg-marks.ts";
 
-/** From seconds and processes to pixels, and the ends of the plot. */
+/** Maps times and processes to pixels. `left` and `right` are the edges of the plot. */
 export interface Place {
   readonly x: (time: number) => number;
   readonly y: (process: number) => number;
@@ -18,26 +19,29 @@ export interface Place {
   readonly right: number;
 }
 
-/** The strokes of one message inside the window. */
+/** The strokes of one message, clipped to the window. */
 export interface ArrowStrokes {
-  /** From its sending over its queueing to the end of its flight. */
+  /** The path from the send, through the send queue, to the arrival or loss. */
   readonly path: readonly Point[];
-  /** Beside the receiver's line until it was handled. */
+  /** The path alongside the receiver's line, from arrival until the message is handled. */
   readonly wait: readonly Point[];
-  /** Tip of the arrow and its direction in degrees; none if it lies outside or the message was lost. */
+  /**
+   * The arrowhead's position and angle in degrees. Absent if it is outside the window or the message was
+   * lost.
+   */
   readonly tip?: { readonly at: Point; readonly angle: number };
-  /** Where it was lost. */
+  /** Position of the cross that marks a lost message. */
   readonly cross?: Point;
 }
 
-/** Pixels between a process and what runs beside it. */
+/** Pixels between a process's line and a message that waits alongside it. */
 export const LANE = 5;
-/** Queueing shorter than this many pixels is not drawn: a kink without length says nothing. */
+/** Waits shorter than this many pixels are not drawn, because they would only show as a kink. */
 const SEEN = 1.5;
-/** Where on its way a message is crossed out whose place of loss nobody knows. */
+/** Fraction of the path at which a lost message is crossed out. The real point of loss is unknown. */
 const LOST_AT = 0.6;
 
-/** The strokes of an arrow. */
+/** Computes the strokes of an arrow. */
 export function strokesOf(arrow: Arrow, place: Place): ArrowStrokes {
   if (arrow.from === arrow.to) return loop(arrow, place);
   const [y0, y1] = [place.y(arrow.from), place.y(arrow.to)];
@@ -68,7 +72,7 @@ function isLostOnTheWay(arrow: Arrow): boolean {
   return isLost(arrow) && !arrow.arrived && arrow.fate !== "receiver down";
 }
 
-/** A message to oneself: a bow above the line. */
+/** Draws a message from a process to itself as an arc above the process's line. */
 function loop(arrow: Arrow, place: Place): ArrowStrokes {
   const y = place.y(arrow.from);
   const [from, to] = [place.x(arrow.sent), place.x(arrow.handled ?? arrow.end)];
@@ -93,7 +97,7 @@ function between(a: Point, b: Point, part: number): Point {
   return [a[0] + (b[0] - a[0]) * part, a[1] + (b[1] - a[1]) * part];
 }
 
-/** The part of a line of points with rising x that lies inside the plot. */
+/** Clips a polyline with increasing x to the plot. */
 function clip(points: readonly Point[], { left, right }: Place): Point[] {
   const inside: Point[] = [];
   const push = (point: Point) => {

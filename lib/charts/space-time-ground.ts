@@ -1,4 +1,6 @@
-/** What a space-time diagram shows besides messages: cuts, spans of processes, marks, and the labels of all these. */
+/**
+ * Draws the parts of a space-time diagram other than messages: partitions, spans, event marks, and labels.
+ */
 import type { TraceCut, TraceMark, TraceSpan } from "../core/trace.ts";
 import { INK } from "./palette.ts";
 import type { SpaceTimeView } from "./space-time-input.ts";
@@ -8,7 +10,7 @@ import { band, cutGround, shapeAt } from "./space-time-symbols.ts";
 import { element, num, textAt } from "./svg-marks.ts";
 import { escapeText, textWidth } from "./text.ts";
 
-/** Texts that are drawn last, and how many found no room. */
+/** The SVG of labels, which are drawn last, and the number omitted for lack of space. */
 export interface Labels {
   readonly texts: string;
   readonly omitted: number;
@@ -16,7 +18,7 @@ export interface Labels {
 
 const SIZE = 11;
 
-/** A text on a ground of its own, so that no line runs through it. */
+/** Draws a label on its own background, so that lines do not run through it. */
 function tag(text: string, box: Taken, color: string, ground: string): string {
   const { left, right, top, bottom } = box;
   const style = { size: SIZE, color, anchor: "middle" } as const;
@@ -32,7 +34,7 @@ function tag(text: string, box: Taken, color: string, ground: string): string {
   );
 }
 
-/** A label cut to what has room in a picture; the interactive page shows all of it. */
+/** Truncates a label to 48 characters. The interactive diagram shows the full text. */
 function short(label: string): string {
   return label.length > 48 ? `${label.slice(0, 47)}…` : label;
 }
@@ -42,7 +44,7 @@ function boxAt(text: string, centre: number, middle: number): Taken {
   return { left: centre - half, right: centre + half, top: middle - 7, bottom: middle + 7 };
 }
 
-/** Cuts in rows such that no two in a row overlap in time. */
+/** Assigns each partition a row, so that partitions in the same row do not overlap in time. */
 export function rowsOfCuts(cuts: readonly TraceCut[]): number[] {
   const ends: number[] = [];
   return cuts.map((cut) => {
@@ -53,14 +55,14 @@ export function rowsOfCuts(cuts: readonly TraceCut[]): number[] {
   });
 }
 
-/** Rows of text that the cuts of a view take. */
+/** Returns the number of label rows that a view's partitions need. */
 export function cutRows(view: SpaceTimeView): number {
   return 1 + Math.max(-1, ...rowsOfCuts(view.cuts));
 }
 
 /**
- * The processes that a cut concerns, and which of them are on its smaller side: those that lost the most links. Where
- * all lost alike (halves of one size) there is none.
+ * Returns the processes affected by a partition, and those on its minority side, which lost the most links.
+ * The minority is empty if all lost the same number, as in an even split.
  */
 export function sidesOf(cut: TraceCut): { readonly concerned: number[]; readonly smaller: Set<number> } {
   const lost = new Map<number, number>();
@@ -72,7 +74,7 @@ export function sidesOf(cut: TraceCut): { readonly concerned: number[]; readonly
   return { concerned, smaller: new Set(smaller) };
 }
 
-/** The grounds of cuts, and their names above the processes; one that would cover the name before it is left out. */
+/** Draws each partition's background, edges, and label. Omits a label that would overlap the previous one. */
 export function drawCuts(
   view: SpaceTimeView,
   layout: SpaceTimeLayout,
@@ -81,7 +83,7 @@ export function drawCuts(
   const edges: string[] = [];
   const texts: string[] = [];
   const rows = rowsOfCuts(view.cuts);
-  const named: number[] = []; // where the last name of each row ends
+  const named: number[] = []; // Right edge of the last label in each row.
   const half = Math.min(0.42 * layout.gap, 30);
   view.cuts.forEach((cut, i) => {
     const [left, right] = [cut.from, cut.to].map((time) => within(layout, layout.x(time)));
@@ -123,7 +125,7 @@ function within(layout: SpaceTimeLayout, x: number): number {
   return Math.min(layout.right, Math.max(layout.left, x));
 }
 
-/** Spans that touch or nearly do are one band when neither could be seen alone. */
+/** Merges each span that is too narrow to see into the previous span of its kind, if the two nearly touch. */
 function merged(spans: readonly TraceSpan[], layout: SpaceTimeLayout): TraceSpan[] {
   const out: TraceSpan[] = [];
   const last = new Map<string, number>();
@@ -138,7 +140,7 @@ function merged(spans: readonly TraceSpan[], layout: SpaceTimeLayout): TraceSpan
   return out;
 }
 
-/** Bands, the lines of processes (broken while they are down), and the bands' names. */
+/** Draws the span bands, their labels, and the process lines, which have gaps while a process is down. */
 export function drawSpans(
   view: SpaceTimeView,
   layout: SpaceTimeLayout,
@@ -169,7 +171,7 @@ export function drawSpans(
   return { svg: [...below, ...lines, ...writes].join("\n"), texts: texts.join("\n"), omitted };
 }
 
-/** The first free place of a name inside its band, from the left; where messages and marks leave none, beside it. */
+/** Finds a free position for a span's label, preferably inside its band and otherwise above or below it. */
 function spanLabel(text: string, left: number, right: number, y: number, places: Places): Taken | undefined {
   const width = textWidth(text, SIZE) + 6;
   const along = (middle: number): Taken[] => {
@@ -181,7 +183,7 @@ function spanLabel(text: string, left: number, right: number, y: number, places:
   return places.best(along(y)) ?? places.best([...along(y - 17), ...along(y + 17)]);
 }
 
-/** The line of one process, with gaps while it is down. */
+/** Draws one process's line, with gaps while the process is down. */
 function processLine(process: number, view: SpaceTimeView, layout: SpaceTimeLayout): string {
   const y = num(layout.y(process));
   const downs = view.spans
@@ -198,7 +200,7 @@ function processLine(process: number, view: SpaceTimeView, layout: SpaceTimeLayo
   return d === "" ? "" : element("path", { d, stroke: INK.text, "stroke-width": 1.3 });
 }
 
-/** Which marks are named first where room is short. */
+/** Mark kinds in order of priority for labels, when space is short. */
 const FIRST: readonly TraceMark["kind"][] = [
   "violation",
   "crash",
@@ -210,14 +212,14 @@ const FIRST: readonly TraceMark["kind"][] = [
   "answer",
 ];
 
-/** Marks of one kind in a window beyond which none of them is named. */
+/** If a window has more marks of one kind than this, none of them is labeled. */
 const MOST_NAMES = 40;
-/** Half a mark and its surroundings in pixels. */
+/** Half the size of a mark, including padding, in pixels. */
 const MARK = 7;
 
 /**
- * Marks; of several of one kind at about one place only the first is drawn, and `hidden` counts the others. Names are
- * placed afterwards.
+ * Draws event marks. If several marks of one kind overlap, only the first is drawn, and `hidden` counts the
+ * rest. Call the returned `label` function afterward to place their labels.
  */
 export function drawMarks(
   view: SpaceTimeView,
@@ -254,7 +256,7 @@ function nameMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, places:
     const [x, y] = [layout.x(mark.time), layout.y(mark.process)];
     const label = short(mark.label);
     const half = textWidth(label, SIZE) / 2 + 3;
-    // Above first, then below; moved aside to stay in the plot or to clear a neighbour.
+    // Try above the mark first, then below. Shift sideways to stay in the plot or avoid a neighbor.
     const candidates = [-17, 17, -30, 30].flatMap((dy) =>
       [0, half - 6, 6 - half].map((dx) => boxAt(label, x + dx, y + dy)),
     );
@@ -265,7 +267,7 @@ function nameMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, places:
         box.top >= layout.top &&
         box.bottom <= layout.bottom,
     );
-    // Names of a hundred commits say nothing that can be read.
+    // Skip very frequent kinds, because that many labels would be unreadable.
     const box = (counts.get(mark.kind) ?? 0) > MOST_NAMES ? undefined : places.best(inside);
     if (box !== undefined) texts.push(tag(label, box, INK.text, INK.paper));
   }

@@ -1,8 +1,9 @@
 /**
- * The interactive space-time diagram: one HTML fragment that needs nothing else and works with the network off.
+ * The interactive space-time diagram, as a self-contained HTML fragment that works offline.
  *
- * Its script is the modules of `space-time-page/`, joined: they stay readable and testable files. Where scripts do not
- * run (a notebook on a code host, a report) the static picture stands in its place.
+ * Its script is concatenated from the modules in `space-time-page/`, which are separate files so that they
+ * can be tested. Where scripts do not run, such as in a notebook on GitHub, the static image is shown
+ * instead.
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -10,12 +11,15 @@ import { escapeHtml, svgImage } from "./html.ts";
 import type { SpaceTimeView } from "./space-time-input.ts";
 import { packTrace } from "./space-time-pack.ts";
 
-/** In order: each uses only those before it. */
+/** The page's modules in dependency order. */
 const MODULES = ["columns", "words", "arrows", "brush", "paint", "items", "controls", "input", "main"];
 
 let script: string | undefined;
 
-/** The modules as one script: imports and exports go, since all names are in one function then. */
+/**
+ * Concatenates the modules into one script. Imports and exports are stripped, because all names share one
+ * scope.
+ */
 function pageScript(): string {
   script ??= MODULES.map((name) =>
     readFileSync(new URL(`./space-time-page/${name}.js`, import.meta.url), "utf8")
@@ -26,9 +30,9 @@ function pageScript(): string {
 }
 
 /**
- * The fragment for a page or a notebook's output.
+ * Returns the HTML fragment for a page or a notebook output.
  *
- * @param svg the static picture, shown until the script has run
+ * @param svg the static image, which is shown until the script runs
  */
 export function spaceTimeFragment(view: SpaceTimeView, svg: string): string {
   const data = JSON.stringify(packTrace(view)).replaceAll("<", "\\u003c");
@@ -46,7 +50,7 @@ export function spaceTimeFragment(view: SpaceTimeView, svg: string): string {
   ].join("\n");
 }
 
-/** A whole page with the fragment. */
+/** Returns a complete HTML page that contains the fragment. */
 export function spaceTimePage(view: SpaceTimeView, svg: string): string {
   return [
     "<!DOCTYPE html>",

@@ -1,4 +1,6 @@
-/** Checks the window of a run that a space-time diagram is to show, and works out what its drawings share. */
+/**
+ * Validates a trace for a space-time diagram and builds the view shared by its static and interactive forms.
+ */
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import type { SpaceTime, TraceCut, TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
 import { shortened } from "./axis.ts";
@@ -8,28 +10,28 @@ import { timeScale } from "./space-time-axis.ts";
 import { type KindStyles, kindStyles } from "./space-time-style.ts";
 import { tickText } from "./ticks.ts";
 
-/** What may differ from the trace's own window and words. */
+/** Options for `spaceTime` that override the trace's time window and text. */
 export interface SpaceTimeOptions extends Omit<FigureText, "xLabel" | "yLabel"> {
-  /** Seconds: a narrower window, inside the trace's own. */
+  /** `from` and `to` select a narrower time window, in seconds. It must lie within the trace's window. */
   readonly from?: number;
   readonly to?: number;
-  /** Kinds of message to show; all unless given. */
+  /** Message kinds to show. Defaults to all. */
   readonly kinds?: readonly string[];
 }
 
-/** A message that touches the window. */
+/** A message that overlaps the time window. */
 export interface ViewMessage extends TraceMessage {
-  /** Its position in the trace. */
+  /** Index of the message in the trace. */
   readonly index: number;
-  /** Where its flight ends; for one that never arrived, where it would have by what its link does otherwise. */
+  /** Arrival time. For a message that never arrived, this is estimated from the link's median delay. */
   readonly end: number;
-  /** Its arrival completed a quorum. */
+  /** True if the message's arrival completed a quorum. */
   readonly quorum: boolean;
 }
 
-/** A checked window: everything in it touches it. */
+/** A validated trace, filtered to the items that overlap the time window. */
 export interface SpaceTimeView {
-  /** How kinds are drawn, and who leads in turn: of the whole trace, so that two windows of it look alike. */
+  /** `kinds` and `leaders` come from the whole trace, so that all its windows use the same styles. */
   readonly kinds: KindStyles;
   readonly leaders: readonly string[];
   readonly text: FrameText;
@@ -47,12 +49,12 @@ const FATES = [undefined, "lost", "cut", "receiver down", "copy"];
 const SPANS = ["down", "paused", "slow", "clock", "failing", "leads", "writes", "isolated"];
 const MARKS = ["timer", "commit", "invoke", "answer", "crash", "restart", "command", "violation"];
 
-/** Whether the message never reached its receiver's handler. */
+/** Returns true if the message was dropped before it reached the receiver's handler. */
 export function isLost(message: { readonly fate?: TraceMessage["fate"] | undefined }): boolean {
   return message.fate !== undefined && message.fate !== "copy";
 }
 
-/** When a message was last heard of; infinite while it is under way. */
+/** Returns the time of a message's last event, or infinity if it is still in flight. */
 function lastHeard(message: TraceMessage): number {
   if (message.handled !== null) return message.handled;
   if (isLost(message)) return message.arrived ?? message.left;
@@ -60,10 +62,11 @@ function lastHeard(message: TraceMessage): number {
 }
 
 /**
- * Checks a trace and cuts it to the window.
+ * Validates a trace and filters it to the time window.
  *
- * @throws DomainError for a reversed window, an unknown process, a time that is not one or stands outside the trace's
- * window; UsageError for unknown options
+ * @throws DomainError if the window is empty, a process is unknown, or a time is not finite or is outside the
+ *   trace's window
+ * @throws UsageError for an unknown option
  */
 export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): SpaceTimeView {
   if (trace === null || typeof trace !== "object")
@@ -83,7 +86,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
   const messages = trace.messages
     .map((message, index) => ({ ...message, index, end: endOf(message), quorum: quorum.has(index) }))
     .filter((m) => m.sent <= to && lastHeard(m) >= from && (kinds?.includes(m.kind) ?? true));
-  // What only touches an end of the window would be a sliver; what has no length is a moment.
+  // Exclude spans that only touch the edge of the window. Treat zero-length spans as instants.
   const within = (span: TraceSpan | TraceCut) =>
     span.from === span.to ? span.from >= from && span.to <= to : span.from < to && span.to > from;
   const shown = {
@@ -100,7 +103,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
   return { ...shown, text: textOf(trace, words, shown) };
 }
 
-/** The labels of those who lead, in order of time. */
+/** Returns the distinct labels of leadership spans, in time order. */
 function leadersOf(spans: readonly TraceSpan[]): string[] {
   const led = spans.filter((span) => span.kind === "leads").sort((a, b) => a.from - b.from);
   return [...new Set(led.map((span) => span.label))];
@@ -114,13 +117,13 @@ function textOf(trace: SpaceTime, words: Partial<FigureText>, shown: Omit<SpaceT
     ...words,
     title: words.title ?? trace.title,
   };
-  // A diagram's axes are time and processes.
+  // The axes are always time and process, so they cannot be relabeled.
   const known = TEXT_KEYS.filter((key) => key !== "xLabel" && key !== "yLabel");
   refuseUnknown(WHERE, "option", Object.keys(text), known);
   return frameText(WHERE, text);
 }
 
-/** What is in the window, in one line. */
+/** Returns a one-line summary of the window, used as the default subtitle. */
 function summary({ messages, spans, marks, from, to }: Omit<SpaceTimeView, "text">): string {
   const scale = timeScale(from, to);
   const bytes = messages.reduce((sum, message) => sum + message.bytes, 0);
@@ -138,7 +141,7 @@ function summary({ messages, spans, marks, from, to }: Omit<SpaceTimeView, "text
     .join(" · ");
 }
 
-/** An amount of bytes for people. */
+/** Formats a byte count in B, kB, or MB. */
 export function bytesText(bytes: number): string {
   const [unit, factor] =
     bytes >= 1e6 ? (["MB", 1e6] as const) : bytes >= 1e4 ? (["kB", 1e3] as const) : (["B", 1] as const);
@@ -188,7 +191,7 @@ function checkParts(trace: SpaceTime): void {
     touches(name, from, to);
   };
   trace.messages.forEach((message, i) => {
-    // Most are sound, and there may be 100,000: the words of an error are made only for one that is not.
+    // A trace may have 100,000 messages, so build error text only for those that fail the fast check.
     if (isSound(message, trace)) return;
     process(`messages[${i}].from`, message.from);
     process(`messages[${i}].to`, message.to);
@@ -238,7 +241,9 @@ function checkMessage(name: string, message: TraceMessage): void {
   }
 }
 
-/** Whether a message needs no closer look: the same rules as below, without words. */
+/**
+ * Fast validity check. Applies the same rules as `checkParts` and `checkMessage` without building error text.
+ */
 function isSound(message: TraceMessage, trace: SpaceTime): boolean {
   const { from, to, kind, bytes, sent, left } = message;
   const arrived = message.arrived ?? left;
@@ -268,8 +273,9 @@ function isSound(message: TraceMessage, trace: SpaceTime): boolean {
 }
 
 /**
- * Where flights end. A message that never arrived has no such time: it is drawn as if it had taken the median of its
- * link (else of all links). One still under way is aimed past the window's end, since it arrives after that.
+ * Returns a function that gives the time at which a message's arrow ends. A message that never arrived is
+ * assumed to take the median delay of its link, or else of all links. A message still in flight ends past the
+ * window.
  */
 function flightEnds(trace: SpaceTime): (message: TraceMessage) => number {
   const byLink = new Map<number, number[]>();

@@ -1,4 +1,4 @@
-/** The legend of a space-time diagram: only what stands in the picture. */
+/** The legend of a space-time diagram. It lists only the elements that appear in the diagram. */
 import { INK } from "./palette.ts";
 import type { Arrows } from "./space-time-bundles.ts";
 import { bytesText, isLost, type SpaceTimeView } from "./space-time-input.ts";
@@ -7,10 +7,10 @@ import { band, cutGround, shapeAt } from "./space-time-symbols.ts";
 import { element, num, textAt } from "./svg-marks.ts";
 import { escapeText, textWidth } from "./text.ts";
 
-/** An entry: its width in pixels, and its drawing from a left edge around a middle line. */
+/** A legend entry. `width` is in pixels, and `draw` takes the entry's left edge and vertical center. */
 export interface Key {
   readonly width: number;
-  /** It begins a new row. */
+  /** True if the entry starts a new row. */
   readonly first: boolean;
   readonly draw: (x: number, y: number) => string;
 }
@@ -45,7 +45,7 @@ function line(x: number, y: number, color: string, width: number, dash?: string)
   });
 }
 
-/** The entries of a picture. */
+/** Returns the legend entries of a diagram. */
 export function keysOf(view: SpaceTimeView, drawn: Arrows, width: ReturnType<typeof widthScale>): Key[] {
   const groups = [
     [heading("Messages"), ...messageKeys(view)],

@@ -1,6 +1,6 @@
 /**
- * Where everything of a space-time diagram stands, in pixels: words above, processes below each other, the time axis,
- * and below it the legend. All of it is computed beforehand, so that nothing overlaps.
+ * Pixel layout of a space-time diagram. From the top: title, process lines, time axis, and legend. All
+ * positions are computed up front, so that nothing overlaps.
  */
 import { INK } from "./palette.ts";
 import { type TimeScale, timeScale } from "./space-time-axis.ts";
@@ -10,7 +10,7 @@ import type { Key } from "./space-time-keys.ts";
 import { element, num, type Point, textAt } from "./svg-marks.ts";
 import { joinLines, textWidth, wrap, wrapEvenly } from "./text.ts";
 
-/** A rectangle that texts and symbols take. */
+/** A rectangle occupied by a label or symbol. */
 export interface Taken {
   readonly left: number;
   readonly right: number;
@@ -18,18 +18,18 @@ export interface Taken {
   readonly bottom: number;
 }
 
-/** The diagram's measures. */
+/** The dimensions of a diagram, in pixels. */
 export interface SpaceTimeLayout extends Place {
   readonly width: number;
   readonly height: number;
   readonly top: number;
   readonly bottom: number;
-  /** Pixels from one process to the next. */
+  /** Vertical distance between adjacent processes. */
   readonly gap: number;
   readonly scale: TimeScale;
-  /** Lines of each process's name. */
+  /** Each process's name, wrapped into lines. */
   readonly names: readonly (readonly string[])[];
-  /** Title, banner and notes as SVG. */
+  /** SVG of the title, banner, and notes. */
   readonly words: string;
   readonly legend: string;
 }
@@ -37,7 +37,7 @@ export interface SpaceTimeLayout extends Place {
 const EDGE = 16;
 const NAME_SIZE = 12;
 const LEGEND_ROW = 21;
-/** Pixels between processes by their number: many processes stand closer. */
+/** Spacing between processes, in pixels. It shrinks as the number of processes grows. */
 const GAPS: readonly (readonly [most: number, gap: number])[] = [
   [6, 74],
   [10, 58],
@@ -46,11 +46,11 @@ const GAPS: readonly (readonly [most: number, gap: number])[] = [
 ];
 
 /**
- * Lays a view out.
+ * Computes the layout of a view.
  *
- * @param keys the legend's entries
- * @param cutRows rows of text that name cuts, above the first process
- * @param remark what the reader must know of this picture: that arrows were drawn together, labels left out
+ * @param keys the legend entries
+ * @param cutRows number of rows of partition labels above the first process
+ * @param remark a caveat for the footnote, such as that arrows are bundled or labels are omitted
  */
 export function layoutOf(
   view: SpaceTimeView,
@@ -104,7 +104,7 @@ function paragraph(lines: readonly string[], top: number, size: number, color: s
   return lines.length === 0 ? "" : textAt(joinLines(lines), EDGE, top + size, { size, color });
 }
 
-/** Title, subtitle and banner. */
+/** Draws the title, subtitle, and warning banner. */
 function headOf(text: SpaceTimeView["text"], full: number): { svg: string; height: number } {
   const title = wrapEvenly(text.title, full, 17, true);
   const subtitle = wrap(text.subtitle ?? "", full, 13);
@@ -130,7 +130,7 @@ function headOf(text: SpaceTimeView["text"], full: number): { svg: string; heigh
   return { svg: parts.join("\n"), height: y + 8 };
 }
 
-/** Legend entries in rows that are no wider than the picture. */
+/** Wraps legend entries into rows that fit the diagram's width. */
 function flow(keys: readonly Key[], full: number): { key: Key; x: number }[][] {
   const rows: { key: Key; x: number }[][] = [];
   let x = Number.POSITIVE_INFINITY;
@@ -145,7 +145,7 @@ function flow(keys: readonly Key[], full: number): { key: Key; x: number }[][] {
   return rows;
 }
 
-/** Process names, lines, grid and time axis: what lies below everything else, and the axis's texts. */
+/** Draws the grid, the time axis, and the process names. */
 export function frame(layout: SpaceTimeLayout): string {
   const { left, right, top, bottom, scale, names } = layout;
   const at = (place: number) => layout.x(scale.base + place * scale.factor);
@@ -166,7 +166,7 @@ export function frame(layout: SpaceTimeLayout): string {
   ].join("\n");
 }
 
-/** What labels must keep off (other labels, marks), and what they should (the strokes of messages). */
+/** Places labels so that they never overlap other labels or marks, and cover as few arrows as possible. */
 export class Places {
   readonly #taken: Taken[] = [];
   readonly #strokes: readonly (readonly Point[])[];
@@ -179,7 +179,9 @@ export class Places {
     this.#taken.push(place);
   }
 
-  /** The free place that hides the fewest strokes, the first of equals; it is then taken. */
+  /**
+   * Reserves and returns the free candidate that covers the fewest arrows. Ties go to the earliest candidate.
+   */
   best(candidates: readonly Taken[]): Taken | undefined {
     let found: Taken | undefined;
     let least = Number.POSITIVE_INFINITY;
@@ -198,7 +200,7 @@ function overlap(a: Taken, b: Taken): boolean {
   return a.left < b.right && a.right > b.left && a.top < b.bottom && a.bottom > b.top;
 }
 
-/** Whether a line of points runs through a rectangle (each piece cut to its width, then compared in height). */
+/** Returns true if a polyline intersects a rectangle. */
 function crosses(points: readonly Point[], box: Taken): boolean {
   for (let i = 1; i < points.length; i++) {
     const [[x0, y0], [x1, y1]] = [points[i - 1], points[i]];

@@ -1,9 +1,9 @@
 /**
- * A window of a run packed for a page: 100,000 messages in about one megabyte.
+ * Packs a trace window for the interactive diagram. 100,000 messages take about 1 MB.
  *
- * Messages in order of sending, each as differences to what came before, in whole steps of a quantum, as
- * variable-length integers (seven bits a byte, low ones first), the whole as base64. The quantum is a power of ten at
- * most a billionth of the window: finer than any screen, and the same on every machine.
+ * Messages are sorted by send time. Times are quantized and delta-encoded, all values are written as
+ * little-endian base-128 varints, and the result is base64-encoded. The quantum is a power of ten no larger
+ * than a billionth of the window, so it is finer than any screen and identical on every machine.
  */
 import type { TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
 import { rowsOfCuts, sidesOf } from "./space-time-ground.ts";
@@ -19,7 +19,7 @@ import {
   SPANS,
 } from "./space-time-style.ts";
 
-/** What the page reads: JSON throughout. */
+/** The JSON data that the interactive diagram reads. */
 export interface PackedTrace {
   readonly title: string;
   readonly subtitle: string;
@@ -28,25 +28,25 @@ export interface PackedTrace {
   readonly processes: readonly string[];
   readonly from: number;
   readonly to: number;
-  /** Seconds from which steps are counted, and seconds in one step. */
+  /** A packed time `t` decodes to `origin + t * quantum` seconds. */
   readonly origin: number;
   readonly quantum: number;
-  /** How many messages, spans and marks `data` holds, in this order. */
+  /** Numbers of messages, spans, and marks in `data`, which stores them in that order. */
   readonly counts: readonly [messages: number, spans: number, marks: number];
   readonly kinds: readonly KindStyle[];
   readonly fates: readonly string[];
   readonly spanKinds: readonly TraceSpan["kind"][];
   readonly markKinds: readonly TraceMark["kind"][];
-  /** Labels of spans that lead, in turn: their bands differ from one to the next. */
+  /** Labels of leadership spans, in time order. Consecutive leaders get different colors. */
   readonly leaders: readonly string[];
   readonly labels: readonly string[];
   readonly cuts: readonly {
     readonly from: number;
     readonly to: number;
     readonly label: string;
-    /** The links carry messages all the same. */
+    /** True if the links are degraded but still deliver messages. */
     readonly disturbed: boolean;
-    /** Its place above the processes. */
+    /** The row of its label, above the processes. */
     readonly row: number;
     readonly concerned: readonly number[];
     readonly smaller: readonly number[];
@@ -55,7 +55,7 @@ export interface PackedTrace {
   readonly data: string;
 }
 
-/** Fates by number; none is 0. */
+/** Message fates, indexed by their packed code. Code 0 means that nothing went wrong. */
 const FATES: readonly (NonNullable<TraceMessage["fate"]> | "")[] = [
   "",
   "lost",
@@ -66,13 +66,13 @@ const FATES: readonly (NonNullable<TraceMessage["fate"]> | "")[] = [
 const SPAN_KINDS = Object.keys(SPANS) as TraceSpan["kind"][];
 const MARK_KINDS = Object.keys(MARKS) as TraceMark["kind"][];
 
-/** Bits of a message's flags; its fate stands above them. */
+/** Flag bits of a packed message. The fate code occupies the bits from `FATE` up. */
 const HANDLED = 1;
 const ARRIVED = 2;
 const QUORUM_EDGE = 4;
 const FATE = 8;
 
-/** Whole numbers from 0 to 2^53 as bytes. */
+/** A growable buffer that encodes integers from 0 to 2^53 as varints. */
 class Varints {
   #bytes = new Uint8Array(1 << 16);
   #length = 0;
@@ -96,7 +96,7 @@ class Varints {
   }
 }
 
-/** Packs a checked window. */
+/** Packs a validated view. */
 export function packTrace(view: SpaceTimeView): PackedTrace {
   const { messages, spans, marks, text } = view;
   const quantum = 10 ** Math.floor(Math.log10((view.to - view.from) * 1e-9));

@@ -1,24 +1,24 @@
 /**
- * How the parts of a space-time diagram look: one table for the static picture and the interactive page.
+ * Styles shared by the static and interactive space-time diagrams.
  *
- * Colour is never the only channel: each kind of message has its own arrow head, each span its own pattern, each mark
- * its own shape. Shapes are path data around the origin, which SVG and a canvas both take.
+ * Color is never the only cue. Each message kind has its own arrowhead, each span its own pattern, and each
+ * mark its own shape. Shapes are path data around the origin, which both SVG and canvas accept.
  */
 import type { TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
 import { INK, seriesStyles } from "./palette.ts";
 
-/** A shape: what is outlined and filled, and what is drawn on it. */
+/** A filled and outlined path, with optional detail drawn on top. */
 export interface Shape {
   readonly outline: string;
   readonly fill: string;
   readonly stroke: string;
-  /** Strokes on top of it. */
+  /** Path data for the detail. */
   readonly inner?: string;
   readonly innerColor?: string;
   readonly innerWidth?: number;
 }
 
-/** How the messages of one kind are drawn. */
+/** The style of one message kind. */
 export interface KindStyle {
   readonly name: string;
   readonly color: string;
@@ -30,7 +30,7 @@ const DIAMOND = "M0,0L-4.5,-3.4L-9,0L-4.5,3.4Z";
 const SQUARE = "M0,-3H-6V3H0Z";
 const DISC = "M0,0A3.2,3.2 0 1 1 -6.4,0A3.2,3.2 0 1 1 0,0Z";
 
-/** Arrow heads: path, and whether it is open. The tip lies in the origin, the shaft comes from the left. */
+/** Arrowheads as [path, isOpen] pairs. Each points right, with its tip at the origin. */
 const HEADS: readonly (readonly [string, boolean])[] = [
   [FILLED, false],
   [FILLED, true],
@@ -42,19 +42,19 @@ const HEADS: readonly (readonly [string, boolean])[] = [
   [SQUARE, true],
 ];
 
-/** Name of the kinds that are too many for a style each. */
+/** Legend label for the rare message kinds that share one style. */
 export const OTHER_KINDS = "other kinds";
 
-/** The styles of all kinds of a trace. */
+/** The styles of all message kinds in a trace. */
 export interface KindStyles {
   readonly styles: readonly KindStyle[];
-  /** The style of a kind, as its position. */
+  /** Returns the index of a kind's style in `styles`. */
   readonly indexOf: (kind: string) => number;
 }
 
 /**
- * A style for each kind of message. More than eight kinds: the seven most frequent have their own, all others share a
- * grey one.
+ * Assigns a style to each message kind. If there are more than eight kinds, the seven most frequent get their
+ * own styles and the rest share a gray one.
  */
 export function kindStyles(messages: readonly Pick<TraceMessage, "kind">[]): KindStyles {
   const counts = new Map<string, number>();
@@ -76,17 +76,17 @@ export function kindStyles(messages: readonly Pick<TraceMessage, "kind">[]): Kin
   return { styles, indexOf: (kind) => places.get(kind) ?? styles.length - 1 };
 }
 
-/** Where a message ended that nobody handled. */
+/** The cross that marks a message that was never handled. */
 export const CROSS = "M-4.2,-4.2L4.2,4.2M-4.2,4.2L4.2,-4.2";
 
-/** Behind a quorum's last arrow, so that it is found at a glance; light enough for every colour on it. */
+/** Highlight behind the arrow that completes a quorum. The halo is light enough for any arrow color. */
 export const QUORUM = { halo: "#f2b33d", ring: INK.text, radius: 8, haloWidth: 5 } as const;
 
 const GROUND = { fill: INK.paper, stroke: INK.text, innerColor: INK.text } as const;
 const CIRCLE = "M5,0A5,5 0 1 1 -5,0A5,5 0 1 1 5,0Z";
 const BOX = "M-5,-5H5V5H-5Z";
 
-/** The marks, in the order of the legend. */
+/** Event marks, in legend order. */
 export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: string }>> = {
   invoke: { name: "operation asked", ...GROUND, outline: "M-4,-5.5L5.5,0L-4,5.5Z" },
   answer: { name: "operation answered", ...GROUND, outline: "M4,-5.5L-5.5,0L4,5.5Z", fill: INK.text },
@@ -122,18 +122,18 @@ export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: 
   },
 };
 
-/** How something that lasts is drawn over a process: a band, with or without slanted strokes. */
+/** The style of a span: a band over a process's line, optionally hatched. */
 export interface SpanStyle {
   readonly name: string;
   readonly fill: string;
   readonly stroke: string;
-  /** Pixels between slanted strokes; none unless given. */
+  /** Pixels between hatch lines. Omit it for no hatching. */
   readonly hatch?: number;
-  /** Half its height. */
+  /** Half the band's height, in pixels. */
   readonly half: number;
 }
 
-/** The spans, in the order in which they are drawn: wide ones below. */
+/** Span styles in drawing order, so that taller bands are underneath. */
 export const SPANS: Readonly<Record<TraceSpan["kind"], SpanStyle>> = {
   isolated: { name: "cut off", fill: "#f9e3df", stroke: "#c98a80", hatch: 9, half: 17 },
   clock: { name: "clock wrong", fill: "#f4f0cf", stroke: "#a3964a", hatch: 22, half: 14 },
@@ -145,7 +145,7 @@ export const SPANS: Readonly<Record<TraceSpan["kind"], SpanStyle>> = {
   writes: { name: "writes to disk", fill: "#444444", stroke: "#444444", half: 3 },
 };
 
-/** Bands of leaders: neighbours in time differ, and each carries its label. */
+/** Colors of leadership bands, used in rotation so that consecutive leaders differ. */
 export const LEADER_BANDS: readonly (readonly [fill: string, stroke: string])[] = [
   ["#d5e3fa", "#7d9fd6"],
   ["#fbe2c4", "#cf9a55"],
@@ -153,15 +153,18 @@ export const LEADER_BANDS: readonly (readonly [fill: string, stroke: string])[] 
   ["#efd9ec", "#b283ab"],
 ];
 
-/** A cut's ground over the processes that it concerns; the smaller side is hatched too. */
+/** Colors of a partition. It shades the affected processes and hatches the minority side. */
 export const CUT = { fill: "#f6e9e7", hatch: "#d9aaa2", edge: "#a4503f", text: "#8a2f1c" } as const;
 
-/** The window of links that are disturbed and not cut: edges and a name, no ground. */
+/** Colors of a period of degraded links, which has edges and a label but no shading. */
 export const DISTURBED = { edge: "#6a5a9c", text: "#43336f" } as const;
 
 const THINNEST = 1.1;
 
-/** Width of an arrow, at most `most` pixels: even steps for even ratios of size, so that 64 B and 1 MiB both stay legible. */
+/**
+ * Returns a logarithmic scale from message size to arrow width, up to `most` pixels, so that both 64 B and 1
+ * MiB are legible.
+ */
 export function widthScale(sizes: readonly number[], most = 3.7): (size: number) => number {
   const [low, high] = sizes.reduce(
     ([a, b], size) => [Math.min(a, Math.max(1, size)), Math.max(b, size)],
@@ -169,7 +172,7 @@ export function widthScale(sizes: readonly number[], most = 3.7): (size: number)
   );
   const ratio = Math.log(high / low);
   if (!(ratio >= Math.log(1.5))) return () => 1.5;
-  // A ratio of 8 already earns the whole range.
+  // Use the full range of widths once the sizes differ by a factor of 8.
   const range = (most - THINNEST) * Math.min(1, ratio / Math.log(8));
   return (size) => THINNEST + (range * Math.log(Math.min(high, Math.max(low, size)) / low)) / ratio;
 }

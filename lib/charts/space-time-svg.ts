@@ -1,8 +1,8 @@
 /**
- * The static picture of a space-time diagram: one SVG text, without a browser. Same trace, same bytes.
+ * Renders a space-time diagram as a static SVG, deterministically and without a browser.
  *
- * Up to `SINGLE_MESSAGES` messages are drawn one by one; more are drawn together (space-time-bundles.ts), and the
- * picture says so and which window would show them singly.
+ * Up to `SINGLE_MESSAGES` messages are drawn individually. Beyond that, they are bundled (see
+ * `space-time-bundles.ts`), and a footnote says so.
  */
 import { INK } from "./palette.ts";
 import { durationText } from "./space-time-axis.ts";
@@ -17,10 +17,10 @@ import { shapeAt } from "./space-time-symbols.ts";
 import { element, escapeXml, num, pathOf } from "./svg-marks.ts";
 import { FONT_FAMILY } from "./text.ts";
 
-/** The most messages that are drawn one by one. */
+/** Maximum number of messages that are drawn individually. */
 export const SINGLE_MESSAGES = 400;
 
-/** Draws a checked window. */
+/** Renders a validated view as an SVG document. */
 export function spaceTimeSvg(view: SpaceTimeView): string {
   const drawn = arrowsOf(view.messages, SINGLE_MESSAGES, view.to - view.from);
   const { styles, indexOf } = view.kinds;
@@ -33,8 +33,8 @@ export function spaceTimeSvg(view: SpaceTimeView): string {
     const strokes = drawn.arrows.map((arrow) => strokesOf(arrow, layout));
     return { layout, strokes, ground: groundOf(view, layout, drawn.arrows, strokes) };
   };
-  // How many labels find room is told below the picture, and what is told there moves the picture where its height
-  // is given.
+  // The footnote reports how many labels were omitted. With a fixed height, the footnote shrinks the plot,
+  // which can change that number, so iterate until it is stable.
   let left: LeftOut = { omitted: 0, hidden: 0 };
   let composed = compose(left);
   for (let i = 0; i < 3 && !same(composed.ground, left); i++) {
@@ -69,7 +69,7 @@ export function spaceTimeSvg(view: SpaceTimeView): string {
     .join("\n");
 }
 
-/** How many names and marks found no room. */
+/** Numbers of labels (`omitted`) and marks (`hidden`) that did not fit. */
 interface LeftOut {
   readonly omitted: number;
   readonly hidden: number;
@@ -86,7 +86,7 @@ interface Ground extends Labels, LeftOut {
   readonly marks: string;
 }
 
-/** Everything but messages, with the labels that found room. */
+/** Draws everything except the messages. */
 function groundOf(
   view: SpaceTimeView,
   layout: SpaceTimeLayout,
@@ -119,7 +119,7 @@ function sizeOf(arrow: Arrow, drawn: Arrows): number {
   return drawn.slot > 0 ? arrow.members.length : arrow.bytes;
 }
 
-/** What the reader must know of this picture. */
+/** Returns the footnote about bundled messages and omitted marks and labels. */
 function remarkOf(view: SpaceTimeView, drawn: Arrows, { omitted, hidden }: LeftOut): string {
   const count = view.messages.length;
   const parts: string[] = [];
@@ -140,7 +140,7 @@ function remarkOf(view: SpaceTimeView, drawn: Arrows, { omitted, hidden }: LeftO
   return parts.join(" · ");
 }
 
-/** What a reader sees who points at an arrow. */
+/** Returns an arrow's tooltip. */
 function titleOf(arrow: Arrow, view: SpaceTimeView): string {
   const link = `${view.processes[arrow.from]} → ${view.processes[arrow.to]}`;
   const many = arrow.members.length > 1 ? `${arrow.members.length} × ` : "";

@@ -1,9 +1,9 @@
-/** SVG of the parts of a space-time diagram that stand in the picture and in its legend. */
+/** SVG symbols shared by the space-time diagram and its legend. */
 import type { Taken } from "./space-time-layout.ts";
 import { CUT, type Shape, type SpanStyle } from "./space-time-style.ts";
 import { element, hatch, num } from "./svg-marks.ts";
 
-/** A shape at a place, turned by an angle in degrees. */
+/** Draws a shape at (x, y), rotated by `angle` degrees. */
 export function shapeAt(shape: Shape, x: number, y: number, angle = 0): string {
   const turn = angle === 0 ? "" : ` rotate(${num(angle)})`;
   const transform = `translate(${num(x)} ${num(y)})${turn}`;
@@ -23,7 +23,7 @@ export function shapeAt(shape: Shape, x: number, y: number, angle = 0): string {
   );
 }
 
-/** A band over a process; never narrower than it can be seen. */
+/** Draws a band over a process's line, at least 1.5 pixels wide so that it stays visible. */
 export function band(
   place: { readonly left: number; readonly right: number; readonly y: number },
   style: Pick<SpanStyle, "fill" | "stroke" | "hatch" | "half">,
@@ -38,7 +38,7 @@ export function band(
   );
 }
 
-/** The ground of a cut over one process; hatched on the smaller side. */
+/** Draws a partition's shading over one process. The minority side is hatched. */
 export function cutGround({ left, right, top, bottom }: Taken, hatched: boolean): string {
   const box = { x: left, y: top, width: right - left, height: bottom - top };
   const strokes = hatched ? hatch(box, 8) : "";

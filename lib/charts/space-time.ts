@@ -1,8 +1,8 @@
 /**
- * The space-time diagram of a window of a run: processes as lines, messages as arrows between them.
+ * Space-time (Lamport) diagrams: processes are lines, and messages are arrows between them.
  *
- * Source: L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978, figure 1;
- * here with real time to the right, so that lengths can be read as durations.
+ * Source: L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978,
+ * Figure 1. Here, real time runs left to right, so lengths are durations.
  */
 import type { SpaceTime } from "../core/trace.ts";
 import { inspect, RICH_DISPLAY } from "./display-symbols.ts";
@@ -12,29 +12,36 @@ import { spaceTimeFragment, spaceTimePage } from "./space-time-html.ts";
 import { type SpaceTimeOptions, viewOfTrace } from "./space-time-input.ts";
 import { spaceTimeSvg } from "./space-time-svg.ts";
 
-/** A space-time diagram: as the last value of a notebook's cell it shows itself. */
+/** A space-time diagram. It renders itself when it is the last value of a notebook cell. */
 export interface SpaceTimeDiagram extends Drawing {
   readonly [key: symbol]: () => Readonly<Record<string, unknown>>;
-  /** Writes the diagram into a file: html (interactive), svg, png, pdf or json by its ending. @returns its path */
+  /**
+   * Saves the diagram as interactive HTML, SVG, PNG, PDF, or JSON, depending on the file extension.
+   *
+   * @returns the path of the file
+   */
   save(file: string): Promise<string>;
 }
 
 /**
- * The space-time diagram of a window of a run.
+ * Draws a space-time (Lamport) diagram of a time window of a run.
  *
- * Processes are lines below each other, time in seconds runs to the right. A message queues beside its sender's line
- * until its last bit left, flies, and waits beside its receiver's line until it was handled; its width tells its size,
- * its colour and head its kind; a cross ends it if nobody handled it. Bands tell who led, was down, paused or cut off.
+ * Each process is a horizontal line, and time runs left to right. A message runs alongside its sender's line
+ * while it is queued, crosses to the receiver, and runs alongside that line until it is handled. Arrow width
+ * shows the message's size, and color and arrowhead show its kind. A cross marks a message that was never
+ * handled. Bands show when a process was the leader, down, paused, or isolated.
  *
- * The static picture draws up to 400 messages one by one and more of them together, and says which; the interactive
- * page takes 100,000, draws them together while they are too many to tell apart, and singly as one zooms in.
+ * The static image draws up to 400 messages individually and bundles larger numbers. The interactive page
+ * handles 100,000 messages and unbundles them as you zoom in.
  *
- * @param trace the window, checked whole
- * @param options.from a narrower window, seconds, inside the trace's; with `options.to`
- * @param options.kinds kinds of message to show; all unless given
- * @param options.title instead of the trace's; also subtitle, note, warning, width and height in pixels
- * @throws DomainError for a reversed window, a process that is not there, a time outside the window or out of order;
- * UsageError for unknown options
+ * @param trace the trace to draw; all of it is validated
+ * @param options.from with `options.to`, a narrower window within the trace, in seconds
+ * @param options.kinds message kinds to show; defaults to all
+ * @param options.title overrides the trace's title; `subtitle`, `note`, `warning`, `width`, and `height` are
+ *   also accepted
+ * @throws DomainError if the window is empty, a process is unknown, or a time is out of order or outside the
+ *   window
+ * @throws UsageError for an unknown option
  * @example
  * spaceTime({ title: "One message", processes: ["a", "b"], from: 0, to: 1, messages: [{ from: 0, to: 1, kind: "ping", bytes: 64, sent: 0.1, left: 0.1, arrived: 0.9, handled: 0.9 }], spans: [], marks: [], cuts: [], quorumEdges: [] }).svg().includes("time [s]"); // => true
  */

@@ -1,4 +1,4 @@
-/** Axes of the static drawing: scales, grid, ticks and titles of one panel. */
+/** Axes for the static SVG renderer: the scales, grid, ticks, and titles of one panel. */
 
 import { INK } from "./palette.ts";
 import type { AxisView, LayoutView } from "./static-view.ts";
@@ -14,7 +14,7 @@ export interface Box {
   readonly height: number;
 }
 
-/** One pair of axes with its place and its scales from values to pixels. */
+/** A pair of axes, with their bounding box and their scales from values to pixels. */
 export interface PanelView {
   readonly x: AxisView;
   readonly y: AxisView;
@@ -23,7 +23,7 @@ export interface PanelView {
   readonly toY: (value: number) => number;
 }
 
-/** The panel of two axes in a plot. */
+/** Builds the panel for a pair of axes within the plot area. */
 export function panelOf(x: AxisView, y: AxisView, plot: Box): PanelView {
   const [[x0, x1], [y0, y1]] = [x.domain, y.domain];
   const box = {
@@ -43,7 +43,7 @@ export function panelOf(x: AxisView, y: AxisView, plot: Box): PanelView {
   };
 }
 
-/** Ticks of an axis inside its range: the fixed ones, else round numbers. */
+/** Returns the ticks within an axis's range: its fixed ticks if it has any, and otherwise round numbers. */
 function ticksOf(axis: AxisView): { at: number; text: string }[] {
   const [low, high] = axis.type === "log" ? axis.range.map((end) => 10 ** end) : axis.range;
   const slack = 1e-9 * Math.max(Math.abs(low), Math.abs(high));
@@ -55,7 +55,7 @@ function ticksOf(axis: AxisView): { at: number; text: string }[] {
   return places.map((at) => ({ at, text: tickText(at, places) }));
 }
 
-/** Ground and grid. */
+/** Draws the background and grid. */
 export function backdrop({ x, y, box, toX, toY }: PanelView, layout: LayoutView): string {
   const along = (places: readonly number[]) =>
     places.map((at) => `M${num(toX(at))},${num(box.top)}v${num(box.height)}`);
@@ -73,7 +73,7 @@ export function backdrop({ x, y, box, toX, toY }: PanelView, layout: LayoutView)
   return element("rect", ground) + grid(x, along) + grid(y, across);
 }
 
-/** Lines, ticks, numbers and titles. */
+/** Draws the axis lines, ticks, tick labels, and titles. */
 export function drawAxes(panel: PanelView): string {
   const { x, y, box, toX, toY } = panel;
   const bottom = box.top + box.height;
@@ -87,7 +87,7 @@ export function drawAxes(panel: PanelView): string {
   );
 }
 
-/** Places of ticks with their lengths in pixels. */
+/** Returns each tick's position and its length in pixels. */
 function tickPlaces(axis: AxisView): [number, number][] {
   if (axis.ticks !== "outside") return [];
   return [

@@ -1,4 +1,4 @@
-/** Legend and colour bar of the static drawing. */
+/** Legend and color bar for the static SVG renderer. */
 import { colourAt, INK } from "./palette.ts";
 import type { Box } from "./static-axes.ts";
 import { markerStyle } from "./static-traces.ts";
@@ -10,17 +10,17 @@ const ROW = 16;
 const GAP = 6;
 const SAMPLE = 35;
 
-/** The legend, in the order of the traces: a column beside the plot, or rows below it. */
+/** Draws the legend in trace order, either as a column beside the plot or as rows below it. */
 export function legend(traces: readonly TraceView[], plot: Box, layout: LayoutView): string {
   return layout.legend.orientation === "h" ? rows(traces, plot, layout) : column(traces, plot, layout);
 }
 
-/** Rows of entries of one width, placed as plotly does. */
+/** Draws a horizontal legend with equal-width entries, matching Plotly's layout. */
 function rows(traces: readonly TraceView[], plot: Box, layout: LayoutView): string {
   const { x, y, font, entrywidth = 0 } = layout.legend;
   const left = plot.left + plot.width * x;
   const step = entrywidth + SAMPLE + 10;
-  // As plotly breaks rows: they may reach to the right end of the plot.
+  // Wrap like Plotly, which lets a row extend to the right edge of the plot.
   const columns = Math.max(1, Math.ceil((plot.left + plot.width + 5) / step) - 1);
   const parts: string[] = [];
   let top = plot.top + plot.height * (1 - y) + GAP;
@@ -57,7 +57,7 @@ function column(traces: readonly TraceView[], plot: Box, layout: LayoutView): st
   return parts.join("");
 }
 
-/** The piece of line, band, marker or bar before a name. */
+/** Draws the line, band, marker, or bar that precedes a legend entry's name. */
 function sample(trace: TraceView, x: number, y: number): string {
   if (trace.type === "bar") return barSample(trace, { x: x + 11, y: y - 6, width: 12, height: 12 });
   const parts: string[] = [];
@@ -96,7 +96,7 @@ function barSample(
 
 const STEPS = 64;
 
-/** The colour bar of a map, with its title above it. */
+/** Draws a heatmap's color bar, with its title above it. */
 export function colourBar({ colorbar: bar, colorscale, zmin, zmax }: TraceView, plot: Box): string {
   if (bar === undefined) return "";
   const x = plot.left + bar.x * plot.width + bar.xpad;
@@ -109,7 +109,7 @@ export function colourBar({ colorbar: bar, colorscale, zmin, zmax }: TraceView, 
       x,
       y: bottom - (height * (i + 1)) / STEPS,
       width: bar.thickness,
-      // A little longer than its step, so that no gap shows between two.
+      // Overlap adjacent swatches slightly to avoid visible seams.
       height: height / STEPS + (i === 0 ? 0 : 0.5),
       fill: colourAt(colorscale, (i + 0.5) / STEPS),
     }),

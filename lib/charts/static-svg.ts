@@ -1,8 +1,9 @@
 /**
- * A figure as a static SVG without any browser: what notebooks show where scripts do not run.
+ * Renders figures as static SVG, deterministically and without a browser. Notebooks show this where scripts
+ * do not run.
  *
- * It draws what the builders of this room make (lines, bands, markers, texts, stacked bars, maps with a colour bar,
- * on linear and log axes, with legend, annotations and shapes) and no other plotly figure. Same figure, same bytes.
+ * It supports only the Plotly features that Protolab's builders use: lines, bands, markers, text, stacked
+ * bars, heatmaps, linear and log axes, legends, annotations, and shapes.
  */
 import { UsageError } from "../core/errors.ts";
 import { type Figure, titlePad } from "./figure.ts";
@@ -14,11 +15,11 @@ import { dashArray, element, escapeXml, num, paint, pathOf, textAt, textHeight }
 import { FONT_FAMILY, plainLines } from "./text.ts";
 
 /**
- * Draws a figure of this package as SVG text.
+ * Renders a Protolab figure as SVG without a browser.
  *
- * @param figure from one of the builders
- * @returns a complete SVG document: shapes, texts and presentation attributes only
- * @throws UsageError for a kind of trace or axis that the builders do not make
+ * @param figure the result of a figure builder
+ * @returns a complete SVG document that uses only shapes, text, and presentation attributes
+ * @throws UsageError for a trace type or axis that the builders never produce
  * @example
  * staticSvg(cdfFigure({ title: "T", x: { name: "latency", dimension: "time" }, series: [{ name: "a", samples: [0.001, 0.002] }] })).startsWith("<svg "); // => true
  */
@@ -26,7 +27,7 @@ export function staticSvg(figure: Figure): string {
   return drawSvg(figure, false);
 }
 
-/** The same for a page: points say what they are when a pointer rests on them. */
+/** Like `staticSvg`, but adds tooltips to the points. */
 export const svgWithTips = (figure: Figure): string => drawSvg(figure, true);
 
 function drawSvg(figure: Figure, tips: boolean): string {
@@ -87,7 +88,7 @@ function panelsOf(traces: readonly TraceView[], layout: LayoutView, plot: Box): 
 type ShapeView = LayoutView["shapes"][number];
 type NoteView = LayoutView["annotations"][number];
 
-/** From an x given on an axis or on the paper to pixels. */
+/** Converts an x value in axis or paper coordinates to pixels. */
 function xOf(ref: string, value: number, panels: ReadonlyMap<string, PanelView>, plot: Box): number {
   const panel = [...panels].find(([key]) => key.split(" ")[0] === ref)?.[1];
   return ref === "paper" || panel === undefined ? plot.left + value * plot.width : panel.toX(value);
@@ -127,7 +128,7 @@ function shapeOf(
 
 function annotation(note: NoteView, panels: ReadonlyMap<string, PanelView>, plot: Box): string {
   const panel = [...panels].find(([key]) => key.split(" ")[0] === note.xref)?.[1];
-  // Plotly takes the logarithm where an annotation stands on a log axis, but not where a shape does.
+  // On a log axis, Plotly positions annotations by their logarithm but shapes by their value.
   const x = xOf(note.xref, panel?.x.type === "log" ? 10 ** note.x : note.x, panels, plot) + note.xshift;
   const { size, color, weight } = note.font;
   const top = plot.top + (1 - note.y) * plot.height - note.yshift - textHeight(note.text, size);
@@ -136,7 +137,7 @@ function annotation(note: NoteView, panels: ReadonlyMap<string, PanelView>, plot
 }
 
 function title({ title: { text, font, pad } }: LayoutView): string {
-  // titlePad holds plotly's shift for several lines, which this drawing has not.
+  // Undo the extra padding that `titlePad` adds for multi-line titles, which only Plotly needs.
   const baseline = pad.t + titlePad(1) - titlePad(plainLines(text).length, font.size) + 0.72 * font.size;
   return textAt(text, pad.l, baseline, { size: font.size, color: font.color, bold: true });
 }

@@ -1,4 +1,4 @@
-/** Traces of the static drawing: lines, bands, markers, texts, stacked bars and cells. */
+/** Traces for the static SVG renderer: lines, bands, markers, text, stacked bars, and heatmap cells. */
 import { UsageError } from "../core/errors.ts";
 import { colourAt, INK } from "./palette.ts";
 import type { PanelView } from "./static-axes.ts";
@@ -17,11 +17,12 @@ import {
 import { plainLines } from "./text.ts";
 
 /**
- * Draws the traces of one panel in their order.
- * @param tips whether points say what they are when a pointer rests on them
+ * Draws one panel's traces in order.
+ *
+ * @param tips whether to add tooltips to the points
  */
 export function drawTraces(traces: readonly TraceView[], panel: PanelView, tips = false): string {
-  // How high each stack of bars already is.
+  // Current height of the bar stack at each x.
   const heights = new Map<number, number>();
   return traces
     .map((trace) => {
@@ -63,10 +64,10 @@ function scatter(trace: TraceView, { toX, toY }: PanelView): string {
   return parts.join("");
 }
 
-/** Pixels around a point within which its text is shown. */
+/** Radius of a point's hover area, in pixels. */
 const TIP_RADIUS = 10;
 
-/** Invisible circles over the markers, each with the text that plotly shows on hovering. */
+/** Draws an invisible circle over each marker, with Plotly's hover text as its tooltip. */
 function tipsOf({ mode, x, y, text }: TraceView, { toX, toY }: PanelView): string {
   if (!mode.includes("markers")) return "";
   const circles = x.map((at, i) => {
@@ -91,7 +92,7 @@ function label(trace: TraceView, i: number, [x, y]: readonly [number, number]): 
   return textAt(trace.text[i] ?? "", x, y + lift, { size, color: pick(color, i), anchor: "middle" });
 }
 
-/** How a trace's point is marked. */
+/** Returns the marker style of a trace's point `i`. */
 export function markerStyle({ marker }: TraceView, i: number): MarkerStyle {
   const { symbol, size, color, line } = marker;
   return {
@@ -125,7 +126,7 @@ function bars(trace: TraceView, { toX, toY }: PanelView, heights: Map<number, nu
     .join("");
 }
 
-/** Cells with a gap of a pixel; edges are given, one more than cells. */
+/** Draws heatmap cells with a one-pixel gap. `x` and `y` hold the cell boundaries. */
 function cells(trace: TraceView, { toX, toY }: PanelView): string {
   const { x, y, z, zmin, zmax, colorscale } = trace;
   return z

@@ -1,13 +1,13 @@
-/** The part of plotly's figure that the builders use, with its defaults filled in: what the static drawing reads. */
+/** The subset of Plotly's figure schema that the static SVG renderer reads, with defaults filled in. */
 import type { Figure } from "./figure.ts";
 import { INK, type Scale, SEQUENTIAL } from "./palette.ts";
 import { FONT_FAMILY } from "./text.ts";
 
 type Values = readonly (number | null)[];
-/** One for all points, or one for each. */
+/** Either one value for all points or one value per point. */
 type Each = string | readonly string[];
 
-/** The value for one point. */
+/** Returns the value for point `i`. */
 export function pick(value: Each, i: number): string {
   return typeof value === "string" ? value : (value[i] ?? "");
 }
@@ -18,7 +18,7 @@ interface FontView {
   readonly weight?: string;
 }
 
-/** A trace: scatter, bar or heatmap. */
+/** A scatter, bar, or heatmap trace. */
 export interface TraceView {
   readonly type: string;
   readonly mode: string;
@@ -26,7 +26,7 @@ export interface TraceView {
   readonly x: Values;
   readonly y: Values;
   readonly z: readonly Values[];
-  /** Texts of points. */
+  /** Per-point labels or hover text. */
   readonly text: readonly string[];
   readonly textfont: { readonly size: number; readonly color: Each };
   readonly textposition?: string;
@@ -65,7 +65,7 @@ export interface TraceView {
   };
 }
 
-/** An axis. Its range is in logarithms where its type is `log`. */
+/** An axis. If its type is `log`, its range holds base-10 logarithms. */
 export interface AxisView {
   readonly type: string;
   readonly range: readonly [number, number];
@@ -75,7 +75,7 @@ export interface AxisView {
     readonly standoff?: number;
     readonly font?: { readonly size: number };
   };
-  /** Most ticks where they are not fixed. */
+  /** Maximum number of automatic ticks. */
   readonly nticks?: number;
   readonly tickmode?: string;
   readonly tickvals: readonly number[];
@@ -87,7 +87,6 @@ export interface AxisView {
   readonly tickfont: { readonly size: number };
 }
 
-/** The layout. */
 export interface LayoutView {
   readonly width: number;
   readonly height: number;
@@ -105,7 +104,7 @@ export interface LayoutView {
     readonly x: number;
     readonly y: number;
     readonly font: { readonly size: number };
-    /** Rows of entries of one width, where the legend is `h`orizontal. */
+    /** `h` lays the legend out in rows of equal-width entries. */
     readonly orientation?: string;
     readonly entrywidth?: number;
   };
@@ -134,10 +133,10 @@ export interface LayoutView {
   }[];
 }
 
-/** A builder's figure whose parts are of unknown shape to the compiler, not to us: the builders are in this room. */
+/** An untyped part of a figure. The casts below assume that the figure came from a builder in this folder. */
 type Loose = Readonly<Record<string, unknown>>;
 
-/** The layout's key of an axis: `x2` is `xaxis2`. */
+/** Converts an axis reference to its layout key, such as `x2` to `xaxis2`. */
 export function axisKey(ref: string): string {
   return `${ref[0]}axis${ref.slice(1)}`;
 }
@@ -185,7 +184,7 @@ function axisView(axis: Loose): AxisView {
   } as unknown as AxisView;
 }
 
-/** The figure as the static drawing reads it. */
+/** Fills in a figure's defaults for the static renderer. */
 export function viewOf(figure: Figure): { traces: TraceView[]; layout: LayoutView } {
   const layout = figure.layout as Loose;
   const axes = Object.fromEntries(

@@ -1,18 +1,18 @@
 /**
- * SVG pieces as strings: texts, paths, symbols, hatching.
+ * Builds SVG strings for text, paths, markers, and hatching.
  *
- * Only presentation attributes and plain shapes: programs that show notebooks clean inlined SVG and drop style
- * elements, clip paths and patterns, so none are used.
+ * It uses only plain shapes and presentation attributes, because notebook viewers strip style elements, clip
+ * paths, and patterns from inline SVG.
  */
 import { plainLines } from "./text.ts";
 
-/** A number with at most two decimals, never `-0`. */
+/** Formats a number with at most two decimals, and never as `-0`. */
 export function num(value: number): string {
   const rounded = Math.round(value * 100) / 100;
   return String(rounded === 0 ? 0 : rounded);
 }
 
-/** Text made safe for XML. Characters that XML 1.0 forbids are dropped. */
+/** Escapes text for XML, dropping control characters and others that XML 1.0 forbids. */
 export function escapeXml(text: string): string {
   const allowed = [...text]
     .filter((letter) => letter >= " " && letter !== "\ufffe" && letter !== "\uffff")
@@ -24,7 +24,7 @@ export function escapeXml(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** Attributes in the order given; undefined ones are left out. */
+/** Formats attributes in the given order, skipping undefined values. */
 export function attributes(values: Readonly<Record<string, string | number | undefined>>): string {
   return Object.entries(values)
     .filter(([, value]) => value !== undefined)
@@ -32,24 +32,23 @@ export function attributes(values: Readonly<Record<string, string | number | und
     .join("");
 }
 
-/** One element without children. */
+/** Formats a self-closing element. */
 export function element(name: string, values: Readonly<Record<string, string | number | undefined>>): string {
   return `<${name}${attributes(values)}/>`;
 }
 
-/** How a text is set. */
 export interface TextStyle {
   readonly size: number;
   readonly color: string;
   readonly bold?: boolean;
   readonly anchor?: "start" | "middle" | "end";
-  /** Degrees clockwise about the place. */
+  /** Clockwise rotation around the anchor point, in degrees. */
   readonly turn?: number;
 }
 
 const LINE_HEIGHT = 1.3;
 
-/** Lines of text (as plotly writes them, with breaks); `y` is the baseline of the first line. */
+/** Draws Plotly-formatted text, in which `<br>` breaks lines. `y` is the first line's baseline. */
 export function textAt(text: string, x: number, y: number, style: TextStyle): string {
   const lines = plainLines(text);
   const turn = style.turn === undefined ? undefined : `rotate(${num(style.turn)} ${num(x)} ${num(y)})`;
@@ -70,19 +69,19 @@ export function textAt(text: string, x: number, y: number, style: TextStyle): st
   return `<text${open}>${spans.join("")}</text>`;
 }
 
-/** Height of a text of some lines in pixels. */
+/** Returns the height of multi-line text, in pixels. */
 export function textHeight(text: string, size: number): number {
   return plainLines(text).length * size * LINE_HEIGHT;
 }
 
-/** A colour as SVG 1.1 has it: opacity apart. */
+/** Splits an `rgba(...)` color into a color and an opacity, as SVG 1.1 requires. */
 export function paint(color: string): { color: string; opacity: number | undefined } {
   const match = /^rgba\((\d+),(\d+),(\d+),([\d.]+)\)$/.exec(color);
   if (match === null) return { color, opacity: undefined };
   return { color: `rgb(${match[1]},${match[2]},${match[3]})`, opacity: Number(match[4]) };
 }
 
-/** A dash pattern in pixels from plotly's names or lists. */
+/** Converts a Plotly dash name or length list to an SVG `stroke-dasharray`. */
 export function dashArray(dash: string | undefined, width: number): string | undefined {
   if (dash === undefined || dash === "solid") return undefined;
   const unit = Math.max(3, width);
@@ -96,10 +95,10 @@ export function dashArray(dash: string | undefined, width: number): string | und
   return named[dash]?.map((n) => num(n * unit)).join(",") ?? dash.replaceAll("px", "");
 }
 
-/** A place in pixels. */
+/** A position in pixels. */
 export type Point = readonly [number, number];
 
-/** A path through points, a new one after each gap. */
+/** Returns path data through the points. An undefined point starts a new subpath. */
 export function pathOf(points: readonly (Point | undefined)[], closed = false): string {
   let path = "";
   let drawing = false;
@@ -110,7 +109,7 @@ export function pathOf(points: readonly (Point | undefined)[], closed = false): 
   return closed && path !== "" ? `${path}Z` : path;
 }
 
-/** Corners of a symbol of radius 1 around 0, by plotly's name; `undefined` for a circle. */
+/** Vertices of each Plotly marker symbol, centered on the origin with radius 1. A circle has none. */
 const CORNERS: Readonly<Record<string, readonly Point[] | undefined>> = {
   circle: undefined,
   square: corners(4, 45, Math.SQRT2),
@@ -126,7 +125,7 @@ function corners(count: number, first: number, radius: number): Point[] {
   return Array.from({ length: count }, (_, i) => turned([radius, 0], first + (360 * i) / count));
 }
 
-/** A plus with arms 1.2 long and 0.8 wide. */
+/** Returns the vertices of a plus sign whose arms are 1.2 long and 0.8 wide. */
 function plus(angle: number): Point[] {
   const arm: readonly Point[] = [
     [0.4, 0.4],
@@ -141,7 +140,6 @@ function turned([x, y]: Point, degrees: number): Point {
   return [x * Math.cos(angle) - y * Math.sin(angle), x * Math.sin(angle) + y * Math.cos(angle)];
 }
 
-/** How a marker is drawn. */
 export interface MarkerStyle {
   readonly symbol: string;
   readonly size: number;
@@ -150,7 +148,7 @@ export interface MarkerStyle {
   readonly lineColor: string;
 }
 
-/** A marker at a place. */
+/** Draws a marker centered on a point. */
 export function markerAt([x, y]: Point, style: MarkerStyle): string {
   const open = style.symbol.includes("-open");
   const shape = style.symbol.replace(/-open|-dot/g, "");
@@ -185,7 +183,7 @@ interface HatchBox {
   readonly height: number;
 }
 
-/** Diagonal lines inside a box, as pairs of ends, `step` pixels apart along either side. */
+/** Returns the endpoints of diagonal hatch lines that fill a box, `step` pixels apart along its edges. */
 export function hatchLines(box: HatchBox, step: number): [Point, Point][] {
   const lines: [Point, Point][] = [];
   for (let c = step / 2; c < box.width + box.height; c += step) {
@@ -199,7 +197,7 @@ export function hatchLines(box: HatchBox, step: number): [Point, Point][] {
   return lines;
 }
 
-/** The same lines as a path: marks bars without a pattern element. */
+/** Returns hatch lines as path data, which avoids an SVG `<pattern>` element. */
 export function hatch(box: HatchBox, step: number): string {
   return hatchLines(box, step)
     .map((line) => pathOf(line))

@@ -1,12 +1,12 @@
 /**
- * Text in figures: how wide it will be, where it breaks, and how it is made safe for plotly.
+ * Measures, wraps, and escapes figure text.
  *
- * Margins and label places are computed before any browser sees the figure, so widths are estimated from the
- * advance widths of Helvetica and Arial (both share them), in thousandths of the font size. A machine that has neither,
- * nor Liberation Sans, draws with DejaVu Sans, whose letters are wider: room is made for those, or lines are cut off.
+ * Layout is computed without a browser, so widths are estimated from the advance widths that Helvetica and
+ * Arial share, in thousandths of the font size. A machine without these fonts or Liberation Sans falls back
+ * to the wider DejaVu Sans, so estimates allow for that to avoid clipped text.
  */
 
-/** The fonts of all figures, the first three of the same metrics. */
+/** The font stack of all figures. The first three fonts have identical metrics. */
 export const FONT_FAMILY = "Helvetica, Arial, Liberation Sans, sans-serif";
 
 const CLASSES: readonly (readonly [RegExp, number])[] = [
@@ -24,17 +24,20 @@ const CLASSES: readonly (readonly [RegExp, number])[] = [
   [/[W%@—→…]/, 950],
 ];
 
-/** Widths of DejaVu Sans, plain and bold, over those of plain Helvetica: the most that Chromium measured for titles and notes. */
+/**
+ * Largest ratios of DejaVu Sans width to regular Helvetica width, as measured in Chromium on titles and
+ * notes.
+ */
 const WIDEST = { plain: 1.17, bold: 1.33 } as const;
 
-/** Estimated width of one line in pixels, of the widest font that may be drawn with. */
+/** Estimates the width of one line in pixels, assuming the widest fallback font. */
 export function textWidth(text: string, size: number, bold = false): number {
   let sum = 0;
   for (const letter of text) sum += CLASSES.find(([letters]) => letters.test(letter))?.[1] ?? 600;
   return (sum / 1000) * size * (bold ? WIDEST.bold : WIDEST.plain);
 }
 
-/** Breaks a text into lines no wider than `width` pixels; a word longer than a line is cut. */
+/** Wraps text into lines at most `width` pixels wide. A word longer than a line is split. */
 export function wrap(text: string, width: number, size: number, bold = false): string[] {
   const lines: string[] = [];
   let line = "";
@@ -57,7 +60,7 @@ export function wrap(text: string, width: number, size: number, bold = false): s
   return lines;
 }
 
-/** Breaks a text as `wrap` does, into lines of about the same length: no last line of one word. */
+/** Like `wrap`, but balances the line lengths so that the last line is not a single word. */
 export function wrapEvenly(text: string, width: number, size: number, bold = false): string[] {
   const lines = wrap(text, width, size, bold);
   let [narrow, wide] = [width / 2, width];
@@ -69,17 +72,17 @@ export function wrapEvenly(text: string, width: number, size: number, bold = fal
   return lines.length > 1 ? wrap(text, wide, size, bold) : lines;
 }
 
-/** Makes a user's text safe where plotly reads tags and entities. */
+/** Escapes user text so that Plotly does not interpret it as tags or entities. */
 export function escapeText(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }
 
-/** Lines for plotly: escaped and joined by breaks. */
+/** Escapes lines and joins them with `<br>` for Plotly. */
 export function joinLines(lines: readonly string[]): string {
   return lines.map(escapeText).join("<br>");
 }
 
-/** Plain lines of a text as plotly has it: breaks split, other tags dropped, entities read. */
+/** Converts Plotly text to plain lines: splits at `<br>`, strips other tags, and decodes entities. */
 export function plainLines(text: string): string[] {
   return text.split(/<br\s*\/?>/).map((line) =>
     line

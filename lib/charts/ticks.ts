@@ -1,6 +1,6 @@
-/** Ticks of an axis: round places inside a range, and what they say. */
+/** Chooses tick positions and formats tick labels. */
 
-/** Least and greatest of a list that is not empty. */
+/** Returns the minimum and maximum of a non-empty list. */
 export function extent(values: readonly number[]): [number, number] {
   let [low, high] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const v of values) {
@@ -10,7 +10,10 @@ export function extent(values: readonly number[]): [number, number] {
   return [low, high];
 }
 
-/** Round numbers inside a range, at most so many: steps of 1, 2 or 5, as plotly chooses them. */
+/**
+ * Returns ticks that divide a range into at most `most` steps of 1, 2, or 5 times a power of ten, as Plotly
+ * does.
+ */
 export function linearTicks([low, high]: readonly [number, number], most = 8): number[] {
   const raw = (high - low) / most;
   const power = 10 ** Math.floor(Math.log10(raw));
@@ -21,14 +24,15 @@ export function linearTicks([low, high]: readonly [number, number], most = 8): n
   return ticks;
 }
 
-/** Fewer numbers than these do not show what an axis spans. */
+/** Minimum number of tick labels that makes an axis readable. */
 const ENOUGH = 4;
 
 /**
- * How many ticks to ask `linearTicks` and plotly for, so that enough come out: with steps of 1, 2 or 5, five may come out as two.
+ * Returns the tick count to request from `linearTicks` or Plotly so that enough ticks appear. Steps are
+ * rounded up, so a request for five ticks may yield only two.
  *
- * @param usual asked for where that is enough
- * @param room texts that do not run into one another
+ * @param usual the preferred count
+ * @param maxLabels the number of labels that fit without overlap
  */
 export function ticksToAsk(range: readonly [number, number], usual: number, room: number): number {
   for (let count = usual; count <= 3 * ENOUGH; count++) {
@@ -39,10 +43,13 @@ export function ticksToAsk(range: readonly [number, number], usual: number, room
   return usual;
 }
 
-/** Digits that a log axis may label in each decade, from the fewest. */
+/** Sets of mantissas that a log axis may label in each decade, from sparsest to densest. */
 const LABELLED = [[1], [1, 3], [1, 2, 5], [1, 1.5, 2, 3, 4, 5, 7]] as const;
 
-/** Labelled places of a log axis: decades when there are many, more digits between them when there are few. */
+/**
+ * Returns the labeled ticks of a log axis: powers of ten for a wide range, plus intermediate values for a
+ * narrow one.
+ */
 export function logTicks(range: readonly [number, number]): number[] {
   const decades = Math.log10(range[1] / range[0]);
   if (decades < 0.35) return linearTicks(range, ticksToAsk(range, 5, 8)).filter((v) => v > 0);
@@ -83,7 +90,7 @@ const PREFIXES: readonly (readonly [string, number])[] = [
 
 const SUPERSCRIPT = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
-/** A number as a tick says it; an axis that reaches 100,000 says 1k, 10k, 100k throughout. */
+/** Formats a tick label. If any tick reaches 100,000, the whole axis uses SI prefixes: 1k, 10k, 100k. */
 export function tickText(value: number, all: readonly number[] = [value]): string {
   const size = Math.abs(value);
   const largest = all.length === 0 ? 0 : Math.max(...extent(all).map(Math.abs));

@@ -1,4 +1,7 @@
-/** A tornado chart: how far a measure moves from its usual value when one parameter at a time goes to the ends of its range. */
+/**
+ * Tornado charts: how far a metric moves from its baseline when one parameter at a time is set to its
+ * extremes.
+ */
 import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "./axis.ts";
@@ -11,46 +14,46 @@ import { INK, seriesStyles } from "./palette.ts";
 import { checkLevel } from "./series-figure.ts";
 import { escapeText, textWidth } from "./text.ts";
 
-/** The measure where a parameter is at one end of its range. */
+/** The metric's value when a parameter is at one end of its range. */
 export interface TornadoEnd {
-  /** The parameter there: `800 1/s`. */
+  /** The parameter's value at this end, such as `800/s`. */
   readonly label: string;
-  /** The measure, in SI; left out where it has no value, as without a steady state. */
+  /** The metric, in SI units. Omit it if the system has no steady state at this end. */
   readonly value?: number;
-  /** Interval of the value. */
+  /** `low` and `high` bound the confidence interval of `value`. */
   readonly low?: number;
   readonly high?: number;
 }
 
-/** One parameter. */
+/** One row of a tornado chart: a parameter and the results at both ends of its range. */
 export interface TornadoBar {
   readonly name: string;
-  /** Its low end, and its high end. */
+  /** Results at the parameter's low and high values, in that order. */
   readonly ends: readonly [TornadoEnd, TornadoEnd];
 }
 
-/** Bars from the top down. */
+/** Input to `tornadoFigure`. Bars are listed from top to bottom. */
 export interface TornadoFigureInput extends FigureText {
-  /** The measure. */
+  /** The metric, which is plotted horizontally. */
   readonly x: AxisInput;
-  /** The measure where no parameter is moved. */
+  /** The metric's baseline value, with no parameter changed. */
   readonly centre: number;
   readonly bars: readonly TornadoBar[];
-  /** Percent of the intervals; 95 unless given. */
+  /** Confidence level of the intervals, in percent. Defaults to 95. */
   readonly level?: number;
 }
 
 const KEYS = ["x", "centre", "bars", "level"];
 const BAR_KEYS = ["name", "ends"];
 const END_KEYS = ["label", "value", "low", "high"];
-/** Height of a bar; a row is 1 high. */
+/** Bar height as a fraction of the row height. */
 const THICK = 0.56;
 const ROW = 34;
 const TEXT = 11;
 /** Pixels between a bar and its label. */
 const GAP = 5;
 
-/** An end as it is drawn: from the centre to its value, in the part of the row between `bottom` and `top`. */
+/** One drawn bar. It runs from the baseline to `end.value`, and vertically from `bottom` to `top`. */
 interface Drawn {
   readonly name: string;
   readonly end: TornadoEnd;
@@ -60,9 +63,10 @@ interface Drawn {
 }
 
 /**
- * Bars from the usual value of a measure to its values at both ends of each parameter.
+ * Draws a tornado chart, with bars from a metric's baseline to its values at both ends of each parameter's
+ * range.
  *
- * @throws DomainError for no bars, values that are not finite, an interval without its value
+ * @throws DomainError if there are no bars, a value is not finite, or an interval does not contain its value
  * @example
  * tornadoFigure({ title: "T", x: { name: "latency", dimension: "time" }, centre: 0.01, bars: [{ name: "rate", ends: [{ label: "800 1/s", value: 0.008 }, { label: "1200 1/s", value: 0.015 }] }] }).layout.yaxis.ticktext; // => ["rate"]
  */
@@ -98,7 +102,7 @@ function draw(where: string, input: Framed<TornadoFigureInput>): Figure {
   };
 }
 
-/** Labels are outside the bars, where lines along the rows would cross them out. */
+/** Hides the horizontal grid lines, which would run through the labels. */
 const withoutLines = ({ xaxis, yaxis }: ReturnType<typeof axesIn>): ReturnType<typeof axesIn> => ({
   xaxis,
   yaxis: { ...yaxis, showgrid: false },
@@ -117,7 +121,7 @@ function readBar(where: string, bar: TornadoBar, row: number, centre: number): D
     interval(where, `${at}.ends[${i}]`, value, end);
     return value;
   });
-  // Where both ends lie on one side, as at a peak, each has half of the height.
+  // If both ends are on the same side of the baseline, as at a peak, each bar gets half the height.
   const isShared =
     (values[0] - centre) * (values[1] - centre) > 0 || bar.ends.some((end) => end.value === undefined);
   return bar.ends.map((end, i) => {
@@ -127,7 +131,7 @@ function readBar(where: string, bar: TornadoBar, row: number, centre: number): D
   });
 }
 
-/** An axis with room for the labels outside the bars. */
+/** Builds the x-axis, leaving space for the labels outside the bars. */
 function axisFor(where: string, input: Framed<TornadoFigureInput>, ends: readonly Drawn[], area: Area): Axis {
   const values = [
     input.centre,
@@ -171,7 +175,7 @@ function barOf({ name, end, isHigh, bottom, top }: Drawn, centre: number, x: Axi
     text,
   } as Data;
   if (low === undefined || high === undefined || low === high) return [bar];
-  // A light edge, to be seen on a dark bar.
+  // Draw a white outline, so that the error bar is visible on a dark bar.
   const strokes = [
     { color: INK.paper, width: 5 },
     { color: INK.text, width: 1.6 },
@@ -190,13 +194,13 @@ function barOf({ name, end, isHigh, bottom, top }: Drawn, centre: number, x: Axi
   return [bar, ...whiskers];
 }
 
-/** What the parameter is at each end, outside its bar. */
+/** Labels the end of each bar with the parameter's value. */
 function labelsOf(ends: readonly Drawn[], centre: number, x: Axis, area: Area): Data[] {
   const perPixel = (x.range[1] - x.range[0]) / (area.width - area.left - area.right);
   const places = ends.map(({ end, bottom, top, isHigh }) => {
     const { value = centre, low = value, high = value } = end;
     const half = textWidth(textOf(end), TEXT) / 2 + GAP;
-    // Without a value, the text begins at the centre; and so it does where the parameter changes nothing.
+    // If the bar is missing or has zero length, the label starts at the baseline.
     const isRight = end.value === undefined || value > centre || (value === centre && isHigh);
     const at = isRight ? high / x.factor + half * perPixel : low / x.factor - half * perPixel;
     return { at, y: (bottom + top) / 2, text: escapeText(textOf(end)) };

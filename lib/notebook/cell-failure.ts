@@ -1,4 +1,4 @@
-/** What a cell has thrown, for its reader. */
+/** Converts a value thrown by a cell into a readable Jupyter error. */
 import { format, inspect, stripVTControlCharacters } from "node:util";
 
 /** The content of Jupyter's `error` message. */
@@ -8,10 +8,10 @@ export interface CellFailure {
   readonly traceback: readonly string[];
 }
 
-/** The line of the one file of all modules in which an error arose, with a mark below it: Node puts them first. */
+/** Matches the source line and caret that Node prints first for an error in the bundled program. */
 const PLACE_IN_PROGRAM = /^.*[\\/]program[-\w]*\.cjs:\d+\n.*\n *\^+\n\s*/;
 
-/** Anything may be thrown; an Error of a cell comes from the same realm, one of a worker may not. */
+/** Describes any thrown value. Errors from another realm, such as a worker, fail `instanceof Error`. */
 export function describeThrown(thrown: unknown): CellFailure {
   if (!(thrown instanceof Error) && Object.prototype.toString.call(thrown) !== "[object Error]") {
     const evalue = format(thrown);
@@ -22,8 +22,8 @@ export function describeThrown(thrown: unknown): CellFailure {
 }
 
 /**
- * What Node prints of a thrown value (stack, cause, own fields) without the frames of the kernel, which tell a reader
- * nothing. Positions in a cell are left out: they count in the compiled text, not in the text that was written.
+ * Formats a thrown value as Node does (stack, cause, and own fields), without the kernel's stack frames.
+ * Positions within a cell are dropped, because they refer to the compiled code rather than the source.
  */
 export function readableStack(thrown: unknown): string[] {
   const foreign =

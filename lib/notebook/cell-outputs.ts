@@ -1,17 +1,17 @@
-/** Gathers a kernel's messages into the outputs of the cells they belong to, as Jupyter stores them. */
+/** Collects kernel messages into per-cell outputs, in the form that Jupyter stores. */
 import type { WireContent, WireMessage } from "./jupyter-wire.ts";
 import type { MimeBundle } from "./mime.ts";
 import { type ErrorOutput, joined, type Metadata, type Output } from "./notebook-file.ts";
 
-/** Named first on standard error by the kernel when something is thrown after its cell has ended. */
+/** Matches the line that the kernel writes to stderr when an error is thrown after its cell has finished. */
 const LATE = /^(UncaughtException|Unhandled(?:Promise)?Rejection):? ?(.*)$/m;
 
-/** The outputs of one cell while it runs, and for the late ones afterwards. */
+/** The outputs of one cell, including any that arrive after the cell finishes. */
 export class CellOutputs {
   readonly outputs: Output[] = [];
   #clear = false;
 
-  /** Text and error of the same stream grow together, so that a file holds one output and not one a line. */
+  /** Appends text to a stream. Consecutive writes to the same stream are merged into one output. */
   stream(name: "stdout" | "stderr", text: string): void {
     this.#clearIfAsked();
     const last = this.outputs.at(-1);
@@ -20,7 +20,7 @@ export class CellOutputs {
     else this.outputs.push({ output_type: "stream", name, text });
   }
 
-  /** Adds an output and returns its place. */
+  /** Adds an output and returns its index. */
   add(output: Output): number {
     this.#clearIfAsked();
     return this.outputs.push(output) - 1;
@@ -36,7 +36,9 @@ export class CellOutputs {
     this.#clear = false;
   }
 
-  /** The failure of this cell: its error output, or an exception that came late and stands on standard error. */
+  /**
+   * Returns the cell's error output, or a late uncaught exception from stderr. Undefined if there is neither.
+   */
   failure(): ErrorOutput | undefined {
     for (const output of this.outputs) {
       if (output.output_type === "error") return output;
@@ -51,14 +53,14 @@ export class CellOutputs {
   }
 }
 
-/** Sorts messages to cells by the request that they name as their parent. */
+/** Routes each message to the cell whose request is the message's parent. */
 export class OutputCollector {
   readonly #cells = new Map<string, CellOutputs>();
   readonly #displays = new Map<string, { readonly cell: CellOutputs; readonly at: number }[]>();
-  /** Called with the last line a cell printed, or the text of a display that it has changed. */
+  /** Called with the last line that a cell printed, or with the text of a new or updated display. */
   onText: (text: string) => void = () => {};
 
-  /** Starts to collect for a request. */
+  /** Starts collecting the outputs of a request. */
   open(request: string): CellOutputs {
     const cell = new CellOutputs();
     this.#cells.set(request, cell);

@@ -1,22 +1,24 @@
 /**
- * A cell's text made fit for tslab, and positions found in the result led back to the text.
+ * Rewrites a cell's source to work around tslab's limitations, and maps positions back to the original.
  *
- * tslab rewrites each use of an earlier cell's variable `n` to `exports.n`, but not in `{ n }`: such a cell compiles
- * and then throws "n is not defined". So shorthand properties are written out before: `{ n: n }`. Attributes of an import
- * (`with { type: "json" }`) are younger than its compiler, and Node needs none where a cell's imports are `require`: they
- * become blanks; so does `export` before a declaration, which tslab has exported already: code comes from files.
+ * - Shorthand properties are expanded, so `{ n }` becomes `{ n: n }`. tslab rewrites an earlier cell's
+ *   variable `n` to `exports.n` everywhere except in shorthand, where it would throw "n is not defined".
+ * - Import attributes (`with { type: "json" }`) are replaced with spaces. tslab's compiler predates them, and
+ *   `require` does not need them.
+ * - `export` before a declaration is replaced with spaces, so that code pasted from a file works. tslab
+ *   already exports every declaration.
  */
 import { loadKernelTypeScript } from "./kernel-typescript.ts";
 
 export interface PreparedCell {
   readonly code: string;
-  /** Whether the last statement is an assignment, whose value nobody wants to see. */
+  /** Whether the last statement is an assignment, whose value should not be displayed. */
   readonly endsInAssignment: boolean;
-  /** Whether a `for await` stands outside any function; tslab looks for `await` only. */
+  /** Whether the cell has a top-level `for await`. tslab detects only plain `await`. */
   readonly awaitsInLoop: boolean;
-  /** What is declared by `using` at the top: to be disposed of when the cell ends, the last first. */
+  /** Names of top-level `using` declarations in reverse order, to be disposed of when the cell ends. */
   readonly disposables: readonly string[];
-  /** The column in the text that was written, for a column in `code`; both and the line count from 1. */
+  /** Maps a column in `code` to the column in the original source. Lines and columns are 1-based. */
   column(line: number, column: number): number;
 }
 
@@ -25,7 +27,7 @@ interface Insertion {
   readonly text: string;
 }
 
-/** Reads a cell; a text that is no TypeScript comes back as it is, for the compiler to refuse. */
+/** Rewrites a cell for tslab. Invalid TypeScript is passed through for the compiler to report. */
 export function prepareCell(text: string): PreparedCell {
   const ts = loadKernelTypeScript();
   const insertions: Insertion[] = [];
@@ -38,7 +40,7 @@ export function prepareCell(text: string): PreparedCell {
     const inner = ts.isFunctionLike(node);
     if (inner) functions++;
     if (ts.isForOfStatement(node) && node.awaitModifier !== undefined && functions === 0) awaitsInLoop = true;
-    // In an assignment `({ n = 3 } = given)` becomes `({ n: n = 3 } = given)`.
+    // In a destructuring assignment, `({ n = 3 } = given)` becomes `({ n: n = 3 } = given)`.
     if (ts.isShorthandPropertyAssignment(node))
       insertions.push({ at: node.name.end, text: `: ${node.name.text}` });
     ts.forEachChild(node, visit);
@@ -68,7 +70,7 @@ export function prepareCell(text: string): PreparedCell {
   };
 }
 
-/** The compiler takes the attributes for a `with` statement after the import. */
+/** Blanks out import attributes, which the old compiler parses as a `with` statement after the import. */
 function withoutAttributes(ts: typeof import("typescript"), text: string): string {
   if (!/\bwith\s*\{/.test(text)) return text;
   const { statements } = ts.createSourceFile("cell.ts", text, ts.ScriptTarget.ES2022, false);
@@ -99,8 +101,9 @@ function withoutExports(ts: typeof import("typescript"), text: string): string {
 }
 
 /**
- * `using x = f();` becomes `const x = f();` (as long, so that places stay), and the rest of its block a `try` that ends with
- * the disposal. The compiler reads the declaration as a variable `using` and an assignment on the same line.
+ * Lowers `using` declarations. `using` becomes `const`, which has the same length and so preserves positions,
+ * and the rest of the block is wrapped in `try`/`finally`. The old compiler parses the declaration as an
+ * identifier `using` followed by an assignment on the same line.
  */
 function withoutUsing(
   ts: typeof import("typescript"),
@@ -112,7 +115,7 @@ function withoutUsing(
   const source = ts.createSourceFile("cell.ts", text, ts.ScriptTarget.ES2022, false);
   let changed = text;
   const visit = (node: import("typescript").Node): void => {
-    // Blocks within come first: where two end at one place, the inner one is closed first.
+    // Visit nested blocks first, so that the inner one closes first if two end at the same position.
     ts.forEachChild(node, visit);
     if (!ts.isBlock(node) && !ts.isSourceFile(node)) return;
     const closings: Insertion[] = [];

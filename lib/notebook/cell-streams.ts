@@ -1,16 +1,16 @@
-/** What a cell prints, on its way to whoever runs it. */
+/** Forwards a cell's stdout and stderr to the Jupyter client. */
 import type { WireContent } from "./jupyter-wire.ts";
 
-/** Where a cell's messages go. */
+/** A cell's execution count and the function that publishes its messages. */
 export interface CellContext {
   readonly count: number;
   publish(type: string, content: WireContent): void;
 }
 
-/** How long text may wait for more: a loop that prints a million lines sends some fifty messages a second. */
+/** Batching interval. It limits a cell that prints in a tight loop to about 50 messages per second. */
 const STREAM_PAUSE_MS = 20;
 
-/** What a cell prints, gathered into few messages. */
+/** Batches a cell's printed output into a small number of messages. */
 export class CellStreams {
   readonly #context: CellContext;
   #name: "stdout" | "stderr" = "stdout";
@@ -22,7 +22,7 @@ export class CellStreams {
     this.#context = context;
   }
 
-  /** A replacement of `process.stdout.write`. */
+  /** Returns a replacement for `process.stdout.write` or `process.stderr.write`. */
   writer(name: "stdout" | "stderr"): typeof process.stdout.write {
     const decoder = new TextDecoder();
     return (chunk: string | Uint8Array, encoding?: unknown, done?: unknown): boolean => {
@@ -47,7 +47,8 @@ export class CellStreams {
     if (name !== this.#name) this.flush();
     this.#name = name;
     this.#text += text;
-    // The clock and not only the timer: in a loop that blocks the event loop no timer fires.
+    // Check the clock as well as setting a timer, because timers do not fire while a loop blocks the event
+    // loop.
     if (performance.now() - this.#sent > STREAM_PAUSE_MS) this.flush();
     else this.#timer ??= setTimeout(() => this.flush(), STREAM_PAUSE_MS);
   }

@@ -1,9 +1,10 @@
 /**
- * What cells were compiled into, kept for the next run of the same notebook: reading the types of this library and checking
- * each cell against them takes a kernel longer than all else before a simulation.
+ * An on-disk cache of compiled cells. Loading Protolab's types and type-checking each cell is the slowest
+ * part of a notebook's startup.
  *
- * A cell is found by its text and by what earlier cells have declared. It counts as long as every file that its types came
- * from is as it was then. What was refused is not kept, nor a cell that imports files of the user's own.
+ * The cache key is the cell's text plus the declarations of earlier cells. An entry stays valid while the
+ * files that its types came from are unchanged. Cells that fail to compile or that import the user's own
+ * files are not cached.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -14,27 +15,28 @@ import { sourcesOfCell } from "./kernel-typescript.ts";
 
 type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
 
-/** A cell that was compiled. */
 export interface CompiledCell {
-  /** Its text as tslab got it; what belongs to errors of the compiler is not needed any more. */
+  /** The source as rewritten for tslab. `column` is omitted because only compile errors need it. */
   readonly prepared: Omit<PreparedCell, "column">;
   readonly result: ConvertResult;
 }
 
-/** What stands in a cell's file. */
+/** The contents of a cache file. */
 interface Kept extends CompiledCell {
-  /** Name of the list of files that its types came from. */
+  /** File name of the manifest that lists the entry's type dependencies. */
   readonly sources: string;
 }
 
-/** The state of each file by its path. */
+/** The modification time and size of each file, keyed by path. */
 type States = Readonly<Record<string, string>>;
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const FOLDER = fileURLToPath(new URL("../../.protolab/cells", import.meta.url));
-/** Milliseconds: a source changed so shortly before may have been read in either state. */
+/**
+ * A file modified this recently before startup may have been read in either version, so nothing is cached.
+ */
 const JUST_CHANGED = 2000;
-/** Milliseconds for which a cell that nobody compiles anew is kept. */
+/** Cache files that have not been rewritten for this long are deleted. */
 const MONTH = 30 * 86_400_000;
 
 const hashOf = (...texts: readonly string[]): string =>
@@ -45,20 +47,22 @@ function stateOf(path: string): string {
   return state === undefined ? "none" : `${state.mtimeMs} ${state.size}`;
 }
 
-/** The compiled cells of one kernel. */
+/** One kernel's view of the compiled-cell cache. */
 export class CompiledCells {
   readonly #folder: string;
   readonly #keptIn: string;
   readonly #sources: typeof sourcesOfCell;
-  /** Whether the files of a list are as they were, by its name: a kernel has loaded them once and for all. */
+  /**
+   * Whether each manifest is still valid. It is checked once, because a kernel loads those files only once.
+   */
   readonly #same = new Map<string, boolean>();
   readonly #begun = Date.now();
   #pruned = false;
 
   /**
-   * @param folder in which the kernel works: imports are looked up from there
-   * @param keptIn where cells are kept
-   * @param sources the files that the types of the cell came from that was just compiled
+   * @param folder the kernel's working directory, from which imports are resolved
+   * @param cacheFolder the cache directory
+   * @param sources returns the files that the types of the last compiled cell came from
    */
   constructor(folder: string, keptIn = FOLDER, sources = sourcesOfCell) {
     this.#folder = folder;
@@ -66,13 +70,13 @@ export class CompiledCells {
     this.#sources = sources;
   }
 
-  /** What a cell was compiled into, if that still counts. */
+  /** Returns the cached compilation of a cell, or undefined if it is missing or stale. */
   find(declarations: string, text: string): CompiledCell | undefined {
     const kept = this.#read<Kept>(this.#nameOf(declarations, text));
     return kept !== undefined && this.#isSame(kept.sources) ? kept : undefined;
   }
 
-  /** Keeps what a cell has just been compiled into, unless it was refused or brought other files along. */
+  /** Caches a compiled cell, unless it has compile errors or imports the user's own files. */
   keep(declarations: string, text: string, { prepared, result }: CompiledCell): void {
     if (result.diagnostics.length > 0 || result.sideOutputs !== undefined) return;
     this.#write(this.#nameOf(declarations, text), { prepared, result });
@@ -96,16 +100,16 @@ export class CompiledCells {
     try {
       return JSON.parse(readFileSync(join(this.#keptIn, name), "utf8")) as Content;
     } catch {
-      return undefined; // none yet, or half of one
+      return undefined; // The entry is missing or corrupt.
     }
   }
 
   #write(name: string, cell: CompiledCell): void {
     const types = this.#sources();
     if (types === undefined) return;
-    // The compiler's library is changed, and its output too, by what stands in this room.
+    // The modules in this folder patch the compiler's library and output, so they are dependencies too.
     const own = readdirSync(HERE).map((file) => join(HERE, file));
-    // Another installation of packages may have other ones under the same names.
+    // After a reinstall, the same package names may resolve to different versions.
     const paths = [...types, ...own, join(this.#folder, "node_modules", ".package-lock.json")];
     if (
       paths.some(
@@ -122,11 +126,11 @@ export class CompiledCells {
       this.#same.set(sources, true);
       this.#writeWhole(name, JSON.stringify({ sources, ...cell } satisfies Kept));
     } catch {
-      // Nowhere to write: the next kernel compiles again.
+      // The cache is not writable, so the next kernel will compile the cell again.
     }
   }
 
-  /** Whole at once: another kernel may read it. */
+  /** Writes a file atomically, because another kernel may be reading it. */
   #writeWhole(name: string, text: string): void {
     const half = join(this.#keptIn, `${name}.${process.pid}`);
     writeFileSync(half, text);

@@ -1,8 +1,8 @@
 /**
- * What library code shows in a notebook: bundles, figures, a progress line.
+ * Displays MIME bundles, figures, and progress lines from library code.
  *
- * The same calls run in scripts: outside a notebook a bundle is only returned, and progress goes to the terminal.
- * tslab is looked for when it is needed and only inside a kernel: a script must not load a compiler.
+ * The same calls work in scripts, where bundles are only returned and progress goes to the terminal. tslab is
+ * loaded lazily and only inside a kernel, so that scripts never load a compiler.
  */
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
@@ -18,28 +18,34 @@ type WriteDisplay = (
   update: boolean,
 ) => void;
 
-/** tslab's way to show something, or `undefined` outside a kernel (it marks its own context with `__tslab__`). */
+/**
+ * Returns tslab's display function, or `undefined` outside a kernel. tslab defines the global `__tslab__`.
+ */
 function notebookWriter(): WriteDisplay | undefined {
   if (!("__tslab__" in globalThis)) return undefined;
   const jupyter: unknown = createRequire(import.meta.url)("tslab/dist/jupyter.js");
   return (jupyter as { lastWriteDisplayData?: WriteDisplay | null }).lastWriteDisplayData ?? undefined;
 }
 
-/** Aborts when the cell that this code was begun by is stopped; `undefined` outside a notebook's kernel. */
+/** Returns a signal that aborts when the calling cell is interrupted, or `undefined` outside a notebook. */
 export function cellSignal(): AbortSignal | undefined {
   const { __tslab__: cell } = globalThis as { readonly __tslab__?: { signal?(): AbortSignal | undefined } };
   return cell?.signal?.();
 }
 
-/** Whether this code runs in a notebook's kernel. */
+/**
+ * Returns true if the code is running in a notebook kernel.
+ *
+ * @example inNotebook(); // => false
+ */
 export function inNotebook(): boolean {
   return notebookWriter() !== undefined;
 }
 
 /**
- * Shows one output in several MIME types; bytes become base64, as Jupyter expects.
+ * Displays one notebook output in several MIME types. Binary values are base64-encoded, as Jupyter expects.
  *
- * @returns the bundle as shown; outside a notebook nothing is shown
+ * @returns the encoded bundle; outside a notebook, it is returned but not displayed
  * @example displayBundle({ "text/plain": "hello" }); // => ({ "text/plain": "hello" })
  */
 export function displayBundle(data: MimeBundle): MimeBundle {
@@ -54,9 +60,10 @@ export function displayBundle(data: MimeBundle): MimeBundle {
 }
 
 /**
- * Shows a plotly figure: interactive where plotly is known, else the static picture, if one is given, else a line.
+ * Displays a Plotly figure in a notebook. Viewers without Plotly show the static image from `pictures` if
+ * there is one, and otherwise a line of text.
  *
- * @returns the bundle as shown
+ * @returns the displayed bundle
  */
 export function displayFigure(
   figure: PlotlyFigure,
@@ -65,18 +72,18 @@ export function displayFigure(
   return displayBundle(figureBundle(figure, pictures));
 }
 
-/** A line of progress that replaces itself. */
+/** A progress line that updates in place. */
 export interface ProgressDisplay {
-  /** Shows a new text, at most ten times a second. */
+  /** Replaces the text. Updates are throttled to ten per second. */
   update(text: string): void;
-  /** Shows the last text, and leaves it. */
+  /** Shows the final text and leaves it on screen. */
   done(text: string): void;
 }
 
 /**
- * A progress line: one output that changes in place in a notebook, one line of the terminal elsewhere.
+ * Creates a progress line that updates in place, in either a notebook or a terminal.
  *
- * Where standard error is neither a notebook nor a terminal (a pipe, a log), it stays silent.
+ * Outside a notebook, it prints nothing if stderr is not a terminal, such as a pipe or a log file.
  */
 export function progressDisplay(): ProgressDisplay {
   return lineBy(notebookWriter() === undefined ? onTerminal : notebookLine());
@@ -86,7 +93,7 @@ function notebookLine(): (text: string) => void {
   const id = randomUUID();
   let shown = false;
   return (text) => {
-    // Asked for each time: after a change of cell, tslab writes for the cell that runs now.
+    // Look up the writer on every call, because tslab replaces it for each cell.
     notebookWriter()?.({ data: { "text/plain": text }, metadata: {}, transient: { display_id: id } }, shown);
     shown = true;
   };

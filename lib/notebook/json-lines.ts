@@ -1,11 +1,11 @@
 /**
- * Where in a JSON text something stands: the line of a value, or of the first mistake.
+ * Finds the line number of a value, or of the first syntax error, in JSON text.
  *
- * `JSON.parse` names a character position at best, and not the same one in every version of Node. This scanner runs
- * only when an error has to be worded.
+ * `JSON.parse` reports at most a character offset, which varies between Node versions. This scanner runs only
+ * when an error message is needed.
  */
 
-/** A mistake in a JSON text; lines count from 1. */
+/** A JSON syntax error. `line` is 1-based. */
 export interface JsonMistake {
   readonly line: number;
   readonly message: string;
@@ -13,10 +13,10 @@ export interface JsonMistake {
 
 export type JsonPath = readonly (string | number)[];
 
-/** The lines of a JSON text's values, up to its first mistake. */
+/** The line numbers of the values in JSON text, up to its first syntax error. */
 export interface JsonLines {
   readonly mistake?: JsonMistake;
-  /** The line of the value at a path, or of the nearest value around it that exists. */
+  /** Returns the line of the value at `path`, or of its nearest existing ancestor. */
   lineOf(path: JsonPath): number;
 }
 
@@ -58,7 +58,7 @@ class Scanner {
     }
   }
 
-  /** Reads a token at the place, or fails. */
+  /** Consumes a token at the current position, or throws. */
   #token(pattern: RegExp, expected: string): string {
     pattern.lastIndex = this.#at;
     const match = pattern.exec(this.#text);
@@ -78,7 +78,7 @@ class Scanner {
   }
 
   #string(expected: string): string {
-    // A line break inside quotes is the usual sign of a missing quote: JSON forbids it.
+    // JSON forbids line breaks in strings. One usually means that the closing quote is missing.
     const start = this.#at;
     const raw = this.#token(/"(?:[^"\\\n]|\\.)*"/y, expected);
     try {
@@ -124,9 +124,7 @@ class Scanner {
 
 class Expected extends Error {}
 
-/**
- * Scans a JSON text.
- */
+/** Scans JSON text for the line numbers of its values and its first syntax error. */
 export function jsonLines(text: string): JsonLines {
   const scanner = new Scanner(text);
   const mistake = scanner.run();

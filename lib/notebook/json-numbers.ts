@@ -1,10 +1,12 @@
 /**
- * JSON whose numbers keep their text: Python writes `1.0` and `7e-05`, JavaScript `1` and `0.00007`. A saved notebook must
- * differ only where it was changed, so an object or list remembers the texts of such numbers. Copies made with `...`
- * remember them too.
+ * JSON parsing and serialization that preserve the formatting of numbers.
+ *
+ * Python writes `1.0` and `7e-05` where JavaScript writes `1` and `0.00007`. To keep notebook diffs minimal,
+ * each parsed object or array stores the original text of such numbers under a symbol key, which object
+ * spread also copies.
  */
 
-/** By key, the texts of the numbers that JavaScript would write differently. */
+/** Key of a map from property name to original text, for numbers that JavaScript would format differently. */
 const TEXTS = Symbol("texts of numbers");
 
 interface Remembering {
@@ -12,15 +14,15 @@ interface Remembering {
   [key: string]: unknown;
 }
 
-/** Begins a text that takes the place of a number while JSON is parsed or written. */
+/** Prefix of the placeholder string that replaces such a number during parsing and serialization. */
 const MARK = "\0number ";
 const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
 const MARKED = /"\\u0000number ([-+.\deE]+)"/g;
 
-/** Parses JSON like `JSON.parse`, and remembers the texts of its numbers. */
+/** Like `JSON.parse`, but records the original text of numbers for `sortedJson`. */
 export function parseJson(text: string): unknown {
   const value = JSON.parse(text) as unknown;
-  // A file that holds the mark itself is read plainly.
+  // If the input already contains the placeholder prefix, skip the preservation to avoid corrupting it.
   if (text.includes("\\u0000number ")) return value;
   let isUnusual = false;
   const marked = text.replace(TOKEN, (token) => {
@@ -31,7 +33,7 @@ export function parseJson(text: string): unknown {
   return isUnusual ? restored({ "": JSON.parse(marked) as unknown }, "") : value;
 }
 
-/** Puts the numbers back into what was parsed. */
+/** Recursively converts placeholders back to numbers and records their original text. */
 function restored(parent: Remembering, key: string): unknown {
   const value = parent[key];
   if (typeof value === "string" && value.startsWith(MARK)) {
@@ -50,7 +52,7 @@ function restored(parent: Remembering, key: string): unknown {
   return value;
 }
 
-/** JSON with sorted keys, indented by one space, with numbers as they were read unless they have changed. */
+/** Serializes JSON with sorted keys and one-space indentation. Unchanged numbers keep their original text. */
 export function sortedJson(value: unknown): string {
   return JSON.stringify(sorted(value), null, 1).replace(MARKED, "$1");
 }

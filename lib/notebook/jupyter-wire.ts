@@ -1,15 +1,16 @@
 /**
- * The Jupyter wire format, used by both ends: our kernel and our headless client.
+ * The Jupyter wire format, shared by the kernel and the headless client.
  *
- * A message is a list of frames: routing identities, the delimiter, an HMAC-SHA-256 signature, and four JSON texts
- * (header, parent header, metadata, content). Source: Jupyter messaging specification 5.3, "The wire protocol".
+ * A message is a list of frames: routing identities, a delimiter, an HMAC-SHA-256 signature, and four JSON
+ * documents (header, parent header, metadata, and content). Source: Jupyter messaging specification 5.3, "The
+ * wire protocol".
  */
 import { createHmac, randomUUID, timingSafeEqual } from "node:crypto";
 
-/** The connection file that whoever starts a kernel writes for it. */
+/** The contents of the connection file, which the client writes before it starts a kernel. */
 export interface KernelConnection {
   readonly transport: "tcp" | "ipc";
-  /** An address, or for `ipc` what the paths of the sockets begin with. */
+  /** An IP address or, for `ipc`, the path prefix of the sockets. */
   readonly ip: string;
   readonly shell_port: number;
   readonly iopub_port: number;
@@ -21,10 +22,10 @@ export interface KernelConnection {
   readonly kernel_name?: string;
 }
 
-/** The channels of a kernel, as the connection file names their ports. */
+/** A kernel channel, named as in the connection file's `*_port` fields. */
 export type Channel = "shell" | "iopub" | "stdin" | "control" | "hb";
 
-/** Where a channel is, for ZeroMQ. */
+/** Returns a channel's ZeroMQ endpoint. */
 export function channelAddress(connection: KernelConnection, channel: Channel): string {
   const { transport, ip } = connection;
   return `${transport}://${ip}${transport === "ipc" ? "-" : ":"}${connection[`${channel}_port`]}`;
@@ -39,23 +40,25 @@ export interface WireHeader {
   readonly version: string;
 }
 
-/** Content differs by message type; each reader checks the fields it uses. */
+/**
+ * A message's content. Its shape depends on the message type, so each reader validates the fields it uses.
+ */
 export type WireContent = Readonly<Record<string, unknown>>;
 
 export interface WireMessage {
   readonly identities: readonly Buffer[];
   readonly header: WireHeader;
-  /** Empty for a message that answers nothing. */
+  /** Header of the request that caused this message, or empty if there is none. */
   readonly parent: Partial<WireHeader>;
   readonly content: WireContent;
-  /** Notebook programs name the cell here: `cellId`. */
+  /** Notebook frontends put the `cellId` here. */
   readonly metadata?: WireContent;
 }
 
 const DELIMITER = "<IDS|MSG>";
 const PROTOCOL_VERSION = "5.3";
 
-/** A fresh header for one message of a session. */
+/** Creates the header for a new message. */
 export function wireHeader(type: string, session: string): WireHeader {
   return {
     msg_id: randomUUID(),
@@ -73,7 +76,7 @@ function sign(key: string, frames: readonly (string | Buffer)[]): string {
   return mac.digest("hex");
 }
 
-/** The frames of a message, signed. */
+/** Serializes and signs a message. */
 export function packMessage(key: string, message: WireMessage): (string | Buffer)[] {
   const body = [message.header, message.parent, message.metadata ?? {}, message.content].map((part) =>
     JSON.stringify(part),
@@ -82,9 +85,9 @@ export function packMessage(key: string, message: WireMessage): (string | Buffer
 }
 
 /**
- * Reads and verifies the frames of a message.
+ * Verifies and parses a message.
  *
- * @throws Error when the delimiter or a frame is missing, or the signature is not ours
+ * @throws Error if the delimiter or a frame is missing, or the signature is invalid
  */
 export function unpackMessage(key: string, frames: readonly Buffer[]): WireMessage {
   const at = frames.findIndex((frame) => frame.toString("latin1") === DELIMITER);

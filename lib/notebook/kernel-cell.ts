@@ -1,4 +1,4 @@
-/** One cell on tslab's executor: its streams, its displays, its last expression, and how it failed. */
+/** Runs cells on tslab's executor and captures their output, displays, result, and errors. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { format } from "node:util";
 import { type CellFailure, describeThrown, readableStack } from "./cell-failure.ts";
@@ -18,10 +18,10 @@ type Converter = import("tslab/dist/converter.js").Converter;
 type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
 type Executor = import("tslab/dist/executor.js").Executor;
 
-/** A cell from its begin on, also for what comes late. */
+/** Per-cell state that async callbacks can still reach after the cell has finished. */
 interface StartedCell extends BegunCell {
   readonly context: CellContext;
-  /** Paths of what it has read. */
+  /** Paths of the files that the cell has read. */
   readonly files: Set<string>;
 }
 
@@ -33,10 +33,12 @@ const NO_CELL: PreparedCell = {
   column: (_, column) => column,
 };
 
-/** Runs cells one after the other in one JavaScript context. */
+/** Runs cells sequentially in one JavaScript context. */
 export class CellRunner {
   readonly #tslab: TslabParts = loadTslab();
-  /** Begun when a cell must be compiled that is not kept: it reads what every program may use, which takes a second. */
+  /**
+   * The compiler. It is created on the first cache miss, because loading the standard types takes a second.
+   */
   #converter: Converter | undefined;
   readonly #kept: CompiledCells;
   readonly #executor: Executor;
@@ -47,7 +49,7 @@ export class CellRunner {
   #files = new Set<string>();
   readonly #shared: Int32Array;
   #stop: AbortController | undefined;
-  /** What the compiler knows of earlier cells, and the cell that it has compiled last. */
+  /** Type declarations accumulated from earlier cells. */
   #declarations = "";
   #compiled:
     | { readonly declarations: string; readonly code: string; readonly result: ConvertResult }
@@ -58,7 +60,7 @@ export class CellRunner {
   #problems: Problem[] = [];
   #pending: Promise<void> | undefined;
 
-  /** @param shared what the kernel's other thread sees of this one and tells it; see `SHARED` */
+  /** @param shared flags shared with the control thread; see `SHARED` */
   constructor(folder: string, shared: Int32Array) {
     this.#shared = shared;
     this.#folder = folder;
@@ -80,17 +82,20 @@ export class CellRunner {
     watchReads((path) => this.#begunBy.getStore()?.files.add(path));
   }
 
-  /** What the last cell was compiled into. */
+  /** The JavaScript that the last cell compiled to. */
   get javascript(): string {
     return this.#compiled?.result.output ?? "";
   }
 
-  /** The files that the last cell has read, and what was in them. */
+  /** Returns a fingerprint of each file that the last cell read. */
   filesRead(): Readonly<Record<string, string>> {
     return statesOf(this.#files, this.#folder);
   }
 
-  /** Begins the compiler now if one of the cells to come needs it, so that no cell's time pays for that. */
+  /**
+   * Starts the compiler now if any upcoming cell misses the cache, so that its startup is not counted in a
+   * cell's time.
+   */
   expect(cells: readonly string[]): void {
     let declarations: string | undefined = this.#declarations;
     for (const cell of cells) {
@@ -99,7 +104,7 @@ export class CellRunner {
     }
   }
 
-  /** Runs one cell; resolves with how it failed, or `undefined` when it did not. */
+  /** Runs one cell. Resolves to its failure, or to `undefined` if it succeeded. */
   async run(code: string, context: CellContext): Promise<CellFailure | undefined> {
     this.#streams?.flush();
     this.#written = code;
@@ -113,7 +118,7 @@ export class CellRunner {
     this.#stop = stop;
     const streams = new CellStreams(context);
     this.#streams = streams;
-    // As in IPython, what arrives later from a timer still belongs to the last cell that ran.
+    // As in IPython, later output from a timer is attributed to the most recent cell.
     process.stdout.write = streams.writer("stdout");
     process.stderr.write = streams.writer("stderr");
     this.#tslab.jupyter.lastWriteDisplayData = (display, update) => {
@@ -121,12 +126,12 @@ export class CellRunner {
       const { data, metadata = {}, transient = {} } = display;
       context.publish(update ? "update_display_data" : "display_data", { data, metadata, transient });
     };
-    // A cell that runs again counts as run last; see `study/notebook-cells.ts`.
+    // A cell that is rerun moves to the end of the list. See `study/notebook-cells.ts`.
     const { cells = [] } = cellScope();
     const ran = { name: `cell ${context.count}`, code: this.#cell.code };
     cellScope().cells = [...cells.filter((cell) => cell.code !== ran.code), ran];
     const earlier = this.#cell.disposables.map((name) => cellScope().exports[name]);
-    // What a cell has imported from a JSON file is read again.
+    // Evict the previous cell's JSON imports, so that they are read from disk again.
     for (const file of this.#files) delete cellScope().require.cache[file];
     const files = new Set<string>();
     this.#files = files;
@@ -137,10 +142,10 @@ export class CellRunner {
       );
       await this.#pending;
     } catch (error) {
-      // tslab itself failed, or a value while it was shown: the cell fails, and the kernel goes on.
+      // tslab or a value's display method threw. Fail the cell, but keep the kernel running.
       this.#problems.push({ thrown: error });
     }
-    // What does not compile has declared nothing.
+    // A cell that failed to compile declared nothing, so remove it from the list.
     if (this.#problems.some((problem) => "message" in problem)) cellScope().cells = cells;
     this.#dispose(earlier);
     this.#stop = undefined;
@@ -149,7 +154,9 @@ export class CellRunner {
     return ok && this.#problems.length === 0 ? undefined : this.#failure();
   }
 
-  /** The value of an expression, as data to show, or its error; it does not count among the cells that have run. */
+  /**
+   * Evaluates an expression and returns its display data or its error. It is not recorded as a cell that ran.
+   */
   async evaluate(expression: string, { count, publish }: CellContext): Promise<WireContent> {
     const { cells = [] } = cellScope();
     let value: WireContent = { data: { "text/plain": "undefined" }, metadata: {} };
@@ -165,10 +172,10 @@ export class CellRunner {
   }
 
   /**
-   * Compiles a cell, loads what it imports, and runs it.
+   * Compiles a cell, loads its imports, and runs it.
    *
-   * A Stop that came meanwhile ends it between the steps: a module whose loading is broken off stays half loaded, and every
-   * later import of it would fail.
+   * Interrupts take effect only between these steps. A module that is interrupted while loading stays half
+   * initialized, and every later import of it would fail.
    */
   async #execute(code: string, signal: AbortSignal): Promise<boolean> {
     const { module, mode } = this.#tslab.metadata.getCodeMetadata(code);
@@ -180,7 +187,7 @@ export class CellRunner {
         try {
           cellScope().require(name);
         } catch {
-          // The cell imports it again, and fails with the reason.
+          // The cell's own import will fail too and report the error.
         }
       }
     }
@@ -193,9 +200,9 @@ export class CellRunner {
   }
 
   /**
-   * Ends what the cell has declared by `using`, as far as it came.
+   * Disposes of the cell's top-level `using` declarations, skipping any that execution did not reach.
    *
-   * @param earlier the values that those names had before
+   * @param earlier the values of those variables before the cell ran
    */
   #dispose(earlier: readonly unknown[]): void {
     const { exports } = cellScope();
@@ -210,7 +217,7 @@ export class CellRunner {
     }
   }
 
-  /** Makes a cell fit for tslab, or takes what was made of it before, and compiled. */
+  /** Rewrites a cell for tslab, or loads the rewritten and compiled code from the cache. */
   #prepare(text: string): PreparedCell {
     const kept = this.#kept.find(this.#declarations, text);
     if (kept === undefined) return prepareCell(text);
@@ -236,8 +243,8 @@ export class CellRunner {
   }
 
   /**
-   * Tells of an exception that came too late for its cell to fail, on the standard error of the cell that began what threw:
-   * the first word there is how a reader and a runner know.
+   * Reports an exception that was thrown after its cell finished, on the stderr of the cell that started the
+   * failing task. The notebook runner recognizes it by the `kind` prefix.
    */
   late(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
     if (thrown instanceof Interrupted) return;
@@ -247,12 +254,12 @@ export class CellRunner {
     else cell.publish("stream", { name: "stderr", text });
   }
 
-  /** Publishes what was printed and is still held back. */
+  /** Publishes any buffered output. */
   flush(): void {
     this.#streams?.flush();
   }
 
-  /** Ends the cell that runs, with whatever it waits for. */
+  /** Interrupts the running cell and aborts the work that it is awaiting. */
   interrupt(): void {
     if (this.#stop === undefined) return;
     this.#interrupted = true;
@@ -278,7 +285,7 @@ export class CellRunner {
         version: typescript,
         mimetype: "text/typescript",
         file_extension: ".ts",
-        // JupyterLab and the classic notebook take their colouring from this pair.
+        // JupyterLab and the classic notebook use this for syntax highlighting.
         codemirror_mode: { mode: "typescript", name: "javascript", typescript: true },
       },
     };
@@ -289,7 +296,9 @@ export class CellRunner {
     return completed ? { status: "complete" } : { status: "incomplete", indent };
   }
 
-  /** @param cursor in characters, as everywhere in Jupyter's messages: an emoji is one, and two in a JavaScript text */
+  /**
+   * @param cursor offset in Unicode code points, as in all Jupyter messages, rather than in UTF-16 code units
+   */
   inspect(code: string, cursor: number): WireContent {
     const info: unknown = this.#executor.inspect(code, unitsBefore(code, cursor));
     const found = info !== undefined && info !== null;
@@ -303,7 +312,10 @@ export class CellRunner {
     return { status: "ok", cursor_start, cursor_end, matches: candidates, metadata: {} };
   }
 
-  /** The value of a cell's last expression: a picture or table if it knows how to be one, else text. */
+  /**
+   * Publishes the value of a cell's last expression, as rich output if the value supports it and otherwise as
+   * text.
+   */
   #showResult(value: unknown): void {
     const context = this.#context;
     if (context === undefined || this.#cell.endsInAssignment) return;
@@ -331,30 +343,34 @@ export class CellRunner {
   }
 }
 
-/** The global that tslab's cells take their `exports` and `require` from. */
+/** Returns the global from which tslab's cells get `exports` and `require`. */
 function cellScope(): CellScope {
   return (globalThis as unknown as { __tslab__: CellScope }).__tslab__;
 }
 
 interface CellScope {
-  /** The cells that have run, in their order. */
+  /** The cells that have run, in execution order. */
   cells?: readonly { readonly name: string; readonly code: string }[];
   readonly require: NodeJS.Require;
   readonly exports: Record<string, unknown>;
 }
 
-/** Packages that a compiled cell imports at its top; its own files are tslab's to load. */
+/**
+ * Returns the packages that a compiled cell imports at the top level. tslab loads relative imports itself.
+ */
 function importedPackages(javascript: string): string[] {
   const imports = /^(?:const [\w$]+ = )?(?:__import\w+\()?require\("([^"\\./][^"\\]*)"\)/gm;
   return [...javascript.matchAll(imports)].map((found) => found[1]!);
 }
 
-/** Two turns of the event loop: a signal that came while the thread was busy has been handled then. */
+/**
+ * Waits two event loop iterations, so that any signal received while the thread was busy has been handled.
+ */
 async function signalsHeard(): Promise<void> {
   for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** A compiler message; line and column count from 1. */
+/** A compiler diagnostic. `line` and `column` are 1-based. */
 interface Diagnostic {
   readonly file: string;
   readonly line: number;
@@ -363,7 +379,10 @@ interface Diagnostic {
 }
 type Problem = { readonly thrown: unknown } | Diagnostic;
 
-/** tslab reports through a console: one value for what a cell threw, a format string and four values for the rest. */
+/**
+ * Parses a `console.error` call from tslab: either one thrown value, or a format string and four diagnostic
+ * fields.
+ */
 function readProblem(values: readonly unknown[]): Problem {
   if (values.length < 5) return { thrown: values[0] };
   const [, file, line, column, message] = values;
@@ -375,7 +394,9 @@ function isBrokenBySignal(problem: Problem): boolean {
   return code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
 }
 
-/** For each place: `cell:3:5 message`, what more the compiler says of it, the line and a mark under the place. */
+/**
+ * Formats diagnostics by position: `cell:3:5 message`, any further messages, the source line, and a caret.
+ */
 function describeDiagnostics(messages: readonly Diagnostic[], written: string, cell: PreparedCell): string[] {
   const places = new Map<string, { readonly diagnostic: Diagnostic; readonly texts: Set<string> }>();
   for (const diagnostic of messages) {

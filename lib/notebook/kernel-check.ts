@@ -1,8 +1,9 @@
 /**
- * Whether library code compiles under the kernel's compiler: tslab's TypeScript 5.0.4 with tslab's options.
+ * Checks that library code compiles with the kernel's compiler, which is tslab's TypeScript 5.0.4.
  *
- * A cell that imports the library has its sources read by that compiler; what it does not understand there makes the
- * types of the cell wrong or `any`, without a word. The check adds `strict`, which tslab leaves off.
+ * That compiler reads Protolab's sources when a cell imports the library. Syntax that it does not support
+ * silently turns the cell's types into `any` or makes them wrong. This check also enables `strict`, which
+ * tslab does not.
  */
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
@@ -18,7 +19,7 @@ export interface KernelDiagnostic {
   readonly message: string;
 }
 
-/** The options that tslab 1.0.22 gives its compiler on Node 18 and later (`dist/converter.js`), and `strict`. */
+/** Returns the options that tslab 1.0.22 uses on Node 18 and later (`dist/converter.js`), plus `strict`. */
 function kernelOptions(compiler: typeof ts, folder: string): ts.CompilerOptions {
   return {
     module: compiler.ModuleKind.ESNext,
@@ -36,14 +37,18 @@ function kernelOptions(compiler: typeof ts, folder: string): ts.CompilerOptions 
     checkJs: true,
     skipLibCheck: true,
     strict: true,
-    // Left out: noImplicitUseStrict, which concerns the emitted text only and contradicts strict. Added: its cells import the library as a package, whose files may name each other
-    // with `.ts`; here they are the program itself.
+    // Two differences from tslab: `noImplicitUseStrict` is omitted because it only affects output and
+    // conflicts with `strict`, and `.ts` imports are allowed because the library is compiled here as a
+    // program rather than imported as a package.
     allowImportingTsExtensions: true,
     noEmit: true,
   };
 }
 
-/** tslab's rule: the `@types` folders at and above the working folder, else its own. */
+/**
+ * Returns the type roots that tslab uses: `@types` in the working directory and its ancestors, then tslab's
+ * own.
+ */
 function typeRoots(folder: string): string[] {
   const roots: string[] = [];
   for (let at = folder; ; at = dirname(at)) {
@@ -55,9 +60,9 @@ function typeRoots(folder: string): string[] {
 }
 
 /**
- * tslab's module resolution does not know the `exports` of a package: `mathjs/number` has no types for it. In a
- * cell they are `any` then, which hurts only what the library would export of them; here they are found, so that the
- * check tells real mistakes.
+ * Returns a compiler host that also resolves package `exports`, which tslab ignores. In a cell, a subpath
+ * such as `mathjs/number` is typed `any`, which matters only if the library re-exports its types. Resolving
+ * it here avoids spurious errors.
  */
 function hostWithSubpaths(compiler: typeof ts, options: ts.CompilerOptions): ts.CompilerHost {
   const host = compiler.createCompilerHost(options);
@@ -73,10 +78,9 @@ function hostWithSubpaths(compiler: typeof ts, options: ts.CompilerOptions): ts.
 }
 
 /**
- * Type-checks a file and all of the project's files that it reaches.
+ * Type-checks the entry files and all project files that they import.
  *
- * @param entry one file or several
- * @returns the errors; empty when it compiles
+ * @returns the errors, or an empty list if the files compile
  */
 export function checkUnderKernelCompiler(entry: string | readonly string[]): KernelDiagnostic[] {
   const compiler = loadKernelTypeScript();

@@ -1,4 +1,7 @@
-/** A Jupyter client in Node: starts the kernel of this folder, runs cells on it, interrupts it, ends it. */
+/**
+ * A Jupyter client for Node. It starts the Protolab kernel, runs cells, interrupts them, and shuts the kernel
+ * down.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -19,17 +22,17 @@ import {
 import { PARENT_VARIABLE } from "./kernel-parent.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket, type ZmqSubscriber } from "./zeromq.ts";
 
-/** The file that starts the kernel; also named in the kernelspec. */
+/** Path of the script that starts the kernel. The kernelspec also refers to it. */
 export const KERNEL_LAUNCHER = fileURLToPath(new URL("./kernel-launcher.cjs", import.meta.url));
 
-/** The kernel process ended although nobody asked it to. */
+/** Thrown when the kernel process exits unexpectedly. */
 export class KernelDied extends Error {
   override readonly name = "KernelDied";
-  /** The exit code, or the name of the signal, or why it could not be started. */
+  /** The exit code, the signal name, or the spawn error. */
   readonly how: number | string;
 
   constructor(how: number | string, printed: string) {
-    // What Node prints when memory runs out is a page, of which one line says so.
+    // Node prints a full page when it runs out of memory. Keep only the line that states the cause.
     const text = (/^FATAL ERROR: (.*)$/m.exec(printed)?.[1] ?? printed).trim();
     super(
       `the kernel ended (${typeof how === "number" ? `exit code ${how}` : how})${text === "" ? "" : `: ${text}`}`,
@@ -39,26 +42,26 @@ export class KernelDied extends Error {
 }
 
 export interface KernelOptions {
-  /** The folder in which the kernel is started. */
+  /** The kernel's working directory. */
   readonly folder: string;
-  /** Seconds until a kernel that does not answer is given up; default 180: its compiler starts slowly where much else runs. */
+  /** Startup timeout, in seconds. Defaults to 180, because the compiler starts slowly on a busy machine. */
   readonly startTimeout?: number;
   readonly environment?: Readonly<Record<string, string>>;
-  /** By which sockets it is reached: `ipc` needs no ports, and no Windows; default `tcp`. */
+  /** Socket transport. Defaults to `tcp`. `ipc` needs no ports but is not available on Windows. */
   readonly transport?: "tcp" | "ipc";
-  /** Another launcher than ours; for tests. */
+  /** Overrides the launcher script, for tests. */
   readonly launcher?: string;
 }
 
-/** The exit code by which the kernel says that a port of its connection file was taken. */
+/** The kernel's exit code when a port in its connection file is already in use. */
 export const PORT_TAKEN = 98;
 const START_ATTEMPTS = 3;
-/** How much of what the kernel process itself prints is kept for the error message of its death. */
+/** Number of trailing characters of the kernel's own output to include in a `KernelDied` error. */
 const KEPT_STDERR = 2000;
 
-/** A running kernel and the sockets to it. */
+/** A running kernel process and the sockets connected to it. */
 export class KernelClient {
-  /** Where the kernel listens, for other clients of it. */
+  /** The kernel's endpoints, so that other clients can connect. */
   readonly connection: KernelConnection;
   readonly #child: ChildProcess;
   readonly #folder: string;
@@ -73,13 +76,13 @@ export class KernelClient {
   readonly #exited: Promise<number | string>;
   #kernelStderr = "";
   #alive = true;
-  /** A process that was killed lives a little longer than its sockets. */
+  /** True once the sockets are closed. A killed process may outlive them briefly. */
   #closed = false;
 
-  /** Called with every message of iopub, of whichever cell; the parent names the request. */
+  /** Called with every iopub message from any cell. The message's parent header identifies the request. */
   onMessage: (message: WireMessage) => void = () => {};
 
-  /** Use `KernelClient.start`. */
+  /** Use `KernelClient.start` instead. */
   constructor(free: KernelConnection, options: KernelOptions) {
     const zmq = loadZeroMq();
     this.#key = free.key;
@@ -93,8 +96,8 @@ export class KernelClient {
       cwd: options.folder,
       env: { ...process.env, ...options.environment, [PARENT_VARIABLE]: String(process.pid) },
       stdio: ["ignore", "pipe", "pipe"],
-      // A process group of its own: the terminal's Ctrl-C reaches the kernel only through `interrupt`, and `kill`
-      // also ends what the cells have started.
+      // Use a separate process group, so that Ctrl-C in the terminal reaches the kernel only through
+      // `interrupt`, and so that `kill` also ends processes started by cells.
       detached: process.platform !== "win32",
     });
     const keep = (chunk: Buffer): void => {
@@ -124,12 +127,13 @@ export class KernelClient {
   }
 
   /**
-   * Starts a kernel and waits until it answers on both channels.
+   * Starts a kernel and waits until it responds on both the shell and iopub channels.
    *
-   * The ports are chosen here and bound by the kernel a second later: another process may have taken one, and then
-   * the kernel ends and the next attempt chooses others.
+   * The kernel binds its ports about a second after they are chosen. If another process takes one in between,
+   * the kernel exits and is restarted with new ports.
    *
-   * @throws KernelDied when the kernel ends at its start; Error when it does not answer in time
+   * @throws KernelDied if the kernel exits during startup
+   * @throws Error if startup times out
    */
   static async start(options: KernelOptions): Promise<KernelClient> {
     for (let attempt = 1; ; attempt++) {
@@ -146,10 +150,11 @@ export class KernelClient {
   }
 
   /**
-   * Runs a cell; resolves with the content of its reply once the kernel is idle again, so that every output has come.
+   * Runs a cell. Resolves to the reply's content once the kernel is idle, by which time all output has
+   * arrived.
    *
-   * @param onStart receives the id that the cell's messages name as their parent, before any of them arrives
-   * @throws KernelDied when the process ends meanwhile
+   * @param onStart called with the request ID before any of the cell's messages arrive
+   * @throws KernelDied if the kernel exits first
    */
   async execute(code: string, onStart: (id: string) => void = () => {}): Promise<WireContent> {
     return this.request(
@@ -167,9 +172,10 @@ export class KernelClient {
   }
 
   /**
-   * Waits on the kernel's own clock, so that exceptions due in that time have arrived whatever else the machine does.
+   * Waits on a timer inside the kernel, so that exceptions due in that time have arrived even on a busy
+   * machine.
    *
-   * @throws KernelDied when the process ends meanwhile
+   * @throws KernelDied if the kernel exits first
    */
   async settle(seconds: number): Promise<void> {
     await this.request("settle_request", { seconds });
@@ -180,7 +186,7 @@ export class KernelClient {
     if (this.#alive) this.#sendControl("interrupt_request", {});
   }
 
-  /** Asks the kernel to end, and ends it after two seconds. */
+  /** Requests a shutdown, and kills the kernel if it has not exited after two seconds. */
   async shutdown(): Promise<void> {
     if (this.#alive) {
       this.#sendControl("shutdown_request", { restart: false });
@@ -191,7 +197,7 @@ export class KernelClient {
     this.#closeSockets();
   }
 
-  /** Ends the kernel and every process that its cells started, now. */
+  /** Immediately kills the kernel and every process that its cells started. */
   kill(): void {
     const { pid } = this.#child;
     if (this.#alive && pid !== undefined) {
@@ -199,7 +205,7 @@ export class KernelClient {
         if (process.platform === "win32") this.#child.kill("SIGKILL");
         else process.kill(-pid, "SIGKILL");
       } catch {
-        // It ended by itself in between.
+        // The process has already exited.
       }
     }
     this.#closeSockets();
@@ -212,7 +218,10 @@ export class KernelClient {
     this.#iopub.close();
   }
 
-  /** Polls until a status arrives on iopub: a subscription takes effect some time after the connection. */
+  /**
+   * Polls until a message arrives on iopub, because a ZeroMQ subscription takes effect some time after
+   * connecting.
+   */
   async #ready(milliseconds: number): Promise<void> {
     const end = performance.now() + milliseconds;
     let seen = false;
@@ -237,9 +246,9 @@ export class KernelClient {
   }
 
   /**
-   * Sends any request of the protocol; resolves with its reply's content once the kernel is idle again.
+   * Sends any shell request. Resolves to the reply's content once the kernel is idle.
    *
-   * @throws KernelDied when the process ends meanwhile
+   * @throws KernelDied if the kernel exits first
    */
   async request(
     type: string,
@@ -271,7 +280,10 @@ export class KernelClient {
     return header.msg_id;
   }
 
-  /** Asks on the channel that is heard while a cell blocks the kernel; nobody waits for the answer. */
+  /**
+   * Sends a request on the control channel, which is served even while a cell blocks the kernel. Ignores the
+   * reply.
+   */
   #sendControl(type: string, content: WireContent): void {
     if (this.#closed) return;
     const header = wireHeader(type, this.#session);
@@ -280,7 +292,7 @@ export class KernelClient {
       .catch(() => {});
   }
 
-  /** Rejects when the process ends. */
+  /** Rejects with `KernelDied` when the process exits. */
   async #death(): Promise<never> {
     const how = await this.#exited;
     throw new KernelDied(how, this.#kernelStderr);
@@ -308,7 +320,7 @@ export class KernelClient {
       try {
         yield unpackMessage(this.#key, frames);
       } catch {
-        // Another kernel on a port that we lost: its signature is not ours, and ours will not answer.
+        // A bad signature means that another kernel took this port. Ignore its messages.
       }
     }
   }
@@ -324,7 +336,9 @@ async function pause(milliseconds: number, signal?: AbortSignal): Promise<void> 
   });
 }
 
-/** Five free ports, held open together so that they differ, and a fresh key. */
+/**
+ * Picks five free ports and a new key. The ports are held open at the same time, so that they are distinct.
+ */
 async function freeConnection(): Promise<KernelConnection> {
   const ip = "127.0.0.1";
   const servers = await Promise.all(

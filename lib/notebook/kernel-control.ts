@@ -1,8 +1,8 @@
 /**
- * The thread that listens while a cell keeps the kernel busy: heartbeat, Stop, and the end of whoever started the kernel.
+ * The kernel's control thread. It serves the heartbeat and control channels and watches the parent process.
  *
- * A cell that loops blocks the main thread. Jupyter's heartbeat shall be answered all the same, and its requests to interrupt
- * and to end the kernel come on a channel of their own for this reason (messaging specification 5.3, "Introduction").
+ * A looping cell blocks the main thread, but the kernel must still echo heartbeats and handle interrupt and
+ * shutdown requests (Jupyter messaging specification 5.3, "Introduction").
  */
 import { parentPort, Worker, workerData } from "node:worker_threads";
 import { channelAddress, type KernelConnection, unpackMessage } from "./jupyter-wire.ts";
@@ -10,13 +10,15 @@ import { KERNEL_LAUNCHER } from "./kernel-client.ts";
 import { type ParentProcess, watchParent } from "./kernel-parent.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket } from "./zeromq.ts";
 
-/** Numbers that both threads see, by their place. */
+/** Indexes of the flags in the array that the two threads share. */
 export const SHARED = {
-  /** 1 from the moment that Stop is pressed until the next cell begins. */
+  /** Set to 1 by an interrupt, and cleared when a cell starts or ends. */
   stopped: 0,
-  /** 1 while the code of a cell runs, and not its compiler or its imports, which must not be broken off. */
+  /**
+   * 1 while a cell's own code runs. It is 0 during compilation and imports, which must not be interrupted.
+   */
   inCell: 1,
-  /** 1 when the thread has closed its channels and calls ZeroMQ no more. */
+  /** 1 once the control thread has closed its sockets and stopped calling ZeroMQ. */
   closed: 2,
 } as const;
 
@@ -26,26 +28,29 @@ interface ControlData {
   readonly parent: ParentProcess | undefined;
 }
 
-/** What the thread tells: a request, that it listens, or why it cannot. */
+/** A message from the control thread to the main thread. */
 type FromThread =
   | { readonly kind: "request"; readonly frames: readonly Uint8Array[] }
   | { readonly kind: "interrupt" }
   | { readonly kind: "listening" }
   | { readonly kind: "failed"; readonly message: string; readonly code: string | undefined };
 
-/** How long a cell has to end by itself, once it is stopped, until its process gets the signal of Ctrl-C. */
+/** Time that an interrupted cell has to stop on its own before the process gets SIGINT. */
 const SIGNAL_MS = 200;
-/** How long a kernel that shall end may take, until it is ended. */
+/** Time that the kernel has to exit after a shutdown request before it is killed. */
 const SHUTDOWN_MS = 3000;
 /**
- * How long the process waits for this thread's sockets when it exits. Exiting while the thread binds them aborts the process,
- * and on a busy machine a thread needs seconds to start. The limit only matters if the thread has died.
+ * Maximum time to wait at exit for the control thread to close its sockets. Exiting while it binds them
+ * aborts the process, and a thread can take seconds to start on a busy machine. The limit is reached only if
+ * the thread has died.
  */
 const CLOSE_MS = 20_000;
 
-/** The main thread's end. */
+/** The main thread's handle to the control thread. */
 export class ControlThread {
-  /** Resolves when both channels are bound; rejects as a socket does whose port is taken. */
+  /**
+   * Resolves once both channels are bound. Rejects with the socket error if, for example, a port is in use.
+   */
   readonly listening: Promise<void>;
   readonly #worker: Worker;
   readonly #shared: Int32Array;
@@ -65,7 +70,7 @@ export class ControlThread {
         else reject(Object.assign(new Error(told.message), { code: told.code }));
       });
     });
-    // Until it is awaited.
+    // Avoid an unhandled rejection before the caller awaits this promise.
     this.listening.catch(() => {});
   }
 
@@ -73,14 +78,16 @@ export class ControlThread {
     this.#worker.postMessage(frames);
   }
 
-  /** Sends what is to be sent and closes the channels, before the process exits: ZeroMQ aborts one that leaves them open. */
+  /**
+   * Flushes pending messages and closes the channels. ZeroMQ aborts a process that exits with open sockets.
+   */
   close(): void {
     this.#worker.postMessage(null);
     Atomics.wait(this.#shared, SHARED.closed, 0, CLOSE_MS);
   }
 }
 
-/** The thread itself. */
+/** The control thread's main function. */
 export async function runControlThread(): Promise<void> {
   const { connection, shared, parent } = workerData as ControlData;
   const sockets: ZmqSocket[] = [];
@@ -91,7 +98,8 @@ export async function runControlThread(): Promise<void> {
   const interrupt = (): void => {
     Atomics.store(shared, SHARED.stopped, 1);
     tell({ kind: "interrupt" });
-    // For what blocks outside the cell's own text. The main thread clears the mark when the code has ended.
+    // SIGINT stops code that blocks outside the cell's own source. Repeat it until the main thread clears the
+    // flag.
     const signal = (): void => {
       if (Atomics.load(shared, SHARED.stopped) === 0 || Atomics.load(shared, SHARED.inCell) === 0) return;
       process.kill(process.pid, "SIGINT");
@@ -123,7 +131,7 @@ export async function runControlThread(): Promise<void> {
         if (msg_type === "shutdown_request")
           setTimeout(() => process.kill(process.pid, "SIGKILL"), SHUTDOWN_MS);
       } catch {
-        // The main thread reads it again, and says why it is ignored.
+        // The main thread parses the message again and logs why it is ignored.
       }
       tell({ kind: "request", frames });
     }
@@ -133,7 +141,8 @@ export async function runControlThread(): Promise<void> {
     close();
     tell({ kind: "failed", message, code });
   }
-  // The loops call ZeroMQ once more after their sockets are closed, and it aborts a process that exits during a call.
+  // The receive loops call ZeroMQ once more after their sockets close, and exiting during such a call aborts
+  // the process.
   setImmediate(() => {
     Atomics.store(shared, SHARED.closed, 1);
     Atomics.notify(shared, SHARED.closed);

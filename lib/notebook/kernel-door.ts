@@ -1,3 +1,3 @@
-/** The two threads of a kernel, each loaded when it begins. */
+/** Entry points of the kernel's main thread and control thread. */
 export { startKernel } from "./kernel.ts";
 export { runControlThread } from "./kernel-control.ts";

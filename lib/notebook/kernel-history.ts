@@ -1,4 +1,4 @@
-/** What was run on a kernel, for clients that offer it again (messaging specification 5.3, "History"). */
+/** The kernel's execution history (Jupyter messaging specification 5.3, "History"). */
 import type { WireContent } from "./jupyter-wire.ts";
 
 interface Entry {
@@ -7,10 +7,10 @@ interface Entry {
   readonly output: string | null;
 }
 
-/** The session that this kernel is; earlier ones are not kept. */
+/** The current session's number. Earlier sessions are not stored. */
 const SESSION = 0;
 
-/** The cells run so far, by their execution count. */
+/** The cells run so far, with their execution counts. */
 export class KernelHistory {
   readonly #entries: Entry[] = [];
 
@@ -18,7 +18,7 @@ export class KernelHistory {
     this.#entries.push({ line, input, output });
   }
 
-  /** The reply to a `history_request`: by range, by pattern, or the last ones. */
+  /** Returns the reply to a `history_request` of type `range`, `search`, or `tail`. */
   answer(content: WireContent): WireContent {
     const chosen = this.#chosen(content);
     const withOutput = content["output"] === true;
@@ -49,7 +49,7 @@ export class KernelHistory {
   }
 }
 
-/** `*` stands for any text, `?` for one character. */
+/** Compiles a glob in which `*` matches any text and `?` matches one character. */
 function globPattern(glob: string): RegExp {
   const source = glob
     .replace(/[.+^${}()|[\]\\]/g, "\\$&")

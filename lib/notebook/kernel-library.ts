@@ -1,9 +1,9 @@
 /**
- * What JavaScript's own objects can do since the kernel's compiler was made (2023): the types, and the two functions that
- * Node 20 has not yet.
+ * Type declarations for JavaScript built-ins that are newer than the kernel's compiler (2023), plus two
+ * polyfills for Node 20.
  */
 
-/** Declarations for whatever this Node has, in the words of the standard (ECMAScript 2023 and 2024). */
+/** Returns declarations for the ECMAScript 2023 and 2024 built-ins that this Node version supports. */
 export function currentLibrary(): string {
   const typed = ["Int8", "Uint8", "Uint8Clamped", "Int16", "Uint16", "Int32", "Uint32", "Float32", "Float64"];
   return [
@@ -29,7 +29,7 @@ export function currentLibrary(): string {
   ].join("\n");
 }
 
-/** Gives Node 20 `Object.groupBy` and `Map.groupBy`, which later ones have. */
+/** Polyfills `Object.groupBy` and `Map.groupBy`, which Node 20 lacks. */
 export function completeLibrary(): void {
   const groups = <T>(items: Iterable<T>, key: (item: T, index: number) => unknown): Map<unknown, T[]> => {
     const found = new Map<unknown, T[]>();

@@ -1,28 +1,28 @@
 /**
- * Ends a kernel whose starter is gone.
+ * Kills the kernel when the process that started it exits.
  *
- * Jupyter's rule: whoever starts a kernel names itself in `JPY_PARENT_PID`. On Windows that is no process id but a handle
- * that the kernel inherits, and beside it stands `JPY_INTERRUPT_EVENT`, the handle of an event that is set to interrupt
- * (jupyter_client, `launcher.py` and `win_interrupt.py`). Node cannot wait for handles; PowerShell, which every Windows has,
- * inherits them from it and can.
+ * Jupyter passes the parent's ID in `JPY_PARENT_PID`. On Windows, that is an inherited handle rather than a
+ * process ID, and `JPY_INTERRUPT_EVENT` is the handle of an event that signals an interrupt (jupyter_client,
+ * `launcher.py` and `win_interrupt.py`). Node cannot wait on handles, so a PowerShell child process inherits
+ * them and waits instead.
  */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 
-/** What Jupyter hands down on Windows, and the process that got it. */
+/** The handles that Jupyter passes on Windows, and the kernel's own process ID. */
 export interface ParentHandles {
   readonly handle: string;
   readonly interruptEvent: string | undefined;
   readonly kernel: number;
 }
 
-/** Who started the kernel. */
+/** The process that started the kernel. */
 export type ParentProcess = { readonly pid: number; readonly direct: boolean } | ParentHandles;
 
-/** By which our own client names itself on every platform. */
+/** The environment variable in which Protolab's own client passes its process ID, on every platform. */
 export const PARENT_VARIABLE = "PROTOLAB_PARENT_PID";
 
-/** Reads who started this process; `undefined` when nobody names itself. */
+/** Identifies the parent process from the environment. Returns `undefined` if none is given. */
 export function parentProcess(
   environment: Readonly<Record<string, string | undefined>> = process.env,
   platform: NodeJS.Platform = process.platform,
@@ -35,14 +35,15 @@ export function parentProcess(
     const interruptEvent = /^[1-9]\d*$/.test(event) ? event : undefined;
     return { handle: given, interruptEvent, kernel: process.pid };
   }
-  // A child of `pid` sees its own parent change (a dead process may stay as a zombie and still answer to kill).
+  // A direct child can watch its own ppid instead. That is more reliable, because `kill(pid, 0)` succeeds for
+  // zombies.
   return { pid: Number(given), direct: platform !== "win32" && process.ppid === Number(given) };
 }
 
 /**
- * Watches the starter, and ends this process when it is gone.
+ * Watches the parent process and kills this process when the parent exits.
  *
- * @param interrupt called when the event of Windows is set
+ * @param interrupt called when the Windows interrupt event is signaled
  */
 export function watchParent(parent: ParentProcess, interrupt: () => void): void {
   const end = (): void => void process.kill(process.pid, "SIGKILL");
@@ -56,7 +57,7 @@ export function watchParent(parent: ParentProcess, interrupt: () => void): void 
     stdio: ["ignore", "pipe", "ignore"],
     windowsHide: true,
   });
-  // Without PowerShell the kernel runs on, and whoever started it has to end it.
+  // Without PowerShell, the kernel keeps running until its parent stops it explicitly.
   waiting.on("error", () => {});
   createInterface(waiting.stdout).on("line", (line) => {
     if (line.trim() === "parent") end();
@@ -74,7 +75,10 @@ function isGone({ pid, direct }: { readonly pid: number; readonly direct: boolea
   }
 }
 
-/** Waits for the kernel itself, for its parent, and for each time that the event is set; says which it was. */
+/**
+ * Returns a PowerShell script that prints `parent` when the parent exits and `interrupt` on each interrupt.
+ * It exits with the kernel.
+ */
 export function waitScript({ handle, interruptEvent, kernel }: ParentHandles): string {
   const handles = [handle, ...(interruptEvent === undefined ? [] : [interruptEvent])];
   return [

@@ -1,8 +1,9 @@
 /**
- * Makes the kernel known to Jupyter and VS Code: a folder with a `kernel.json`, no Python needed.
+ * Registers the kernel with Jupyter and VS Code by writing a `kernel.json`. Python is not required.
  *
- * Source: Jupyter documentation, "Kernel specs" and "Common directories": the user's data folder of each platform, or
- * `JUPYTER_DATA_DIR`; with `JUPYTER_PLATFORM_DIRS` the folders of the Python package platformdirs.
+ * The file goes in `JUPYTER_DATA_DIR` or the platform's user data folder. If `JUPYTER_PLATFORM_DIRS` is set,
+ * the folder follows Python's platformdirs. Source: Jupyter documentation, "Kernel specs" and "Common
+ * directories".
  */
 import { existsSync, lstatSync, readFileSync, realpathSync, rmdirSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
@@ -11,7 +12,7 @@ import { DataError } from "../core/errors.ts";
 import { KERNEL_LAUNCHER } from "./kernel-client.ts";
 import { publishFile } from "./notebook-file.ts";
 
-/** The name that a notebook's `metadata.kernelspec.name` gives. */
+/** The kernel's name in a notebook's `metadata.kernelspec.name`. */
 export const KERNEL_NAME = "protolab";
 
 export interface KernelSpec {
@@ -22,7 +23,7 @@ export interface KernelSpec {
   readonly metadata: { readonly debugger: false };
 }
 
-/** The environment that the place of the folder depends on; tests give their own. */
+/** The environment that determines the kernelspec's location. Tests override it. */
 export interface KernelPlace {
   readonly platform?: NodeJS.Platform;
   readonly home?: string;
@@ -30,24 +31,26 @@ export interface KernelPlace {
 }
 
 /**
- * What `kernel.json` says: absolute paths, because Jupyter starts it from anywhere with any PATH.
+ * Returns the contents of the kernel's `kernel.json`. Paths are absolute, because Jupyter may start the
+ * kernel from any folder and with any PATH.
  *
- * @param _platform makes no difference any more
+ * @param _platform ignored
+ * @example kernelSpec().language; // => "typescript"
  */
 export function kernelSpec(_platform: NodeJS.Platform = process.platform): KernelSpec {
   return {
     argv: [lastingPath(process.execPath), KERNEL_LAUNCHER, "{connection_file}"],
     display_name: "Protolab (TypeScript)",
     language: "typescript",
-    // A signal is not heard by a cell that loops after its first `await`, and Windows has none.
+    // A signal cannot interrupt a cell that loops after its first `await`, and Windows has no signals.
     interrupt_mode: "message",
     metadata: { debugger: false },
   };
 }
 
 /**
- * A path of a program that stays when the program is replaced by a newer one: package managers keep each version in its own
- * folder, and a link to the present one on the PATH.
+ * Returns a path to `program` that survives upgrades: a symlink on the PATH, if there is one. Package
+ * managers install each version in its own folder and link to the current one.
  */
 export function lastingPath(program: string, path = process.env["PATH"] ?? ""): string {
   const isLink = (candidate: string): boolean => {
@@ -58,7 +61,7 @@ export function lastingPath(program: string, path = process.env["PATH"] ?? ""): 
   return places.map((folder) => join(folder, basename(program))).find(isLink) ?? program;
 }
 
-/** The folder of this kernel in the user's Jupyter data folder. */
+/** Returns the kernelspec's folder within the user's Jupyter data folder. */
 export function kernelFolder(place: KernelPlace = {}): string {
   const { platform = process.platform, home = homedir(), environment = process.env } = place;
   return join(dataFolder(platform, home, environment), "kernels", KERNEL_NAME);
@@ -83,16 +86,16 @@ function dataFolder(
   return join(data !== undefined && data !== "" ? data : join(home, ".local", "share"), "jupyter");
 }
 
-/** Whether Jupyter takes a variable for true. */
+/** Returns true if Jupyter would treat this environment variable's value as true. */
 const isSet = (value: string | undefined): boolean =>
   value !== undefined && !["no", "n", "false", "off", "0", "0.0"].includes(value.toLowerCase());
 
 /**
- * Writes the kernelspec.
+ * Installs the Protolab kernelspec, so that Jupyter and VS Code can find the kernel.
  *
- * @param options.folder the folder that becomes the kernel's, instead of the one of the platform
- * @returns the path of the `kernel.json` written
- * @throws DataError when the folder holds the kernelspec of something else
+ * @param options.folder where to write `kernel.json`; defaults to the user's Jupyter data folder
+ * @returns the path of the `kernel.json`
+ * @throws DataError if the folder contains another kernel's kernelspec
  */
 export function installKernel(options: { readonly folder?: string } = {}): string {
   const path = join(options.folder ?? kernelFolder(), "kernel.json");
@@ -102,10 +105,10 @@ export function installKernel(options: { readonly folder?: string } = {}): strin
 }
 
 /**
- * Removes the kernelspec.
+ * Removes the Protolab kernelspec.
  *
- * @returns the path removed, or `undefined` when none was there
- * @throws DataError when the folder holds the kernelspec of something else
+ * @returns the path of the removed `kernel.json`, or `undefined` if there was none
+ * @throws DataError if the folder contains another kernel's kernelspec
  */
 export function uninstallKernel(options: { readonly folder?: string } = {}): string | undefined {
   const folder = options.folder ?? kernelFolder();
@@ -116,7 +119,7 @@ export function uninstallKernel(options: { readonly folder?: string } = {}): str
   try {
     rmdirSync(folder);
   } catch {
-    // Somebody put a logo or other files beside it: they stay.
+    // The folder contains other files, such as a logo, so leave it in place.
   }
   return path;
 }

@@ -1,15 +1,15 @@
 /**
- * Stop, as the code of a cell meets it.
+ * Cooperative interruption of cells.
  *
- * A cell that waits is only a promise: nobody can take it back, and its code would go on when the wait is over, after the
- * user has pressed Stop and run other cells. So the compiled text of a cell asks here at each `await`, in each turn of a loop
- * and for each timer, and is ended there. Studies ask for the same signal (`useStopSignal`).
+ * A promise cannot be canceled, so an interrupted cell would otherwise resume when its `await` completes,
+ * possibly after other cells have run. Compiled cells therefore check for an interrupt at every `await`, loop
+ * iteration, and timer callback. Studies observe the same signal (`useStopSignal`).
  */
 import type { AsyncLocalStorage } from "node:async_hooks";
 import { setMaxListeners } from "node:events";
 import type ts from "typescript";
 
-/** What a stopped cell is ended with. */
+/** Thrown inside a cell to end it after an interrupt. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
 
@@ -18,7 +18,7 @@ export class Interrupted extends Error {
   }
 }
 
-/** The cell that what now runs was begun by, also when it comes back from a timer or a promise. */
+/** The cell that started the current async task. It propagates through timers and promises. */
 export interface BegunCell {
   readonly signal: AbortSignal;
 }
@@ -26,7 +26,7 @@ export interface BegunCell {
 type Timer = typeof setTimeout | typeof setInterval | typeof setImmediate;
 const TIMERS: Readonly<Record<string, Timer>> = { setTimeout, setInterval, setImmediate };
 
-/** A signal that any number of waits listen to. */
+/** Creates an AbortController whose signal allows any number of listeners. */
 export function stopControl(): AbortController {
   const stop = new AbortController();
   setMaxListeners(0, stop.signal);
@@ -34,15 +34,17 @@ export function stopControl(): AbortController {
 }
 
 /**
- * What compiled cells call, as properties of the global `__tslab__`.
+ * Returns the runtime helpers that compiled cells call through the global `__tslab__`.
  *
- * @param stopped its first number is not 0 once Stop was pressed; another thread sets it while this one is in a loop
+ * @param stopped element 0 is nonzero after an interrupt; the control thread sets it even while this thread
+ *   is in a loop
  */
 export function stopFunctions(begunBy: AsyncLocalStorage<BegunCell>, stopped: Int32Array): object {
   const wait = (value: unknown): unknown => {
     const signal = begunBy.getStore()?.signal;
     if (signal === undefined) return value;
-    // Code that has caught its end, and waits again, waits for ever: so does a loop that catches whatever comes.
+    // If the cell caught the interrupt and awaits again, never resume it. This also stops catch-all retry
+    // loops.
     if (signal.aborted) return new Promise(() => {});
     return new Promise((resolve, reject) => {
       const stop = (): void => reject(signal.reason);
@@ -92,13 +94,16 @@ export function stopFunctions(begunBy: AsyncLocalStorage<BegunCell>, stopped: In
   };
 }
 
-/** The name by which a cell's loops ask; a constant of the cell, because a global would make a short loop five times slower. */
+/**
+ * Name of the interrupt flag that loops check. It is a local constant because a global makes a tight loop
+ * five times slower.
+ */
 const STOPPED = "__stopped__";
 
-/** What a cell begins with, for its loops. */
+/** Code prepended to every cell to declare the interrupt flag. */
 export const LOOP_PREFIX = `const ${STOPPED} = __tslab__.stopped; `;
 
-/** Writes the questions into a cell. */
+/** Returns a TypeScript transformer that inserts interrupt checks into a cell. */
 export function stoppable(compiler: typeof ts): ts.TransformerFactory<ts.SourceFile> {
   return (context) => (source) => {
     const { factory } = context;
@@ -107,7 +112,8 @@ export function stoppable(compiler: typeof ts): ts.TransformerFactory<ts.SourceF
     const call = (name: string, ...values: readonly ts.Expression[]): ts.Expression =>
       factory.createCallExpression(own(name), undefined, values);
     const declared = declaredNames(compiler, source);
-    // Where a loop counts on, not in its body: there the engine makes code that takes five times as long.
+    // Put the check in the loop's incrementor where possible. In the body, it makes the loop five times
+    // slower.
     const ask = (): ts.Expression => {
       const flag = factory.createElementAccessExpression(factory.createIdentifier(STOPPED), 0);
       const runs = factory.createStrictEquality(flag, factory.createNumericLiteral(0));
@@ -156,7 +162,7 @@ export function stoppable(compiler: typeof ts): ts.TransformerFactory<ts.SourceF
   };
 }
 
-/** Every name that a cell gives to something: a `setTimeout` of its own is left alone. */
+/** Returns all names that a cell declares, so that a cell's own `setTimeout` is not rewritten. */
 function declaredNames(compiler: typeof ts, source: ts.SourceFile): ReadonlySet<string> {
   const names = new Set<string>();
   const visit = (node: ts.Node): void => {

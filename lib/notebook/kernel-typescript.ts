@@ -1,15 +1,14 @@
 /**
- * tslab's TypeScript (5.0.4), and two changes to it that a kernel needs before tslab is loaded.
+ * Loads tslab's TypeScript (5.0.4). This module patches it in two ways before tslab starts.
  *
- * It checks and emits only what the notebook's author wrote. tslab asks for the errors of a cell *and of every source
- * file it reaches*, and has each emitted, which checks it again; a cell that imports "protolab" reaches the whole
- * library. That costs many seconds at the first cell, and fails on what the project's own compiler accepts (`.ts`
- * import specifiers: error 5097). The library is checked where it is built (`checkUnderKernelCompiler`) and loaded by
- * Node; its types are still read, so a wrong call in a cell is still an error. In a checkout, where the package is its
- * sources, the compiler gets of each only what others can see of it (`library-types.ts`).
+ * First, it checks and emits only the notebook's own code. By default, tslab also checks and emits every
+ * source file that a cell imports, which for "protolab" is the whole library. That takes many seconds and
+ * fails on `.ts` import specifiers (error 5097). The library is instead checked by `checkUnderKernelCompiler`
+ * and loaded by Node. Its types are still read, so an incorrect call in a cell is still an error. In a source
+ * checkout, the compiler sees only each module's exported types (`library-types.ts`).
  *
- * It finds this installation's packages from anywhere. The kernel is installed once for the user; a notebook that
- * lies outside any project imports "protolab", and knows `console` (from `@types/node`), all the same.
+ * Second, it resolves this installation's packages from any folder. A notebook outside any project can still
+ * import "protolab" and use the types in `@types/node`.
  */
 import { createRequire, Module } from "node:module";
 import { delimiter, dirname, join } from "node:path";
@@ -23,7 +22,7 @@ import { typesOfLibrary } from "./library-types.ts";
 
 export const loadKernelTypeScript = loadCompiler;
 
-/** A program that knows what depends on what; the part of it that is used here. */
+/** The subset of TypeScript's builder program that this module uses. */
 interface Builder {
   getProgram(): ts.Program;
   getSourceFile(name: string): ts.SourceFile | undefined;
@@ -34,7 +33,7 @@ interface WatchHost {
   afterProgramCreate?: AfterProgramCreate;
 }
 
-/** The functions of the module that are changed here, as tslab calls them. */
+/** The parts of the TypeScript API that are patched, with the signatures that tslab uses. */
 interface Changed {
   createWatchCompilerHost(...settings: readonly unknown[]): WatchHost;
   getDefaultTypeRoots(folder: string, host: object): string[] | undefined;
@@ -43,9 +42,9 @@ interface Changed {
 }
 
 /**
- * Makes the changes; tslab must not be loaded yet, because afterwards it holds the original functions.
+ * Installs the patches. Call it before loading tslab, which would otherwise keep the original functions.
  *
- * @param folder the kernel's working folder
+ * @param folder the kernel's working directory
  */
 export function prepareKernelTypeScript(folder: string): void {
   const packages = packageFolder();
@@ -54,13 +53,16 @@ export function prepareKernelTypeScript(folder: string): void {
   offerCompiler((original) => changedCompiler(original, folder, packages));
 }
 
-/** Puts a compiler in the place of tslab's that is loaded, and changed, when somebody first uses it: kept cells need none. */
+/**
+ * Replaces tslab's compiler module with a proxy that loads and patches it on first use. Cached cells never
+ * need it.
+ */
 function offerCompiler(change: (original: Changed) => Changed): void {
   const require = tslabRequire();
   const path = require.resolve("@tslab/typescript-for-tslab");
   const { version } = require("@tslab/typescript-for-tslab/package.json") as { readonly version: string };
   let changed: Changed | undefined;
-  // tslab sets a property of it when it is loaded itself.
+  // tslab writes a property of `sys` while it loads. Buffer such writes until the compiler is loaded.
   const set = {};
   const load = (): Changed => {
     if (changed !== undefined) return changed;
@@ -71,7 +73,7 @@ function offerCompiler(change: (original: Changed) => Changed): void {
     return changed;
   };
   const sys = new Proxy(set, { get: (_, name) => Reflect.get(load().sys, name) });
-  // Whoever imports all of an ES module takes it as it is, and does not copy its parts.
+  // With `__esModule` set, `import *` uses the proxy directly instead of copying its properties.
   const known: Readonly<Record<PropertyKey, unknown>> = { __esModule: true, version, sys };
   const module = new Module(path);
   module.exports = new Proxy(
@@ -94,7 +96,7 @@ function changedCompiler(original: Changed, folder: string, packages: string): C
       slashes(join(folder, "node_modules")),
       slashes(packages),
     ),
-    // tslab's last step with a cell: from a module to the body of a function.
+    // tslab's final compilation step, which turns a cell from a module into a function body.
     transpileModule: (input, options) => {
       const compiler = loadKernelTypeScript();
       const output = original.transpileModule(input, {
@@ -104,7 +106,7 @@ function changedCompiler(original: Changed, folder: string, packages: string): C
       return { ...output, outputText: LOOP_PREFIX + sharingVariables(compiler, input, output.outputText) };
     },
   };
-  // The module's properties are read-only getters: tslab gets a copy of them with these replaced.
+  // The module's exports are read-only getters, so return a copy with the patched ones replaced.
   return Object.defineProperties(
     {},
     {
@@ -116,7 +118,7 @@ function changedCompiler(original: Changed, folder: string, packages: string): C
   ) as Changed;
 }
 
-/** The compiler's library ends with what has come since; of this library it reads the types alone. */
+/** Extends the standard library with newer built-ins, and reduces Protolab's sources to their types. */
 function withCurrentLibrary(system: ts.System): ts.System {
   const current = Object.create(system) as ts.System;
   const typesOf = typesOfLibrary(loadKernelTypeScript);
@@ -130,8 +132,8 @@ function withCurrentLibrary(system: ts.System): ts.System {
 }
 
 /**
- * Files on disk are not watched: Node has loaded them once and for all, so a change takes a restart of the kernel
- * anyway, and one that comes while a cell runs would make tslab's compiler fail ("Unexpected pending rebuildTimer").
+ * Disables file watching. Node loads each file once, so a change needs a kernel restart anyway, and a change
+ * during a cell makes tslab's compiler fail with "Unexpected pending rebuildTimer".
  */
 function withoutWatching(system: ts.System): ts.System {
   const quiet = Object.create(system) as ts.System;
@@ -143,8 +145,8 @@ function withoutWatching(system: ts.System): ts.System {
 let latest: Builder | undefined;
 
 /**
- * The files that the types of the last cell came from, for whoever keeps what was compiled of it; undefined where files of the
- * user's own are among them, which tslab compiles along with the first cell that imports them.
+ * Returns the files that the last cell's types came from, for cache invalidation. Returns undefined if they
+ * include the user's own files, because tslab compiles those together with the first cell that imports them.
  */
 export function sourcesOfCell(): readonly string[] | undefined {
   const program = latest?.getProgram();
@@ -157,7 +159,7 @@ export function sourcesOfCell(): readonly string[] | undefined {
   return files.some(isOwn) ? undefined : files.map(({ fileName }) => fileName);
 }
 
-/** tslab takes its builder from this callback; the builder it gets does not name the sources of packages. */
+/** Intercepts the builder that tslab receives, so that it does not list package sources as dependencies. */
 function withoutLibraries(host: WatchHost): WatchHost {
   let callback: AfterProgramCreate | undefined;
   return Object.defineProperty(host, "afterProgramCreate", {
@@ -181,21 +183,23 @@ function ownSourcesOf(builder: Builder): Builder {
   return own;
 }
 
-/** The `node_modules` that this package's own dependencies are in. */
+/** Returns the `node_modules` folder that holds Protolab's dependencies. */
 function packageFolder(): string {
   const tslab = createRequire(KERNEL_LAUNCHER).resolve("tslab");
   return dirname(dirname(dirname(tslab)));
 }
 
-/** Node's last resort for a package that no folder above the notebook has. */
+/** Appends `packages` to NODE_PATH, which Node searches after the notebook's ancestor folders. */
 function offerAtRunTime(packages: string): void {
   const own = process.env["NODE_PATH"];
   process.env["NODE_PATH"] = own === undefined || own === "" ? packages : `${own}${delimiter}${packages}`;
-  // Node reads the variable at its start, and offers this function for a change afterwards.
+  // Node reads NODE_PATH at startup. This internal function makes it read the variable again.
   (Module as unknown as { _initPaths(): void })._initPaths();
 }
 
-/** The same for the compiler: what is missing in the working folder's `node_modules` is looked for in ours. */
+/**
+ * Makes the compiler fall back to Protolab's `node_modules` for packages that the working directory lacks.
+ */
 function systemWithPackages(system: ts.System, missing: string, packages: string): ts.System {
   if (missing === packages) return system;
   const redirect = (path: string): string =>
@@ -205,14 +209,14 @@ function systemWithPackages(system: ts.System, missing: string, packages: string
   const own: ts.System = Object.create(system) as ts.System;
   own.fileExists = (path) => system.fileExists(redirect(path));
   own.readFile = (path, encoding) => system.readFile(redirect(path), encoding);
-  // The folder itself need not exist: without this the compiler would not even look into it.
+  // Report that the folder exists even if it does not. Otherwise, the compiler would never search it.
   own.directoryExists = (path) => path === missing || system.directoryExists(redirect(path));
   own.getDirectories = (path) => system.getDirectories(redirect(path));
   own.realpath = (path) => (system.realpath ?? ((same: string) => same))(redirect(path));
   return own;
 }
 
-/** The compiler writes every path with forward slashes. */
+/** Converts a path to forward slashes, which the compiler uses on every platform. */
 function slashes(path: string): string {
   return path.replaceAll("\\", "/");
 }

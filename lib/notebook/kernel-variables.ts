@@ -1,25 +1,25 @@
 /**
- * The variables of a notebook: one for each name, whichever cell declares, changes or reads it.
+ * Keeps each notebook variable consistent across all cells that declare, assign, or read it.
  *
- * tslab makes each cell a function. A `let` at its top is a local variable, whose value is copied to `exports` for the cells
- * that follow; what a later cell assigns changes the copy, and functions that were declared beside the `let` go on with the
- * old value. Here each cell hands out the setters of its variables, and an assignment to the copy reaches them all.
+ * tslab compiles each cell to a function, so a top-level `let` is a local whose value is copied to `exports`.
+ * A later cell assigns only the copy, while closures in the original cell keep seeing the old value. To fix
+ * this, each cell registers setters for its variables, and an assignment to `exports` calls all of them.
  */
 import type ts from "typescript";
 
-/** Sets the variables of one cell, by name. */
+/** Setters for one cell's variables, keyed by name. */
 type Setters = Readonly<Record<string, (value: unknown) => void>>;
 
-/** What tslab puts into the global `__tslab__`, which every cell gets its `exports` from. */
+/** The global `__tslab__`, from which every cell gets its `exports`. */
 interface CellScope {
   exports: Record<string, unknown>;
   share?: (setters: Setters) => Setters;
 }
 
-/** The name under which a cell keeps its own setters; see `shareVariables`. */
+/** Name of the constant that holds a cell's setters. See `shareVariables`. */
 const OWN_SETTERS = "__shared__";
 
-/** Names declared by `let` and `var` at the top of a cell, in what the compiler has emitted. */
+/** Returns the names of the top-level `let` and `var` declarations in a cell's emitted JavaScript. */
 function variables(compiler: typeof ts, javascript: string): string[] {
   const source = compiler.createSourceFile("cell.js", javascript, compiler.ScriptTarget.ES2022, false);
   const names: string[] = [];
@@ -37,25 +37,27 @@ function variables(compiler: typeof ts, javascript: string): string[] {
 }
 
 /**
- * Adds to a compiled cell that it shares its variables.
+ * Prepends code to a compiled cell that registers its variables' setters.
  *
- * @param javascript the cell as a module, before it is made CommonJS
- * @param compiled the same as CommonJS
+ * @param javascript the cell as an ES module
+ * @param compiled the same cell as CommonJS
  */
 export function sharingVariables(compiler: typeof ts, javascript: string, compiled: string): string {
-  // What a cell declares anew keeps its value until then: for other cells' functions, and where the cell fails before.
+  // Remove the `exports.x = void 0` preamble, so that a redeclared variable keeps its old value until its
+  // declaration runs. Other cells' functions may read it, or the cell may fail first.
   const kept = compiled.replace(/^(?:exports\.[\p{ID_Continue}$]+ = )+void 0;$/gmu, "");
   const names = variables(compiler, javascript);
   if (names.length === 0) return kept;
-  // The setters name the constant that holds them: so they live exactly as long as any function of the cell.
+  // Each setter references the constant that holds them, which keeps them alive as long as any closure of the
+  // cell.
   const setters = names.map((name) => `${name}: ($) => { ${OWN_SETTERS}; ${name} = $; }`);
   return `const ${OWN_SETTERS} = __tslab__.share?.({ ${setters.join(", ")} }); ${kept}`;
 }
 
-/** Lets assignments to `exports` reach the variables of every cell that declares the name. */
+/** Makes each assignment to `exports` update that variable in every cell that declares it. */
 export function shareVariables(): void {
   const scope = (globalThis as unknown as { __tslab__: CellScope }).__tslab__;
-  // Weak: a cell that is run a hundred times must not keep the data of its first ninety-nine runs.
+  // Use weak references, so that rerunning a cell does not retain the data of its earlier runs.
   const known = new Map<string, WeakRef<Setters>[]>();
   scope.share = (setters) => {
     const own = new WeakRef(setters);
@@ -63,7 +65,7 @@ export function shareVariables(): void {
       known.set(name, [...(known.get(name) ?? []).filter((other) => other.deref() !== undefined), own]);
     return setters;
   };
-  // tslab reads what a cell exports from an object of its own, whose writes are slow: it finds these values behind it.
+  // tslab reads exports from its own object, which is slow to write. Store values in its prototype instead.
   const values: Record<PropertyKey, unknown> = {};
   Object.setPrototypeOf(scope.exports, values);
   scope.exports = new Proxy(values, {
@@ -72,13 +74,14 @@ export function shareVariables(): void {
         try {
           setters.deref()?.[name as string]?.(value);
         } catch {
-          // Its cell has not come to the declaration yet.
+          // That cell has not reached the declaration yet.
         }
       }
       values[name] = value;
       return true;
     },
-    // An import is handed on by a getter that could not be defined again.
+    // Imports are re-exported as non-configurable getters. Store the value instead, so that it can be
+    // redefined.
     defineProperty(_, name, { get, value }) {
       if (name !== "__esModule") values[name] = get === undefined ? value : get();
       return true;

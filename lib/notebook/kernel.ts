@@ -1,9 +1,9 @@
 /**
- * The Jupyter kernel "protolab": tslab's compiler and executor behind a server of our own.
+ * The "protolab" Jupyter kernel: tslab's compiler and executor behind a custom server.
  *
- * tslab 1.0.22 compiles and runs cells well, but its own server sends no `execute_input` (so `In [ ]` stays empty),
- * no `error` message, throws after 512 prints in one loop, and loses requests for 200 ms after an error.
- * Source of the message contents: Jupyter messaging specification 5.3.
+ * tslab 1.0.22's own server is not used because it never sends `execute_input` (so `In [ ]` stays empty) or
+ * `error`, throws after 512 prints in one loop, and drops requests for 200 ms after an error. Messages follow
+ * the Jupyter messaging specification 5.3.
  */
 import { readFileSync } from "node:fs";
 import { startDrawingBrowser } from "../charts/drawing-browser.ts";
@@ -29,7 +29,7 @@ import { OldCells, OldNote } from "./old-cells.ts";
 import { projectRoot } from "./project-root.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket } from "./zeromq.ts";
 
-/** How long after an error the requests that were sent before it may take to arrive. */
+/** Time to wait after a cell fails, so that already-sent requests arrive and can be aborted. */
 const ABORT_MS = 20;
 
 interface Request {
@@ -52,12 +52,12 @@ class KernelServer {
   readonly #oldNote = new OldNote();
   #running: WireMessage | undefined;
   #count = 0;
-  /** What Node waits for in a kernel that has run no cell. */
+  /** The resources that keep the event loop alive before any cell has run. */
   #atRest: readonly string[] | undefined;
 
   constructor(connection: KernelConnection) {
     this.#connection = connection;
-    // High-water mark 0: a publisher drops what exceeds the default 1,000 messages, without a word.
+    // Disable the high-water mark. By default, a publisher silently drops messages beyond 1,000.
     this.#publisher = new (loadZeroMq().Publisher)({ sendHighWaterMark: 0, linger: 500 });
     this.#iopub = new OrderedSender(this.#publisher);
     const shared = new Int32Array(new SharedArrayBuffer(4 * Object.keys(SHARED).length));
@@ -66,7 +66,7 @@ class KernelServer {
       (frames) => this.#read(frames, this.#control),
       () => this.interrupt(),
     );
-    // What a cell starts is not watched for the end of whoever started this kernel.
+    // Processes started by cells must not treat this kernel's parent as their own.
     delete process.env[PARENT_VARIABLE];
     process.on("exit", () => this.#control.close());
     this.#cells = new CellRunner(process.cwd(), shared);
@@ -125,7 +125,7 @@ class KernelServer {
     if (request.message.header.msg_type === "shutdown_request") void this.#stop();
   }
 
-  /** Everything that needs no turn in the queue of cells. */
+  /** Handles the requests that bypass the execution queue. Returns undefined if there is no reply. */
   #answer(message: WireMessage): WireContent | undefined {
     const { header, content } = message;
     const code = String(content["code"] ?? "");
@@ -144,13 +144,14 @@ class KernelServer {
       case "history_request":
         return this.#history.answer(content);
       case "comm_open":
-        // No cell can offer a target yet: the other side is told that nobody listens.
+        // Cells cannot register comm targets, so close the comm immediately.
         this.#publish(message, "comm_close", { comm_id: content["comm_id"], data: {} });
         return undefined;
       case "interrupt_request":
         this.interrupt();
         return { status: "ok" };
-      // The next two are not in Jupyter's protocol: our runner knows the cells to come, and that one will export pictures.
+      // The next two requests are Protolab extensions. They let the runner warm up the compiler and the
+      // browser.
       case "expect_request":
         this.#cells.expect(content["cells"] as readonly string[]);
         return { status: "ok" };
@@ -171,8 +172,8 @@ class KernelServer {
       const outcome = await this.#execute(next.message);
       let stale: Request[] = [];
       if (outcome["status"] === "error" && next.message.content["stop_on_error"] !== false) {
-        // "Run all" has sent the cells that follow already, and a cell that blocked the event loop leaves them
-        // unread in the socket: read those now and refuse them. What is sent after the reply runs as usual.
+        // "Run all" has already sent the remaining cells, and they may still be unread in the socket if this
+        // cell blocked the event loop. Read and abort them now. Requests sent after the reply run normally.
         await new Promise((resolve) => setTimeout(resolve, ABORT_MS));
         stale = this.#queue.splice(0);
       }
@@ -194,7 +195,7 @@ class KernelServer {
     this.#publish(parent, "status", { execution_state });
   }
 
-  /** Tells that a request is done; after one that was answered while a cell runs, that the kernel still is busy with that. */
+  /** Publishes `idle` for a finished request, then `busy` again if a cell is still running. */
   #idle(parent: WireMessage): void {
     this.#status(parent, "idle");
     if (this.#running !== undefined) this.#status(this.#running, "busy");
@@ -216,7 +217,7 @@ class KernelServer {
     };
     context.publish("execute_input", { code, execution_count: count });
     const failure = await this.#cells.run(code, context);
-    // Not in Jupyter's protocol, which allows more fields: our clients mark what was computed from a file that changes.
+    // `files` is a Protolab extension. Clients use it to flag outputs as stale when a file changes.
     const files = this.#cells.filesRead();
     if (kept) this.#history.add(count, code, shown);
     const { cellId } = message.metadata ?? {};
@@ -232,7 +233,7 @@ class KernelServer {
     return { status: "error", execution_count: count, ...failure, files };
   }
 
-  /** Values of the expressions that a client sends with a cell: each as data to show, or the error that it threw. */
+  /** Evaluates a request's `user_expressions`, returning display data or an error for each. */
   async #evaluate(expressions: unknown, context: CellContext): Promise<WireContent> {
     const values: Record<string, unknown> = {};
     for (const [name, expression] of Object.entries(expressions ?? {}))
@@ -242,7 +243,7 @@ class KernelServer {
 
   #publish(parent: WireMessage, type: string, content: WireContent): void {
     const header = wireHeader(type, this.#session);
-    // Subscribers of iopub select by the first frame; Jupyter's kernels name the message type there.
+    // iopub subscribers filter on the first frame, which by convention is the message type.
     const identities = [Buffer.from(type)];
     this.#iopub.send(
       packMessage(this.#connection.key, { identities, header, parent: parent.header, content }),
@@ -256,10 +257,11 @@ class KernelServer {
   }
 
   /**
-   * Answers after a wait on this process's own clock: not in Jupyter's protocol, asked by our runner only.
-   * Node fires timers in the order of their times, so whatever a cell set for earlier has come out before the answer,
-   * however busy the machine is; a wait on the runner's clock could end while this process had no processor. Where the cells
-   * have left nothing that Node would wait for, nothing can come.
+   * Replies after a delay on this process's own timer. This is a Protolab extension for the notebook runner.
+   *
+   * Node fires timers in order, so any earlier timer that a cell set runs before the reply, even on a busy
+   * machine. A delay in the runner could expire while this process was descheduled. The delay is skipped if
+   * the cells left nothing pending.
    */
   #settle(request: Request): void {
     const left = process.getActiveResourcesInfo();
@@ -275,15 +277,16 @@ class KernelServer {
     await Promise.all([this.#shell?.drained(), this.#iopub.drained()]);
     this.#cells.close();
     for (const socket of this.#sockets) socket.close();
-    // A cell may have left a timer or a worker behind; the sockets linger half a second at most.
+    // Exit explicitly, because a cell may have left a timer or worker running. Sockets linger for at most 0.5
+    // s.
     setTimeout(() => process.exit(0), 50);
   }
 }
 
 /**
- * Starts the kernel of a connection file; Jupyter's contract is one argument, the path of that file.
+ * Starts the kernel with the given Jupyter connection file.
  *
- * The kernel moves to the project's root first (see `projectRoot`), whatever folder it was started in.
+ * It first changes the working directory to the project root (see `projectRoot`).
  */
 export function startKernel(connectionFile: string | undefined): void {
   if (connectionFile === undefined) {

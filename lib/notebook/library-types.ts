@@ -1,6 +1,6 @@
 /**
- * This library's sources as the kernel's compiler reads them: types without code, made once for each state of a source and
- * kept in one file. The built package has declarations, which are read as they are.
+ * Reduces Protolab's sources to their types for the kernel's compiler, and caches the results in one file.
+ * The built package does not need this, because it ships declaration files.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -12,16 +12,16 @@ import { moduleTypes } from "./module-types.ts";
 const LIBRARY = fileURLToPath(new URL("../", import.meta.url)).replaceAll("\\", "/");
 const FILE = fileURLToPath(new URL("../../.protolab/types.json", import.meta.url));
 
-/** Types by the hash of their source. */
+/** Type-only source text, keyed by the hash of the original source. */
 type Kept = Record<string, string>;
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("base64url");
 
 /**
- * A reader of files that gives the types alone of what belongs to this library.
+ * Returns a file reader that strips Protolab's sources down to their types and passes other files through.
  *
- * @param compiler loads the compiler that takes sources apart, when one is new
- * @param file where types are kept
+ * @param compiler loads the compiler; called only on a cache miss
+ * @param file path of the cache
  */
 export function typesOfLibrary(
   compiler: () => typeof ts,
@@ -32,7 +32,7 @@ export function typesOfLibrary(
   let saving = false;
   const save = (): void => {
     saving = false;
-    // What was kept of sources that are no more, or were not asked for now, goes.
+    // Save only the entries that this kernel used, which evicts stale ones.
     keep(file, used);
   };
   return (path, read) => {
@@ -54,18 +54,18 @@ function readKept(file: string): Kept {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as Kept;
   } catch {
-    return {}; // none yet, or half a file of a full disk
+    return {}; // The cache is missing or corrupt.
   }
 }
 
 function keep(file: string, types: Kept): void {
   try {
     mkdirSync(dirname(file), { recursive: true });
-    // Whole at once: another kernel may read it.
+    // Write atomically, because another kernel may be reading the file.
     const half = join(dirname(file), `types.${process.pid}.json`);
     writeFileSync(half, JSON.stringify(types));
     renameSync(half, file);
   } catch {
-    // Nowhere to write: the next kernel makes them again.
+    // The cache is not writable, so the next kernel will regenerate the types.
   }
 }

@@ -1,30 +1,32 @@
-/** Rich output of a value: Jupyter's MIME bundle, and who can give one. */
+/** Converts values to Jupyter MIME bundles for rich notebook output. */
 
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import type { Figure } from "../charts/figure.ts";
 import { figureBundle as chartBundle } from "../charts/mime.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
 
-/** One output in several types; a notebook program shows the richest one that it knows. */
+/** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
 export type MimeBundle = Readonly<Record<string, unknown>>;
 
-/** The MIME type of a plotly figure, known to JupyterLab, VS Code and our report. */
+/** The MIME type of Plotly figures, supported by JupyterLab, VS Code, and Protolab's reports. */
 export const PLOTLY_MIME = "application/vnd.plotly.v1+json";
 
-/** A chart as plain plotly JSON. */
+/** A chart as plain Plotly JSON. */
 export interface PlotlyFigure {
   readonly data: readonly object[];
   readonly layout?: object;
   readonly config?: object;
 }
 
-/** A value that a notebook shows as more than text. */
+/** A value that provides its own rich notebook output. */
 export interface RichValue {
   [RICH_DISPLAY](): MimeBundle | Promise<MimeBundle>;
 }
 
 /**
- * Whether a value is a plotly figure: a list of traces, each with a type or coordinates, and a layout.
+ * Returns true if `value` looks like a Plotly figure: a layout and a list of traces, each with a type or
+ * coordinates.
+ *
  * @example isPlotlyFigure({ data: [{ type: "bar", y: [1] }], layout: {} }); // => true
  */
 export function isPlotlyFigure(value: unknown): value is PlotlyFigure {
@@ -37,7 +39,7 @@ export function isPlotlyFigure(value: unknown): value is PlotlyFigure {
   );
 }
 
-/** The bundle of a value that has one: a rich value or a plotly figure; `undefined` for anything else. */
+/** Returns the MIME bundle of a `RichValue` or Plotly figure, or `undefined` for any other value. */
 export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> | undefined {
   if (value === null || typeof value !== "object") return undefined;
   const rich = value as Partial<RichValue>;
@@ -45,7 +47,7 @@ export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> |
   return isPlotlyFigure(value) ? figureBundle(value) : undefined;
 }
 
-/** What a reader without plotly sees of a figure: its title and its traces. */
+/** Returns a figure's plain-text fallback: its title and trace names. */
 function figureText({ data, layout }: PlotlyFigure): string {
   const title = (layout as { title?: string | { text?: string } } | undefined)?.title;
   const name = (typeof title === "string" ? title : title?.text) ?? "untitled";
@@ -53,7 +55,10 @@ function figureText({ data, layout }: PlotlyFigure): string {
   return `Figure: ${name}${traces.length > 0 ? ` (${traces.join(", ")})` : ""}`;
 }
 
-/** What the builders of `charts/` fill in and their renderer needs; plotly itself can do without all of it. */
+/**
+ * Returns true if the layout has the fields that the static renderer needs. Plotly itself does not require
+ * them.
+ */
 function isBuilderFigure({ layout }: PlotlyFigure): boolean {
   const { width, height, margin, annotations, shapes } = (layout ?? {}) as Record<string, unknown>;
   const sides = (margin ?? {}) as Record<string, unknown>;
@@ -61,7 +66,7 @@ function isBuilderFigure({ layout }: PlotlyFigure): boolean {
   return numbers.every(Number.isFinite) && Array.isArray(annotations) && Array.isArray(shapes);
 }
 
-/** The bundle with a static picture, for a figure that our own renderer can draw; nothing for one of another maker. */
+/** Returns a bundle with a static image, or an empty bundle if the static renderer cannot draw the figure. */
 function drawn(figure: PlotlyFigure): MimeBundle {
   if (!isBuilderFigure(figure)) return {};
   try {
@@ -72,7 +77,7 @@ function drawn(figure: PlotlyFigure): MimeBundle {
   }
 }
 
-/** The bundle of a figure, with a static picture for programs without plotly (GitHub, PDF). */
+/** Returns a figure's MIME bundle, including a static image for viewers without Plotly, such as GitHub. */
 export function figureBundle(
   figure: PlotlyFigure,
   pictures: { svg?: string; html?: string } = {},

@@ -1,15 +1,16 @@
-/** A formula in a notebook: its equations typeset, and what each symbol in them stands for. */
+/** Displays an analytical model in a notebook: its typeset equations and a table of its symbols. */
 import type { AnyModel, SymbolRow } from "../formula/model-types.ts";
 import { displayBundle } from "./display.ts";
 
-/** What is shown of a model. */
+/** The parts of a model that `displayModel` shows. */
 export type ShownModel = Pick<AnyModel, "latex" | "symbols">;
 
-/** The first line of every table of symbols. */
+/** The header row of a symbol table. */
 export const SYMBOL_HEAD = "| symbol | unit | name | meaning |";
 
 /**
- * The table of a model's symbols: symbol, unit, name, meaning; as markdown for notebooks and reports, with `$...$`.
+ * Returns a Markdown table of a model's symbols, with their units, names, and meanings. Symbols use `$...$`
+ * math.
  *
  * @example symbolTable({ symbols: () => [{ name: "rate", tex: "\\lambda", unit: "1/s", meaning: "arrivals", role: "input", domain: "", default: undefined }] }).split("\n")[2]; // => "| $\\lambda$ | 1/s | rate | arrivals |"
  */
@@ -21,9 +22,7 @@ export function symbolTable(model: Pick<ShownModel, "symbols">): string {
 }
 
 /**
- * Shows a model's equations, typeset, and the table of its symbols below.
- *
- * Outside a notebook nothing is shown.
+ * Displays a model's typeset equations, followed by a table of its symbols. Does nothing outside a notebook.
  */
 export function displayModel(model: ShownModel): void {
   displayBundle({ "text/latex": model.latex(), "text/plain": model.latex() });

@@ -1,28 +1,28 @@
 /**
- * What other modules can see of a module, as TypeScript: declarations whose types are written down lose the code behind
- * them, and what only that code needed goes too, imports above all.
+ * Strips a module down to the TypeScript that determines its exported types. Explicitly typed declarations
+ * lose their bodies and initializers, and imports and helpers that become unused are dropped.
  *
- * Unlike a compiler's declaration files this needs no other module and no type check, so a changed source costs
- * milliseconds. What has no written type keeps the code that its type is inferred from.
+ * Unlike declaration emit, this needs no other modules and no type check, so it takes milliseconds.
+ * Declarations without a type annotation keep the code that their type is inferred from.
  */
 import type ts from "typescript";
 
 type Compiler = typeof ts;
 
-/** A piece of the source and what stands in its place. */
+/** Replaces the source range `from` to `to` with `by`. */
 interface Edit {
   readonly from: number;
   readonly to: number;
   readonly by: string;
 }
 
-/** A statement without what nobody sees, and the names that it still uses. */
+/** A stripped statement and the names that it still references. */
 interface Slim {
   readonly text: string;
   readonly uses: ReadonlySet<string>;
 }
 
-/** @param name of the file, for the compiler alone */
+/** Returns the type-only version of a module's source. `name` is the file name to give to the parser. */
 export function moduleTypes(compiler: Compiler, name: string, text: string): string {
   const source = compiler.createSourceFile(name, text, compiler.ScriptTarget.ES2022, false);
   const kept = new Map<ts.Statement, Slim>();
@@ -39,7 +39,7 @@ export function moduleTypes(compiler: Compiler, name: string, text: string): str
     }
   };
   for (const statement of source.statements) if (isSeen(compiler, statement)) keep(statement);
-  // Overloads stand apart from the one that is found by their name.
+  // `declaring` holds only the last declaration of each name, so also keep its overloads.
   const isKept = (statement: ts.Statement): boolean =>
     kept.has(statement) ||
     namesOf(compiler, statement).some((declared) => kept.has(declaring.get(declared) as ts.Statement));
@@ -49,7 +49,7 @@ export function moduleTypes(compiler: Compiler, name: string, text: string): str
   return `${parts.join("")}\nexport {};\n`;
 }
 
-/** Whether other modules see a statement, whatever they import. */
+/** Returns true if a statement is visible to other modules: an export or a module declaration. */
 function isSeen(compiler: Compiler, statement: ts.Statement): boolean {
   return (
     compiler.isExportDeclaration(statement) ||
@@ -60,7 +60,7 @@ function isSeen(compiler: Compiler, statement: ts.Statement): boolean {
   );
 }
 
-/** The names that a statement declares in its module, imported ones included. */
+/** Returns the names that a statement declares or imports. */
 function namesOf(compiler: Compiler, statement: ts.Statement): string[] {
   if (compiler.isVariableStatement(statement))
     return statement.declarationList.declarations.flatMap(({ name }) => boundNames(compiler, name));
@@ -109,7 +109,7 @@ function slimmed(compiler: Compiler, source: ts.SourceFile, statement: ts.Statem
   return { text: text + source.text.slice(at, statement.end), uses };
 }
 
-/** Whether an identifier stands for something declared elsewhere, and is no name of a member or of what is declared here. */
+/** Returns true if an identifier is a reference, rather than the name of a member or declaration. */
 function isUse(compiler: Compiler, node: ts.Identifier, parent: ts.Node): boolean {
   if (compiler.isShorthandPropertyAssignment(parent)) return true;
   if (compiler.isExportSpecifier(parent)) return (parent.propertyName ?? parent.name) === node;
@@ -117,7 +117,10 @@ function isUse(compiler: Compiler, node: ts.Identifier, parent: ts.Node): boolea
   return (parent as { readonly name?: ts.Node }).name !== node;
 }
 
-/** The part of a node that no type depends on: a body or a value whose type is written, all of a private member but its name. */
+/**
+ * Returns an edit that removes code that no type depends on: the body or initializer of an explicitly typed
+ * declaration, or all but the name of a private member.
+ */
 function hiddenPart(compiler: Compiler, source: ts.SourceFile, node: ts.Node): Edit | undefined {
   if (
     compiler.isClassElement(node) &&
@@ -142,8 +145,8 @@ function hiddenPart(compiler: Compiler, source: ts.SourceFile, node: ts.Node): E
 }
 
 /**
- * `{ mm1, mmc } as const` as a type that says the same. A compiler that reads the value infers the types of all that stand in
- * it; of a type only those that somebody asks for: of 150 models that is two seconds of every cell that names one.
+ * Rewrites `{ mm1, mmc } as const` as an equivalent type. The compiler infers every member of a value eagerly
+ * but resolves a type's members lazily. For the table of 150 models, this saves two seconds per cell.
  */
 function tableAsType(compiler: Compiler, source: ts.SourceFile, node: ts.Node): Edit[] {
   if (!compiler.isAsExpression(node) || node.type.getText(source) !== "const") return [];

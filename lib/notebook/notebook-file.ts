@@ -1,7 +1,7 @@
 /**
- * A notebook as a file: its types, reading with every mistake named by line, and writing without a half-written state.
+ * Reads, validates, and atomically writes `.ipynb` files. Errors include the line number.
  *
- * Source: the notebook format 4.5 (Jupyter, nbformat). Older 4.x files are read, and written as 4.5: with cell ids.
+ * Source: Jupyter nbformat 4.5. Older 4.x files are upgraded to 4.5 by adding cell IDs.
  */
 import { createHash } from "node:crypto";
 import {
@@ -24,7 +24,7 @@ import { type JsonPath, jsonLines } from "./json-lines.ts";
 import { parseJson, sortedJson } from "./json-numbers.ts";
 import type { MimeBundle } from "./mime.ts";
 
-/** What Jupyter writes as a text or as a list of its lines. */
+/** Text that Jupyter stores as either one string or a list of lines. */
 export type MultilineText = string | readonly string[];
 export type Metadata = Readonly<Record<string, unknown>>;
 
@@ -80,20 +80,20 @@ export interface Notebook {
   readonly cells: readonly Cell[];
 }
 
-/** A text that may be given as a list of lines, as one text. */
+/** Joins a `MultilineText` into one string. */
 export function joined(text: MultilineText): string {
   return typeof text === "string" ? text : text.join("");
 }
 
-/** A text as the list of its lines, each with its line break: how Jupyter stores it, for readable differences. */
+/** Splits text into lines that keep their line breaks. Jupyter stores text this way for readable diffs. */
 export function asLines(text: string): string[] {
   return text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
 }
 
 /**
- * Reads and checks a notebook.
+ * Reads and validates a notebook file.
  *
- * @throws DataError `path:line: ...` when it is not a notebook for the TypeScript kernel
+ * @throws DataError of the form `path:line: ...` if the file is not a valid TypeScript notebook
  */
 export function readNotebook(path: string): Notebook {
   let bytes: Buffer;
@@ -109,7 +109,7 @@ export function readNotebook(path: string): Notebook {
   return parseNotebook(bytes.toString("utf8"), path);
 }
 
-/** The same for a text; `path` is what errors call it. */
+/** Parses and validates a notebook's JSON text. `path` is used only in error messages. */
 export function parseNotebook(text: string, path: string): Notebook {
   const json = text.startsWith("\ufeff") ? text.slice(1) : text;
   if (json.trim() === "") throw new DataError(`${path}:1: must be a notebook (JSON), got an empty file`);
@@ -125,7 +125,7 @@ export function parseNotebook(text: string, path: string): Notebook {
   return new Reader(json, path).notebook(value);
 }
 
-/** Checks a parsed notebook from the outside in; the first mistake is reported, with its line. */
+/** Validates a parsed notebook top-down and reports the first error with its line number. */
 class Reader {
   readonly #json: string;
   readonly #path: string;
@@ -165,7 +165,7 @@ class Reader {
     return { ...top, nbformat: 4, nbformat_minor: Math.max(5, nbformat_minor), metadata, cells };
   }
 
-  /** Refuses what a later version has executed. */
+  /** Rejects a notebook that was executed by a Protolab version with a newer file format. */
   #format(metadata: Record<string, unknown>): void {
     const own = metadata["protolab"];
     if (own === undefined) return;
@@ -184,13 +184,13 @@ class Reader {
         at,
         'metadata.kernelspec must name the kernel ("protolab", language "typescript"), got none',
       );
-    // VS Code and converters name the language only, and leave the kernel to whoever opens the notebook.
+    // VS Code and converters may write only the language, with no kernelspec.
     const spec = given === undefined ? {} : this.#object(given, at, "metadata.kernelspec");
     if (given !== undefined && (typeof spec["name"] !== "string" || spec["name"] === ""))
       this.#refuse([...at, "name"], `metadata.kernelspec.name must be a name, got ${show(spec["name"])}`);
     const language = spec["language"] ?? info?.name;
     if (language === "typescript") return;
-    // An old notebook may name no language; the name of the kernel then tells it.
+    // An old notebook may omit the language, in which case the kernel name implies it.
     if (language === undefined && ["protolab", "tslab"].includes(String(spec["name"]))) return;
     const from =
       spec["language"] === undefined && language !== undefined ? ["metadata", "language_info", "name"] : at;
@@ -240,8 +240,8 @@ class Reader {
   }
 
   /**
-   * The cell's own id, or one from its place and text, so that the same file gives the same ids. So does the second cell of
-   * an id, which editors write where a cell was copied.
+   * Returns the cell's ID. If it is missing or duplicated, as when an editor copies a cell, a new one is
+   * derived deterministically from the cell's index and source.
    */
   #id(
     given: unknown,
@@ -283,7 +283,7 @@ class Reader {
   }
 }
 
-/** The text of a notebook file, as Jupyter writes it: keys sorted, one space of indent, texts as lists of lines. */
+/** Serializes a notebook as Jupyter does: sorted keys, one-space indentation, and text as lists of lines. */
 export function notebookText(notebook: Notebook): string {
   const cells = notebook.cells.map((cell) => ({
     ...cell,
@@ -293,7 +293,7 @@ export function notebookText(notebook: Notebook): string {
   return `${sortedJson({ ...notebook, cells })}\n`;
 }
 
-/** An output as a file has it: texts as lists of lines. */
+/** Converts an output to its stored form, with text as lists of lines. */
 export function storedOutput(output: Output): object {
   if (output.output_type === "stream") return { ...output, text: asLines(joined(output.text)) };
   if (output.output_type === "error") return output;
@@ -304,12 +304,12 @@ export function storedOutput(output: Output): object {
   return { ...output, data: { ...output.data, ...Object.fromEntries(data) } };
 }
 
-/** Writes a notebook; a reader sees the old file or the new one, never a part. */
+/** Writes a notebook atomically. */
 export function writeNotebook(path: string, notebook: Notebook): void {
   publishFile(path, notebookText(notebook));
 }
 
-/** Writes a file through a temporary name beside it, flushed to the disk before it takes the name. */
+/** Writes a file atomically and synchronously: writes a temporary file, fsyncs it, and renames it. */
 export function publishFile(path: string, content: string): void {
   const temporary = `${path}.${process.pid}.tmp`;
   try {

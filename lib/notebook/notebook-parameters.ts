@@ -1,10 +1,10 @@
 /**
- * papermill's parameters for TypeScript notebooks: `-p nodes=7`.
+ * Papermill-style parameters for TypeScript notebooks, such as `-p nodes=7`.
  *
- * The cell tagged `parameters` declares them with `let` and gives the defaults. A run adds a cell tagged
- * `injected-parameters` after it, which assigns the given values, and replaces the one of an earlier run. Assigning
- * (not declaring again) keeps the declared types, so that the compiler checks the values too. The tags are papermill's
- * (https://papermill.readthedocs.io, "Parameterize"); unlike there, an unknown name is an error and never a warning.
+ * The cell tagged `parameters` declares each parameter and its default with `let`. A run inserts a cell
+ * tagged `injected-parameters` after it, replacing any earlier one. That cell assigns the values rather than
+ * redeclaring them, so the compiler type-checks them. The tags match papermill's
+ * (https://papermill.readthedocs.io, "Parameterize"), but an unknown name is an error rather than a warning.
  */
 import type ts from "typescript";
 import { DataError, DomainError, show, UsageError, unknownName } from "../core/errors.ts";
@@ -12,10 +12,15 @@ import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { loadKernelTypeScript } from "./kernel-typescript.ts";
 import { type Cell, type CodeCell, joined, type Notebook } from "./notebook-file.ts";
 
-/** What a value may be: text from a command line is read by the declared kind. */
+/**
+ * A parameter's value. Strings, such as those from the command line, are parsed according to the declared
+ * type.
+ */
 export type ParameterValue = string | number | boolean | null | readonly ParameterValue[];
 
-/** What a declaration allows. `any` is a type this reader does not know; the compiler then judges the value. */
+/**
+ * A parameter's declared type. `any` means that it was not recognized, so only the compiler checks the value.
+ */
 export type ParameterKind =
   | { readonly kind: "number" | "text" | "boolean" | "any" }
   | { readonly kind: "choice"; readonly choices: readonly string[] }
@@ -25,23 +30,23 @@ export type ParameterKind =
 export interface DeclaredParameter {
   readonly name: string;
   readonly type: ParameterKind;
-  /** The default as written in the notebook. */
+  /** The default value's source text. */
   readonly default: string;
   readonly constant: boolean;
-  /** The comment on the line of the declaration. */
+  /** The trailing comment on the declaration's line. */
   readonly meaning: string;
 }
 
 const PARAMETERS_TAG = "parameters";
 export const INJECTED_TAG = "injected-parameters";
-/** The parameter by which a notebook learns where its files belong. */
+/** The parameter that gives a notebook the folder for its output files. */
 export const FOLDER_PARAMETER = "reportFolder";
-/** The cell whose variables are what a run has found. */
+/** Tag of the cell whose variables hold a run's results. */
 const RESULTS_TAG = "results";
 
 export const tagged = (cell: Cell, tag: string): boolean => cell.metadata.tags?.includes(tag) ?? false;
 
-/** The unit constructors of `core/units.ts` by the dimension they give; a call of one is a quantity. */
+/** The dimension that each unit constructor in `core/units.ts` returns. */
 const QUANTITY_CALLS: Readonly<Record<string, Dimension>> = {
   seconds: "time",
   ms: "time",
@@ -55,7 +60,7 @@ const QUANTITY_CALLS: Readonly<Record<string, Dimension>> = {
   Gbps: "bandwidth",
   perSecond: "rate",
 };
-/** The same for declared types. */
+/** The dimension of each quantity type. */
 const QUANTITY_TYPES: Readonly<Record<string, Dimension>> = {
   Seconds: "time",
   OneWayDelay: "time",
@@ -66,16 +71,20 @@ const QUANTITY_TYPES: Readonly<Record<string, Dimension>> = {
 };
 
 /**
- * The parameters a notebook declares, in their order; empty when no cell is tagged `parameters`.
+ * Returns a notebook's parameters in declaration order, or an empty list if no cell is tagged `parameters`.
  *
- * @param path what errors call the notebook
- * @throws DataError when two cells are tagged `parameters`
+ * @param path the notebook's name in error messages
+ * @throws DataError if more than one cell is tagged `parameters`
  */
 export function declaredParameters(notebook: Notebook, path: string): DeclaredParameter[] {
   return declaredIn(taggedCell(notebook, PARAMETERS_TAG, path));
 }
 
-/** The names that a notebook declares in its cell tagged `results`. @throws DataError when two cells are */
+/**
+ * Returns the names declared in the cell tagged `results`.
+ *
+ * @throws DataError if more than one cell has that tag
+ */
 export function resultNames(notebook: Notebook, path: string): string[] {
   return declaredIn(taggedCell(notebook, RESULTS_TAG, path)).map(({ name }) => name);
 }
@@ -101,7 +110,7 @@ function taggedCell(notebook: Notebook, tag: string, path: string): CodeCell | u
   return cells[0] as CodeCell | undefined;
 }
 
-/** Reads the kind of a parameter off its declaration, without running anything. */
+/** Infers parameter types from their declarations without running the cell. */
 class TypeReader {
   readonly #ts: typeof ts;
   readonly #source: ts.SourceFile;
@@ -185,18 +194,19 @@ class TypeReader {
   }
 }
 
-/** A notebook with its parameters set, and the values as they were understood (quantities in SI). */
+/** A notebook with injected parameters, and the parsed values. Quantities are in SI units. */
 export interface ParameterisedNotebook {
   readonly notebook: Notebook;
   readonly values: Readonly<Record<string, ParameterValue>>;
 }
 
 /**
- * Sets parameters: adds (or replaces) the injected cell. With nothing given, an injected cell of an earlier run goes.
+ * Adds or replaces the injected-parameters cell. If no values are given, any existing one is removed.
  *
- * @param given values by name; a text is read by the declared kind (`"7"` for a number, `"5 ms"` for a time, a JSON
- *   list for a list), as it comes from a command line
- * @throws UsageError for an unknown name or a constant, DomainError for a value of another kind
+ * @param given values by name; strings are parsed according to the declared type, such as `"7"` for a number,
+ *   `"5 ms"` for a time, or JSON for a list
+ * @throws UsageError for an unknown name or a `const` parameter
+ * @throws DomainError for a value of the wrong type
  */
 export function injectParameters(
   notebook: Notebook,
@@ -233,9 +243,9 @@ export function injectParameters(
 }
 
 /**
- * An executed notebook as its author keeps it: without the injected cell, and counted as if that had not run.
+ * Removes the injected cell from an executed notebook and renumbers the later execution counts.
  *
- * @returns the same notebook where none was injected
+ * @returns the same notebook if it has no injected cell
  */
 export function withoutInjected(notebook: Notebook): Notebook {
   const at = notebook.cells.findIndex((cell) => tagged(cell, INJECTED_TAG));
@@ -266,7 +276,7 @@ function injectedCell(lines: readonly string[], cells: readonly Cell[]): CodeCel
   };
 }
 
-/** A quantity is a plain number with a brand that exists in the type only. */
+/** Formats a value as TypeScript source. Quantities need a cast, because they are branded numbers. */
 function assignable(name: string, value: ParameterValue, type: ParameterKind): string {
   const text = JSON.stringify(value);
   const branded = (kind: ParameterKind): boolean =>
@@ -274,7 +284,7 @@ function assignable(name: string, value: ParameterValue, type: ParameterKind): s
   return branded(type) ? `${text} as typeof ${name}` : text;
 }
 
-/** Reads one given value as what the declaration allows. */
+/** Parses and validates a value according to the parameter's declared type. */
 function readValue(where: string, value: ParameterValue, type: ParameterKind): ParameterValue {
   const refuse = (rule: string): never => {
     throw new DomainError(`${where} must be ${rule}, got ${show(value)}`);
@@ -323,7 +333,9 @@ function readJson(text: string): unknown {
   }
 }
 
-/** Where the declaration does not tell: a number, true or false, a JSON list, else a text. */
+/**
+ * Parses a value of unknown type as a number, a boolean, or a JSON list, and otherwise keeps it as a string.
+ */
 function readAny(text: string): ParameterValue {
   const number = readNumber(text);
   if (number !== undefined) return number;

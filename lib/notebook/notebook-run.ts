@@ -1,11 +1,12 @@
 /**
- * Runs a notebook from top to bottom on a fresh kernel, without Python and without a browser.
+ * Runs a notebook from top to bottom on a fresh kernel, without Python or Jupyter.
  *
- * Where it runs: in the project's root (`projectRoot`), wherever the notebook lies in the project, so that a cell
- * reads `data/rtt/x.csv` of the project; a notebook outside any project runs in its own folder.
- * What fails it: any error output, an exception that comes after its cell has ended, a cell over its time, a kernel
- * that dies. It stops there: the outputs so far are kept, those of the cells not reached are emptied. What a run that
- * failed leaves is written beside what a whole one wrote, and not over it: see `failedFile`.
+ * The working directory is the project root (`projectRoot`), so relative paths such as `data/rtt/x.csv` work
+ * from any notebook. A notebook outside any project runs in its own folder.
+ *
+ * A run stops at the first error output, late exception, cell timeout, or kernel crash. It keeps the outputs
+ * so far and clears those of later cells. A failed run never overwrites the last successful output file (see
+ * `failedFile`).
  */
 
 import { rmSync } from "node:fs";
@@ -29,35 +30,40 @@ import { withFiles, withMark } from "./out-of-date.ts";
 import { projectRoot } from "./project-root.ts";
 
 export interface NotebookProgress {
-  /** Which of the code cells that have a text, from 1: the number in `In [1]`. */
+  /** 1-based index among the non-empty code cells, as in `In [1]`. */
   readonly index: number;
   readonly total: number;
   readonly id: string;
   readonly state: "started" | "printed" | "finished";
-  /** Seconds since the run began. */
+  /** Seconds since the run started. */
   readonly elapsed: number;
   /**
-   * For `printed`: the last line that the cell has printed, or the text of the display that it has changed; for
-   * `finished`: all that it has printed.
+   * For `printed`, the cell's latest line of output or the text of an updated display. For `finished`, all of
+   * the cell's stdout.
    */
   readonly text?: string;
 }
 
 export interface RunOptions {
-  /** Values for the cell tagged `parameters`; texts are read by their declared kind. */
+  /** Values for the cell tagged `parameters`. Strings are parsed according to the declared type. */
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
-  /** Where the executed copy is written, that of a failed run at `failedFile` of it; without it nothing is. */
+  /**
+   * Path for the executed notebook. A failed run is written to `*.failed.ipynb` instead. By default, nothing
+   * is written.
+   */
   readonly output?: string;
-  /** Seconds a cell may take; default 600. */
+  /** Timeout per cell, in seconds. Defaults to 600. */
   readonly cellTimeout?: number;
-  /** Seconds of the kernel's clock to wait after the last cell for exceptions that come late; default 0.3. */
+  /** Seconds to wait after the last cell for late exceptions, measured in the kernel. Defaults to 0.3. */
   readonly grace?: number;
-  /** Interrupts the running cell when aborted (Ctrl-C); the kernel is ended if it does not react. */
+  /** Aborting it interrupts the running cell. The kernel is killed if the cell does not stop within 3 s. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: NotebookProgress) => void;
-  /** Added to the environment of the kernel. */
+  /** Extra environment variables for the kernel. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Whether the copy's metadata tells parameters and times, as papermill does; default true. */
+  /**
+   * Whether to record parameters and timings in the notebook's metadata, as papermill does. Defaults to true.
+   */
   readonly record?: boolean;
 }
 
@@ -79,7 +85,7 @@ export interface CellRun {
   readonly seconds: number;
 }
 
-/** Why a run failed: the error of a cell, or `Timeout`, `KernelDied`, `Interrupted`. */
+/** The cell at which a run failed. `ename` is the error's name, `Timeout`, `KernelDied`, or `Interrupted`. */
 export interface FailedCell {
   readonly index: number;
   readonly id: string;
@@ -93,44 +99,47 @@ export interface NotebookRun {
   readonly notebook: Notebook;
   readonly ok: boolean;
   readonly failedCell?: FailedCell;
-  /** True when the run ended because its signal was aborted. */
+  /** True if the run's signal was aborted. */
   readonly interrupted: boolean;
   readonly seconds: number;
   readonly started: string;
   readonly ended: string;
-  /** The parameters as they were understood: quantities in SI. */
+  /** The parsed parameter values. Quantities are in SI units. */
   readonly parameters: Readonly<Record<string, ParameterValue>>;
   /**
-   * The numbers and texts that the cell tagged `results` declares; of an object its numbers, as `name_field`. Empty without
-   * such a cell, and where the run failed.
+   * The numbers, strings, and booleans declared in the cell tagged `results`. An object contributes its
+   * numeric fields as `name_field`. Empty if there is no such cell or a cell failed.
    */
   readonly results: Readonly<Record<string, ParameterValue>>;
-  /** The folder that the kernel worked in. */
+  /** The kernel's working directory. */
   readonly folder: string;
   readonly cells: readonly CellRun[];
 }
 
 const DEFAULT_CELL_SECONDS = 600;
-/** Node's timers overflow, and fire at once, beyond 24.8 days. */
+/** Node's timers overflow after 24.8 days and then fire immediately. */
 const MAX_SECONDS = 2_000_000;
-/** Pictures into files: `result.export(…)`, `figure.save(…)`, `exportFigures(…)`. */
+/** Matches calls that export images: `result.export(…)`, `figure.save(…)`, and `exportFigures(…)`. */
 const DRAWS = /\.(?:export|save)\(|\bexportFigures\(/;
-/** A cell that takes longer computes on threads, most likely, and its kernel has time for a browser. */
+/**
+ * A cell that runs this long is probably waiting on worker threads, so the kernel is free to start a browser.
+ */
 const LONG_CELL_MS = 300;
-/** How long an interrupted cell may take to end. */
+/** Time that an interrupted cell has to stop before the kernel is killed. */
 const INTERRUPT_SECONDS = 3;
 
-/** Where a failed run's file is written: `run.failed.ipynb` for `run.ipynb`, so that the last whole run's stays. */
+/** Returns the output path for a failed run, such as `run.failed.ipynb` for `run.ipynb`. */
 export function failedFile(path: string): string {
   const { ext } = parse(path);
   return `${path.slice(0, path.length - ext.length)}.failed${ext}`;
 }
 
 /**
- * Executes a notebook on the kernel of this package.
+ * Runs a notebook from top to bottom on a fresh Protolab kernel.
  *
- * @returns the run, also when a cell failed: look at `ok`
- * @throws DataError for a file that is no notebook; UsageError and DomainError for parameters
+ * @returns the run, even if a cell failed; check `ok`
+ * @throws DataError if the file is not a valid notebook
+ * @throws UsageError or DomainError for invalid parameters
  */
 export async function runNotebook(path: string, options: RunOptions = {}): Promise<NotebookRun> {
   refuseMisplaced("runNotebook", "option", options, RUN_KEYS);
@@ -180,7 +189,7 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
   };
 }
 
-/** One execution: the kernel, what has come from it, and the cell it is at. */
+/** The state of one notebook execution. */
 class Run {
   readonly cells: CellRun[] = [];
   results: NotebookRun["results"] = {};
@@ -213,13 +222,13 @@ class Run {
     });
     kernel.onMessage = this.#collector.take;
     try {
-      // A kernel that dies of it fails the first cell.
+      // Ignore errors here. If the kernel crashes, the first cell reports it.
       await kernel
         .request("expect_request", { cells: todo.map(({ source }) => joined(source)) })
         .catch(() => {});
       for (const [i, cell] of todo.entries()) {
         if (this.#options.signal?.aborted === true) return interrupted(i + 1, cell.id);
-        // A browser takes seconds to start: it does so while a cell before still computes.
+        // A browser takes seconds to start, so start it while an earlier cell is still running.
         const startBrowser = (): void => void kernel.request("draw_request", {}).catch(() => {});
         const draws = (until: number): boolean =>
           todo.slice(i, until).some(({ source }) => DRAWS.test(joined(source)));
@@ -237,7 +246,7 @@ class Run {
     }
   }
 
-  /** Waits for what comes late; a kernel that dies or hangs in that time fails the cell that ran last. */
+  /** Waits for late exceptions. If the kernel crashes or hangs meanwhile, the last cell fails. */
   async #settle(kernel: KernelClient): Promise<void> {
     const limits = new CellLimits(kernel, this.#options);
     try {
@@ -257,7 +266,7 @@ class Run {
     return { started, ended: new Date(this.#started.getTime() + seconds * 1000).toISOString(), seconds };
   }
 
-  /** The notebook with what came from the kernel; cells that were not reached are empty. */
+  /** Returns the notebook with this run's outputs. Cells that were not reached have none. */
   executed(): Notebook {
     const cells = this.#notebook.cells.map((cell): Cell => {
       if (cell.cell_type !== "code") return cell;
@@ -319,7 +328,7 @@ class Run {
     return failed;
   }
 
-  /** The first cell that has failed; one that had ended well may have failed since. */
+  /** Returns the first failed cell. Checks all cells, because one that succeeded may have thrown since. */
   #lateFailure(): FailedCell | undefined {
     for (const [id, { index, outputs }] of this.#done) {
       const failure = outputs.failure();
@@ -331,7 +340,7 @@ class Run {
   }
 }
 
-/** Asks the kernel for the values of variables, without a trace in the notebook. */
+/** Reads the values of variables from the kernel without adding output to the notebook. */
 async function readResults(kernel: KernelClient, names: readonly string[]): Promise<NotebookRun["results"]> {
   const collect = kernel.onMessage;
   let printed = "";
@@ -359,14 +368,14 @@ async function readResults(kernel: KernelClient, names: readonly string[]): Prom
   return Object.fromEntries(entries);
 }
 
-/** What a cell has written to standard output. */
+/** Returns everything that a cell wrote to stdout. */
 export function printedBy(outputs: CodeCell["outputs"]): string {
   return outputs
     .map((output) => (output.output_type === "stream" && output.name === "stdout" ? joined(output.text) : ""))
     .join("");
 }
 
-/** The two ways in which a cell is ended from outside: its time is over, or somebody pressed Ctrl-C. */
+/** Stops a cell when it times out or when the run's signal aborts. */
 class CellLimits {
   readonly #signal: AbortSignal | undefined;
   readonly #seconds: number;
@@ -385,7 +394,7 @@ class CellLimits {
     }, cellTimeout * 1000);
     this.#onAbort = () => {
       kernel.interrupt();
-      // Again, because Node loses a signal that comes just as a cell's code begins to wait.
+      // Repeat the interrupt, because Node drops a signal that arrives just as the cell starts to await.
       this.#again = setInterval(() => kernel.interrupt(), INTERRUPT_SECONDS * 200);
       this.#killer = setTimeout(() => kernel.kill(), INTERRUPT_SECONDS * 1000);
     };

@@ -1,22 +1,23 @@
 /**
- * Which cells of a notebook are out of date, as the kernel knows it: for JupyterLab and VS Code, which cannot be asked for marks.
+ * Tracks stale cells inside the kernel, for JupyterLab and VS Code, which do not support Protolab's
+ * out-of-date markers.
  *
- * Both name the cell with what they send. A cell that runs again with another text, other values or other files has made new values
- * under its names; whatever has read the old ones is out of date. A name that another cell defines, too, says nothing: a kernel does not
- * know which of them stands above.
+ * Both frontends send a cell ID with each request. When a cell is rerun with different code, inputs, or
+ * files, every cell that read its old values becomes stale. Redefining a name in a different cell makes
+ * nothing stale, because the kernel does not know the order of the cells.
  */
 import { createHash, randomUUID } from "node:crypto";
 import type { CellContext } from "./cell-streams.ts";
 
 interface RanCell {
-  /** The number before its text. */
+  /** The cell's execution count. */
   readonly count: number;
   readonly version: string;
-  /** By each name that it has read: the cell that had made the value, and its version then. */
+  /** For each name that the cell read, the cell that defined it and that cell's version at the time. */
   readonly reads: ReadonlyMap<string, Maker>;
 }
 
-/** A cell, and the number before its text. */
+/** A stale cell's ID and execution count. */
 export interface OldCell {
   readonly cell: string;
   readonly count: number;
@@ -27,7 +28,7 @@ interface Maker {
   readonly version: string;
 }
 
-/** Names in a compiled cell: variables of others are fields of `exports`, and so is what it makes. */
+/** Finds the names that a compiled cell reads and defines. Both appear as properties of `exports`. */
 function namesIn(javascript: string): {
   readonly reads: ReadonlySet<string>;
   readonly makes: ReadonlySet<string>;
@@ -50,11 +51,11 @@ export class OldCells {
   readonly #makers = new Map<string, Maker>();
 
   /**
-   * Notes that a cell has run.
+   * Records that a cell has run.
    *
-   * @param cell as the client calls it
-   * @param javascript what it was compiled into
-   * @param files what it has read, with the states of the files
+   * @param cell the frontend's ID for the cell
+   * @param javascript the compiled code
+   * @param files the fingerprint of each file that the cell read
    */
   ran(cell: string, count: number, javascript: string, files: Readonly<Record<string, string>>): void {
     const { reads, makes } = namesIn(javascript);
@@ -68,13 +69,13 @@ export class OldCells {
     for (const name of makes) this.#makers.set(name, { cell, version });
   }
 
-  /** The cells that are out of date, in the order in which they ran. */
+  /** Returns the stale cells in execution order. */
   old(): OldCell[] {
     const known = new Map<string, boolean>();
     const isOld = (cell: string): boolean => {
       const answer = known.get(cell);
       if (answer !== undefined) return answer;
-      // Two cells that change the same name rest on one another.
+      // Guard against cycles, which occur when two cells modify the same name.
       known.set(cell, false);
       const reads = [...(this.#cells.get(cell)?.reads.values() ?? [])];
       const old = reads.some(
@@ -90,7 +91,10 @@ export class OldCells {
   }
 }
 
-/** One line under the cell that has left others out of date. It changes as they run again, and goes with the last of them. */
+/**
+ * An "Out of date" line under the cell that made other cells stale. It is updated as they are rerun, and
+ * cleared when none remain.
+ */
 export class OldNote {
   #id: string | undefined;
   #known: readonly OldCell[] = [];
@@ -99,7 +103,7 @@ export class OldNote {
     const text = old.length === 0 ? "" : `Out of date: ${old.map(({ count }) => `[${count}]`).join(", ")}`;
     const show = (type: "display_data" | "update_display_data", said: string): void =>
       publish(type, { data: { "text/plain": said }, metadata: {}, transient: { display_id: this.#id } });
-    // More of them come from the cell that has just run: the line belongs there.
+    // If the cell that just ran made more cells stale, move the line under it.
     const isMore = old.some(({ cell }) => !this.#known.some((known) => known.cell === cell));
     if (this.#known.length > 0) show("update_display_data", isMore ? "" : text);
     if (isMore) {

@@ -1,7 +1,8 @@
 /**
- * Figures written for plotly 1 and 2, as plotly 3 reads them: it drops what it has removed without a word.
+ * Upgrades figures written for Plotly 1 and 2, because Plotly 3 silently ignores the attributes that it
+ * removed.
  *
- * Source: plotly.js, change log of 3.0.0, "Removed".
+ * Source: plotly.js 3.0.0 changelog, "Removed".
  */
 import type { PlotlyFigure } from "./mime.ts";
 
@@ -10,28 +11,28 @@ type Fields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is Fields =>
   value !== null && typeof value === "object" && !Array.isArray(value) && !ArrayBuffer.isView(value);
 
-/** Properties of a title that once stood beside it, and their names within it. */
+/** Old title attributes and their new names inside the `title` object. */
 const BESIDE = {
   titlefont: "font",
   titleside: "side",
   titleposition: "position",
   titleoffset: "offset",
 } as const;
-/** What belongs to the user: a `title` in it is none of plotly's. */
+/** Attributes that hold user data, which must not be rewritten. */
 const OWN_DATA = new Set(["meta", "customdata", "geojson", "ids", "text"]);
-/** Kinds of traces that were removed, and those that draw the same. */
+/** Removed trace types and their replacements. */
 const TRACES: Readonly<Record<string, string>> = { heatmapgl: "heatmap", pointcloud: "scattergl" };
-/** The range of a surface's colours. */
+/** Renamed color range attributes of surface traces. */
 const COLOURS = { zauto: "cauto", zmin: "cmin", zmax: "cmax" } as const;
 
-/** Removed without another name: the attribute, and what a reader sees instead. */
+/** Attributes that were removed with no replacement, and the effect on the chart. */
 const LOST = {
   transforms: "transforms: all data is shown, neither filtered nor grouped",
   cameraposition: "cameraposition: the view is the usual one",
   "error bars' opacity": "opacity of error bars: they are opaque",
 } as const;
 
-/** The data and layout of a figure in today's form. */
+/** Returns a figure's data and layout in Plotly 3 form. */
 export function updated({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layout">): {
   readonly data: readonly object[];
   readonly layout: object;
@@ -39,7 +40,7 @@ export function updated({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layo
   return { data: data.map((trace) => current(ofTrace(trace as Fields))), layout: current(layout) };
 }
 
-/** What plotly 3 ignores of a figure, in words. */
+/** Describes the attributes of a figure that Plotly 3 ignores. */
 export function ignored({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layout">): string[] {
   const found = new Set<keyof typeof LOST>();
   const has = (fields: unknown, name: string): boolean =>
@@ -64,14 +65,14 @@ function ofTrace(trace: Fields): Fields {
   return { ...renamed, mode: "markers", ...own };
 }
 
-/** Fields under their new names, unless these are given, too. */
+/** Renames fields. If both names are present, the new one wins. */
 function withNames(fields: Fields, names: Readonly<Record<string, string>>): Fields {
   const entries = Object.entries(fields).filter(([name]) => !Object.hasOwn(names, name));
   const moved = Object.entries(names).flatMap(([old, now]) => (old in fields ? [[now, fields[old]]] : []));
   return { ...Object.fromEntries(moved), ...Object.fromEntries(entries) };
 }
 
-/** @param within the name of the list or object around it */
+/** Recursively upgrades old attributes. `within` is the key of the enclosing array or object. */
 function current<T>(part: T, within = ""): T {
   if (Array.isArray(part))
     return part.some(isFields) ? (part.map((one) => current(one as unknown, within)) as T) : part;

@@ -1,8 +1,8 @@
 /**
- * The mark of a code cell whose outputs are out of date: the cell, or one above it, was changed and not run since.
+ * Marks code cells whose outputs are stale because the cell, a cell above it, or an input file has changed.
  *
- * The mark names the outputs that it was set for. A program that does not know it may run the cell again and leave it
- * there: then it no longer counts.
+ * The marker is a hash of the outputs that it applies to. If another tool reruns the cell and leaves the
+ * marker in place, the hash no longer matches and the marker is ignored.
  */
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
@@ -15,14 +15,14 @@ const shownBy = ({ execution_count, outputs }: CodeCell): unknown => [
   execution_count,
   outputs.map(storedOutput),
 ];
-/** Of the outputs as the file has them: keys in order, numbers as they are written. */
+/** Hashes the outputs as they are stored in the file, with sorted keys and the original number formatting. */
 const markOf = (cell: CodeCell): string => hashOf(sortedJson(shownBy(cell)));
-/** What marks were made of before. */
+/** The legacy hash, which older notebooks may contain. */
 const earlierMarkOf = (cell: CodeCell): string => hashOf(JSON.stringify(shownBy(cell)));
 
 interface Own {
   readonly outOfDate?: unknown;
-  /** The files that the cell has read, by path, with what was in them. */
+  /** The fingerprint of each file that the cell read, keyed by path. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -32,7 +32,7 @@ export const isOutOfDate = (cell: CodeCell): boolean =>
   ownOf(cell).outOfDate !== undefined &&
   [markOf(cell), earlierMarkOf(cell)].some((mark) => mark === ownOf(cell).outOfDate);
 
-/** The cell with the mark, or without it. */
+/** Sets or clears a cell's out-of-date marker. */
 export function withMark(cell: CodeCell, outOfDate: boolean): CodeCell {
   const { outOfDate: old, ...own } = ownOf(cell);
   if (!outOfDate && old === undefined) return cell;
@@ -44,10 +44,10 @@ function withOwn(cell: CodeCell, own: Own): CodeCell {
   return { ...cell, metadata: Object.keys(own).length === 0 ? metadata : { ...metadata, protolab: own } };
 }
 
-/** The files that the outputs of a cell were computed from, with a text for what was in each. */
+/** Returns the fingerprints of the files that a cell's outputs were computed from. */
 export const filesOf = (cell: CodeCell): Readonly<Record<string, string>> => ownOf(cell).files ?? {};
 
-/** The cell with the files that it has read in its last run. */
+/** Records the files that a cell read in its last run. */
 export function withFiles(cell: CodeCell, files: Readonly<Record<string, string>>): CodeCell {
   const { files: old, ...own } = ownOf(cell);
   const isNone = Object.keys(files).length === 0;
@@ -56,9 +56,9 @@ export function withFiles(cell: CodeCell, files: Readonly<Record<string, string>
 }
 
 /**
- * The notebook with a mark at each cell that has read a file which is not as it was.
+ * Marks each cell that read a file that has since changed as out of date.
  *
- * @param folder in which the kernel works
+ * @param folder the kernel's working directory
  */
 export function withChangedFiles(notebook: Notebook, folder: string): Notebook {
   const isChanged = ([path, state]: readonly [string, string]): boolean =>
@@ -69,6 +69,6 @@ export function withChangedFiles(notebook: Notebook, folder: string): Notebook {
   return { ...notebook, cells };
 }
 
-/** Whether anything that a notebook shows is out of date. */
+/** Returns true if any output in the notebook is out of date. */
 export const hasOldOutputs = ({ cells }: Notebook): boolean =>
   cells.some((cell) => cell.cell_type === "code" && cell.outputs.length > 0 && isOutOfDate(cell));

@@ -1,11 +1,11 @@
 /**
- * Positions in code: Jupyter's messages count characters (Unicode code points), JavaScript and editors count UTF-16 units. An
- * emoji is one character and two units.
+ * Converts between Jupyter's offsets, which count Unicode code points, and JavaScript's, which count UTF-16
+ * code units. An emoji is one code point but two code units.
  */
 
-/** The position in UTF-16 units of one that is given in characters. */
+/** Converts an offset in code points to UTF-16 code units. */
 export const unitsBefore = (text: string, characters: number): number =>
   [...text].slice(0, characters).join("").length;
 
-/** The position in characters of one that is given in UTF-16 units. */
+/** Converts an offset in UTF-16 code units to code points. */
 export const charactersBefore = (text: string, units: number): number => [...text.slice(0, units)].length;

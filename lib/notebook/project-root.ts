@@ -1,13 +1,15 @@
-/** The folder a notebook runs in: one rule for our runner, Jupyter and VS Code. */
+/**
+ * Determines a notebook's working directory, which is the same in Protolab's runner, Jupyter, and VS Code.
+ */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 
 /**
- * The nearest folder at or above `folder` that has a `package.json`, else `folder` itself. That of an installed package is
- * none: a notebook that came with one runs in the project that installed it.
+ * Returns the nearest folder at or above `folder` that has a `package.json`, or `folder` itself if there is
+ * none. Folders under `node_modules` are skipped, so a notebook shipped in a package runs in the project that
+ * installed it.
  *
- * A notebook runs there, wherever it lies in the project: `data/rtt/x.csv` in a cell means the project's `data`, and
- * moving a notebook to another topic folder does not break it.
+ * Notebooks run in this folder, so relative paths keep working when a notebook moves within the project.
  */
 export function projectRoot(folder: string): string {
   const start = resolve(folder);

@@ -1,4 +1,4 @@
-/** Where a report comes from: what a reader needs to repeat it, or to doubt it. */
+/** Collects the versions, commit, and parameters needed to reproduce a report. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -10,25 +10,28 @@ import { joined, type Notebook } from "./notebook-file.ts";
 import type { ParameterValue } from "./notebook-parameters.ts";
 import { projectRoot } from "./project-root.ts";
 
-/** Plain data; every field that is missing is one that could not be known. */
+/** The information needed to reproduce a report. Optional fields are omitted if they are unknown. */
 export interface Provenance {
   readonly protolab: string;
   readonly node: string;
   readonly tslab: string;
-  /** The version of the compiler that the kernel uses. */
+  /** The version of the kernel's TypeScript compiler. */
   readonly typescript: string;
-  /** Operating system and processor kind, for instance `linux x64`. */
+  /** Operating system and CPU architecture, such as `linux x64`. */
   readonly platform: string;
-  /** The notebook's path in its project. */
+  /** The notebook's path relative to the project root. */
   readonly notebook?: string;
-  /** SHA-256 of the cells' kinds and texts, outputs left out: the same before and after a run. */
+  /**
+   * SHA-256 of the cells' types and sources. Outputs are excluded, so running the notebook does not change
+   * it.
+   */
   readonly notebookHash?: string;
   readonly commit?: string;
-  /** Whether files differed from the commit. */
+  /** Whether tracked files had uncommitted changes. */
   readonly modified?: boolean;
   readonly seed?: number;
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
-  /** Parameters that were left at their defaults, as the notebook writes those. */
+  /** The source text of each parameter that was left at its default. */
   readonly defaults?: Readonly<Record<string, string>>;
   readonly started?: string;
   readonly ended?: string;
@@ -40,16 +43,14 @@ export interface ProvenanceInput {
   readonly notebook?: Notebook;
   readonly seed?: number;
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
-  /** Parameters that were left at their defaults, as the notebook writes those. */
+  /** The source text of each parameter that was left at its default. */
   readonly defaults?: Readonly<Record<string, string>>;
   readonly started?: string;
   readonly ended?: string;
   readonly seconds?: number;
 }
 
-/**
- * SHA-256 of what the author wrote in a notebook: the kinds and texts of its cells, without the injected parameters.
- */
+/** Returns the SHA-256 of a notebook's cell types and sources, excluding injected parameters. */
 export function notebookHash(notebook: Notebook): string {
   const hash = createHash("sha256");
   for (const cell of notebook.cells) {
@@ -59,7 +60,11 @@ export function notebookHash(notebook: Notebook): string {
   return hash.digest("hex");
 }
 
-/** Collects the versions, the commit and what the caller knows of a run. */
+/**
+ * Collects software versions and the Git commit, and merges them with the given details of a run.
+ *
+ * @example provenance({ seed: 7 }).seed; // => 7
+ */
 export function provenance(input: ProvenanceInput = {}): Provenance {
   const { path, notebook, ...known } = input;
   const here = dirname(fileURLToPath(import.meta.url));
@@ -84,7 +89,10 @@ function versionOf(packageFile: string): string {
   );
 }
 
-/** The commit of a folder; empty without git, or outside a repository. */
+/**
+ * Returns the Git commit of a folder, or an empty object if Git is missing or the folder is not in a
+ * repository.
+ */
 function commitOf(folder: string): { commit?: string; modified?: boolean } {
   const commit = askGit(folder, "rev-parse", "HEAD");
   const changes = askGit(folder, "status", "--porcelain", "--untracked-files=no");

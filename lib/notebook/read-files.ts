@@ -1,8 +1,8 @@
 /**
- * Which files a cell reads, so that a changed file marks what was computed from it.
+ * Tracks the files that each cell reads, so that its outputs can be marked stale when one changes.
  *
- * Functions of `node:fs` that open a file for reading are wrapped in the kernel's process. Code does not count, since Node has loaded
- * it once and for all, and neither does what programs keep for themselves.
+ * It wraps the read functions of `node:fs` in the kernel process. This pattern matches paths to ignore:
+ * source code, which Node loads only once, and tool and system files.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -12,15 +12,15 @@ import { fileURLToPath } from "node:url";
 
 const NO_INPUT =
   /[\\/](?:node_modules|\.protolab|\.git|tsx-[^\\/]*)[\\/]|\.(?:[cm]?[jt]sx?|node|wasm|map|ipynb)$|[\\/](?:package(?:-lock)?|tsconfig)\.json$|^\/(?:proc|sys|dev|etc)\//;
-/** A larger file is told by its size and date. */
+/** Files larger than this are fingerprinted by size and modification time instead of by hash. */
 const MOST_HASHED = 64e6;
 
 type Open = (path: unknown, ...rest: unknown[]) => unknown;
 
-/** Whether a file is opened for nothing but writing. */
+/** Returns true if the `open` flags are write-only. */
 const onlyWrites = (flags: unknown): boolean => typeof flags === "string" && /^[wa]x?$/.test(flags);
 
-/** @param told hears the absolute path of each file that is read from now on */
+/** Calls `onRead` with the absolute path of each input file that is read from now on. */
 export function watchReads(told: (path: string) => void): void {
   const note = (path: unknown): void => {
     if (typeof path !== "string" && !(path instanceof URL)) return;
@@ -42,12 +42,12 @@ export function watchReads(told: (path: string) => void): void {
   syncBuiltinESMExports();
 }
 
-/** A text that tells the content of a file from any other; `none` where there is no file. */
+/** Returns a fingerprint of a file's content, or `none` if it is not a readable regular file. */
 export function fileState(path: string): string {
   try {
     const found = fs.statSync(path);
     const { size, mtimeMs } = found;
-    // A pipe or a device may never end.
+    // Reading a pipe or device might never finish.
     if (!found.isFile()) return "none";
     if (size > MOST_HASHED) return `${size} ${Math.round(mtimeMs)}`;
     return createHash("sha256").update(fs.readFileSync(path)).digest("hex").slice(0, 12);
@@ -56,7 +56,9 @@ export function fileState(path: string): string {
   }
 }
 
-/** The states of files that a cell has read, by their paths in the folder; those elsewhere by their whole paths. */
+/**
+ * Fingerprints the given files. Keys are relative to `folder` for files inside it, and absolute otherwise.
+ */
 export function statesOf(paths: Iterable<string>, folder: string): Record<string, string> {
   const names = [...paths].map((path) => {
     const inside = relative(folder, path);

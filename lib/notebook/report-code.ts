@@ -1,4 +1,4 @@
-/** Light colouring of TypeScript: comments, texts, numbers and keywords, which is what a reader's eye looks for. */
+/** Minimal TypeScript syntax highlighting for comments, strings, numbers, and keywords. */
 import { escapeHtml } from "./sanitize-html.ts";
 
 const KEYWORDS =
@@ -9,16 +9,14 @@ const TOKEN = new RegExp(
     "(?<comment>//[^\\n]*|/\\*[\\s\\S]*?\\*/)",
     "(?<text>\"(?:[^\"\\\\\\n]|\\\\.)*\"|'(?:[^'\\\\\\n]|\\\\.)*'|`(?:[^`\\\\]|\\\\[\\s\\S])*`)",
     "(?<number>\\b(?:0x[0-9a-fA-F_]+|\\d[\\d_]*(?:\\.\\d+)?(?:[eE][+-]?\\d+)?)n?\\b)",
-    // not after a dot or before a colon: there it is the name of a property
+    // A keyword after a dot or before a colon is a property name.
     `(?<keyword>(?<![.\\w$])(?:${KEYWORDS.replaceAll(" ", "|")})\\b(?!\\s*:))`,
-    "[a-zA-Z_$][\\w$]*", // any other word, so that a keyword in its middle is none
+    "[a-zA-Z_$][\\w$]*", // Consume other words whole, so that keywords inside them do not match.
   ].join("|"),
   "g",
 );
 
-/**
- * TypeScript as HTML with spans of the classes comment, text, number and keyword.
- */
+/** Converts TypeScript to HTML with spans of the classes `comment`, `text`, `number`, and `keyword`. */
 export function highlight(code: string): string {
   let out = "";
   let at = 0;

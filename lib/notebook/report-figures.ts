@@ -5,7 +5,9 @@ import { updated } from "./older-figures.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Maps of tiles, which come from the network, and the maps of outlines that take the same data. */
+/**
+ * Offline replacements for tile map traces, which need the network: outline maps that accept the same data.
+ */
 const OUTLINED: Readonly<Record<string, string>> = {
   scattermap: "scattergeo",
   scattermapbox: "scattergeo",
@@ -15,7 +17,7 @@ const OUTLINED: Readonly<Record<string, string>> = {
 const GEO = new Set(Object.values(OUTLINED));
 const typeOf = (trace: object): string => String((trace as { type?: unknown }).type ?? "scatter");
 
-/** The figure as the page draws it. */
+/** Adapts a figure for an offline report: upgrades it to Plotly 3 and replaces tile maps. */
 export function pageFigure(figure: PlotlyFigure): PlotlyFigure {
   const { data, layout } = updated(figure);
   if (!data.some((trace) => Object.hasOwn(OUTLINED, typeOf(trace)))) return { ...figure, data, layout };
@@ -30,7 +32,9 @@ export function pageFigure(figure: PlotlyFigure): PlotlyFigure {
   return { ...figure, data: traces, layout: { geo, ...layout } };
 }
 
-/** The outlines that the maps of a page need, as the script that plotly looks for them in; `undefined` without maps. */
+/**
+ * Returns a script that embeds the TopoJSON that the figures' maps need, or `undefined` if there are no maps.
+ */
 export function mapOutlines(figures: readonly PlotlyFigure[]): string | undefined {
   const names = new Set(figures.flatMap(outlinesOf));
   if (names.size === 0) return undefined;
@@ -41,7 +45,7 @@ export function mapOutlines(figures: readonly PlotlyFigure[]): string | undefine
   return `window.PlotlyGeoAssets=${JSON.stringify({ topojson }).replaceAll("<", "\\u003c")};`;
 }
 
-/** Plotly's names of them: `europe_50m`. */
+/** Returns Plotly's names for the TopoJSON files that a figure uses, such as `europe_50m`. */
 function outlinesOf({ data, layout = {} }: PlotlyFigure): string[] {
   if (!data.some((trace) => GEO.has(typeOf(trace)))) return [];
   const { template } = layout as { readonly template?: { readonly layout?: { readonly geo?: Fields } } };

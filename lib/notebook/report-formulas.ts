@@ -1,8 +1,8 @@
 /**
- * Formulas of a report: typeset by KaTeX, with the fonts that they need in the page itself.
+ * Typesets a report's math with KaTeX and embeds the fonts that it needs.
  *
- * MathML stands beside each for screen readers and for copying. Alone it would not do: a browser sets sub- and
- * superscripts by the tables of a mathematical font, and most machines have none.
+ * Each formula also gets MathML, for screen readers and copying. MathML alone is not enough, because browsers
+ * need a math font to position subscripts and superscripts, and most machines have none.
  */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -11,9 +11,9 @@ import katex from "katex";
 import { escapeHtml } from "./sanitize-html.ts";
 
 /**
- * Typesets a TeX formula. One that is not TeX is shown as it was written, marked as an error.
+ * Typesets a TeX formula. Invalid TeX is shown verbatim and marked as an error.
  *
- * @param output `mathml` for text without layout: a heading in a list
+ * @param output use `mathml` to extract plain text, such as for the table of contents
  */
 export function typeset(
   tex: string,
@@ -34,7 +34,9 @@ export function typeset(
   }
 }
 
-/** Fonts that any formula may need, and those that go with a class of KaTeX's. */
+/**
+ * Fonts that are always embedded. `BY_CLASS` lists those that are embedded only if a KaTeX class needs them.
+ */
 const ALWAYS = [
   "Main-Regular",
   "Math-Italic",
@@ -55,7 +57,9 @@ const BY_CLASS: readonly (readonly [RegExp, string])[] = [
   [/\bmathfrak\b/, "Fraktur-Regular"],
 ];
 
-/** KaTeX's style with the fonts that the formulas of a page use, as data; nothing for a page without formulas. */
+/**
+ * Returns KaTeX's CSS with the fonts that the page uses inlined, or an empty string if the page has no math.
+ */
 export function formulaStyle(html: string): string {
   if (!html.includes('class="katex"')) return "";
   const folder = dirname(createRequire(import.meta.url).resolve("katex/dist/katex.min.css"));

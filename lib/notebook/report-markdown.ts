@@ -1,4 +1,7 @@
-/** Text cells of a report: markdown with typeset formulas, pictures taken into the page, and the table of contents. */
+/**
+ * Renders a report's Markdown cells. It typesets math, inlines images, and collects headings for the table of
+ * contents.
+ */
 import { readFileSync, statSync } from "node:fs";
 import { extname, resolve, sep } from "node:path";
 import { Marked, type Token, type TokenizerAndRendererExtension } from "marked";
@@ -9,21 +12,21 @@ import { sanitizeHtml } from "./sanitize-html.ts";
 export interface Heading {
   readonly level: number;
   readonly id: string;
-  /** Plain text. */
+  /** The heading without markup. */
   readonly text: string;
 }
 
-/** Formulas leave the markdown as marks in these characters, so that nothing else touches what they become. */
+/** Delimiters of the placeholders that protect formulas from the Markdown parser and the sanitizer. */
 const OPEN = "\ue000";
 const CLOSE = "\ue001";
 
-/** Stands for a `|` of a formula while the markdown is read: there it would end a cell of a table. */
+/** Replaces `|` inside a formula during parsing, where it would otherwise end a table cell. */
 const BAR = "\ue002";
-/** What is escaped, code, which holds no formula, or a formula. */
+/** Matches a formula. It also matches escapes and code spans, so that a `$` inside them is skipped. */
 const FORMULAS =
   /\\[\s\S]|(`+)[^\n]*?\1|\$\$(?:[^$\\`]|\\[\s\S])+\$\$|\$(?![\s$])(?:[^$\\`\n]|\\[^\n])*?(?:[^\s\\$`]|\\\S)\$(?!\d)/g;
 
-/** What a file's first bytes say; a picture may have any name. */
+/** Magic bytes of image formats. They take precedence over the file extension. */
 const PICTURES: readonly (readonly [RegExp, string])[] = [
   [/^\x89PNG/, "image/png"],
   [/^\xff\xd8\xff/, "image/jpeg"],
@@ -31,7 +34,7 @@ const PICTURES: readonly (readonly [RegExp, string])[] = [
   [/^RIFF[\s\S]{4}WEBP/, "image/webp"],
   [/^(?:\xef\xbb\xbf)?\s*<[\s\S]*?<?svg\b/, "image/svg+xml"],
 ];
-/** For a picture whose bytes say nothing. */
+/** Fallback MIME types by file extension. */
 const ENDINGS: Readonly<Record<string, string>> = {
   ".png": "image/png",
   ".jpg": "image/jpeg",
@@ -46,7 +49,10 @@ function pictureType(path: string, bytes: Buffer): string | undefined {
   return PICTURES.find(([mark]) => mark.test(begin))?.[1] ?? ENDINGS[extname(path).toLowerCase()];
 }
 
-/** The names that a link may mean: as written, with `%20` read, without a query, with accents together or apart. */
+/**
+ * Returns the file names that a link may refer to: as written, percent-decoded, and without its query, each
+ * also in Unicode NFC and NFD form.
+ */
 function spellings(href: string): string[] {
   const read = (text: string): string =>
     text.replace(/(?:%[0-9a-f]{2})+/gi, (codes) => {
@@ -60,7 +66,7 @@ function spellings(href: string): string[] {
   return [...new Set(names.flatMap((name) => [name, name.normalize("NFC"), name.normalize("NFD")]))];
 }
 
-/** Renders the text cells of one report: keeps the headings and their ids. */
+/** Renders the Markdown cells of one report and collects their headings. */
 export class MarkdownRenderer {
   readonly headings: Heading[] = [];
   readonly #folder: string | undefined;
@@ -68,7 +74,7 @@ export class MarkdownRenderer {
   readonly #marked: Marked;
   #cell: TextCell | undefined;
 
-  /** @param folder where pictures named by a relative path are; without it they are left out */
+  /** @param folder base folder for relative image paths; without it, such images are dropped */
   constructor(folder?: string) {
     this.#folder = folder;
     this.#marked = new Marked({ gfm: true });
@@ -97,7 +103,7 @@ export class MarkdownRenderer {
     return this.renderText(joined(cell.source));
   }
 
-  /** Markdown that is an output of a cell. */
+  /** Renders Markdown text, such as a cell's output. */
   renderText(markdown: string): string {
     const source = markdown
       .replace(/[\ue000-\ue002]/g, "")
@@ -132,7 +138,7 @@ export class MarkdownRenderer {
     return `${OPEN}${this.#formulas.push({ tex, display }) - 1}${CLOSE}`;
   }
 
-  /** `$$ ... $$` or `\begin{align} ... \end{align}` as a paragraph of its own. */
+  /** Parses `$$ ... $$` or `\begin{align} ... \end{align}` as a block. */
   #formulaBlock(): TokenizerAndRendererExtension {
     const rule = /^ {0,3}(?:\$\$([\s\S]+?)\$\$|(\\begin\{([a-z]+\*?)\}[\s\S]+?\\end\{\3\}))[ \t]*(?:\n|$)/;
     return {
@@ -148,7 +154,10 @@ export class MarkdownRenderer {
     };
   }
 
-  /** `$...$` by pandoc's rule, so that "$5 and $6" stays money, and never over code; `$$...$$` within a paragraph. */
+  /**
+   * Parses `$...$` and `$$...$$` within a paragraph. It follows Pandoc's rules, so "$5 and $6" is not math,
+   * and a formula never spans a code span.
+   */
   #formulaInline(): TokenizerAndRendererExtension {
     const rule =
       /^(?:\$\$((?:[^$\\`]|\\[\s\S])+)\$\$|\$(?![\s$])((?:[^$\\`]|\\[\s\S])*?(?:[^\s\\$`]|\\\S))\$(?!\d))/;
@@ -169,7 +178,10 @@ export class MarkdownRenderer {
     };
   }
 
-  /** A picture as data: from the cell's attachments, or from a file beside the notebook. */
+  /**
+   * Converts an image reference to a data URL, from the cell's attachments or a file in the notebook's
+   * folder.
+   */
   #picture(href: string): string {
     const attached = /^attachment:(.+)$/.exec(href)?.[1];
     if (attached !== undefined) {
@@ -184,7 +196,7 @@ export class MarkdownRenderer {
     const folder = resolve(this.#folder);
     for (const name of spellings(href)) {
       const path = resolve(folder, name);
-      // Only from the folder that was named: a notebook of somebody else must not put other files into a report.
+      // Read only from inside the folder, so that an untrusted notebook cannot embed arbitrary files.
       if (!path.startsWith(folder + sep) || !statSync(path, { throwIfNoEntry: false })?.isFile()) continue;
       const bytes = readFileSync(path);
       const mime = pictureType(path, bytes);

@@ -1,4 +1,4 @@
-/** Outputs of cells as HTML: the richest type that a page without network can show. */
+/** Renders cell outputs as HTML, using the richest MIME type that works offline. */
 import { stripVTControlCharacters } from "node:util";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "./mime.ts";
 import { joined, type MultilineText, type Output } from "./notebook-file.ts";
@@ -11,15 +11,15 @@ import { escapeHtml, sanitizeHtml } from "./sanitize-html.ts";
 const IMAGES = ["image/svg+xml", "image/png", "image/jpeg", "image/gif", "image/webp"] as const;
 const DEFAULT_HEIGHT = 450;
 
-/** Renders the outputs of one report and keeps its figures, which need plotly at the end of the page. */
+/** Renders the outputs of one report and collects its figures, which Plotly draws at the end of the page. */
 export class OutputRenderer {
   readonly figures: PlotlyFigure[] = [];
   readonly #markdown: MarkdownRenderer;
   readonly #charts: "live" | "still";
 
   /**
-   * @param markdown renders the outputs that are markdown
-   * @param charts still: as the picture that stands beside them, on pages without plotly
+   * @param markdown renders Markdown outputs
+   * @param charts `still` uses each chart's static image, for pages without Plotly
    */
   constructor(markdown: MarkdownRenderer, charts: "live" | "still" = "live") {
     this.#markdown = markdown;
@@ -50,7 +50,7 @@ export class OutputRenderer {
     const html = textOf(data["text/html"]);
     if (html !== undefined) {
       const clean = sanitizeHtml(html);
-      // What only a script would have filled is empty now: then another type of the bundle says more.
+      // Script-generated HTML is empty after sanitizing. In that case, fall through to another MIME type.
       if (/<img/.test(clean) || clean.replace(/<[^>]*>/g, "").trim() !== "")
         return `<div class="html">${clean}</div>\n`;
     }
@@ -69,7 +69,7 @@ export class OutputRenderer {
     const id = `figure-${this.figures.push(pageFigure(figure))}`;
     const { width, height } = (figure.layout ?? {}) as { width?: unknown; height?: unknown };
     const pixels = typeof height === "number" ? height : DEFAULT_HEIGHT;
-    // A figure with a width was composed for it, to the pixel: it is shown smaller where it must, not laid out anew.
+    // A figure with a width has a pixel-exact layout, so scale it down if necessary instead of reflowing it.
     const fixed = typeof width === "number";
     const size = fixed ? `width:${width}px;height:${pixels}px;--width:${width}` : `height:${pixels}px`;
     const label = escapeHtml(titleOf(figure) ?? `Figure ${this.figures.length}`);
@@ -109,7 +109,7 @@ function imageOf(data: MimeBundle): string | undefined {
   for (const mime of IMAGES) {
     const content = textOf(data[mime]);
     if (content === undefined) continue;
-    // As data in an <img>, so that scripts in an SVG do not run and its ids cannot meet those of another.
+    // Use a data URL in an <img>, so that an SVG's scripts do not run and its IDs cannot collide.
     const base64 =
       mime === "image/svg+xml" ? Buffer.from(content).toString("base64") : content.replace(/\s/g, "");
     const alt = escapeHtml(textOf(data["text/plain"]) ?? "picture");
@@ -118,12 +118,15 @@ function imageOf(data: MimeBundle): string | undefined {
   return undefined;
 }
 
-/** JSON that may stand inside a script element. */
+/** Serializes a value as JSON that is safe inside a `<script>` element. */
 export function scriptJson(value: unknown): string {
   return JSON.stringify(value).replaceAll("<", "\\u003c");
 }
 
-/** Text as a terminal leaves it: colours gone, and a line that was rewritten with carriage returns once. */
+/**
+ * Returns text as a terminal would show it: without color codes, and with only the last version of a line
+ * that was overwritten with carriage returns.
+ */
 function asPrinted(text: string): string {
   return stripVTControlCharacters(text)
     .replaceAll("\r\n", "\n")

@@ -1,4 +1,4 @@
-/** The look of a report: one column of readable width, charts a little wider, black on white, and so on paper. */
+/** The report's CSS for screen and print: one readable column, with charts slightly wider. */
 export const REPORT_STYLE = `
 :root { --ink: #1b1f24; --soft: #57606a; --line: #d0d7de; --paper: #ffffff; --shade: #f6f8fa; --accent: #0b5cad; --bad: #a1260d; }
 * { box-sizing: border-box; }

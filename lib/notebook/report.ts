@@ -1,9 +1,8 @@
 /**
- * A notebook as one HTML page that needs nothing else: no network, no file beside it.
+ * Renders a notebook as a single self-contained HTML page that works offline.
  *
- * Formulas bring their fonts, pictures are data, charts are drawn by one copy of plotly in the page, and a content security
- * policy in the page itself forbids everything else: were something of a notebook to load or run, the browser would
- * refuse it.
+ * Fonts, images, and one copy of Plotly are embedded. A Content Security Policy blocks everything else, so
+ * nothing from the notebook can load resources or run scripts.
  */
 
 import { createHash } from "node:crypto";
@@ -25,21 +24,21 @@ import { escapeHtml } from "./sanitize-html.ts";
 import { type ChangedParameter, changedParameters, parameterText, statesNumbers } from "./written-for.ts";
 
 export interface ReportOptions {
-  /** The page's title; default the first heading. */
+  /** The page title. Defaults to the first heading. */
   readonly title?: string;
-  /** What the last section tells; see `provenance`. */
+  /** Contents of the final "Provenance" section. See `provenance`. */
   readonly provenance?: Provenance;
-  /** Whether the code of cells is folded (the default), open or left out. */
+  /** Whether code is collapsed (the default), expanded, or omitted. */
   readonly code?: "folded" | "open" | "hidden";
-  /** The folder in which pictures of text cells are looked for: the notebook's. */
+  /** The notebook's folder, from which relative image paths are resolved. */
   readonly folder?: string;
-  /** The language of the text, for hyphenation and screen readers; default `en`. */
+  /** The page's language, for hyphenation and screen readers. Defaults to `en`. */
   readonly language?: string;
 }
 
 const REPORT_KEYS = ["title", "provenance", "code", "folder", "language"];
 
-/** Renders a notebook, executed or not, as a self-contained page. */
+/** Renders a notebook as a self-contained HTML page. The notebook does not need to have been executed. */
 export function notebookReport(given: Notebook, options: ReportOptions = {}): string {
   refuseMisplaced("notebookReport", "option", options, REPORT_KEYS);
   const { folder } = options;
@@ -69,7 +68,7 @@ interface Renderer {
   readonly markdown: MarkdownRenderer;
   readonly outputs: OutputRenderer;
   readonly code: NonNullable<ReportOptions["code"]>;
-  /** What this run has in place of the notebook's own parameters. */
+  /** The parameters that this run overrides. */
   readonly changed: readonly ChangedParameter[];
 }
 
@@ -90,7 +89,9 @@ function renderCell(cell: Cell, { markdown, outputs, code, changed }: Renderer):
   return source === "" && shown === "" ? "" : `<section class="cell">\n${source}${shown}</section>`;
 }
 
-/** A text with results of other parameters says so, under its heading. */
+/**
+ * If a text cell quotes numbers and the run overrides parameters, adds a warning below the cell's heading.
+ */
 function textWrittenFor(html: string, changed: readonly ChangedParameter[], hasNumbers: boolean): string {
   if (changed.length === 0 || !hasNumbers) return html;
   const [heading = ""] = /^<h\d[\s\S]*?<\/h\d>\n/.exec(html) ?? [];
@@ -101,7 +102,7 @@ function textWrittenFor(html: string, changed: readonly ChangedParameter[], hasN
   return `${heading}<div class="old">${note}${html.slice(heading.length)}</div>`;
 }
 
-/** The outputs of a cell; a model's equations with their symbols take several screens, and open at a click. */
+/** Renders a cell's outputs. A model's equations and symbol table are long, so they are collapsed. */
 function foldedEquations({ outputs: given }: CodeCell, outputs: OutputRenderer): string {
   const isSymbols = (output: Output | undefined): boolean =>
     output !== undefined &&
@@ -141,7 +142,7 @@ function codeBlock(cell: CodeCell, open: boolean): string {
   );
 }
 
-/** A report of a run that failed must not look like one that did not. */
+/** Returns a banner that reports the run's first error, or an empty string if there was none. */
 function failureNote(notebook: Notebook): string {
   for (const cell of notebook.cells) {
     if (cell.cell_type !== "code") continue;
@@ -163,7 +164,7 @@ function contents(headings: readonly Heading[], withProvenance: boolean): string
   return `<nav class="contents" aria-label="Contents"><strong>Contents</strong>\n<ol>\n${items.join("\n")}\n</ol></nav>`;
 }
 
-/** The section that tells where a page comes from. */
+/** Renders the "Provenance" section. */
 export function provenanceSection(from: Provenance): string {
   const parameters = Object.entries(from.parameters ?? {}).map(
     ([name, value]) => `${name} = ${JSON.stringify(value)}`,
@@ -241,7 +242,7 @@ function page(title: string, language: string, body: string, figures: readonly P
   const policy = [
     "default-src 'none'",
     `script-src ${hashes.length === 0 ? "'none'" : hashes.join(" ")}`,
-    // Plotly styles its elements one by one; no style of a notebook passes `sanitizeHtml` with a url in it.
+    // Plotly uses inline styles. `sanitizeHtml` removes any notebook style that contains a URL.
     "style-src 'unsafe-inline'",
     "img-src data: blob:",
     "font-src data:",
@@ -267,7 +268,7 @@ ${scripts.map((script) => `<script>${script}</script>`).join("\n")}
 `;
 }
 
-/** The traces that plotly's small build (1.4 MB) draws; a figure with another one brings the whole (5.2 MB). */
+/** Trace types in Plotly's cartesian bundle (1.4 MB). Any other type needs the full bundle (5.2 MB). */
 const CARTESIAN = new Set(
   "bar box contour heatmap histogram histogram2d histogram2dcontour image pie scatter scatterternary violin".split(
     " ",
@@ -281,6 +282,7 @@ function plotlySource(figures: readonly PlotlyFigure[]): string {
   const file = types.every((type) => CARTESIAN.has(type))
     ? "plotly-cartesian.min.js"
     : "plotly-strict.min.js";
-  // Inside a script element these two would end or hide it; in a string or a regular expression \x3c is the same.
+  // `</script` and `<!--` would break the script element. In strings and regular expressions, \x3c equals
+  // `<`.
   return plotlyFile(file).replace(/<(?=\/script|!--)/gi, "\\x3c");
 }

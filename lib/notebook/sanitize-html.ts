@@ -1,8 +1,9 @@
 /**
- * HTML of a notebook made safe for a report: what shows a table or a text stays, what runs or loads something goes.
+ * Sanitizes notebook HTML for reports. Text and tables are kept, and anything that runs or loads content is
+ * removed.
  *
- * An allow-list, so that what is not thought of here is dropped. The result is balanced: an unclosed or superfluous
- * tag of one output cannot break the page around it.
+ * It uses an allowlist, so unknown elements are dropped. The output's tags are balanced, so a stray tag
+ * cannot break the surrounding page.
  */
 
 const ELEMENTS = new Set(
@@ -13,7 +14,7 @@ const ELEMENTS = new Set(
   ).split(" "),
 );
 const VOID = new Set(["br", "col", "hr", "img", "wbr"]);
-/** Elements whose content goes with them: it is program, style or another document, not text. */
+/** Elements that are removed along with their content, which is code, CSS, or an embedded document. */
 const DROPPED =
   "script|style|iframe|object|embed|template|noscript|noembed|noframes|svg|math|textarea|select|title|xmp";
 const ATTRIBUTES = new Set(
@@ -25,7 +26,7 @@ const ATTRIBUTES = new Set(
 const TOKEN = new RegExp(
   [
     "<!--[\\s\\S]*?(?:-->|$)", // comments
-    `<(${DROPPED})\\b[\\s\\S]*?(?:</\\1\\s*>|$)`, // an element with its content, also one that never ends
+    `<(${DROPPED})\\b[\\s\\S]*?(?:</\\1\\s*>|$)`, // a dropped element and its content, even if it is unclosed
     "<[!?][^>]*>", // doctype, processing instruction
     "<(/?)([a-zA-Z][a-zA-Z0-9:-]*)((?:[^\"'<>]|\"[^\"]*\"|'[^']*')*)>", // a tag
   ].join("|"),
@@ -33,14 +34,12 @@ const TOKEN = new RegExp(
 );
 const ATTRIBUTE = /([^\s"'<>/=]+)(?:\s*=\s*("[^"]*"|'[^']*'|[^\s"'=<>`]+))?/g;
 
-/** Escapes a text for HTML. */
+/** Escapes text for use in HTML content or a double-quoted attribute. */
 export function escapeHtml(text: string): string {
   return text.replace(/[&<>"]/g, (c) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" })[c] ?? c);
 }
 
-/**
- * Cleans HTML.
- */
+/** Removes all elements and attributes that are not on the allowlist, and balances the remaining tags. */
 export function sanitizeHtml(html: string): string {
   const open: string[] = [];
   let out = "";
@@ -68,7 +67,7 @@ export function sanitizeHtml(html: string): string {
   );
 }
 
-/** Closes an element and those left open in it; nothing when it was never opened. */
+/** Closes an element and any elements still open inside it. Ignores a closing tag with no opening tag. */
 function closeUpTo(name: string, open: string[]): string {
   const from = open.lastIndexOf(name);
   if (from < 0) return "";
@@ -79,7 +78,7 @@ function closeUpTo(name: string, open: string[]): string {
     .join("");
 }
 
-/** Character references stay as they are; a `<` that began no tag becomes one. */
+/** Escapes stray angle brackets and leaves existing character references unchanged. */
 function text(raw: string): string {
   return raw.replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }
@@ -101,7 +100,7 @@ function allowed(element: string, name: string, value: string): boolean {
     case "href":
       return element === "a" && safeLink(value);
     case "src":
-      // Nothing is loaded from elsewhere: the page must show the same with the network off.
+      // Allow only data URLs, because the page must work offline.
       return element === "img" && /^data:image\/(?:png|jpeg|gif|webp|svg\+xml)[;,]/i.test(value);
     case "style":
       return !/url\s*\(|expression|@import|position\s*:|[\\&<]/i.test(value);
@@ -112,7 +111,7 @@ function allowed(element: string, name: string, value: string): boolean {
   }
 }
 
-/** Web, mail and local links; a scheme hidden in character references is no link. */
+/** Allows http, https, mailto, and relative links. Rejects schemes obfuscated with character references. */
 function safeLink(value: string): boolean {
   const scheme = value.split(/[/?#]/, 1)[0] ?? "";
   return /^(?:https?:|mailto:[^:&]*)$/i.test(scheme) || !/[:&]/.test(scheme);

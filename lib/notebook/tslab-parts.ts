@@ -1,9 +1,9 @@
-/** The modules of tslab that a kernel works with; its own server is none of them. */
+/** Loads the tslab modules that the kernel uses. tslab's server is not among them. */
 import { createRequire } from "node:module";
 import type { WireContent } from "./jupyter-wire.ts";
 import type { MimeBundle } from "./mime.ts";
 
-/** tslab's data for a display, as its `lastWriteDisplayData` takes it. */
+/** The argument of tslab's `lastWriteDisplayData`. */
 interface DisplayData {
   readonly data: MimeBundle;
   readonly metadata?: WireContent;
@@ -19,14 +19,14 @@ export interface TslabParts {
   readonly versions: { readonly tslab: string; readonly typescript: string; readonly node: string };
 }
 
-/** Loads them; `prepareKernelTypeScript` comes before. */
+/** Loads the tslab modules. Call `prepareKernelTypeScript` first. */
 export function loadTslab(): TslabParts {
   const require = createRequire(import.meta.url);
   const metadata = require("tslab/dist/metadata.js") as {
     getCodeMetadata: TslabParts["metadata"]["getCodeMetadata"];
   };
   const { getCodeMetadata } = metadata;
-  // They stand in comments for tools: a cell without one does not need the compiler for it.
+  // Cell metadata is written in JSDoc comments, so skip loading the compiler if the cell has none.
   metadata.getCodeMetadata = (text) => (text.includes("/**") ? getCodeMetadata(text) : {});
   return {
     converter: require("tslab/dist/converter.js") as TslabParts["converter"],
