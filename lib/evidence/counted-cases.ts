@@ -1,5 +1,6 @@
 /**
- * Systems whose shares and rates of events are tried from rare to common: those that queues and chances give are known exactly.
+ * Test systems for the confidence intervals of event fractions and rates, from rare events to common ones.
+ * For most of them, the true value is known exactly.
  */
 import { fault } from "../core/faults.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
@@ -13,26 +14,29 @@ import {
   transactionStore,
 } from "../protocols/builders.ts";
 
-/** How common the events are: once in about 20,000, 1,000, 100, 2. */
+/** Approximate event frequencies: 1 in 20,000, 1,000, 100, and 2. */
 export const LEVELS = ["0.005 %", "0.1 %", "1 %", "50 %"] as const;
 
-/** One measure at one level. */
+/** One metric at one event frequency. */
 export interface CountedCase {
   readonly measure: string;
-  /** What is simulated, in a few words. */
+  /** A short description of the simulated system. */
   readonly text: string;
   readonly level: (typeof LEVELS)[number];
   readonly system: SystemSpec;
-  /** Null: nobody asks, and the system is watched for a second an operation. */
+  /**
+   * The workload, or null if there are no clients. In that case, one simulated second counts as one
+   * operation.
+   */
   readonly load: WorkloadSpec | null;
-  /** The exact value; null: what all studies together have counted. */
+  /** The exact value, or null to use the mean over all studies. */
   readonly truth: number | null;
 }
 
 type Sweep = readonly [number, number, number, number];
 type Setting = Pick<CountedCase, "system" | "load" | "truth">;
 
-/** A measure at all levels, each made of a parameter. */
+/** Builds a metric's case for each level from the corresponding entry of `values`. */
 const levels = (
   measure: string,
   text: string,
@@ -42,11 +46,11 @@ const levels = (
 
 const one = network.lan({ nodes: 1, rtt: 0 });
 
-/** Share refused by one server that holds so many requests, M/M/1/K. */
+/** Returns the blocking probability of an M/M/1/K queue with K = `capacity`. */
 const blocked = (load: number, places: number): number =>
   ((1 - load) * load ** places) / (1 - load ** (places + 1));
 
-/** All cases, a measure after the other. */
+/** All cases, grouped by metric. */
 export const COUNTED_CASES: readonly CountedCase[] = [
   ...levels("refusedShare", "a queue with few places", [0.14, 0.26, 0.48, 1.92], (load) => ({
     system: station({ network: one, serviceTime: 1, places: 5 }),
@@ -73,7 +77,8 @@ export const COUNTED_CASES: readonly CountedCase[] = [
   })),
   ...levels("staleShare", "two replicas that each answer alone", [5e-5, 1e-3, 0.01, 0.49], (share) => ({
     system: quorumStore({ network: network.lan({ nodes: 2, rtt: "20 ms" }), read: 1, write: 1 }),
-    // Stale is a read if the last write came from the other replica, less than 10 ms ago; a quarter of the operations are its writes.
+    // A read is stale if the other replica accepted a write in the last 10 ms. Those writes are a quarter of
+    // all operations.
     load: workload.poisson((-2 * Math.log(1 - 2 * share)) / 0.01, {
       reads: 0.5,
       clients: ["node 0", "node 1"],
@@ -92,7 +97,7 @@ export const COUNTED_CASES: readonly CountedCase[] = [
       faults: [fault.loss({ probability })],
     }),
     load: null,
-    // Each loss that follows a heartbeat.
+    // A false suspicion starts with each loss that follows a delivered heartbeat.
     truth: probability * (1 - probability),
   })),
 ];

@@ -1,36 +1,36 @@
 /**
- * How often the intervals of counted events hold the truth: studies of a few short runs, one a seed, of events from rare to
- * common.
+ * Measures how often confidence intervals for event fractions and rates contain the true value. Each seed
+ * gives one study of a few short runs.
  */
 import { study } from "../study/study.ts";
 import { COUNTED_CASES, type CountedCase, type LEVELS } from "./counted-cases.ts";
 import { countCovered, coverageCsv, type SeedOptions, studiesBySeed } from "./coverage-by-seed.ts";
 
-/** The intervals of one measure at one level. */
+/** Coverage results for one metric at one event frequency. */
 export interface CountedCoverage {
   readonly measure: string;
   readonly level: string;
   readonly truth: number;
-  /** Whether the truth is a formula's; else it is what all studies have counted. */
+  /** True if `truth` comes from a formula, and false if it is the mean over all studies. */
   readonly isExact: boolean;
   readonly intervals: number;
   readonly covered: number;
-  /** Intervals that lie below the truth. */
+  /** Number of intervals that lie entirely below the true value. */
   readonly tooLow: number;
-  /** Studies without a single event. */
+  /** Number of studies that observed no events. */
   readonly noneSeen: number;
-  /** Operations in a study; seconds where nobody asks. */
+  /** Operations per study, or simulated seconds if there are no clients. */
   readonly operations: number;
 }
 
 export interface CountedCoverageOptions extends SeedOptions {
-  /** Default: all. */
+  /** The metrics to check. Defaults to all. */
   readonly measures?: readonly string[];
 }
 
-/** Runs in a study. */
+/** Runs per study. */
 const RUNS = 20;
-/** Operations in each run, by level: some events in a study of rare ones, and no more than it takes of common ones. */
+/** Operations per run at each level. Rare events need longer runs to occur at all. */
 const OPERATIONS: Readonly<Record<(typeof LEVELS)[number], number>> = {
   "0.005 %": 1250,
   "0.1 %": 500,
@@ -89,7 +89,7 @@ function summary({ measure, level, truth: exact }: CountedCase, given: readonly 
   };
 }
 
-/** Measures coverage case by case; one that a signal interrupted is left out. */
+/** Measures the coverage of each case. After an abort, only the completed cases are returned. */
 export async function measureCountedCoverage(options: CountedCoverageOptions): Promise<CountedCoverage[]> {
   const { measures } = options;
   const cases = COUNTED_CASES.filter(({ measure }) => measures?.includes(measure) ?? true);
@@ -119,5 +119,5 @@ const MEANINGS: Readonly<Record<keyof CountedCoverage, string>> = {
   operations: "in a study, in 20 runs; seconds where there are no clients",
 };
 
-/** The table as CSV. */
+/** Formats the results as CSV. */
 export const countedCoverageTable = (rows: readonly CountedCoverage[]): string => coverageCsv(rows, MEANINGS);

@@ -1,4 +1,7 @@
-/** What every measurement of coverage does: the same study once a seed, and a table of how many intervals hold the truth. */
+/**
+ * Shared code for coverage experiments: repeats a study with many seeds and tabulates how many of its
+ * confidence intervals contain the true value.
+ */
 import type { Executor } from "../runs/executor.ts";
 import { inLanes } from "../runs/lanes.ts";
 import { proportionInterval } from "../statistics/interval.ts";
@@ -6,7 +9,7 @@ import type { DataColumn } from "../study/results/columns.ts";
 import { csvText } from "../study/results/table-files.ts";
 
 export interface SeedOptions {
-  /** Studies of each case, with the seeds from 1 on. */
+  /** Number of studies per case. Seeds start at 1. */
   readonly seeds: number;
   readonly executor: Executor;
   readonly signal: AbortSignal;
@@ -14,9 +17,9 @@ export interface SeedOptions {
 }
 
 /**
- * Runs each case's study with every seed.
+ * Runs each case's study once per seed.
  *
- * @returns the cases that no signal interrupted, each with what its studies gave, in the order of the seeds
+ * @returns each case that completed before any abort, with its results in seed order
  */
 export async function studiesBySeed<Case, Given>(
   cases: readonly Case[],
@@ -47,7 +50,7 @@ interface Ends {
   readonly high: number;
 }
 
-/** How many intervals there are, how many hold the truth, and how many lie below it. */
+/** Counts all intervals, those that contain the true value, and those entirely below it. */
 export function countCovered(
   given: readonly Ends[],
   truth: number,
@@ -59,7 +62,7 @@ export function countCovered(
   };
 }
 
-/** The table as CSV: the columns with a meaning, then the share of intervals that hold the truth. */
+/** Formats rows as CSV: the columns in `meanings`, then the coverage fraction and its confidence interval. */
 export function coverageCsv<Row extends { readonly covered: number; readonly intervals: number }>(
   rows: readonly Row[],
   meanings: Readonly<Record<keyof Row & string, string>>,

@@ -1,6 +1,6 @@
 /**
- * How often the intervals of a study cover what is true: studies with default settings, one a seed, of a queue whose
- * response time has a known law.
+ * Measures how often a study's confidence intervals contain the true value. It runs one study per seed, with
+ * default settings, on an M/M/1 queue, whose response time distribution is known.
  */
 import { workload } from "../core/workloads.ts";
 import { network } from "../input/rtt-matrix.ts";
@@ -8,25 +8,27 @@ import { station } from "../protocols/builders.ts";
 import { study } from "../study/study.ts";
 import { countCovered, coverageCsv, type SeedOptions, studiesBySeed } from "./coverage-by-seed.ts";
 
-/** Loads at which coverage is measured. */
+/** Utilizations at which coverage is measured. */
 export const LOADS = [0.5, 0.9, 0.95] as const;
-/** What of the response time; the number is the share of requests that are faster. */
+/** The response time statistics to check, each with its quantile (null for the mean). */
 const STATISTICS = { mean: null, p50: 0.5, p95: 0.95, p99: 0.99 } as const;
 type Statistic = keyof typeof STATISTICS;
 
-/** The intervals of one statistic at one load. */
+/** Coverage results for one statistic at one utilization. */
 export interface Coverage {
   readonly load: number;
   readonly statistic: Statistic;
-  /** In mean services. */
+  /** The true value, in mean service times. */
   readonly truth: number;
-  /** Studies that gave an interval, and those that called the load not steady and gave none. */
+  /**
+   * `intervals` counts the studies that produced an interval, and `without` those that found no steady state.
+   */
   readonly intervals: number;
   readonly without: number;
   readonly covered: number;
-  /** Intervals that lie below the truth. */
+  /** Number of intervals that lie entirely below the true value. */
   readonly tooLow: number;
-  /** Mean half-width, relative to the truth. */
+  /** Mean half-width of the intervals, relative to the true value. */
   readonly halfWidth: number;
 }
 
@@ -34,7 +36,10 @@ export interface CoverageOptions extends SeedOptions {
   readonly loads: readonly number[];
 }
 
-/** Response times of M/M/1 with services of mean 1 are exponential with mean 1/(1 − load). */
+/**
+ * Returns the exact statistic. With a mean service time of 1, the M/M/1 response time is exponential with
+ * mean 1/(1 − load).
+ */
 function truthOf(load: number, statistic: Statistic): number {
   const p = STATISTICS[statistic];
   return (p === null ? 1 : -Math.log(1 - p)) / (1 - load);
@@ -45,7 +50,7 @@ interface Given {
   readonly high: number;
 }
 
-/** The intervals of one study; null where it found no steady state. */
+/** Runs one study and returns its intervals, or null if it found no steady state. */
 async function intervalsOf(
   load: number,
   seed: number,
@@ -79,7 +84,7 @@ function summary(
   };
 }
 
-/** Measures coverage load by load; a load that a signal interrupted is left out. */
+/** Measures coverage at each utilization. After an abort, only the completed ones are returned. */
 export async function measureCoverage(options: CoverageOptions): Promise<Coverage[]> {
   const all = await studiesBySeed(
     options.loads,
@@ -102,5 +107,5 @@ const MEANINGS: Readonly<Record<keyof Coverage, string>> = {
   halfWidth: "mean half-width, relative to the truth",
 };
 
-/** The table as CSV. */
+/** Formats the results as CSV. */
 export const coverageTable = (rows: readonly Coverage[]): string => coverageCsv(rows, MEANINGS);

@@ -1,8 +1,10 @@
 /**
- * The file that Jupyter, VS Code and the headless runner start: `node kernel-launcher.cjs {connection_file}`.
+ * The script that Jupyter, VS Code, and the headless runner start: `node kernel-launcher.cjs
+ * {connection_file}`.
  *
- * The kernel and the library, which a cell imports by its name, come as one file where that can be had (`runs/program.cjs`),
- * else module by module. tsx lets a cell import TypeScript. The kernel starts a thread of its own with the same file.
+ * The kernel and the library load from a single bundle if one is available (`runs/program.cjs`), and
+ * otherwise module by module. tsx lets cells import TypeScript files. The kernel's control thread runs this
+ * same script.
  */
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
@@ -11,7 +13,9 @@ const { loadProgram } = require("../runs/program.cjs");
 
 const load = (name) => require(existsSync(`${__dirname}/${name}.ts`) ? `./${name}.ts` : `./${name}.js`);
 
-/** Whoever asks Node for this package's own library gets the one in the file; another installation's stays what it is. */
+/**
+ * Makes imports of this package resolve to the bundled library. Other Protolab installations are unaffected.
+ */
 function offerLibrary(program) {
   const [door] = ["index.ts", "index.js"].map((name) => join(__dirname, "..", name)).filter(existsSync);
   const module = {
@@ -38,7 +42,7 @@ async function start() {
   startKernel(process.argv[2]);
   if (program === undefined) return;
   offerLibrary(program);
-  // No cell comes before: what the kernel itself has loaded need not pass through it.
+  // Register tsx last, so that the kernel's own modules bypass it. No cell can have run yet.
   require("tsx/cjs");
 }
 void start();

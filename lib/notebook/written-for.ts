@@ -1,6 +1,7 @@
 /**
- * What a notebook's text was written for. A run with other parameters (`-p nodes=7`) has its own tables, charts and findings,
- * but the author's sentences still state the results of the defaults: a report must say so.
+ * Detects when a notebook's prose may not match its outputs. A run with other parameters (`-p nodes=7`)
+ * recomputes the tables and charts, but the text still describes the results for the defaults, so the report
+ * must warn about it.
  */
 import { formatQuantity } from "../core/units.ts";
 import { joined, type Notebook, type TextCell } from "./notebook-file.ts";
@@ -12,15 +13,15 @@ import {
   tagged,
 } from "./notebook-parameters.ts";
 
-/** A parameter of a run that differs from the notebook's own. */
+/** A parameter whose value in this run differs from the notebook's default. */
 export interface ChangedParameter {
   readonly name: string;
-  /** As people read them: `5`, `20 ms`. */
+  /** `before` is the default and `now` is this run's value, both formatted for display, such as `20 ms`. */
   readonly before: string;
   readonly now: string;
 }
 
-/** Calls such as `ms(20)` by the unit that people write. */
+/** The display unit for each unit constructor, so that `ms(20)` is shown as `20 ms`. */
 const UNITS: Readonly<Record<string, string>> = {
   seconds: "s",
   ms: "ms",
@@ -43,7 +44,7 @@ function readable(text: string, kind: ParameterKind): string {
   return Number.isFinite(value) ? String(value) : text;
 }
 
-/** The parameters that an executed notebook was given and that differ from those in its text; `path` is for errors. */
+/** Returns the injected parameters that differ from their defaults. `path` is used only in error messages. */
 export function changedParameters(notebook: Notebook, path = "notebook"): ChangedParameter[] {
   const injected = notebook.cells.find((cell) => tagged(cell, INJECTED_TAG));
   if (injected === undefined) return [];
@@ -59,10 +60,10 @@ export function changedParameters(notebook: Notebook, path = "notebook"): Change
 
 const NUMBER =
   /\d|\b(?:two|three|four|five|six|seven|eight|nine|ten|twice|half|third|quarter|fifth|tenth|dozen|hundred|thousand)/i;
-/** Sections that say what to do or to read, and not what came out. */
+/** Matches the sections that contain instructions or references rather than results. */
 const NO_RESULTS = /^#+\s+(?:Parameters|Break it|Sources)\b[^\n]*\n(?:(?!^#)[^\n]*(?:\n|$))*/gim;
 
-/** Whether a text states numbers, which may be results. */
+/** Returns true if a text cell's prose contains numbers, which may be results. */
 export const statesNumbers = ({ source }: TextCell): boolean =>
   NUMBER.test(
     joined(source)

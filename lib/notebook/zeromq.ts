@@ -1,10 +1,9 @@
 /**
- * ZeroMQ, loaded when it is needed and from where it is: it comes with tslab, not with this package, and nobody who
- * only imports the library should pay for a native module.
+ * Loads ZeroMQ lazily from tslab's dependencies, so that importing Protolab does not load a native module.
  */
 import { createRequire } from "node:module";
 
-/** The part of a socket that we use. Sends can be refused for a moment: see `OrderedSender`. */
+/** The subset of a ZeroMQ socket that Protolab uses. `send` may throw EBUSY; see `OrderedSender`. */
 export interface ZmqSocket extends AsyncIterable<Buffer[]> {
   bind(address: string): Promise<void>;
   connect(address: string): void;
@@ -16,7 +15,7 @@ export interface ZmqSubscriber extends ZmqSocket {
   subscribe(prefix: string): void;
 }
 
-/** The constructors that we use. */
+/** The ZeroMQ socket constructors that Protolab uses. */
 export interface ZeroMq {
   readonly Dealer: new (options?: { routingId?: string; linger?: number }) => ZmqSocket;
   readonly Router: new (options?: { linger?: number }) => ZmqSocket;
@@ -25,18 +24,18 @@ export interface ZeroMq {
   readonly Subscriber: new (options?: { receiveHighWaterMark?: number; linger?: number }) => ZmqSubscriber;
 }
 
-/** Loads the package `zeromq` that tslab brings. */
+/** Loads the `zeromq` package that tslab depends on. */
 export function loadZeroMq(): ZeroMq {
   const here = createRequire(import.meta.url);
   return createRequire(here.resolve("tslab"))("zeromq") as ZeroMq;
 }
 
 /**
- * Sends frames over one socket in order.
+ * Sends messages over one socket in order, queueing them while the socket is busy.
  *
- * zeromq.js hands about 512 messages to the socket in one turn of the event loop and then throws EBUSY; unguarded,
- * the 513th `console.log` of a loop in a cell would throw. Here the rest waits for the next turn of the event loop.
- * A message leaves at once whenever that is possible, so that a cell which blocks the event loop shows its progress.
+ * zeromq.js throws EBUSY after about 512 sends in one event loop iteration, which a `console.log` loop easily
+ * reaches. Later messages wait for the next iteration. Otherwise, messages are sent immediately, so that a
+ * cell that blocks the event loop still shows its progress.
  */
 export class OrderedSender {
   readonly #socket: ZmqSocket;
@@ -55,13 +54,15 @@ export class OrderedSender {
     }
   }
 
-  /** Resolves when everything sent so far has been handed to the socket. */
+  /** Resolves once all queued messages have been handed to the socket. */
   async drained(): Promise<void> {
     await this.#scheduled;
     await this.#last;
   }
 
-  /** False when the socket is busy; a socket that is closed has no reader, so its messages are dropped. */
+  /**
+   * Tries to send a message and returns false if the socket is busy. Messages to a closed socket are dropped.
+   */
   #try(frames: readonly (string | Buffer)[]): boolean {
     try {
       this.#last = this.#socket.send(frames).catch(() => {});

@@ -1,20 +1,24 @@
 /**
- * The arrows of a window: one a message while they are few; else one for all messages of one kind and fate on one
- * link that were sent in the same slot of time, at their mean times. Slots are round, so they stay while one pans.
+ * Computes the arrows in a time window. If there are too many messages, those with the same link, kind, fate,
+ * and time slot are bundled and drawn at their mean times. Slot widths are round numbers, so bundles stay
+ * stable while panning.
  */
 import { ARRIVED, HANDLED, QUORUM, range } from "./columns.js";
 
-/** The most messages that are drawn one by one, and the most arrows at all. */
+/** Maximum numbers of individually drawn messages, and of bundled arrows. */
 export const SINGLE = 1500;
 export const MOST = 5000;
 
-/** The next of 1, 2, 5, 10 … at or above. */
+/** Rounds up to 1, 2, or 5 times a power of ten. */
 export function roundUp(value) {
   const power = 10 ** Math.floor(Math.log10(value));
   return power * ([1, 2, 5].find((m) => m * power >= value * (1 - 1e-9)) ?? 10);
 }
 
-/** The arrows of a window in seconds; `shown(i)` says whether a message is to be seen, `least` is the narrowest slot. */
+/**
+ * Returns the arrows in a window. `shown(i)` filters messages, and `least` is the minimum slot width in
+ * seconds.
+ */
 export function arrowsIn(columns, { from, to }, shown, least) {
   const [first, end] = range(columns, from, to);
   const found = [];
@@ -47,7 +51,7 @@ function together(columns, found, slot) {
   const groups = new Map();
   const processes = 1 + columns.to.reduce((most, to, i) => Math.max(most, to, columns.from[i]), 0);
   for (const i of found) {
-    // Which one completed a quorum cannot be seen among many.
+    // Do not highlight a bundle, because it cannot show which message completed the quorum.
     const flags = columns.flags[i] & ~QUORUM;
     const link = columns.from[i] * processes + columns.to[i];
     const key =
@@ -70,12 +74,14 @@ function together(columns, found, slot) {
   return [...groups.values()];
 }
 
-/** Pixels between a process and what runs beside it; queueing shorter than SEEN pixels is not drawn. */
+/**
+ * `LANE` is the offset of a waiting message from its process's line. Waits under `SEEN` pixels are not drawn.
+ */
 const LANE = 5;
 const SEEN = 1.5;
 const LOST_AT = 0.6;
 
-/** The strokes of an arrow in pixels, as in space-time-geometry.ts: a test compares the two. */
+/** Computes an arrow's strokes in pixels. Mirrors `space-time-geometry.ts`, and a test compares the two. */
 export function strokesOf(arrow, { x, y }) {
   const [sent, left, end, last] = [arrow.sent, arrow.left, arrow.end, arrow.last].map(x);
   const [y0, y1] = [y(arrow.from), y(arrow.to)];
@@ -102,7 +108,7 @@ export function strokesOf(arrow, { x, y }) {
   };
 }
 
-/** A message to oneself: a bow above the line. */
+/** Draws a message from a process to itself as an arc above the process's line. */
 function loop(from, to, y, { lost, arrived }) {
   const path = Array.from({ length: 9 }, (_, i) => [
     from + ((to - from) * i) / 8,

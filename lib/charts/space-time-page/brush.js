@@ -1,9 +1,9 @@
-/** The strokes a diagram is made of: shapes, lines, bands, texts, on a canvas. */
+/** Canvas drawing primitives: shapes, lines, bands, and text. */
 
 export const INK = "#222222";
 export const FONT = "Helvetica, Arial, Liberation Sans, sans-serif";
 
-/** Path data of a shape as the canvas wants it, made once each. */
+/** Cache of `Path2D` objects, keyed by path data. */
 const paths = new Map();
 function pathOf(data) {
   if (!paths.has(data)) paths.set(data, new Path2D(data));
@@ -31,7 +31,7 @@ export function shape(context, look, [x, y], angle = 0) {
 
 export function strokeLine(context, points, { color, width, dash = [] }) {
   context.beginPath();
-  // On an empty path the first lineTo only moves there.
+  // On an empty path, the first lineTo acts as a moveTo.
   for (const [x, y] of points) context.lineTo(x, y);
   context.strokeStyle = color;
   context.lineWidth = width;
@@ -92,7 +92,7 @@ export function cross(context, [x, y], color, data) {
   context.restore();
 }
 
-/** Small pictures of the looks, for the filters. */
+/** Draws the sample icon of a filter button. */
 export function swatch(context, packed, { group, key }) {
   const { look } = packed;
   if (group === "kind") {

@@ -1,24 +1,25 @@
 /**
- * Reads a packed trace (space-time-pack.ts) into columns, and finds what a window of time touches.
+ * Decodes a packed trace (see `space-time-pack.ts`) into typed arrays, and finds the messages in a time
+ * window.
  *
- * @typedef {object} Columns one entry a message, in order of sending; times in seconds
+ * @typedef {object} Columns one entry per message, sorted by send time; times are in seconds
  * @property {number} count
  * @property {Float64Array} sent
  * @property {Float64Array} left
- * @property {Float64Array} end where its flight ends
- * @property {Float64Array} last when it was last heard of
- * @property {Float64Array} reach the greatest `last` so far: rises, so it can be searched
+ * @property {Float64Array} end actual or estimated arrival time
+ * @property {Float64Array} last time of the message's last event
+ * @property {Float64Array} reach running maximum of `last`, for binary search
  */
 
 export const HANDLED = 1;
 export const ARRIVED = 2;
 export const QUORUM = 4;
-/** What the flags hold above their bits. */
+/** Extracts the fate code, which is stored above the flag bits. */
 export const fateOf = (flags) => flags >> 3;
-/** The network's copy is no loss; every other fate is. */
+/** Returns true for any fate other than normal delivery (0) or duplication (4). */
 export const isLost = (flags) => fateOf(flags) !== 0 && fateOf(flags) !== 4;
 
-/** The bytes of a base64 text. */
+/** Decodes base64. */
 export function bytesOf(text) {
   const raw = atob(text);
   const bytes = new Uint8Array(raw.length);
@@ -26,7 +27,10 @@ export function bytesOf(text) {
   return bytes;
 }
 
-/** Reads variable-length integers one after the other; by multiplication, since they may pass 2^32. */
+/**
+ * Returns a function that reads the next varint. It multiplies rather than shifts, because values may exceed
+ * 2^32.
+ */
 export function reader(bytes) {
   let at = 0;
   return () => {
@@ -42,7 +46,7 @@ export function reader(bytes) {
   };
 }
 
-/** Unpacks messages, spans and marks. */
+/** Decodes the messages, spans, and marks. */
 export function unpack(packed) {
   const next = reader(bytesOf(packed.data));
   const [count, spanCount, markCount] = packed.counts;
@@ -92,7 +96,10 @@ export function unpack(packed) {
   return { columns, spans, marks };
 }
 
-/** The first position from which `holds` is true: it must be false before and true from there on. */
+/**
+ * Returns the first index at which `holds` is true, by binary search. It must stay true for all later
+ * indexes.
+ */
 export function firstWhere(count, holds) {
   let [low, high] = [0, count];
   while (low < high) {
@@ -103,7 +110,7 @@ export function firstWhere(count, holds) {
   return low;
 }
 
-/** Positions [first, end) among which all messages lie that touch a window. */
+/** Returns an index range [first, end) that includes every message that overlaps the window. */
 export function range(columns, from, to) {
   return [
     firstWhere(columns.count, (i) => columns.reach[i] >= from),

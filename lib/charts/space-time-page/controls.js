@@ -1,4 +1,7 @@
-/** The page around the canvas: filters that are also the legend, buttons, the strip of the whole run, details. */
+/**
+ * The controls around the canvas: filters that double as the legend, navigation buttons, and the overview
+ * strip.
+ */
 import { swatch } from "./brush.js";
 import { isLost } from "./columns.js";
 
@@ -12,7 +15,7 @@ export function make(name, attributes = {}, ...children) {
   return node;
 }
 
-/** A canvas as sharp as the screen; drawing on it is in pixels of the page. */
+/** Sizes a canvas for the device pixel ratio and returns a context that uses CSS pixels. */
 export function sharp(canvas, width, height) {
   const scale = globalThis.devicePixelRatio || 1;
   canvas.width = Math.round(width * scale);
@@ -24,7 +27,7 @@ export function sharp(canvas, width, height) {
   return context;
 }
 
-/** What can be hidden: kinds of message, of span and of mark that occur, and cuts. */
+/** Lists the message, span, mark, and partition kinds that occur in the trace and can be hidden. */
 function hideable(model) {
   const { packed } = model;
   const styles = new Set(model.columns.style);
@@ -44,7 +47,7 @@ function hideable(model) {
   ];
 }
 
-/** Filters: each a button that stays pressed while its kind is shown. */
+/** Builds the filters. Each toggle button stays pressed while its kind is visible. */
 export function filters(model, view, changed) {
   const buttons = hideable(model).map((entry) => {
     const key = `${entry.group} ${entry.key}`.trim();
@@ -84,7 +87,7 @@ export function filters(model, view, changed) {
   );
 }
 
-/** Buttons for what keys and the pointer do too. */
+/** Builds the navigation buttons, which mirror the keyboard and pointer controls. */
 export function buttons(actions) {
   const all = [
     ["◀", "Earlier", actions.earlier],
@@ -106,7 +109,7 @@ export function buttons(actions) {
 
 const STRIP = 34;
 
-/** The strip: how many messages were sent when, where some were lost, who led; it never changes. */
+/** Draws the static overview strip: message volume over time, losses, and leadership periods. */
 export function strip(model, width) {
   const canvas = make("canvas", { "aria-hidden": "true" });
   const context = sharp(canvas, width, STRIP);
@@ -135,7 +138,7 @@ export function strip(model, width) {
   return canvas;
 }
 
-/** The style of one diagram; by class, since several may stand on a page. */
+/** The diagram's CSS. It uses classes rather than IDs, because a page may contain several diagrams. */
 export const STYLE = `
 .st-live{background:#fff;color:#222;font:13px/1.4 Helvetica,Arial,Liberation Sans,sans-serif;padding:4px 0}
 .st-live h3{font-size:17px;margin:0 0 2px}.st-live p{margin:0 0 6px;color:#595959}

@@ -1,7 +1,7 @@
-/** Pointer, wheel and keys. */
+/** Pointer, wheel, and keyboard input. */
 import { itemAt } from "./items.js";
 
-/** The pointer tells, drags, chooses and selects; the wheel zooms. */
+/** Handles hovering, dragging to pan, Shift-dragging to zoom, clicking to select, and wheel zoom. */
 function pointer({ view, elements, select, tell, drawn }, { show, zoom }) {
   const { canvas, details } = elements;
   let drag;
@@ -40,7 +40,7 @@ function pointer({ view, elements, select, tell, drawn }, { show, zoom }) {
   canvas.addEventListener("pointercancel", () => {
     drag = undefined;
   });
-  // Without Ctrl a wheel over the canvas scrolls the page it stands in, as everywhere.
+  // Without Ctrl or Cmd, let the wheel scroll the page as usual.
   canvas.addEventListener(
     "wheel",
     (event) => {
@@ -52,7 +52,7 @@ function pointer({ view, elements, select, tell, drawn }, { show, zoom }) {
   );
 }
 
-/** All that the canvas answers to. */
+/** Attaches the canvas's pointer and keyboard listeners. */
 export function listen(diagram, actions) {
   const { select, elements } = diagram;
   pointer({ ...diagram, drawn: () => diagram.drawn }, actions);
@@ -72,13 +72,13 @@ export function listen(diagram, actions) {
     const action = event.ctrlKey || event.metaKey || event.altKey ? undefined : keys[event.key];
     if (action === undefined) return;
     event.preventDefault();
-    // A notebook's own shortcuts must not run too.
+    // Keep the notebook's own shortcuts from firing too.
     event.stopPropagation();
     action();
   });
 }
 
-/** The strip moves the window to where it is pressed or dragged. */
+/** Centers the window wherever the overview strip is clicked or dragged. */
 export function stripListen(whole, packed, view, show) {
   const go = (event) => {
     if (event.buttons === 0) return;

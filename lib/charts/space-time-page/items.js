@@ -1,7 +1,7 @@
-/** What lies where in a picture: finding it by place, and going from one to the next in time. */
+/** Hit testing for drawn items, and stepping through them in time order. */
 import { firstWhere } from "./columns.js";
 
-/** When a thing began, in seconds. */
+/** Returns an item's start time, in seconds. */
 export function began({ what, thing }) {
   return what === "arrow" ? thing.sent : what === "mark" ? thing.time : thing.from;
 }
@@ -10,7 +10,7 @@ export function same(a, b) {
   return a.what === b.what && (a.what === "arrow" ? a.thing.first === b.thing.first : a.thing === b.thing);
 }
 
-/** The thing at a place: marks before messages before bands, the nearest first. */
+/** Returns the item at a position. Marks take precedence, then the nearest message, then bands. */
 export function itemAt(drawn, x, y) {
   const inside = (item) => x >= item.left && x <= item.right && Math.abs(y - item.y) <= item.half;
   const mark = drawn.items.find((item) => item.what === "mark" && inside(item));
@@ -35,7 +35,7 @@ function distance([x0, y0], [x1, y1], x, y) {
   return Math.hypot(x - x0 - part * (x1 - x0), y - y0 - part * (y1 - y0));
 }
 
-/** Sends, marks and beginnings of spans in order of time: what one steps through. */
+/** Returns the sorted times of all sends, marks, and span starts, for stepping. */
 export function eventTimes(model) {
   const times = [
     ...model.columns.sent,
@@ -45,21 +45,25 @@ export function eventTimes(model) {
   return Float64Array.from(times).sort();
 }
 
-/** Another of those that begin at the same moment as the one selected; none after the last of them. */
+/** Returns the next item that starts at the same time as the selected one, or undefined if none is left. */
 export function twinOf(items, selected, direction) {
   const twins = items.filter((item) => began(item) === began(selected));
   const at = twins.findIndex((item) => same(item, selected));
   return at < 0 ? undefined : twins[at + direction];
 }
 
-/** The time of the next event after, or the last one before, a moment. */
+/**
+ * Returns the time of the first event after `now`, or of the last one before it if `direction` is negative.
+ */
 export function nextTime(times, now, direction) {
   return direction > 0
     ? times[firstWhere(times.length, (i) => times[i] > now)]
     : times[firstWhere(times.length, (i) => times[i] >= now) - 1];
 }
 
-/** What begins at a time; where that is hidden or drawn together with others, what begins nearest beyond `now`. */
+/**
+ * Returns the item that starts at `time`. If it is hidden or bundled, returns the nearest item beyond `now`.
+ */
 export function itemFrom(items, time, now, direction) {
   const found = items.filter((item) => began(item) === time);
   if (found.length > 0) return direction > 0 ? found[0] : found[found.length - 1];

@@ -1,4 +1,4 @@
-/** Starts a diagram: unpacks its data, builds the page around the canvas, and moves the window. */
+/** Entry point of the interactive diagram. It decodes the data, builds the page, and handles navigation. */
 import { unpack } from "./columns.js";
 import { buttons, filters, make, STYLE, sharp, strip } from "./controls.js";
 import { listen, stripListen } from "./input.js";
@@ -36,18 +36,18 @@ function modelOf(packed) {
   };
 }
 
-/** Starts all diagrams of an id that are not alive yet. */
+/** Initializes every diagram with the given ID that is not running yet. */
 export function start(id, packed) {
   for (const figure of document.querySelectorAll(`[data-space-time="${id}"]:not([data-live])`)) {
     figure.setAttribute("data-live", "");
     figure.querySelector("[data-still]")?.remove();
     live(figure, packed);
-    // When the first picture stood, since the page began to load.
+    // Record the time of the first paint, in milliseconds since navigation.
     figure.setAttribute("data-drawn", performance.now().toFixed(0));
   }
 }
 
-/** The page's elements around one canvas. */
+/** Creates the canvas and the elements around it. */
 function elementsOf(packed) {
   const canvas = make("canvas", {
     class: "st-plot",
@@ -66,7 +66,7 @@ function elementsOf(packed) {
   };
 }
 
-/** What is in view and what is selected; draws it, and says so in words. */
+/** Creates the diagram's state (visible window and selection) and its drawing and selection methods. */
 function diagramOf(figure, model) {
   const { packed } = model;
   const view = { from: packed.from, to: packed.to, hidden: new Set(), only: "all" };
@@ -114,7 +114,7 @@ function diagramOf(figure, model) {
   return diagram;
 }
 
-/** How one moves: each keeps the window inside the trace's. */
+/** Returns the navigation actions. Each keeps the window within the trace. */
 function actionsOf(diagram, model) {
   const { packed } = model;
   const { view } = diagram;

@@ -1,14 +1,14 @@
-/** Draws a window onto a canvas, and remembers where each thing lies so that it can be pointed at. */
+/** Draws a time window on the canvas and records each item's position for hit testing. */
 import { arrowsIn, strokesOf } from "./arrows.js";
 import { band, cross, FONT, INK, ring, shape, strokeLine, write } from "./brush.js";
 import { ARRIVED, fateOf, isLost, QUORUM } from "./columns.js";
 import { timeAxis } from "./words.js";
 
 const GRID = "#e2e2e2";
-/** Beyond so many marks in view none is named, and they stand further apart. */
+/** With more marks than this in view, they are unlabeled and thinned more aggressively. */
 const MOST_NAMES = 80;
 
-/** Pixels of everything, from the size of the canvas and what is in view. */
+/** Returns the plot's bounds and its mappings between times, processes, and pixels. */
 export function placeOf(model, view, width) {
   const { packed, nameWidth, gap } = model;
   const [left, right] = [nameWidth + 24, width - 16];
@@ -25,9 +25,9 @@ export function placeOf(model, view, width) {
 }
 
 /**
- * Paints a window.
+ * Paints a time window.
  *
- * @returns what lies where (`items`, for pointing), and how messages were drawn together
+ * @returns the drawn `items` for hit testing, the message `count`, and the bundling `slot` width
  */
 export function paint(context, model, view, width) {
   const place = placeOf(model, view, width);
@@ -40,7 +40,7 @@ export function paint(context, model, view, width) {
   paintGrid(context, view, place);
   paintCuts(context, model, view, place);
   paintSpans(context, model, view, place, items);
-  // Below the messages: a name must not hide where one was lost.
+  // Draw labels under the messages, so that they never hide a loss.
   paintNames(context, model, view, place);
   const drawn = paintArrows(context, model, view, place, items);
   paintMarks(context, model, view, place, items);
@@ -108,7 +108,7 @@ function edges(thing, place) {
 function paintCuts(context, model, view, place) {
   const { look, cuts } = model.packed;
   const half = Math.min(0.42 * model.gap, 30);
-  const named = []; // where the last name of each row ends
+  const named = []; // Right edge of the last label in each row.
   for (const cut of cuts) {
     if (cut.to < view.from || cut.from > view.to) continue;
     if (view.hidden.has(cut.disturbed ? "cut disturbed" : "cut")) continue;
@@ -184,7 +184,7 @@ function* spansIn(model, view) {
   }
 }
 
-/** Writes are many: of those within three pixels only the first is drawn. */
+/** Draws disk writes, skipping any that ends within three pixels of the previous one. */
 function paintWrites(context, model, view, place, items) {
   const ends = new Map();
   context.fillStyle = model.packed.look.spans.writes.fill;
@@ -242,7 +242,7 @@ function paintArrows(context, model, view, place, items) {
   return { slot, count };
 }
 
-/** Marks in view; several of one kind at about one place are one. */
+/** Returns the visible marks, keeping only the first of several overlapping marks of one kind. */
 function marksIn(model, view, place) {
   const all = model.marks.filter(
     (mark) => mark.time >= view.from && mark.time <= view.to && !view.hidden.has(`mark ${mark.kind}`),
@@ -272,7 +272,7 @@ function paintMarks(context, model, view, place, items) {
     context.font = `11px ${FONT}`;
     const half = context.measureText(mark.label).width / 2 + 3;
     const x = Math.min(place.right - half, Math.max(place.left + half, place.x(mark.time)));
-    // On the side without messages, else on the other, else not: the details tell it.
+    // Try one side of the line, then the other. If neither is free, the label appears only on hover.
     const sides = mark.process === model.packed.processes.length - 1 ? [17, -17] : [-17, 17];
     const taken = (dy) => ends.get(`${mark.process} ${dy}`) ?? Number.NEGATIVE_INFINITY;
     const side = sides.find((dy) => x - half > taken(dy));
@@ -286,7 +286,7 @@ function paintMarks(context, model, view, place, items) {
   }
 }
 
-/** Names of bands at their left end in view. */
+/** Labels each band at its visible left end. */
 function paintNames(context, model, view, place) {
   for (const { span, term } of spansIn(model, view)) {
     if (span.kind === "writes" || span.label === "") continue;
@@ -302,7 +302,7 @@ function paintNames(context, model, view, place) {
   }
 }
 
-/** Marks what is pointed at or stepped to. */
+/** Highlights the selected item. */
 export function outline(context, item) {
   if (item.what === "arrow") return strokeLine(context, item.path, { color: "#11111155", width: 8 });
   context.strokeStyle = "#111111";

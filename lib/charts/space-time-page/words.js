@@ -1,4 +1,4 @@
-/** Times and sizes for people, the ticks of the axis, and what is said of the thing under the pointer. */
+/** Formats times, sizes, axis ticks, and the description of the item under the pointer. */
 import { ARRIVED, fateOf, HANDLED, isLost, QUORUM } from "./columns.js";
 
 const UNITS = [
@@ -14,7 +14,7 @@ function plain(value, digits = 6) {
   return String(Number(value.toPrecision(digits))).replace("-", "−");
 }
 
-/** The unit for a duration: seconds up to 100 minutes. */
+/** Picks the display unit for a duration. Seconds are used up to 100 minutes. */
 function unitFor(seconds) {
   const size = Math.abs(seconds) * (1 + 1e-9);
   if (size >= 36000) return UNITS[0];
@@ -32,7 +32,7 @@ export function size(bytes) {
   return bytes >= 1e4 ? `${plain(bytes / 1e3, 3)} kB` : `${plain(bytes, 4)} B`;
 }
 
-/** Base, unit and ticks of a window, as in space-time-axis.ts. */
+/** Computes a window's base time, unit, and ticks. Mirrors `space-time-axis.ts`. */
 export function timeAxis(from, to, most) {
   const span = to - from;
   const grid = 10 ** Math.ceil(Math.log10(span));
@@ -47,14 +47,14 @@ export function timeAxis(from, to, most) {
   return { ticks, unit, title: base === 0 ? `time [${unit}]` : `time after ${plain(base, 12)} s [${unit}]` };
 }
 
-/** A moment with enough digits to tell it from its neighbours in the window. */
+/** Formats a time with enough digits to distinguish it from nearby times in the window. */
 export function moment(time, span) {
   const [unit, factor] = unitFor(Math.max(Math.abs(time), span));
   const digits = Math.max(0, Math.min(9, Math.ceil(Math.log10(factor / span)) + 3));
   return `${(time / factor).toFixed(digits)} ${unit}`;
 }
 
-/** What is known of an arrow, in one line. */
+/** Describes an arrow in one line. */
 export function ofArrow(arrow, packed, columns, span) {
   const link = `${packed.processes[arrow.from]} → ${packed.processes[arrow.to]}`;
   const { flags, count } = arrow;

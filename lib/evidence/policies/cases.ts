@@ -1,9 +1,10 @@
 /**
- * The grid of balancing policies: every policy at each load and number of servers, what theory says there, and what is
- * proven of two policies. All of it, the tolerances too, is stated here, before any run.
+ * Defines the grid of load balancing experiments: every policy at each utilization and server count, its
+ * theoretical latency, and the known orderings between policies. All of it, including the tolerances, is
+ * fixed before any run.
  *
- * One dispatcher, equal exponential servers of mean service 1, Poisson arrivals, a network that takes no time: the
- * ground on which the theorems stand. Times are in services.
+ * The setup matches the theorems' assumptions: one dispatcher, identical servers with exponential service
+ * times of mean 1, Poisson arrivals, and no network delay. Times are in mean service times.
  */
 import { models } from "../../models/index.ts";
 import type { balancer } from "../../protocols/builders.ts";
@@ -12,7 +13,10 @@ import { idleQueueTime, twoQueueTime } from "./two-queues.ts";
 
 export const SIZES = [2, 10, 100] as const;
 
-/** Loads, the tolerance of a comparison there, and operations measured at each policy and size (all replications). */
+/**
+ * Each utilization, its relative tolerance, and the operations measured per policy and server count across
+ * all runs.
+ */
 export const LOADS = [
   { rho: 0.5, tolerance: 0.03, operations: 400_000 },
   { rho: 0.7, tolerance: 0.03, operations: 800_000 },
@@ -23,7 +27,7 @@ export const LOADS = [
 export type Load = (typeof LOADS)[number];
 type Settings = Omit<Parameters<typeof balancer>[0], "network">;
 
-/** What theory says: a mean time, bounds of it, or nothing but how it compares (`ORDERS`). */
+/** The theoretical mean response time: a value, a pair of bounds, or only the orderings in `ORDERS`. */
 export type Theory =
   | { readonly kind: "formula"; readonly what: string; readonly time: number; readonly note?: string }
   | { readonly kind: "bounds"; readonly what: string; readonly low: number; readonly high: number }
@@ -32,24 +36,27 @@ export type Theory =
 export interface PolicyCase {
   readonly policy: NonNullable<Settings["policy"]>;
   settings?(servers: number, rho: number): Settings;
-  /** Keys of the workload; default 1. */
+  /** Number of keys in the workload. Defaults to 1. */
   readonly keys?: number;
   /**
-   * Queues that know nothing of one another forget as slowly as an M/M/1 queue each; those that share the load, n
-   * times as fast: less than half the replications give as narrow an interval.
+   * True if the queues evolve independently, so each mixes as slowly as an M/M/1 queue. Queues that share
+   * load mix n times faster and need fewer than half as many runs for the same interval width.
    */
   readonly independent: boolean;
-  /** Services between two decisions of a policy that learns: several are forgotten first, and several measured. */
+  /**
+   * An adaptive policy's control interval, in mean service times. Warm-up and measurement each span several.
+   */
   period?(rho: number): number;
   theory(servers: number, rho: number): Theory;
 }
 
 const KEYS = 1_000_000;
-/** Of least-loaded: so often, in services, a server tells its length. */
+/** How often each server reports its queue length under `least-loaded`, in mean service times. */
 const REPORTS = 1;
 /**
- * Of the controller: an interval of so many services over 1 − ρ. Rates measured in it have a variance of 0.3/1.7 over
- * its services (the averages' weight), which costs that times ρ²/(1 − ρ)²: 0.1 % of the time at ρ = 0.5, 2 % at 0.95.
+ * The controller's interval is CONTROL / (1 − ρ) mean service times. With its smoothing weight of 0.3, the
+ * measured rates have a variance of 0.3/1.7 divided by the interval. That noise raises latency by the
+ * variance times ρ²/(1 − ρ)², which is 0.1% at ρ = 0.5 and 2% at ρ = 0.95.
  */
 const CONTROL = 150;
 
@@ -84,7 +91,7 @@ const split = (servers: number, rho: number): Theory =>
       .responseTime,
   );
 
-/** Keys fall on servers by the hash, so shares are not equal: each server is M/M/1 at its own load. */
+/** Hashing spreads keys unevenly, so this models each server as an M/M/1 queue with its own load. */
 function byKeys(servers: number, rho: number): Theory {
   const nodes = Array.from({ length: servers }, (_, i) => i);
   const placement = placements.jump({ nodes });
@@ -105,7 +112,10 @@ const choices = (servers: number, rho: number): Theory =>
         models.supermarket({ arrivalRate: servers * rho, serviceTime: 1, servers }).responseTime,
       );
 
-/** Of few servers, or few that idle, nothing is known but how the policy compares. */
+/**
+ * Returns the theory for join-idle-queue. The formula of Lu et al. needs many idle servers, so below five on
+ * average, only the orderings apply.
+ */
 function idle(servers: number, rho: number): Theory {
   if (servers === 2) return formula("closed form for two servers", idleQueueTime(rho));
   if (servers * (1 - rho) < 5) return { kind: "orders" };
@@ -120,7 +130,7 @@ function idle(servers: number, rho: number): Theory {
 
 const onlyOrders = (): Theory => ({ kind: "orders" });
 
-/** Every policy of the balancer. */
+/** All load balancing policies. */
 export const POLICIES: readonly PolicyCase[] = [
   { policy: "random", independent: true, theory: (_servers, rho) => formula("M/M/1", one(rho)) },
   { policy: "round-robin", independent: true, theory: inTurn },
@@ -152,12 +162,14 @@ export const POLICIES: readonly PolicyCase[] = [
   },
 ];
 
-/** Two policies of which one is said to wait no longer than the other on the same arrivals and services. */
+/**
+ * A claim that policy `better` has no higher latency than `worse`, given the same arrivals and service times.
+ */
 export interface Order {
   readonly better: PolicyCase["policy"];
   readonly worse: PolicyCase["policy"];
   readonly source: string;
-  /** Said of some sizes only. */
+  /** If set, the claim applies only with more servers than this. */
   readonly above?: number;
   readonly note?: string;
 }
@@ -166,7 +178,7 @@ const WINSTON = "Winston 1977, Weber 1978: the best from queue lengths alone";
 const NO_THEOREM =
   "no theorem: two choices tend to the sum over i of ρ^(2^i − 2) and round robin to D/M/1, which is less at ρ = 0.5 (1.2550 against 1.2657)";
 
-/** Two of two servers are the shortest queue: there is nothing to order there. */
+/** The orderings to check. With two servers, `d-choices` equals `shortest-queue`, so that pair is skipped. */
 export const ORDERS: readonly Order[] = [
   { better: "shortest-queue", worse: "d-choices", source: WINSTON, above: 2 },
   { better: "shortest-queue", worse: "round-robin", source: WINSTON },

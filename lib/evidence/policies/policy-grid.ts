@@ -1,27 +1,27 @@
-/** The grid of balancing policies by names: what a notebook and the command ask for. */
+/** The public entry point of the load balancing policy grid, used by notebooks and the command line. */
 import { refuseMisplaced, show, UsageError, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
 import { processors } from "../../runs/builtin.ts";
 import { LOADS, POLICIES, SIZES } from "./cases.ts";
 import { type Grid, runGrid } from "./run-grid.ts";
 
-/** Which part of the grid, and how it is run. */
+/** Options for `policyGrid`: which part of the grid to run, and how. */
 export interface PolicyGridOptions {
-  /** Policies by name; default: all. */
+  /** Names of the policies to run. Defaults to all. */
   readonly policies?: readonly string[];
-  /** Numbers of servers, of 2, 10 and 100; default: all. */
+  /** Server counts, chosen from 2, 10, and 100. Defaults to all. */
   readonly servers?: readonly number[];
-  /** Utilisations, of 0.5, 0.7, 0.9 and 0.95; default: all. */
+  /** Utilizations, chosen from 0.5, 0.7, 0.9, and 0.95. Defaults to all. */
   readonly loads?: readonly number[];
-  /** Times as many operations as usual; default 1. */
+  /** Multiplier for the number of operations. Defaults to 1. */
   readonly effort?: number;
-  /** Message by message on the engine, instead of queues alone; default false. */
+  /** Whether to simulate every message instead of only the queues. Defaults to false. */
   readonly messages?: boolean;
-  /** Threads; default: all cores. */
+  /** Number of worker threads. Defaults to the number of cores. */
   readonly workers?: number;
-  /** Where they run: `threads`, the default, or the workers of a Redis, as in `study.run`. */
+  /** The backend, as in `study.run`: `threads` (the default) or Redis workers. */
   readonly on?: string | undefined;
-  /** Stops the grid: points that are finished are judged all the same. */
+  /** Aborts the run. Points that have already finished are still evaluated. */
   readonly signal?: AbortSignal;
   readonly progress?: (fraction: number, text: string) => void;
 }
@@ -29,11 +29,12 @@ export interface PolicyGridOptions {
 const KEYS = ["policies", "servers", "loads", "effort", "messages", "workers", "on", "signal", "progress"];
 
 /**
- * Compares balancing policies with their theory, and with each other where one is said to wait less.
+ * Simulates load balancing policies and compares their latency with theory and with each other.
  *
- * One dispatcher, equal exponential servers, Poisson arrivals, a network that takes no time; times are in services.
+ * The setup is one dispatcher, identical exponential servers, Poisson arrivals, and no network delay. Times
+ * are in mean service times.
  *
- * @throws UsageError for policies, sizes and loads that are not in the grid
+ * @throws UsageError for a policy, server count, or utilization that is not in the grid
  * @example (await policyGrid({ policies: ["random"], servers: [2], loads: [0.5], effort: 0.2 })).rows[0].theory.time; // => 2
  */
 export function policyGrid(options: PolicyGridOptions = {}): Promise<Grid> {

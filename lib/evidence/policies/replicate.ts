@@ -1,4 +1,4 @@
-/** One replication of one policy of the grid, as a worker thread runs it: by queues alone, or message by message. */
+/** One run of one policy in the grid, as executed by a worker thread. */
 import { exponential } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import type { SystemSpec } from "../../core/system.ts";
@@ -21,17 +21,20 @@ export interface Replication {
   readonly warmUp: number;
   readonly operations: number;
   readonly seed: number;
-  /** Every message on the engine, at a tenth of the speed. */
+  /** Whether to simulate every message, which is about ten times slower than simulating only the queues. */
   readonly messages: boolean;
 }
 
-/** Mean time in system in services, and what the servers were busy over what they are on average. */
+/**
+ * `time` is the mean response time in mean service times. `busy` is the measured utilization divided by its
+ * expected value, for use as a control variate.
+ */
 export interface Replicated {
   readonly time: number;
   readonly busy: number;
 }
 
-/** Runs a replication; the seed alone decides arrivals and services, whatever the policy. */
+/** Simulates one run. Arrivals and service times depend only on the seed, not on the policy. */
 export function replicate(task: Replication): Replicated {
   const { policy, servers, rho } = task;
   const { settings, keys = 1 } = POLICIES.find((one) => one.policy === policy) as PolicyCase;
@@ -44,10 +47,10 @@ export function replicate(task: Replication): Replicated {
   return task.messages ? byMessages(task, system, keys) : byQueues(task, system, keys);
 }
 
-/** `replicate` for a worker. */
+/** `replicate`, wrapped for a worker. */
 export const replicatePiece = inPieces(replicate);
 
-/** The work of the grid. */
+/** The job definition that workers use to run the grid. */
 export const policyRuns: Work<Piece<Replication>, Replicated> = {
   module: "lib/evidence/policies/replicate",
   name: "replicatePiece",

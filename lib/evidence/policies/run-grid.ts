@@ -1,4 +1,4 @@
-/** Runs the grid of policies on worker threads and judges it. */
+/** Runs the policy grid on workers and computes its verdicts. */
 
 import { pieceOf } from "../../runs/piece.ts";
 import { runPieces } from "../../runs/run-pieces.ts";
@@ -8,35 +8,40 @@ import { controlledInterval } from "../published/supermarket-simulation.ts";
 import { type Load, ORDERS, type Order, type PolicyCase, type Theory } from "./cases.ts";
 import { policyRuns, type Replicated, type Replication } from "./replicate.ts";
 
-/** Replications of queues that share no load, and of those that do where there are ten or more. */
+/** Runs per point. Load-sharing and adaptive policies use `FEWER_REPLICATIONS` with ten or more servers. */
 const REPLICATIONS = 16;
 const FEWER = 6;
-/** Relaxation times of an M/M/1 queue, (1 − √ρ)^−2 services, that every run forgets first. */
+/** Warm-up length, in M/M/1 relaxation times of (1 − √ρ)^−2 mean service times each. */
 const FORGETS = 3;
 const LEAST_WARM_UP = 1000;
-/** Periods of a policy that learns which are forgotten, and measured at least. */
+/** Minimum numbers of control intervals that an adaptive policy spends in warm-up and in measurement. */
 const LEARNS = 4;
 const MEASURES = 6;
 
-/** A policy at a load and a size: simulated beside what theory says. */
+/** The simulated and theoretical latency of one policy at one utilization and server count. */
 export interface GridRow {
   readonly policy: PolicyCase["policy"];
   readonly servers: number;
   readonly load: number;
-  /** Mean time in system in services. */
+  /** Mean response time, in mean service times. */
   readonly simulated: Interval;
   readonly theory: Theory;
   readonly tolerance: number;
-  /** Against a formula within the tolerance, or against bounds without one; null where theory gives no number. */
+  /**
+   * The verdict against the formula (with the tolerance) or the bounds (without it). Null if theory gives no
+   * number.
+   */
   readonly verdict: Verdict | null;
   readonly operations: number;
 }
 
-/** Two policies at a load and a size, on the same arrivals and services. */
+/**
+ * A comparison of two policies at one utilization and server count, with the same arrivals and service times.
+ */
 export interface OrderRow extends Order {
   readonly servers: number;
   readonly load: number;
-  /** Mean time of the better less that of the worse, replication by replication. */
+  /** Mean response time of `better` minus that of `worse`, from paired runs. */
   readonly difference: Interval;
   readonly verdict: "holds" | "fails" | "undecided";
 }
@@ -44,9 +49,9 @@ export interface OrderRow extends Order {
 export interface Grid {
   readonly rows: readonly GridRow[];
   readonly orders: readonly OrderRow[];
-  /** False after Ctrl-C: the points that were finished. */
+  /** False if the run was aborted, in which case only the finished points are included. */
   readonly complete: boolean;
-  /** Points of the whole grid. */
+  /** Number of points in the requested grid, whether or not they finished. */
   readonly points: number;
 }
 
@@ -54,18 +59,21 @@ export interface GridOptions {
   readonly policies: readonly PolicyCase[];
   readonly sizes: readonly number[];
   readonly loads: readonly Load[];
-  /** Times as many operations. */
+  /** Multiplier for the number of operations. */
   readonly effort: number;
-  /** Message by message on the engine, instead of queues alone. */
+  /** Whether to simulate every message instead of only the queues. */
   readonly messages: boolean;
   readonly workers: number;
-  /** Where they run: `threads`, the default, or the workers of a Redis, as in `study.run`. */
+  /** The backend, as in `study.run`: `threads` (the default) or Redis workers. */
   readonly on?: string | undefined;
   readonly signal: AbortSignal;
   readonly progress?: (fraction: number, text: string) => void;
 }
 
-/** The replications of a policy; all that are ordered have the same windows at a size and load, so that seeds pair. */
+/**
+ * Plans one policy's runs. Policies in `ORDERS` get equal run lengths at each point, so runs can be paired by
+ * seed.
+ */
 export function tasksOf(
   one: PolicyCase,
   servers: number,
@@ -90,7 +98,7 @@ export function tasksOf(
   }));
 }
 
-/** Judges the replications of one policy. */
+/** Combines one policy's runs into a row with a verdict. */
 export function rowOf(
   one: PolicyCase,
   servers: number,
@@ -111,7 +119,7 @@ function judged(simulated: Interval, theory: Theory, tolerance: number): Verdict
   return verdict(simulated, (low + high) / 2, { absolute: (high - low) / 2 });
 }
 
-/** Compares two policies by the replications that share a seed; the known load takes out what both share. */
+/** Compares two policies using runs paired by seed, so that their common sampling noise cancels. */
 export function orderOf(
   order: Order,
   servers: number,
@@ -128,8 +136,8 @@ export function orderOf(
 }
 
 /**
- * Runs everything. The order of the rows, and every number, are the same for any number of workers. When the signal
- * aborts, the points that are finished are judged all the same.
+ * Runs the grid. The results and their order do not depend on the number of workers. After an abort, the
+ * finished points are still evaluated.
  */
 export async function runGrid(options: GridOptions): Promise<Grid> {
   const { policies, sizes, loads } = options;
@@ -140,7 +148,9 @@ export async function runGrid(options: GridOptions): Promise<Grid> {
   return judgedGrid(options, points, plans, await runPlans(plans, options));
 }
 
-/** The replications of each point and policy; those of one that was not finished are fewer than planned. */
+/**
+ * Executes the runs and returns their results by point and policy. After an abort, some results are missing.
+ */
 async function runPlans(
   plans: readonly (readonly Replication[][])[],
   { workers, on, signal, progress }: GridOptions,
@@ -176,7 +186,7 @@ function judgedGrid(
 ): Grid {
   const rows: GridRow[] = [];
   const orders: OrderRow[] = [];
-  // A replication that was not reached is a hole, which `flat` leaves out.
+  // A run that did not finish leaves a hole in the array, which `flat` skips.
   const whole = (i: number, j: number): boolean => results[i][j].flat().length === plans[i][j].length;
   for (const [i, { servers, load }] of points.entries()) {
     for (const [j, one] of policies.entries()) {

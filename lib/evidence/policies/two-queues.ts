@@ -1,49 +1,60 @@
 /**
- * Two exponential servers, each first come first served, as a Markov chain of the two queue lengths solved numerically:
- * what shortest-queue and join-idle-queue are held against where no closed form is at hand.
+ * Numerically solves the Markov chain of two FCFS exponential servers, as a reference for shortest-queue and
+ * join-idle-queue. With two servers, shortest-queue is also the power of two choices (Kingman, "Two similar
+ * queues in parallel", Ann. Math. Statist. 32, 1961).
  *
- * With two servers two choices are all there are, so this is d = 2 too (Kingman, "Two similar queues in parallel",
- * Ann. Math. Statist. 32, 1961). The chain is over (longer, shorter), cut where the geometric tail of the
- * longer queue falls below 1e-12, and solved by sweeps of Gauss and Seidel, after each of which all states of one total
- * are scaled so that the flow up from every total is the flow down to it (Koury, McAllister and Stewart, SIAM J. Alg.
- * Disc. Meth. 5(2), 1984: near saturation the total forgets (1 − ρ)^−2 times as slowly as anything else).
+ * The state is (longer queue, shorter queue), truncated where the longer queue's geometric tail falls below
+ * 1e-12. The solver uses Gauss-Seidel sweeps. Near saturation, the total queue length converges (1 − ρ)^−2
+ * times more slowly than the rest, so after each sweep, the states of each total are rescaled to balance the
+ * flow between adjacent totals (Koury, McAllister, and Stewart, SIAM J. Alg. Disc. Meth. 5(2), 1984).
  */
 import { DomainError } from "../../core/errors.ts";
 
-/** To the shorter of two, or to an idle one and else to either with equal chance. */
+/**
+ * `shortest` joins the shorter queue. `idle` joins an idle server if there is one, and otherwise picks at
+ * random.
+ */
 export type TwoQueuePolicy = "shortest" | "idle";
 
 const TAIL = 1e-12;
 const SWEEPS = 20_000;
 const ACCURACY = 1e-11;
-/** Lengths under shortest-queue differ by more with a chance below 3^-40: such states are left out. */
+/**
+ * Under shortest-queue, states whose lengths differ by more than this have probability below 3^-40 and are
+ * omitted.
+ */
 const BAND = 40;
 
-/** Chance that an arrival joins the shorter of two queues of unequal length. */
+/** Returns the probability that an arrival joins the shorter of two unequal queues. */
 function joinsShorter(policy: TwoQueuePolicy, shorter: number): number {
   return policy === "shortest" || shorter === 0 ? 1 : 0.5;
 }
 
-/** Length at which the chain is cut: join-idle-queue sends half of the stream to a queue that is long already. */
+/**
+ * Returns the queue length at which to truncate the chain. Join-idle-queue has a heavier tail, because it
+ * sends half of the arrivals to a queue that is already long.
+ */
 function cut(policy: TwoQueuePolicy, rho: number): number {
   const decay = policy === "shortest" ? 2 * Math.log(rho) : Math.log(rho);
   return Math.max(8, Math.ceil(Math.log(TAIL) / decay));
 }
 
 /**
- * Join-idle-queue of two servers and one dispatcher, in closed form: (1 + ρ)/((1 − ρ)(1 + 2ρ)) services.
+ * Returns the mean response time of join-idle-queue with two servers and one dispatcher: (1 + ρ)/((1 − ρ)(1 +
+ * 2ρ)) mean service times.
  *
- * From the balance of E[x² + y²] and of E[xy], x and y the lengths: with N = x + y, and N₁ the part of its mean from states with
- * one idle server, (1 − ρ)E[N] = 2ρ − ρN₁ and (1 − ρ)(E[N] − N₁) = 2ρN₁; Little's law gives the time.
+ * Let x and y be the queue lengths, N = x + y, and N₁ the part of E[N] from states with one idle server. The
+ * balance equations for E[x² + y²] and E[xy] give (1 − ρ)E[N] = 2ρ − ρN₁ and (1 − ρ)(E[N] − N₁) = 2ρN₁.
+ * Little's law then gives the response time.
  */
 export function idleQueueTime(rho: number): number {
   return (1 + rho) / ((1 - rho) * (1 + 2 * rho));
 }
 
 /**
- * Mean time in system, in services, at a load of `rho` for each server.
+ * Returns the mean response time, in mean service times, at a utilization of `rho` per server.
  *
- * @throws DomainError when rho is not in (0, 1)
+ * @throws DomainError if `rho` is not in (0, 1)
  */
 export function twoQueueTime(policy: TwoQueuePolicy, rho: number): number {
   if (!(rho > 0 && rho < 1)) throw new DomainError(`twoQueueTime: rho must be > 0 and < 1, got ${rho}`);
@@ -67,12 +78,14 @@ export function twoQueueTime(policy: TwoQueuePolicy, rho: number): number {
   return present / mass / arrivals;
 }
 
-/** Greatest length of the longer queue among the states of a total. */
+/** Returns the maximum length of the longer queue among the states with the given total. */
 function widest(policy: TwoQueuePolicy, total: number, most: number): number {
   return Math.min(total, most, policy === "shortest" ? Math.ceil(total / 2) + BAND / 2 : total);
 }
 
-/** One sweep of Gauss and Seidel; returns the greatest relative change where there is mass. */
+/**
+ * Performs one Gauss-Seidel sweep. Returns the largest relative change among states with non-negligible mass.
+ */
 function swept(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most: number): number {
   const width = most + 2;
   let change = 0;
@@ -87,7 +100,7 @@ function swept(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most: 
   return change;
 }
 
-/** Scales the totals, from 0 upwards, by the balance of the flows between neighbours. */
+/** Rescales the states of each total, from 0 up, so that the flows between adjacent totals balance. */
 function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most: number): void {
   const width = most + 2;
   let scale = 1;
@@ -106,7 +119,9 @@ function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most
   }
 }
 
-/** Arrivals that find no room (beyond the cut) are lost. */
+/**
+ * Returns the total rate out of state (a, b). Arrivals that would exceed the truncation length are dropped.
+ */
 function flowOut(arrivals: number, most: number, policy: TwoQueuePolicy, a: number, b: number): number {
   const lost = a === most ? (b === most ? 1 : 1 - joinsShorter(policy, b)) : 0;
   return arrivals * (1 - lost) + (a > 0 ? 1 : 0) + (b > 0 ? 1 : 0);
@@ -123,11 +138,12 @@ function flowInto(
   const width = most + 2;
   const at = (longer: number, shorter: number): number => p[longer * width + shorter];
   let flow = 0;
-  // An arrival made the shorter one longer: (a, b − 1) → (a, b).
+  // An arrival joins the shorter queue: (a, b − 1) → (a, b).
   if (b > 0) flow += arrivals * joinsShorter(policy, b - 1) * at(a, b - 1);
-  // An arrival made the longer one longer: (a − 1, b) → (a, b); from equal ones any arrival does.
+  // An arrival joins the longer queue: (a − 1, b) → (a, b). If the queues were equal, every arrival does.
   if (a > b) flow += arrivals * (a - 1 === b ? 1 : 1 - joinsShorter(policy, b)) * at(a - 1, b);
-  // A departure from the longer: (a + 1, b); from the shorter: (a, b + 1), of two equal ones either.
+  // A departure from the longer queue of (a + 1, b) or the shorter queue of (a, b + 1). Equal queues count
+  // twice.
   if (a < most) flow += at(a + 1, b);
   if (b < a) flow += (b + 1 === a ? 2 : 1) * at(a, b + 1);
   return flow;

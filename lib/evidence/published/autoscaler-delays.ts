@@ -1,4 +1,4 @@
-/** How long Kubernetes takes from a rise of the load to new servers: the sum of the parts, and simulated. */
+/** Kubernetes autoscaling delay from a load increase to new servers, as a sum of stages and by simulation. */
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
@@ -10,11 +10,13 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const build = systemBuilder(balancer);
-/** Runs, in each of which the load rises at another moment of the autoscaler's interval. */
+/** Number of runs. The load rises at a different phase of the autoscaler's interval in each. */
 const RUNS = 15;
 const [SERVERS, SERVICE] = [10, 0.05];
 
-/** Seconds for which servers are busier than the target allows, after the load has risen from 60 % to 90 % at `rise`. */
+/**
+ * Returns the seconds spent above the target utilization after the load rises from 60% to 90% at time `rise`.
+ */
 function secondsAbove(rise: number, scaleDelay: number, seed: number): number {
   const system = build({
     network: networks.lan({ nodes: 2 * SERVERS + 1, rtt: 0 }),

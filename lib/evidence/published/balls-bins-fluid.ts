@@ -1,4 +1,6 @@
-/** Balls in bins with d choices: shares of bins by load, by the fluid limit and by throwing a million balls. */
+/**
+ * Balls into bins with d choices: the fraction of bins at each load, from the fluid limit and by simulation.
+ */
 import { randomStreams } from "../../core/random.ts";
 import { models } from "../../models/index.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
@@ -8,7 +10,10 @@ const BINS = 1_000_000;
 const REPLICATIONS = 40;
 const LEVELS = [0, 1, 2, 3];
 
-/** Shares of bins with 0, 1, 2 and 3 balls when each of as many balls as bins goes to the emptiest of d. */
+/**
+ * Throws as many balls as there are bins, each into the emptiest of `d` random bins. Returns the fractions of
+ * bins with 0, 1, 2, and 3 balls.
+ */
 export function thrown(bins: number, d: number, seed: number, replication: number): number[] {
   const stream = randomStreams(seed).child(`d ${d}`).child(replication).stream("bins");
   const loads = new Uint8Array(bins);
@@ -29,7 +34,7 @@ async function allThrown(d: number, { seed, effort, signal }: ReproduceContext):
   const shares: number[][] = [];
   for (let i = 0; i < REPLICATIONS * effort; i++) {
     shares.push(thrown(BINS, d, seed, i));
-    // Lets an interruption through.
+    // Yield to the event loop, so that an abort can take effect.
     await new Promise((resolve) => setImmediate(resolve));
     signal.throwIfAborted();
   }

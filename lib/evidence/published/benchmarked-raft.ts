@@ -1,6 +1,6 @@
 /**
- * LogCabin's Raft as Ongaro benchmarked its elections (2014, ch. 9): each node's log is longer than that of the next, so that two
- * of the four survivors cannot win.
+ * LogCabin's Raft as configured in Ongaro's election benchmarks (2014, ch. 9). Each node's log is longer than
+ * the next node's, so two of the four survivors cannot win.
  */
 import { raft } from "../../protocols/consensus/raft/raft.ts";
 import type { Outcomes } from "../../runs/task.ts";
@@ -24,11 +24,11 @@ export const benchmarkedRaft: typeof raft = {
 };
 const protocol = erased(benchmarkedRaft);
 
-/** Runs its elections in a worker. */
+/** Runs elections with `benchmarkedRaft` in a worker. */
 export const runBenchmarkedElections = (task: ElectionTask): Outcomes<Election> =>
   runElectionTask(task, protocol);
 
-/** The work of its elections. */
+/** The job definition that workers use to run these elections. */
 export const benchmarkedElections = electionRunsOf(protocol, {
   module: "lib/evidence/published/benchmarked-raft",
   name: "runBenchmarkedElections",

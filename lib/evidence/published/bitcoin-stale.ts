@@ -1,4 +1,7 @@
-/** Stale blocks by block interval and relay (Gervais et al.), simulated with their miners, and from the miners' delay by formula. */
+/**
+ * Stale block rates by block interval and relay scheme (Gervais et al.), simulated with the paper's miners
+ * and modeled from their propagation delays.
+ */
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -10,26 +13,28 @@ import { Cases, giveWay, type ReproduceContext, type Reproduction, shifted } fro
 
 const build = systemBuilder(proofOfWork);
 
-/** Hash power of the 16 miners by region, in per cent (bitcoin-test.cc). */
+/** Hash power of the 16 miners by region, in percent (bitcoin-test.cc). */
 const MINERS = [
   [28.9, 19.6, 15.9, 6.6],
   [13.3, 5.4, 1.2, 1.2, 1.2, 0.5, 0.5, 0.2, 0.2],
   [2.9, 1.6, 0.9],
 ];
-/** One-way delays in ms between Asia-Pacific, North America and Europe (bitcoin-topology-helper.cc). */
+/** One-way delays between Asia-Pacific, North America, and Europe, in ms (bitcoin-topology-helper.cc). */
 const DELAYS = [
   [99.46, 310.11, 241.9],
   [310.11, 35.5, 119.49],
   [241.9, 119.49, 11.61],
 ];
 const REGIONS = ["asia-pacific", "north-america", "europe"];
-/** Time to check a byte of a block (bitcoin-node.cc). */
+/** Block validation time, in seconds per byte (bitcoin-node.cc). */
 const CHECK_TIME = 0.174 / 458_263;
-/** Size of a block that comes every second: the traffic is the same at all intervals. */
+/** Block bytes per second of block interval. Block size scales with the interval, so traffic is constant. */
 const BYTES_PER_SECOND = 530_000 / 600;
 const RUNS = 10;
 
-/** 734 connections of a miner to other nodes, of which one stands for eight, with an eighth of the bandwidth. */
+/**
+ * Non-miner peers by region. Each represents 8 of a miner's 734 connections, so bandwidth is divided by 8.
+ */
 const OTHERS = { "asia-pacific": 7, "north-america": 36, europe: 49 } as const;
 
 function networkOf(withOthers: boolean) {
@@ -52,7 +57,7 @@ interface Chain {
   readonly blocks: number;
 }
 
-/** Per cent of the blocks that are stale. */
+/** Simulates a chain and returns the percentage of stale blocks. */
 async function staleBlocks(
   { interval, blockBytes, betweenMiners, withOthers = false, blocks }: Chain,
   { seed, effort, signal }: Pick<ReproduceContext, "seed" | "effort" | "signal">,
@@ -82,7 +87,9 @@ const RELAYS: Readonly<Record<string, Chain["betweenMiners"]>> = {
   Unsolicited: "unasked",
   "Relay Network": "short-blocks",
 };
-/** Above it what a miner sends to other nodes delays the blocks to miners. */
+/**
+ * Above this block interval, in seconds, a miner's uploads to non-miners delay its blocks to other miners.
+ */
 const LONG = 10;
 const LONG_SIMULATED = [60, 600];
 const MEASURE = "stale blocks, simulated [%]";
@@ -109,7 +116,10 @@ export const bitcoinStaleInterval: Reproduction = {
   },
 };
 
-/** Mean time until another miner has checked a block, over hash power; each of the 16 is split into `parts`. */
+/**
+ * Returns the mean time until another miner has validated a block, weighted by hash power. Each of the 16
+ * miners is split into `parts` equal miners.
+ */
 function meanDelay(parts: number, checkTime: number): number {
   const miners = MINERS.flatMap((powers, region) => powers.map((power) => ({ power, region })));
   const total = miners.reduce((sum, { power }) => sum + power, 0);

@@ -1,4 +1,7 @@
-/** Block stores in production: how long GFS and HDFS took to copy a dead node's blocks, and how fast clients of GFS read and wrote. */
+/**
+ * Production block stores: re-replication time after a node failure in GFS and HDFS, and GFS client
+ * throughput.
+ */
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -12,7 +15,7 @@ import { Cases, overRuns, type Reproduction, shifted } from "./case.ts";
 const build = systemBuilder(blockStore);
 type Given = Omit<Parameters<typeof build>[0], "network">;
 
-/** Seconds from a crash until all copies exist again. */
+/** Returns the seconds from a crash until all blocks are fully replicated again. */
 function recovery(servers: number, bandwidth: number, given: Given, seed: number): number {
   const network = networks.lan({ nodes: servers + 1, rtt: 0.0005, bandwidth });
   const system = build({ network, ...given, faults: [fault.crash({ node: 9, at: 10 })] });
@@ -64,7 +67,7 @@ export const hdfsYahoo: Reproduction = {
     const { orderTime } = models.blockRecovery({ liveNodes: 3500, blocks: published("replicas on a node") });
     const bound = published("scheduling bound for a lost node");
     cases.formula("a lost node", "time for the orders, formula [s]", bound, orderTime, tolerance);
-    // 9.8 PB on 3500 nodes make 52 MB a copy; the disks read at the rate of DFSIO.
+    // 9.8 PB on 3500 nodes gives 52 MB per replica. Disks read at the DFSIO benchmark's rate.
     const given = {
       blocks: published("replicas on a node") / 10,
       blockBytes: 52e6,

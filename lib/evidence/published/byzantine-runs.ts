@@ -1,19 +1,21 @@
 /**
- * The set-up that the published runs of Byzantine consensus share: machines of AWS in several regions, each with its client.
+ * The setup shared by published BFT benchmarks: AWS machines in several regions, each with a colocated
+ * client.
  *
- * An operation stands for a burst of transactions. Links vary by 5 % of their delay, which is assumed: without that, nodes run in step.
+ * One operation represents a burst of transactions. Links have an assumed jitter of 5%, without which the
+ * nodes would run in lockstep.
  */
 import type { NetworkSpec } from "../../core/system.ts";
 import { network } from "../../input/rtt-matrix.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
 
 export const FIVE_REGIONS = ["us-east-1", "eu-north-1", "ap-southeast-2", "us-west-1", "ap-northeast-1"];
-/** Bytes. */
+/** Transaction size, in bytes. */
 export const TRANSACTION = 512;
-/** Milliseconds in a second. */
+/** Milliseconds per second. */
 export const MS = 1000;
 
-/** Nodes spread evenly over regions; `interleave` numbers them across the regions in turn. */
+/** Returns a network with nodes spread evenly over the regions. `interleave` assigns node IDs round-robin. */
 export function inRegions(
   regions: readonly string[],
   nodes: number,
@@ -30,10 +32,10 @@ export function inRegions(
   });
 }
 
-/** A client at each node from `first` on. */
+/** Returns one client location for each node from `first` on. */
 export const atEachNode = (nodes: number, first = 0): string[] =>
   Array.from({ length: nodes - first }, (_, i) => `node ${first + i}`);
 
-/** Seconds from each answered request to its answer. */
+/** Returns the latency of each successful request, in seconds. */
 export const latenciesOf = ({ history }: RunResult): number[] =>
   history.filter(({ outcome }) => outcome === "ok").map(({ invoked, completed }) => completed - invoked);

@@ -1,59 +1,66 @@
 /**
- * One published number beside ours: what every reproduction gives.
+ * Types and helpers for comparing Protolab's results with published numbers.
  *
- * The tolerance is the one that the table's own file states, in its words; it is looked up there, so it cannot be
- * widened here without changing the file.
+ * Each tolerance is looked up in the header of the table's data file, so it cannot be widened without
+ * changing that file.
  */
 import { DataError } from "../../core/errors.ts";
 import { type PublishedTable, publishedTable } from "../../input/published-table.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { type Tolerance, type Verdict, verdict } from "../../statistics/verdict.ts";
 
-/** `calibration`: our number was made from the published one, so that their agreement shows nothing. */
+/**
+ * The verdict on a case. `calibration` means that our value was fitted to the published one, so agreement is
+ * not evidence.
+ */
 export type CaseVerdict = Verdict | "calibration";
 
-/** A published number, ours, and how they compare. `low` and `high` are equal to `ours` for a formula. */
+/**
+ * A published value, Protolab's value, and the verdict. For a model's value, `low` and `high` equal `ours`.
+ */
 export interface ReproducedCase {
   readonly table: string;
-  /** Which row or setting of the table. */
+  /** The row or configuration within the table. */
   readonly case: string;
-  /** What is compared, how it was found, and its unit in brackets: `maximum throughput, formula [1/s]`. */
+  /** The metric, the method, and the unit, such as `maximum throughput, formula [1/s]`. */
   readonly measure: string;
   readonly published: number;
   readonly ours: number;
   readonly low: number;
   readonly high: number;
-  /** Half of the band about `published` within which ours must lie, in the unit of the measure. */
+  /** Maximum allowed difference from `published`, in the metric's unit. */
   readonly tolerance: number;
   readonly verdict: CaseVerdict;
   readonly note?: string;
 }
 
-/** What a reproduction may use. */
+/** Settings and callbacks available to a reproduction. */
 export interface ReproduceContext {
-  /** Seed of all simulations. */
+  /** Base seed for all simulations. */
   readonly seed: number;
-  /** Times as many operations as usual. */
+  /** Multiplier for the number of operations. */
   readonly effort: number;
   readonly workers: number;
-  /** Where they run: `threads`, the default, or the workers of a Redis, as in `study.run`. */
+  /** The backend, as in `study.run`: `threads` (the default) or Redis workers. */
   readonly on?: string | undefined;
   readonly signal: AbortSignal;
-  /** Told of the share done of this table. */
+  /** Reports the completed fraction of this table. */
   progress(fraction: number): void;
 }
 
 /** The reproduction of one published table. */
 export interface Reproduction {
   readonly table: string;
-  /** What is tried, in a line. */
+  /** A one-line description of the rows that are compared, and the method. */
   readonly tried: string;
-  /** True if every case is simulated. Otherwise, only cases whose measure says so count as simulated. */
+  /** True if every case is simulated. Otherwise, a case counts as simulated only if its `measure` says so. */
   readonly onlySimulated?: true;
   run(context: ReproduceContext): Promise<ReproducedCase[]>;
 }
 
-/** Words of a tolerance and what they mean. Percentages are of the published number. */
+/**
+ * The meaning of each tolerance phrase in the data files. Percentages are relative to the published value.
+ */
 const WORDS: Readonly<Record<string, Tolerance>> = {
   exact: { absolute: 0 },
   "exact for sawtooth": { absolute: 0 },
@@ -85,7 +92,7 @@ const WORDS: Readonly<Record<string, Tolerance>> = {
   "latencies 3%": { relative: 0.03 },
   "t 10%": { relative: 0.1 },
   "0.01 s": { absolute: 0.01 },
-  // Of shares given in per cent.
+  // Percentage points, for values that are given in percent.
   "10 points": { absolute: 10 },
   "10 points on the increase without backup tasks": { absolute: 10 },
   "2% simulation against the exact column": { relative: 0.02 },
@@ -106,7 +113,7 @@ const WORDS: Readonly<Record<string, Tolerance>> = {
   "p99 2%": { relative: 0.02 },
   "15% shape": { relative: 0.15 },
   "20% throughput": { relative: 0.2 },
-  // About the published 9.1: the nearer end on both sides.
+  // The published value is 9.1. The distance to the nearer bound is applied on both sides.
   "max 8.1..11.3": { absolute: 1 },
   "1e-4 fluid": { absolute: 1e-4 },
   "sim n=1e6 +-5e-4": { absolute: 5e-4 },
@@ -115,7 +122,7 @@ const WORDS: Readonly<Record<string, Tolerance>> = {
   "(1.5% at 0.99)": { relative: 0.015 },
   "exact for the binomial": { absolute: 0 },
   "calibrate-then-predict 15%": { relative: 0.15 },
-  // Chosen when a first fit had been seen: its verdicts describe, they test nothing.
+  // This tolerance was chosen after seeing a first fit, so its verdicts are descriptive rather than a test.
   "shape (calibrate; the 15% were chosen after a first fit)": { relative: 0.15 },
   "+-15% on quantiles": { relative: 0.15 },
   "+-15%": { relative: 0.15 },
@@ -125,15 +132,19 @@ const WORDS: Readonly<Record<string, Tolerance>> = {
   "5% on the error rate before the pause": { relative: 0.05 },
   "none at the end": { absolute: 0 },
   "1%": { relative: 0.01 },
-  // A linear program in floating point.
+  // Allows for floating-point error in the linear program.
   "exact (LP)": { absolute: 1e-9 },
   "1% of value": { relative: 0.01 },
-  // Stated for the largest; the other columns are held to the same.
+  // The file states this for the maximum. It is applied to the other columns too.
   "20% on max": { relative: 0.2 },
   "20% on the stale rate above 1%": { relative: 0.2 },
 };
 
-/** Lets Ctrl-C in between two pieces of work of this thread. @throws the signal's reason */
+/**
+ * Yields to the event loop, so that Ctrl-C can be handled between pieces of work.
+ *
+ * @throws the signal's reason if it has aborted
+ */
 export async function giveWay(signal: AbortSignal): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
   signal.throwIfAborted();
@@ -141,7 +152,7 @@ export async function giveWay(signal: AbortSignal): Promise<void> {
 
 type Seeded = Pick<ReproduceContext, "seed" | "signal">;
 
-/** The means of the numbers that five runs with different seeds give, each with its interval. */
+/** Calls `run` with five seeds and returns the mean and confidence interval of each value that it returns. */
 export async function eachOverRuns(
   { seed, signal }: Seeded,
   run: (seed: number) => readonly number[],
@@ -154,7 +165,7 @@ export async function eachOverRuns(
   return runs[0].map((_, k) => replicationInterval(runs.map((values) => values[k])));
 }
 
-/** The same for one number. */
+/** Like `eachOverRuns`, for a single value. */
 export const overRuns = async (context: Seeded, run: (seed: number) => number): Promise<Interval> =>
   (await eachOverRuns(context, (seed) => [run(seed)]))[0];
 
@@ -169,7 +180,11 @@ export class Cases {
     this.table = publishedTable(name);
   }
 
-  /** The tolerance that the table's file states in these words. @throws DataError when it does not */
+  /**
+   * Returns the tolerance that a phrase denotes.
+   *
+   * @throws DataError if the phrase is unknown or the table's file does not state it
+   */
   tolerance(words: string): Tolerance {
     const meaning = WORDS[words];
     if (meaning === undefined || !this.table.tolerance.includes(words))
@@ -179,7 +194,7 @@ export class Cases {
     return meaning;
   }
 
-  /** A number from a formula. */
+  /** Records a value computed by a model. */
   formula(
     name: string,
     measure: string,
@@ -191,7 +206,7 @@ export class Cases {
     this.judge(name, measure, published, { mean: ours, low: ours, high: ours }, tolerance, note);
   }
 
-  /** A number from simulations, with its interval. */
+  /** Records a simulated value with its confidence interval. */
   simulated(
     name: string,
     measure: string,
@@ -203,7 +218,7 @@ export class Cases {
     this.judge(name, measure, published, interval, tolerance, note);
   }
 
-  /** A number of ours that was fitted to the published one: shown, and not counted as agreement. */
+  /** Records a value that was fitted to the published one. It is shown but does not count as agreement. */
   calibrated(
     name: string,
     measure: string,
@@ -245,12 +260,12 @@ function bandOf(published: number, tolerance: Tolerance): number {
   return Math.max(relative * Math.abs(published), absolute);
 }
 
-/** A number cut to the decimals that the table prints, for tolerances below the rounding of the print. */
+/** Rounds to the table's printed precision, for tolerances that are tighter than that rounding. */
 export function asPrinted(value: number, decimals: number): number {
   return Number(value.toFixed(decimals));
 }
 
-/** An interval plus or times a number: the wait from the time in system, percentages from shares. */
+/** Multiplies an interval by `times` and adds `by`, for example to convert fractions to percentages. */
 export function shifted(interval: Interval, by: number, times = 1): Pick<Interval, "mean" | "low" | "high"> {
   return {
     mean: interval.mean * times + by,

@@ -1,4 +1,7 @@
-/** Chains by formula: Nakamoto's double spends, the forks that Decker and Wattenhofer counted, and selfish miners, which are simulated, too. */
+/**
+ * Blockchain models: Nakamoto's double-spend probability, Decker and Wattenhofer's fork rate, and selfish
+ * mining, which is also simulated.
+ */
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -58,7 +61,8 @@ export const forkRateDecker: Reproduction = {
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");
-    // The interval that the paper measured, and the integral over time of the share of nodes without the block.
+    // The paper's measured block interval, and the time integral of the fraction of nodes that lack the
+    // block.
     const ours = 100 * models.chainForks({ interval: 633.68, delay: 11.37 }).forkShare;
     const published = (quantity: string): number =>
       Number(cases.table.rows.find((row) => row.quantity === quantity)?.value);
@@ -70,7 +74,10 @@ export const forkRateDecker: Reproduction = {
 };
 
 const build = systemBuilder(proofOfWork);
-/** The share of the hash power from which on it pays, if half of the others follow. */
+/**
+ * The attacker's hash power in the simulated rows. Selfish mining pays off above it if half of the honest
+ * miners follow.
+ */
 const SIMULATED = 0.25;
 const RUNS = 10;
 const BLOCKS = 250_000;

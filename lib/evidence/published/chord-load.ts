@@ -1,4 +1,4 @@
-/** Keys at the nodes of a Chord ring without virtual nodes: the fullest, and the 99th percentile. */
+/** Keys per node in a Chord ring without virtual nodes: the maximum and the 99th percentile. */
 import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
@@ -49,7 +49,7 @@ export const chordLoad: Reproduction = {
   },
 };
 
-/** Keys at each node, in ascending order. */
+/** Returns the number of keys on each node, in ascending order. */
 export function ringLoads(nodes: number, keys: number, points: number, seed: number): Float64Array {
   const ring = placements.ring({ nodes: Array.from({ length: nodes }, (_, node) => node), points, seed });
   const loads = new Float64Array(nodes);

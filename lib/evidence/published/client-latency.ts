@@ -1,4 +1,4 @@
-/** What clients of a simulated product wait, in milliseconds, for tables that were measured on the real one. */
+/** Simulated client latency in milliseconds, for comparison with measurements of real products. */
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { study } from "../../study/study.ts";
@@ -7,9 +7,9 @@ import type { ReproduceContext } from "./case.ts";
 type Estimate = Pick<Interval, "mean" | "low" | "high">;
 
 /**
- * Mean, median and 99th percentile of the client latency.
+ * Returns the mean, median, and p99 of the client latency, in milliseconds.
  *
- * @throws Error where there is no steady state
+ * @throws Error if the system has no steady state
  */
 export async function clientLatency(
   system: SystemSpec,

@@ -1,7 +1,9 @@
 /**
- * What a transaction costs by two-phase and by Paxos Commit: Gray and Lamport's expressions beside the formula and a count of what is sent.
+ * The cost of Two-Phase Commit and Paxos Commit: Gray and Lamport's expressions, compared with the model and
+ * with simulated message counts.
  *
- * At their example of five resource managers and one fault; `lib/study/theory/transactions/commit-costs.test.ts` tries 2 to 50 and up to seven.
+ * This uses their example of five resource managers and one fault.
+ * `lib/study/theory/transactions/commit-costs.test.ts` covers 2 to 50 managers and up to seven faults.
  */
 import { DataError } from "../../core/errors.ts";
 import { disk } from "../../core/machines.ts";
@@ -23,7 +25,7 @@ const VARIANTS = {
 } as const;
 type Protocol = keyof typeof VARIANTS;
 
-/** The expressions of the table. */
+/** The value of each expression in the table. */
 const EXPRESSIONS: Readonly<Record<string, number>> = {
   "3N-1": 3 * N - 1,
   "3N-3": 3 * N - 3,
@@ -35,10 +37,13 @@ const EXPRESSIONS: Readonly<Record<string, number>> = {
   "(N-1)(2F+3)": (N - 1) * (2 * F + 3),
 };
 
-/** Seconds between two transactions, of which the first is counted. */
+/** Seconds between transactions. It is long enough that only the first one is recorded. */
 const APART = 100;
 
-/** Until every participant knows, over links of a second, beside which a disk takes nothing: seconds are message delays. */
+/**
+ * Counts the messages and message delays until every participant knows the outcome. Links take 1 s and disks
+ * take almost no time, so the elapsed seconds equal the message delays.
+ */
 function simulated(protocol: Protocol, colocated: boolean): { messages: number; delays: number } {
   const variant = VARIANTS[protocol];
   const toleratedFaults = variant === "two-phase" ? 0 : F;
@@ -57,7 +62,7 @@ function simulated(protocol: Protocol, colocated: boolean): { messages: number; 
     operations: 2,
     record: { from: 0, to: 2 * APART - 1 },
   });
-  // The paper counts neither the client's messages nor those by which a coordinator learns that it may forget.
+  // The paper counts neither client messages nor the acks that let the coordinator forget the transaction.
   const messages = (trace?.messages ?? []).filter(
     ({ from, to, kind }) => Math.max(from, to) < nodes && kind !== "ack",
   );

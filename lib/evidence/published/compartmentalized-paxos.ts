@@ -1,8 +1,10 @@
 /**
- * Compartmentalised MultiPaxos: what counting messages predicts, and what a time per message for each role does.
+ * Compartmentalized MultiPaxos throughput, predicted from message counts alone and from a per-message time
+ * for each role.
  *
- * Three rows of the ablation each have a bottleneck of their own, which gives that role's time per message: two
- * proxy leaders, then the replicas once there are seven, then the leader. MultiPaxos itself is not fitted to.
+ * The times are fitted to three rows of the ablation study, each with a different bottleneck: the proxy
+ * leaders (with two of them), the replicas (with seven proxy leaders), and the leader. Nothing is fitted to
+ * plain MultiPaxos.
  */
 import { DataError } from "../../core/errors.ts";
 import { models } from "../../models/index.ts";
@@ -35,13 +37,14 @@ export const compartmentalizedPaxos: Reproduction = {
     };
     const at = (proxyLeaders: number, replicas: number, times = {}) =>
       models.compartmentalized({ faults: 1, proxyLeaders, replicas, rows: 2, columns: 2, ...times });
-    // Rates are at 10 us a message; times scale inversely.
+    // The model's default is 10 us per message, and time per message is inversely proportional to rate.
     const unit = 1e-5;
     const fitted = {
       proxyTime: (unit * at(2, 2).proxyRate) / measured(SETTINGS.twoProxies),
       replicaTime: (unit * at(7, 2).replicaRate) / measured(SETTINGS.sevenProxies),
       leaderTime: (unit * at(10, 3).leaderRate) / measured(SETTINGS.leaderBound),
-      // Four acceptors in two columns never bind; they are as fast as a proxy leader.
+      // Four acceptors in two columns are never the bottleneck, so assume that they are as fast as a proxy
+      // leader.
       acceptorTime: (unit * at(2, 2).proxyRate) / measured(SETTINGS.twoProxies),
     };
     const throughput = "throughput, times per role [1/s]";

@@ -1,11 +1,11 @@
-/** Copysets (Cidon et al. 2013): the chance of a loss, the load of a recovery, and how long one took. */
+/** Copysets (Cidon et al. 2013): data loss probability, recovery load, and recovery time. */
 import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { models } from "../../models/index.ts";
 import { copysetsOf, orderSets, sharedSets } from "../../protocols/replication/copyset-placement.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
-/** A printed number, a percentage as a share, with half of its last digit. */
+/** Parses a printed number or percentage. `half` is its rounding error: half a unit in the last digit. */
 function printed(cell: string | number): { readonly value: number; readonly half: number } {
   const text = String(cell);
   const unit = text.endsWith("%") ? 0.01 : 1;
@@ -28,7 +28,7 @@ export const copysetsProbability: Reproduction = {
       const name = String(row.system);
       const [nodes, replicas, failedNodes] = [Number(row.N), Number(row.R), Number(row.failed_nodes)];
       const scatterWidth = row.S === "N-1" ? nodes - 1 : Number(row.S);
-      // Each of a node's chunks is one of R copies.
+      // Each chunk on a node is one of R replicas.
       const perNode = /^(\d+) chunks\/node/.exec(String(row.copysets_used));
       const chunks = perNode === null ? 0 : (Number(perNode[1]) * nodes) / replicas;
       const counted = models.copysetCount({ nodes, replicas, scatterWidth, chunks });
@@ -48,7 +48,10 @@ export const copysetsProbability: Reproduction = {
   },
 };
 
-/** How the recovery of a node is shared out: percentages over all pairs of a node and one that helps it. */
+/**
+ * Returns statistics of the percentage of a node's recovery that each helper handles, over all node-helper
+ * pairs.
+ */
 function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStream): Record<string, number> {
   const shared = sharedSets(nodes, copysetsOf(nodes, 3, scatterWidth, stream));
   const shares = shared.flatMap((others) => [...others.values()].map((sets) => (100 * sets) / scatterWidth));
@@ -58,7 +61,10 @@ function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStrea
   return { mean_pct: mean, p75_pct: at(0.75), p99_pct: at(0.99), max_pct: at(1) };
 }
 
-/** Draws for each scatter width: as much work for each, and the largest share needs many. */
+/**
+ * Number of random placements per scatter width. It keeps the work roughly equal, while sampling enough for
+ * the maximum.
+ */
 const draws = (scatterWidth: number): number => Math.min(60, Math.ceil(4000 / scatterWidth));
 const EDGE_NOTE =
   "of the pairs that share a set 1.0 % share two, so that the 99 % quantile of one draw is 1 or 2: the paper has 2, ours is a mean over draws";
@@ -80,7 +86,7 @@ export const copysetsLoad: Reproduction = {
       }
       for (const [column, words] of Object.entries(LOADS)) {
         const ours = replicationInterval(drawn.map((shares) => shares[column]));
-        // A quantile may be the same in every draw, and printed with one digit.
+        // A quantile may be identical in every sample but printed with only one digit, so allow for rounding.
         const band = { ...(tolerance as object), absolute: printed(row[column]).half };
         cases.simulated(
           `scatter width ${scatterWidth}`,
@@ -98,8 +104,8 @@ export const copysetsLoad: Reproduction = {
 };
 
 /**
- * Orders drawn until every node shares a set with so many others: how many sets that takes, and by how many equal helpers a
- * node's recovery would take as long, 1/Σ share².
+ * Adds random permutations until every node shares a copyset with at least `least` others. Returns the number
+ * of copysets and the effective number of recovery helpers, 1/Σ share².
  */
 export function drawnCopysets(
   nodes: number,

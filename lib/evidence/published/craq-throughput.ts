@@ -1,4 +1,6 @@
-/** What CRAQ's servers answer together: from one server's queries, and from the updates of a chain of three. */
+/**
+ * CRAQ's total throughput, predicted from one server's read rate and the write rate of a three-server chain.
+ */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 

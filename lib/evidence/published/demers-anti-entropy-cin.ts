@@ -1,4 +1,7 @@
-/** Anti-entropy on Xerox's network (Demers et al. 1987, Tables 4 and 5): what of it does not rest on the network's map. */
+/**
+ * Anti-entropy on Xerox's network (Demers et al. 1987, Tables 4 and 5), limited to the results that do not
+ * depend on its topology.
+ */
 import { networks } from "../../core/networks.ts";
 import { gossip as build } from "../../protocols/builders.ts";
 import { gossip } from "../../protocols/membership/gossip.ts";
@@ -10,10 +13,13 @@ import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const RUNS = 100;
 const FITTED_BY = 20;
-/** Shares of the sites at whose times of hearing the mean time is taken. */
+/**
+ * Evenly spaced fractions of the sites. Averaging the times to reach them approximates the mean delivery
+ * time.
+ */
 const SHARES = Array.from({ length: 25 }, (_, i) => (i + 0.5) / 25);
 
-/** Gossip that tells when each share of the sites has heard. */
+/** Gossip with extra metrics for the time at which each fraction of the sites has the update. */
 const timed = erased({
   ...gossip,
   measures: {
@@ -33,7 +39,10 @@ const timed = erased({
   },
 });
 
-/** Rounds until the last site has heard, and on average over all, of so many sites that each call one other a round. */
+/**
+ * Returns the rounds until the last site and the average site have the update. Each site contacts one peer
+ * per round.
+ */
 function rounds(
   nodes: number,
   runs: number,
@@ -60,7 +69,7 @@ export const demersAntiEntropyCin: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");
     const [row] = cases.table.rows;
-    // More sites take longer: the first number that takes long enough.
+    // Convergence slows with more sites, so find the first site count that reaches the published time.
     let nodes = 100;
     while (rounds(nodes, FITTED_BY, seed).last.mean < Number(row.t_last)) {
       nodes = Math.round(1.3 * nodes);

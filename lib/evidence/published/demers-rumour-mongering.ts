@@ -1,4 +1,7 @@
-/** Rumours that are no longer told (Demers et al. 1987, Tables 1 to 3): who never hears, what it costs, and how long it takes. */
+/**
+ * Rumor mongering (Demers et al. 1987, Tables 1 to 3): the residue of uninformed sites, the traffic, and the
+ * delay.
+ */
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
 import { rumourMongering } from "../../protocols/builders.ts";
@@ -16,7 +19,7 @@ const VARIANTS = {
   "blind and coin": { feedback: false, removal: "coin" },
 } as const;
 
-/** Sites left out in all runs, below which a residue is not compared. */
+/** A residue is compared only if at least this many uninformed sites are expected across all runs. */
 const FEWEST = 30;
 
 const MEASURES = [

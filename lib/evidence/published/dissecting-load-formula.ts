@@ -1,12 +1,12 @@
-/** The load formula L = (1 + c)(Q + L_n − 2)/L_n for Paxos, EPaxos and WPaxos. */
+/** The load formula L = (1 + c)(Q + L_n − 2)/L_n for Paxos, EPaxos, and WPaxos. */
 import { DataError } from "../../core/errors.ts";
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
-/** Chances of a conflict at which rows that leave it open are compared. */
+/** Conflict probabilities to try for the rows that leave `c` as a variable. */
 const CONFLICTS = [0, 0.25, 1];
 
-/** `4`, `4/3` or `4/3*(1+c)`, as the table writes loads. */
+/** Evaluates a load as the table writes it: `4`, `4/3`, or `4/3*(1+c)`. */
 function publishedLoad(text: string, conflict: number): number {
   const match = /^(\d+)(?:\/(\d+))?(\*\(1\+c\))?$/.exec(text);
   if (match === null)
@@ -24,7 +24,7 @@ export const dissectingLoadFormula: Reproduction = {
     for (const row of cases.table.rows) {
       const open = row.conflict_c === "c";
       for (const conflict of open ? CONFLICTS : [Number(row.conflict_c)]) {
-        // 4/3 has no end in binary either: both are cut after 12 decimals.
+        // 4/3 is not exact in floating point, so round both values to 12 decimals.
         const published = asPrinted(publishedLoad(String(row.load), conflict), 12);
         const { load } = models.dissectingLoad({
           leaders: Number(row.leaders_L),

@@ -1,4 +1,7 @@
-/** What commits over many machines cost: Spanner's by their participants, Percolator's by what they read and write. */
+/**
+ * The cost of distributed commits: Spanner's latency by number of participants, and Percolator's write
+ * overhead.
+ */
 import { lognormal } from "../../core/distributions.ts";
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
@@ -18,11 +21,11 @@ const SERVERS = 75;
 const CROWDED = `not explained: with more participants than the ${SERVERS} servers some lead several groups of one transaction, but simulated so 100 of them take 46 ms`;
 const EVENED =
   "the formula has a group's log as uneven as the whole of one participant's commit; it is less so, two of three disks being enough: simulated with them, 10 and 25 participants take 30 and 34 ms";
-/** The round trip within a datacenter, as in the simulation. */
+/** The round-trip time within a datacenter, for both the model and the simulation. */
 const ROUND_TRIP = ms(1);
 const likeCase = () => new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");
 
-/** Median and 99th percentile of a lognormal law. */
+/** A lognormal distribution, given by its median and p99. */
 interface Law {
   readonly p50: number;
   readonly p99: number;
@@ -30,7 +33,7 @@ interface Law {
 
 const Z99 = normalQuantile(0.99);
 
-/** The lognormal law of a mean and a 99th percentile. */
+/** Returns the lognormal distribution with the given mean and p99. */
 function lawOf(mean: number, p99: number): Law {
   const sigma = Z99 - Math.sqrt(Z99 * Z99 - 2 * Math.log(p99 / mean));
   return { p50: mean * Math.exp((-sigma * sigma) / 2), p99 };
@@ -39,7 +42,10 @@ function lawOf(mean: number, p99: number): Law {
 const quantileOf = ({ p50, p99 }: Law, level: number): number =>
   p50 * (p99 / p50) ** (normalQuantile(level) / Z99);
 
-/** Time of one write of a commit by one participant: its log has two of them, and one hides part of the commit wait. */
+/**
+ * Infers the time of one log write from a single-participant commit latency. A commit has two writes, one of
+ * which overlaps the commit wait.
+ */
 function writeOf(commitLatency: number): number {
   let write = 0;
   for (let i = 0; i < 50; i++) {
@@ -54,7 +60,7 @@ function writeOf(commitLatency: number): number {
   return write;
 }
 
-/** The 99th percentile of one time and the slowest of n others, from a thousand equally likely values of each. */
+/** Returns the p99 of `one` plus the maximum of `n` samples of `other`, using 1000 quantiles of each. */
 function p99OfSum(one: Law, other: Law, n: number): number {
   if (n === 0) return one.p99;
   const levels = Array.from({ length: 1000 }, (_, i) => (i + 0.5) / 1000);
@@ -65,14 +71,16 @@ function p99OfSum(one: Law, other: Law, n: number): number {
 
 const SIMULATED =
   "as in spanner_microbench the tablet's log is written after the commit wait; the disks' writes were fitted to one participant";
-/** Participants up to which it is simulated: more of them say no more, and take minutes. */
+/** Maximum number of participants to simulate. Larger cases take minutes and add no information. */
 const MOST_SIMULATED = 100;
 const build = systemBuilder(spanner);
 
 /**
- * The mean time to commit over three zones of 25 servers, of one transaction after the other, in milliseconds.
+ * Returns the mean commit latency of sequential transactions across three zones of 25 servers, in
+ * milliseconds.
  *
- * @param law median and 99th percentile of a write to a log; the tablet's comes after the simulated time, and takes `tablet` on average
+ * @param logWrite distribution of the time of a log write
+ * @param tablet mean time of the tablet's log write, which is added to the simulated time
  */
 function simulatedCommits(
   participants: number,
@@ -85,7 +93,7 @@ function simulatedCommits(
     servers: SERVERS,
     groups: participants,
     disk: disk.fsync(law),
-    // Leaders that nobody takes for failed, however slow a disk.
+    // Use long timeouts, so that a slow disk never triggers an election.
     heartbeatInterval: 1,
     electionTimeoutMin: 5,
     patience: 2,
@@ -129,7 +137,8 @@ export const spanner2pcScaling: Reproduction = {
           cases.formula(name, measure, published, ours, tolerance, `${TOLERANCE}; ${note}`);
         }
       };
-      // They promise before the first of them decides, and tell it so.
+      // The other participants prepare before the coordinator decides, and their votes take one message
+      // delay.
       const told = others === 0 ? 0 : ROUND_TRIP / 2;
       const promises =
         others === 0 ? 0 : models.fanOutLatency({ response: lognormal(write), servers: others }).responseTime;

@@ -1,4 +1,7 @@
-/** Time to data loss of RAID groups (Patterson et al. 1988), and checkpoint intervals (Young 1974, Daly 2006). */
+/**
+ * Mean time to data loss of RAID groups (Patterson et al. 1988), and checkpoint intervals (Young 1974, Daly
+ * 2006).
+ */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
@@ -10,7 +13,7 @@ export const raidMttdl: Reproduction = {
     const tolerance = cases.tolerance("1%");
     for (const row of cases.table.rows) {
       const [data, inGroup, checks] = [Number(row.D), Number(row.G), Number(row.C)];
-      // Whatever its check disks, a group of the paper is lost with its second disk.
+      // The paper treats a group as lost when a second disk fails, regardless of its number of check disks.
       const fragments = inGroup + checks;
       const { mttdlOfAll, productError } = models.timeToDataLoss({
         fragments,

@@ -1,9 +1,11 @@
 /**
- * Versions of a shopping cart that requests saw in production, as DeCandia et al. counted them for 24 hours.
+ * The number of shopping cart versions that Dynamo requests saw over 24 hours in production (DeCandia et
+ * al.).
  *
- * The paper tells neither how often a cart was written, nor how many partitions there were, nor how long: no simulation can be held
- * against it. What it does tell is whether the writes that met were independent of one another: then further versions are Poisson,
- * and the second row says how many have three and four.
+ * The paper gives neither the write rate per cart nor the number or length of partitions, so this cannot be
+ * simulated. The data can still test whether conflicting writes are independent. If they were, the number of
+ * extra versions would be Poisson, and the second row would predict the fractions with three and four
+ * versions.
  */
 import { Cases, type Reproduction } from "./case.ts";
 
@@ -19,7 +21,7 @@ export const dynamoDivergence: Reproduction = {
     const cases = new Cases(this.table);
     const [whole, other] = [cases.tolerance("1e-3 abs"), cases.tolerance("10%")];
     const shares = cases.table.rows.map((row) => Number(row.fraction_of_requests));
-    // Of so rare events the mean is the share of two versions but for a part in a hundred thousand.
+    // For events this rare, the Poisson mean is almost exactly the fraction of requests with two versions.
     const mean = shares[1];
     let poisson = Math.exp(-mean);
     for (const [further, share] of shares.entries()) {

@@ -1,4 +1,7 @@
-/** The outage of DynamoDB in 2015: errors that outlive a short fault by hours, until requests are paused. */
+/**
+ * The 2015 DynamoDB outage, a metastable failure: errors outlasted a short fault by hours, until requests
+ * were paused.
+ */
 import { exponential } from "../../core/distributions.ts";
 import { fault } from "../../core/faults.ts";
 import { workload } from "../../core/workloads.ts";
@@ -7,11 +10,17 @@ import { services } from "../../protocols/services/describe-services.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, overRuns, type Reproduction } from "./case.ts";
 
-/** Amazon gives no such numbers. These servers are a third more than `restartHerd` allows, and 14 % of the load on an ordinary day. */
+/**
+ * Assumed values, because Amazon publishes none. There are a third more servers than `restartHerd` allows,
+ * and they normally use 14% of the metadata service's capacity.
+ */
 const [SERVERS, TIMEOUT, CAPACITY, BETWEEN] = [65, 10, 5, 90];
 const METADATA = 2;
 
-/** Shares of the storage servers that have waited for their lists for longer than a timeout, some minutes after the fault. */
+/**
+ * Returns the fraction of storage servers whose metadata request has been pending for longer than the
+ * timeout, at each of the given minutes after the fault.
+ */
 function withoutLists(minutes: readonly number[], paused: number, seed: number): number[] {
   const at = (minute: number): number => 60 * (30 + minute);
   const description = {
@@ -20,7 +29,7 @@ function withoutLists(minutes: readonly number[], paused: number, seed: number):
   };
   const faults = [
     fault.pause({ node: METADATA, at: at(0), lasts: 120 }),
-    // Requests are paused for ten minutes, and then find twice the capacity.
+    // Requests are paused for ten minutes, and capacity doubles before they resume.
     fault.isolation({ node: METADATA, at: at(paused), lasts: 600 }),
     fault.slowNode({ node: METADATA, factor: 2, at: 0, lasts: at(paused + 5) }),
   ];

@@ -1,4 +1,4 @@
-/** When a far pool of servers answers sooner than one near server per site: by formula, and both sides simulated. */
+/** When a distant shared pool responds faster than one edge server per site, by model and by simulation. */
 import { models } from "../../models/index.ts";
 import { simulateQueues } from "../../study/special/queues.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";

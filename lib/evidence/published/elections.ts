@@ -1,9 +1,9 @@
 /**
- * Elections one after the other: whether the first term has a leader, with the engine's own Raft.
+ * Simulates Raft elections and counts how often the first term ends without a leader.
  *
- * The servers that are down are left out, and the quorum stays a majority of all n: the s that are available are a
- * group of s nodes whose quorum is floor(n/2) + 1. Nobody leads at the beginning, as after a leader's crash; links
- * are fixed; the first term is over before anybody stands a second time.
+ * Servers that are down are omitted: the s available servers form a group whose quorum is still floor(n/2) +
+ * 1. There is no initial leader, as after a leader crash, and link latency is constant. Each run ends before
+ * any node starts a second election.
  */
 import { networks } from "../../core/networks.ts";
 import { majority } from "../../core/system.ts";
@@ -15,27 +15,30 @@ import type { Work } from "../../runs/task.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 
-/** Some elections of one setting. */
+/** A batch of elections with one configuration. */
 export interface ElectionTask {
-  /** Servers of the cluster, and how many of them are up. */
+  /** `servers` is the cluster size, and `available` is the number that are up. */
   readonly servers: number;
   readonly available: number;
-  /** One-way latency as a fraction of the range of timeouts. */
+  /** One-way latency as a fraction of the election timeout range. */
   readonly latency: number;
   readonly seed: number;
-  /** Number of the first election; the others follow. */
+  /** Index of the batch's first election, which determines the seeds. */
   readonly first: number;
   readonly count: number;
 }
 
-/** Seconds over which election timeouts are spread. The least timeout is long, so that nobody stands twice. */
+/**
+ * Width of the election timeout range, in seconds. The minimum timeout is long, so that no node times out
+ * twice.
+ */
 const RANGE = 1;
 const LEAST_TIMEOUT = 10;
 
 const build = systemBuilder(raft);
 const protocol = erased(raft);
 
-/** Runs elections; returns how many split their votes. */
+/** Runs a batch of elections and returns the number that ended in a split vote. */
 export function splitVotes({ servers, available, latency, seed, first, count }: ElectionTask): number {
   const system = build({
     network: networks.lan({ nodes: available, oneWay: latency * RANGE }),
@@ -45,7 +48,7 @@ export function splitVotes({ servers, available, latency, seed, first, count }: 
     electionTimeoutMax: LEAST_TIMEOUT + RANGE,
     heartbeatInterval: LEAST_TIMEOUT / 2,
   });
-  // The last to stand asks and is answered: two latencies after the longest timeout the term is decided.
+  // The term is decided one round trip after the longest timeout, when the last candidate gets its replies.
   const maxSeconds = LEAST_TIMEOUT + RANGE * (1 + 2.5 * latency);
   const key = `${servers} ${available} ${latency}`;
   let split = 0;
@@ -60,10 +63,10 @@ export function splitVotes({ servers, available, latency, seed, first, count }: 
   return split;
 }
 
-/** `splitVotes` for a worker. */
+/** `splitVotes`, wrapped for a worker. */
 export const splitVotesPiece = inPieces(splitVotes);
 
-/** The work of counting split votes. */
+/** The job definition that workers use to count split votes. */
 export const splitVoteCounts: Work<Piece<ElectionTask>, number> = {
   module: "lib/evidence/published/elections",
   name: "splitVotesPiece",

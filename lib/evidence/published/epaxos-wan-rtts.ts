@@ -1,11 +1,11 @@
 /**
- * Commit over three sites: with a leader, round trip to it and from it to its nearest peer; EPaxos, to the nearest peer;
- * Mencius, to the farthest.
+ * Commit latency across three sites. A leader-based protocol needs a round trip to the leader plus one from
+ * the leader to its nearest peer. EPaxos needs one to the nearest peer, and Mencius one to the farthest.
  *
- * The table gives the round trips and the rules; every leader and every client site is predicted by the model and
- * simulated. It also gives two measured numbers that no rule predicts, the least and the largest median of the sites
- * under EPaxos when all commands interfere. Generalized Paxos is no protocol here, and the table has four of the ten round
- * trips between five sites.
+ * The table gives the RTTs and these rules. Each leader and client site is both modeled and simulated. The
+ * table also has two measured values that no rule predicts: the lowest and highest per-site median for EPaxos
+ * when all commands interfere. Generalized Paxos is omitted because Protolab does not implement it, and the
+ * five-site setup because the table has only four of its ten RTTs.
  */
 import { cpu } from "../../core/machines.ts";
 import type { NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/system.ts";
@@ -30,9 +30,9 @@ type Median = Estimate["quantiles"][string];
 
 const SITES = ["CA", "VA", "EU"] as const;
 const SETTING = "3 sites";
-/** Operations per second: so few that nothing queues. */
+/** Operations per second, low enough that nothing queues. */
 const RATE = 10;
-/** Keys enough that hardly two operations in a second are of one. */
+/** Enough keys that concurrent operations almost never conflict. */
 const KEYS = 10_000;
 const led = { "multi-paxos": systemBuilder(multiPaxos), raft: systemBuilder(raft) } as const;
 const everyoneLeads = { epaxos: systemBuilder(epaxos), mencius: systemBuilder(mencius) } as const;
@@ -40,14 +40,18 @@ const MS = 1000;
 const RULE = "published: the file's rule on its round trips";
 const LEADER_RULE = `${RULE} (to the leader, and from it to its nearest peer); it holds no measured median of Multi-Paxos`;
 /**
- * Moraru et al. (2013, §7.2) let ten clients at each replica "generate requests simultaneously". Whether those of a site stay
- * in step is not stated: if so they act like one, and if not a command finds more that it must wait for.
+ * Two readings of Moraru et al. (2013, §7.2), whose ten clients per replica "generate requests
+ * simultaneously". If a site's clients stay in lockstep, they act as one client. If not, each command has
+ * more dependencies to wait for.
  */
 const READINGS = [
   { clients: "in step", users: 1 },
   { clients: "each by itself", users: 10 },
 ] as const;
-/** A constant delay would make the three sites fall into step with one another, and all commands wait for the longest. */
+/**
+ * With constant delays, the three sites would fall into lockstep and every command would wait for the slowest
+ * link.
+ */
 const JITTER = 0.05;
 const INTERFERING =
   "published: execution latency on EC2, ten clients a site who ask 'simultaneously'; ours: closed loops on one key, answered after execution, delays that vary by 5 % (own assumption). A command waits until it hears that those before it are committed; how many there are depends on whether a site's clients stay in step, which is not stated";
@@ -139,7 +143,7 @@ function numberOf(cases: Cases, setting: string, link: string): number | undefin
   return row === undefined ? undefined : Number(row.value_ms);
 }
 
-/** Round trips of the table in milliseconds; between two machines of one site the typical one of its cluster. */
+/** Returns the table's RTT matrix in milliseconds. Within a site, it uses the typical EC2 cluster RTT. */
 function roundTrips(cases: Cases): number[][] {
   const within = numberOf(cases, "EC2 cluster", "typical RTT") ?? Number.NaN;
   const between = (a: string, b: string): number =>
@@ -147,7 +151,7 @@ function roundTrips(cases: Cases): number[][] {
   return SITES.map((a) => SITES.map((b) => (a === b ? within : between(a, b))));
 }
 
-/** The median latency at the client, where nothing queues. */
+/** Simulates a lightly loaded system and returns the median client latency. */
 async function medianOf(
   system: SystemSpec,
   load: WorkloadSpec,
@@ -171,9 +175,11 @@ async function medianOf(
 const REPLICATIONS = 10;
 
 /**
- * Least and largest median of the sites under EPaxos when every operation is a write of one key. Of three replicas the leader asks
- * one, whose answer decides whatever it knows: only so do commands that all interfere commit in one round (§4.4), as in the
- * authors' code where it asks no more than a fast quorum.
+ * Returns the lowest and highest per-site median latency of EPaxos when every operation writes the same key.
+ *
+ * With three replicas, the command leader contacts only one peer and accepts any reply. That is how
+ * conflicting commands still commit in one round (§4.4), and it matches the authors' code when it contacts
+ * only a fast quorum.
  */
 function interfering(
   net: NetworkSpec,

@@ -1,4 +1,7 @@
-/** Detectors by heartbeats: Chen, Toueg and Aguilera's configurations, and the arrivals of Hayashibara's experiment. */
+/**
+ * Heartbeat failure detectors: Chen, Toueg, and Aguilera's example configurations, and the heartbeat arrivals
+ * in Hayashibara's experiment.
+ */
 
 import { models } from "../../models/index.ts";
 import { configureDetector } from "../../models/membership/configure-detector.ts";
@@ -46,7 +49,7 @@ export const phiAccrualExperiment: Reproduction = {
     const tolerance = cases.tolerance("5%");
     const value = (quantity: string): number =>
       Number(cases.table.rows.find((row) => row.quantity === quantity)?.value);
-    // A round trip is two ways, alike and independent.
+    // Treat a round trip as two independent, identically distributed one-way delays.
     const [mean, deviation] = [value("RTT mean") / 2, value("RTT sd") / Math.SQRT2];
     const { arrivalInterval, arrivalDeviation } = models.failureDetectorQuality({
       detector: "phi-accrual",

@@ -16,13 +16,13 @@ const WITH_LOAD =
 const SCATTER =
   "not explained: measured times of neighbouring rates differ by up to a quarter, simulated ones hardly do";
 
-/** Bytes of a full batch, and the bursts per second that a client sends. */
+/** Size of a full batch in bytes, and the number of bursts that each client sends per second. */
 const BATCH = 500e3;
 const BURSTS = 20;
 
 type Kind = "leader" | "full batches" | "timed batches";
 
-/** The tables' names of their systems, by who spreads the transactions and when. */
+/** Maps each system name in the tables to its way of disseminating transactions. */
 const KINDS: Readonly<Record<string, Kind>> = {
   "HotStuff (leader sends transactions)": "leader",
   "HotStuff 3-chain with batches": "full batches",
@@ -31,7 +31,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   "2-chain": "timed batches",
 };
 
-/** Mean time to commit a block, and from a request to its answer, in ms. */
+/** Returns the mean block commit time and the mean client latency, in ms. */
 function latencies(
   kind: Kind,
   nodes: number,
@@ -43,25 +43,28 @@ function latencies(
     viewTimeout: 5,
     chain: kind === "timed batches" ? 2 : 3,
     ...(kind === "leader" ? {} : ({ spread: "everyone", noDelay: false } as const)),
-    // A batch is sealed every 100 ms: half of that passes until its first burst.
+    // A batch is sealed every 100 ms, and its first burst arrives halfway through that interval.
     batchDelay: kind === "timed batches" ? 0.1 - 1 / BURSTS : 0,
   };
   const bytes = offered * TRANSACTION;
   const rate = kind === "full batches" ? bytes / BATCH : BURSTS * nodes;
   const load = workload.poisson(rate, { clients: atEachNode(nodes), payload: bytes / rate, timeout: 60 });
   return eachOverRuns(context, (seed) => {
-    // The order in which nodes led is not recorded: each run draws one.
+    // The leader rotation order was not published, so each run picks a random one.
     const random = randomStreams(seed).stream("leaders");
     const placement = shuffle([...regions.placement], () => random.uniform());
     const system = systemBuilder(hotstuff)({ network: { ...regions, placement }, ...settings });
-    // Long enough for every node to lead.
+    // Run long enough for every node to be the leader.
     const [warmUp, operations] = [Math.ceil(2 * rate), Math.ceil(12 * rate)];
     const run = simulateRun(erased(hotstuff), system, load, { seed, warmUp, operations, history: "keep" });
     return [MS * run.own.blockTime, MS * mean(latenciesOf(run))];
   });
 }
 
-/** Selects rows below saturation by their measured result. The header of `bft_wan_hotstuff` counts the others. */
+/**
+ * Selects rows below saturation, based on their measured results. The header of `bft_wan_hotstuff` counts the
+ * excluded rows.
+ */
 const isCalm = (row: Readonly<Record<string, string | number>>): boolean =>
   Number(row.consensus_tx_s) > 0.75 * Number(row.offered_tx_s) && Number(row.end_to_end_ms) < 2100;
 

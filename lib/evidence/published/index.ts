@@ -1,4 +1,4 @@
-/** The reproductions, one line each: to add one, write its file and name it here. */
+/** The registry of reproductions. To add one, write its file and list it here. */
 import { unknownName } from "../../core/errors.ts";
 import { autoscalerDelays } from "./autoscaler-delays.ts";
 import { ballsBinsFluid } from "./balls-bins-fluid.ts";
@@ -79,7 +79,7 @@ import { zookeeperCreate } from "./zookeeper-create.ts";
 import { zookeeperFailoverMeasured } from "./zookeeper-failover-measured.ts";
 import { zookeeperThroughput } from "./zookeeper-throughput.ts";
 
-/** All reproductions, in the order in which they run: queues first, then leaders, then whole systems. */
+/** All reproductions, in the order in which they run. */
 export const REPRODUCTIONS: readonly Reproduction[] = [
   queueErlangC,
   queueErlangBCapacity,
@@ -176,7 +176,7 @@ export const REPRODUCTIONS: readonly Reproduction[] = [
   bitcoinStaleMiners,
 ];
 
-/** The reproductions of some tables; of none, all. */
+/** Returns the reproductions of the named tables, or all of them if `tables` is empty. */
 export function reproductionsOf(tables: readonly string[]): readonly Reproduction[] {
   const known = REPRODUCTIONS.map(({ table }) => table);
   for (const table of tables)

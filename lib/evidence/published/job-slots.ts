@@ -1,8 +1,8 @@
-/** How often all tasks of a job find a free slot at once (Sparrow). */
+/** The probability that all tasks of a job immediately find a free slot (Sparrow). */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** To the four digits that the table has. */
+/** Rounds to the table's four significant digits. */
 const printed = (value: number): number => Number(value.toPrecision(4));
 
 export const sparrowZeroWait: Reproduction = {
@@ -16,7 +16,7 @@ export const sparrowZeroWait: Reproduction = {
       const law = models.freeSlots({ tasks, utilisation });
       const name = `${tasks} tasks, ${utilisation} of the slots taken`;
       const compare = (what: string, published: unknown, ours: number): void => {
-        // Any number near 0 would agree with a smaller one.
+        // Skip values below the tolerance, which any result near 0 would match.
         if (Number(published) > 1e-4)
           cases.formula(name, `no task waits, ${what}, formula`, Number(published), printed(ours), tolerance);
       };

@@ -1,12 +1,14 @@
-/** How evenly a ring and jump consistent hash share keys out: the standard errors and intervals of Lamping and Veach. */
+/**
+ * Key balance of ring hashing and jump consistent hash: Lamping and Veach's standard errors and intervals.
+ */
 import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
-/** Buckets of the paper's figure, as its standard errors fit. */
+/** Number of buckets in the paper's figure, inferred from its standard errors. */
 const BUCKETS = 1000;
-/** Rings drawn for each number of points: fewer points, wider spread. */
+/** Number of random rings to sample, by points per bucket. Rings with fewer points vary more. */
 const RINGS = new Map([
   [1, 600],
   [10, 200],
@@ -17,16 +19,17 @@ const PRINTED = "printed to two decimals";
 const JUMP_NOTE =
   "the paper does not say for how many buckets; the chain of 31-bit steps gives its value at about 40 buckets and 32 times as much at the 1000 that its rings fit. Either is far below what any number of keys would show";
 
-/** Standard deviation of n shares over their mean. */
+/** Returns the coefficient of variation of fractions that sum to 1. */
 function relativeSpread(shares: readonly number[]): number {
   const squares = shares.reduce((sum, share) => sum + (share * shares.length - 1) ** 2, 0);
   return Math.sqrt(squares / (shares.length - 1));
 }
 
 /**
- * Exact shares of the buckets under jump consistent hash, its random numbers being independent whole numbers of 31 bits.
+ * Returns each bucket's exact fraction of the keys under jump consistent hash, assuming independent 31-bit
+ * random integers.
  *
- * From bucket b a key jumps to j or beyond when x <= (b + 1)·steps/j, x uniform on 1 … steps: that many of them.
+ * A key in bucket b jumps to j or beyond if x <= (b + 1)·steps/j, where x is uniform on 1 … steps.
  */
 export function jumpShares(buckets: number, steps = 2 ** 31): number[] {
   const beyond = (b: number, j: number): number => Math.floor(((b + 1) * steps) / j) / steps;
@@ -44,7 +47,7 @@ export const jumpHashUniformity: Reproduction = {
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [deviation, interval] = [cases.tolerance("sd 1%"), cases.tolerance("CI 2%")];
-    // The smallest are printed with one or two digits, coarser than 2 %.
+    // The smallest values are printed with one or two digits, so their rounding error exceeds 2%.
     const printed = (tolerance: { readonly relative?: number }) => ({ ...tolerance, absolute: 0.005 });
     for (const [i, row] of cases.table.rows.entries()) {
       const points = Number(row.points_per_bucket);
@@ -55,7 +58,7 @@ export const jumpHashUniformity: Reproduction = {
         const shares = jumpShares(BUCKETS);
         const ours = relativeSpread(shares);
         cases.formula(name, "standard error of a share, exact chain", published, ours, deviation, JUMP_NOTE);
-        // The paper's interval is the normal one about 1, printed to eight decimals.
+        // The paper's interval is a normal interval around 1, printed to eight decimals.
         cases.formula(
           name,
           "99 % interval of a share, low end",

@@ -1,21 +1,24 @@
 /**
- * Kafka's producer: batching spreads a fixed cost. Two rows, so a law of two constants fits them whatever it is; what can
- * be tested is what one row, with constants from elsewhere, says of the other.
+ * Kafka producer batching, which amortizes a fixed cost. The table has only two rows, so any two-parameter
+ * model fits it. The real test is to predict one row from the other, using independent constants.
  */
 import { DataError } from "../../core/errors.ts";
 import { nicBound } from "../../models/textbook/delay-readings.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** Message in bytes and link in bit/s of the experiment (Kreps, Narkhede and Rao, NetDB 2011, §5). */
+/**
+ * The experiment's message size in bytes and link bandwidth in bit/s (Kreps, Narkhede, and Rao, NetDB 2011,
+ * §5).
+ */
 const MESSAGE = 200;
 const LINK = 1e9;
 
-/** Messages per second when a batch costs a fixed time and one for each message. */
+/** Returns messages per second, given a fixed time per batch and a time per message. */
 export function batchedRate(batch: number, fixed: number, each: number): number {
   return batch / (fixed + batch * each);
 }
 
-/** The two constants from two measured rates. */
+/** Solves for the per-batch and per-message times from two measured rates. */
 export function batchCosts(
   small: { readonly batch: number; readonly rate: number },
   large: { readonly batch: number; readonly rate: number },
@@ -25,7 +28,7 @@ export function batchCosts(
   return { fixed: a - small.batch * each, each };
 }
 
-/** The two constants that the table's comment prints, in microseconds. */
+/** Parses the per-batch and per-message times, in microseconds, from the table's header comment. */
 function printedCosts(comment: string): { readonly fixed: number; readonly each: number } {
   const text = /a=([\d.]+) us, b=([\d.]+) us/.exec(comment);
   if (text === null) throw new DataError('kafka_batching: comment must print "a=… us, b=… us"');
@@ -46,7 +49,8 @@ export const kafkaBatching: Reproduction = {
     const printed = printedCosts(cases.table.comment);
     cases.calibrated("both rows", "fixed cost of a batch [us]", printed.fixed, costs.fixed * 1e6, tolerance);
     cases.calibrated("both rows", "cost of a message [us]", printed.each, costs.each * 1e6, tolerance);
-    // The least a message can cost is its time on the wire; the rest of the row of 1 is then fixed.
+    // A message costs at least its transmission time. Treat the rest of the batch-1 row's time as the fixed
+    // cost.
     const wire = (MESSAGE * 8) / LINK;
     const predicted = batchedRate(large.batch, small.batch / small.rate - small.batch * wire, wire);
     cases.formula(

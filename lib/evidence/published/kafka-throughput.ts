@@ -1,8 +1,8 @@
 /**
- * What one Kafka producer sends, by whom it waits for and by the size of its records, simulated.
+ * Simulated throughput of one Kafka producer, by `acks` setting and record size.
  *
- * Fitted: the producer's time for a record, its link, and the delay of a message in the software. Everything else is Kafka's defaults and
- * the set-up that the tables state.
+ * The producer's CPU time per record, its bandwidth, and the software delay per message are fitted.
+ * Everything else comes from Kafka's defaults and the setup stated in the tables.
  */
 import { cpu } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
@@ -15,11 +15,11 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const build = systemBuilder(log);
-/** Bytes of a record besides its value, by the comment of the table. */
+/** Overhead per record in bytes, from the table's header comment. */
 const OVERHEAD = 22;
-/** The size of a batch in both benchmarks. */
+/** Batch size in bytes, in both benchmarks. */
 const BATCH = 8196;
-/** Records that wait for the producer: enough to keep it busy. */
+/** Number of outstanding records, enough to saturate the producer. */
 const WAITING = 4000;
 const MEASURE = "records per second of one producer, simulated [1/s]";
 
@@ -31,13 +31,16 @@ interface SetUp {
   readonly replicas: number;
   readonly acks: "leader" | "all";
   readonly recordBytes: number;
-  /** Seconds of the producer's processor for a record, of the software for a message, and bit/s. */
+  /**
+   * `recordTime` is CPU seconds per record, `delay` is software delay per message in seconds, and `bandwidth`
+   * is in bit/s.
+   */
   readonly recordTime: number;
   readonly delay: number;
   readonly bandwidth: number;
 }
 
-/** Records per second of a producer that always has some to send, over five seeds. */
+/** Returns a saturated producer's records per second, averaged over five seeds. */
 async function rateOf(given: SetUp, seed: number, signal: AbortSignal) {
   const { partitions, replicas, acks, recordBytes, recordTime, delay, bandwidth } = given;
   const system = build({
@@ -72,7 +75,7 @@ export const kafkaLinkedinThroughput: Reproduction = {
     for (const [i, row] of rows.entries()) {
       const replicas = Number(row.replicas);
       const acks = row.waits_for === "leader" ? "leader" : "all";
-      // From the record to the consumer four messages follow each other.
+      // The end-to-end path from producer to consumer is four sequential messages.
       const machines = { recordTime, delay: 0.45e-3, bandwidth: 1e9 };
       const found = await rateOf(
         { partitions: 6, replicas, acks, recordBytes: 100, ...machines },

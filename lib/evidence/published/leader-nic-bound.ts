@@ -1,4 +1,4 @@
-/** How many writes a second a leader's port lets out: by formula, and by saturating Multi-Paxos. */
+/** The write throughput that a leader's NIC can sustain, by model and by saturating Multi-Paxos. */
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { models } from "../../models/index.ts";
@@ -26,7 +26,7 @@ export const leaderNicBound: Reproduction = {
       const { maxRate } = models.nicBound({ nodes, messageSize, bandwidth });
       cases.formula(name, "maximum throughput, formula [1/s]", published, maxRate, tolerance);
       const system = build({
-        // The table counts values only: no headers.
+        // The table counts only payload bytes.
         headerBytes: 0,
         network: networks.lan({ nodes, rtt: "0.2 ms", bandwidth }),
       });

@@ -1,6 +1,6 @@
 /**
- * Lifeguard's measurements (Dadgar, Phillips and Currey 2018, §V) by `swim` with memberlist's settings: 128 members, and each
- * addition by itself and all together.
+ * Lifeguard's measurements (Dadgar, Phillips, and Currey 2018, §V), simulated by `swim` with memberlist's
+ * settings and 128 members. Each Lifeguard extension is tested alone and in combination.
  */
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
@@ -25,7 +25,7 @@ const CONFIGURATIONS: Readonly<Record<string, object>> = {
   Lifeguard: { ...probe, ...suspicion, ...buddy },
 };
 
-/** A group as in the paper: α is 5, and changes are told every 200 ms besides; some 20 fit into a packet. */
+/** Builds the paper's cluster: α = 5, an extra gossip round every 200 ms, and about 20 updates per packet. */
 const groupOf = (configuration: string, more: object = {}) =>
   swim({
     network: networks.lan({ nodes: 128, rtt: 1e-3 }),
@@ -37,7 +37,7 @@ const groupOf = (configuration: string, more: object = {}) =>
   });
 
 const CRASHES = 100;
-/** Fewer crashes bound no 99th percentile. */
+/** Minimum number of crashes for a confidence interval on the p99. */
 const FOR_P99 = 368;
 const MOMENTS = { first: "failureDetectedAfterCrash", full: "failureKnownAfterCrash" } as const;
 const SHARES = { p50: 0.5, p99: 0.99 } as const;
@@ -76,7 +76,10 @@ export const lifeguardLatency: Reproduction = {
   },
 };
 
-/** Of the paper's grid: so many slow members, seconds that they stand still, seconds between. */
+/**
+ * A subset of the paper's grid: the number of slow members, the seconds that they block, and the seconds
+ * between blocks.
+ */
 const GRID = [4, 16, 32].flatMap((members) =>
   [8.192, 32.768].flatMap((blocked) => [0.001, 0.064].map((free) => ({ members, blocked, free, from: 15 }))),
 );
@@ -86,7 +89,7 @@ const TOO_FEW = "so few in 60 runs that a share says little; --effort 4 makes mo
 const REPLICATIONS = 5;
 const SECONDS = 120;
 
-/** False positives of a configuration over the whole grid. */
+/** Sums one configuration's false positives over the grid. */
 async function falsePositives(
   configuration: string,
   seed: number,

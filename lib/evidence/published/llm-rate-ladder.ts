@@ -1,4 +1,7 @@
-/** From which rate on a language model's first tokens are late, with and without routing by prefix. */
+/**
+ * The request rate at which an LLM's time to first token (TTFT) degrades, with and without prefix-aware
+ * routing.
+ */
 import { exponential } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import { randomStreams } from "../../core/random.ts";
@@ -13,7 +16,7 @@ import { Cases, giveWay, overRuns, type Reproduction } from "./case.ts";
 
 const build = systemBuilder(llmServing);
 const SERVERS = 8;
-/** Nothing here is fitted to the table. */
+/** Settings for Qwen3-32B. None is fitted to the table. */
 const QWEN = {
   prefixes: 150,
   prefixTokens: 6000,
@@ -22,20 +25,24 @@ const QWEN = {
   answer: 1000,
   mostRunning: 1024,
   stepTokens: 8192,
-  // 15,928 tokens per second of a prompt, as measured for the router (llm-d, configuration-matrix.md).
+  // Prefill runs at 15,928 tokens/s, as measured for the router (llm-d, configuration-matrix.md).
   promptToken: 61e-6,
-  // Reading the weights (65.5 GB) and 262 kB per token in memory from two cards of 3.35 TB/s, at the 83 % that kernels reach.
+  // Time to read the weights (65.5 GB) and 262 kB of KV cache per token on two GPUs, at 83% of their 3.35
+  // TB/s.
   stepBase: 15e-3,
   stepRequest: 22e-6,
   stepContext: 46.5e-9,
-  // Nine tenths of two cards of 80 GB, less the weights.
+  // KV cache capacity in tokens: 90% of two 80 GB GPUs, minus the weights.
   memory: 320_000,
 };
-/** A Kubernetes Service chooses a server at random. */
+/** The table's "round robin" is a Kubernetes Service, which actually picks a server at random. */
 const ROUTINGS = { "round robin": "random", "by prefix and load": "prefix" } as const;
-/** Seconds after the first 750 requests, when all of them have their answers: each stage waits for the one before. */
+/**
+ * Start time of the measured stage, in seconds. All 750 warm-up requests have finished by then, as in the
+ * benchmark.
+ */
 const GAP = 1000;
-/** What "late" means: 90 % of the first tokens take longer. */
+/** The p90 TTFT, in seconds, above which the system counts as saturated. */
 const LATE = 2;
 
 interface Stage {
@@ -43,7 +50,7 @@ interface Stage {
   readonly p90: number;
 }
 
-/** Times to the first token in a stage of the ladder. */
+/** Simulates one stage of the rate ladder and returns its mean and p90 TTFT. */
 function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, seed: number): Stage {
   const random = randomStreams(seed).child(rate).stream("arrivals");
   const poisson = (from: number, perSecond: number, count: number): number[] => {
@@ -69,7 +76,7 @@ function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, 
   return { mean: sampleMean(times), p90: sampleQuantile(times, 0.9) };
 }
 
-/** The rate at which the time passes `LATE`, between two stages. */
+/** Returns the rate at which the TTFT exceeds `TTFT_LIMIT`, interpolated between stages. */
 function kneeOf(rates: readonly number[], times: readonly number[]): number {
   const above = times.findIndex((time) => time > LATE);
   if (above < 1) return above === 0 ? rates[0] : (rates.at(-1) as number);

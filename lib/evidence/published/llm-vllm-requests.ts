@@ -1,4 +1,6 @@
-/** 300 chats at a real vLLM server, and the same requests simulated: time to the first token and to the whole answer. */
+/**
+ * 300 chat requests to a real vLLM server, replayed in the simulator to compare TTFT and end-to-end latency.
+ */
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -11,19 +13,20 @@ import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const build = systemBuilder(llmServing);
 
-/** Servers, times of a step, and which requests are judged by their whole answer: every `judged`-th. */
+/** Each run's server count and step times. End-to-end latency is compared for every `judged`-th request. */
 const RUNS = {
   a: {
     servers: 1,
     judged: 1,
-    // The kernels' times, and 2 ms: steps without prompts took 26 to 28 ms where the kernels take 25.
+    // GPU kernel times plus 2 ms: decode-only steps took 26 to 28 ms, of which the kernels took 25.
     steps: { stepBase: 13.2e-3, stepRequest: 20.4e-6, stepContext: 87.8e-9, promptToken: 40.5e-6 },
   },
   d: {
     servers: 2,
     judged: 2,
-    // No kernels are published. A token in memory has 98 kB, which the card reads in 66 ns; the other times are fitted by least
-    // squares to the time per token of every second request, and the rest of the requests are judged.
+    // No kernel times are published. A token's KV cache is 98 kB, which the GPU reads in 66 ns. The other
+    // times are a least-squares fit to the per-token time of every second request, and only the remaining
+    // requests are compared.
     steps: { stepBase: 20.9e-3, stepRequest: 120e-6, stepContext: 66e-9, promptToken: 72.5e-6 },
   },
 } as const;
@@ -40,7 +43,7 @@ const at = (values: readonly number[], p: number): number =>
     p,
   );
 
-/** Milliseconds to the first token and to the whole answer, of each request of a run. */
+/** Simulates a run and returns each request's TTFT and end-to-end latency, in milliseconds. */
 function simulated(
   rows: readonly Readonly<Record<string, unknown>>[],
   run: (typeof RUNS)[keyof typeof RUNS],
@@ -52,7 +55,7 @@ function simulated(
     requests: rows.map((row) => ({ prompt: Number(row["prompt"]), answer: Number(row["answer"]) })),
   });
   const first: number[] = [];
-  // Some arrive in the same millisecond; the log has them in order.
+  // Some requests arrive in the same millisecond. Offset them to keep the log's order.
   const arrivals = rows.map((row, i) => Number(row["arrival_s"]) + i * 1e-7);
   const { history } = simulateRun(protocolNamed("llm-serving"), system, workload.replay(arrivals), {
     seed: 1,

@@ -1,4 +1,7 @@
-/** HAProxy and nginx in front of eight servers, as measured, and simulated with the settings of their manuals. */
+/**
+ * Measurements of HAProxy and nginx in front of eight servers, compared with simulations that use their
+ * documented settings.
+ */
 import { exponential, mixture } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -8,7 +11,7 @@ import { clientLatency } from "./client-latency.ts";
 
 const SERVERS = 8;
 
-/** What the measurement's names are in the products' settings. */
+/** Maps the table's policy names to each product's setting. */
 const POLICIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   haproxy: { roundrobin: "roundrobin", leastconn: "leastconn", "random(2)": "random(2)" },
   nginx: { roundrobin: "round_robin", leastconn: "least_conn", "random(2)": "random two" },
@@ -16,7 +19,10 @@ const POLICIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 type Row = Readonly<Record<string, string | number>>;
 
-/** A system and its load: the service times and the load that the measurement's random draws came to. */
+/**
+ * Builds a row's system and workload, using the mean service time and load that the measured run actually
+ * sampled.
+ */
 function measuredSystem(row: Row) {
   const mean = Number(row["service_drawn_mean_ms"]) / 1000;
   const slots = Number(row["slots"]);

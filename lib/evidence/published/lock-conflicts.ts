@@ -1,11 +1,14 @@
-/** How lock waits and deadlocks grow (Gray, Helland, O'Neil and Shasha 1996), and how many there are on one node. */
+/**
+ * How lock waits and deadlocks scale (Gray, Helland, O'Neil, and Shasha 1996), and their rates on a single
+ * node.
+ */
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
-/** The power with which something grows, from its values at x and 2x. */
+/** Returns the exponent with which `f` grows, from its values at 1 and 2. */
 const powerOf = (f: (times: number) => number): number => Math.log2(f(2) / f(1));
 
-/** What is counted a second of transactions that access one key after the other. */
+/** Returns lock waits and deadlocks per second for transactions that access their keys sequentially. */
 function conflictsOf(arrivalRate: number, transactionSize: number, actionTime: number, keys: number) {
   const { holdTime } = models.lockHoldTime({ transactionSize, roundTrip: actionTime });
   const { waits, deadlocks } = models.twoPhaseLocking({ arrivalRate, transactionSize, keys, holdTime });
@@ -18,7 +21,10 @@ const LONGER =
 const UNCONFIRMED =
   "the published power is unconfirmed: as quoted by others, the proceedings print the fourth, a corrected copy the fifth";
 
-/** By row: what is counted, and how often each action is done before the locks are free: at every node, or at the master. */
+/**
+ * For each row, the event to count. `copies` is 1 if each action runs on every node while holding locks, and
+ * 0 if it runs only on the master.
+ */
 const SCHEMES = {
   "single node deadlock": { counted: "deadlocks", copies: 0 },
   "eager group deadlock": { counted: "deadlocks", copies: 1 },
@@ -35,7 +41,7 @@ export const grayDangersScaling: Reproduction = {
     for (const row of cases.table.rows) {
       const name = String(row.scheme);
       const { counted, copies } = SCHEMES[name as keyof typeof SCHEMES];
-      // Long transactions: of few actions the first and the last count otherwise than those between.
+      // Use long transactions, because the first and last actions would distort the exponent in short ones.
       const rate = (nodes: number, actions: number): number =>
         conflictsOf(nodes, 1000 * actions, 1e-3 * nodes ** copies, 1e14)[counted];
       const [nodes, actions] = [Number(row.nodes_exponent), Number(row.actions_exponent)];

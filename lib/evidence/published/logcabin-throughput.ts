@@ -1,13 +1,17 @@
 /**
- * LogCabin's throughput by client threads and servers: two rows fit the leader's costs, the others are predicted.
+ * LogCabin's throughput by number of client threads and servers. Two rows calibrate the leader's costs, and
+ * the rest are predicted.
  *
- * By formula, for the saturated rows: 1/(a + b(n − 1)). By simulation, for all rows: Raft on the machines that the
- * thesis states (ch. 10): 1 kB writes, 1 Gbit/s, 0.25 ms for a durable write, one append under way to each follower
- * with all that has gathered up to 1 MB; and 0.45 ms in which threads hand a request over, which delay it and occupy nothing
- * (ch. 10.1: a lone write takes 0.7 ms on one server, of which 0.25 ms are the disk). Two things are fitted, to 100 threads on 1 and on 5 servers: the processor's
- * time for a message and for a byte. The thesis states no round trip; it is that of another published cluster on
- * 1 Gbit/s Ethernet, the Zab paper's ping of 0.1 ms, taken before the first run. Delays are constant: nothing is
- * published of how they vary, and a variation chosen to cure a miss would be fitted to the rows it is to predict.
+ * The saturated rows are modeled as 1/(a + b(n − 1)). All rows are simulated with Raft on the thesis's
+ * hardware (ch. 10):
+ * - 1 kB writes, 1 Gbit/s links, and 0.25 ms per durable write
+ * - one append in flight per follower, batching up to 1 MB
+ * - 0.45 ms of thread handoff per request, which adds latency but uses no resource (ch. 10.1: a single write
+ *   on one server takes 0.7 ms, of which the disk takes 0.25 ms)
+ *
+ * The CPU times per message and per byte are fitted to the rows with 100 threads on 1 and 5 servers. The
+ * thesis gives no RTT, so the Zab paper's 0.1 ms ping on 1 Gbit/s Ethernet was adopted before the first run.
+ * Delays are constant, because no jitter is published and tuning it would fit the rows being predicted.
  */
 import { cpu, disk } from "../../core/machines.ts";
 import type { SystemSpec } from "../../core/system.ts";
@@ -24,15 +28,15 @@ import { saturate } from "./saturation.ts";
 const TOLERANCE = "the file states no tolerance: the 15 % of zookeeper_throughput, the like case";
 const SATURATED = 100;
 const SERVERS = { first: 1, last: 5 } as const;
-/** Junqueira, Reed & Serafini, DSN 2011: 1 Gbit/s Ethernet, ping 0.1 ms (`zab_latency`). */
+/** Junqueira, Reed, and Serafini, DSN 2011: 0.1 ms ping on 1 Gbit/s Ethernet (`zab_latency`). */
 const RTT = "0.1 ms";
-/** From a lone write on one server, as the text states it, less its disk write. */
+/** The thesis's latency of a single write on one server, minus the disk write. */
 const HANDING_OVER = "0.45 ms";
 
 const build = systemBuilder(raft);
 const protocol = erased(raft);
 
-/** What is fitted, in seconds. */
+/** The fitted CPU costs, in seconds. */
 interface Costs {
   readonly message: number;
   readonly byte: number;
@@ -101,10 +105,12 @@ function systemOf(nodes: number, { message, byte }: Costs): SystemSpec {
   });
 }
 
-/** Rounds of fitting one cost after the other: by then none moves by a per mille. */
+/** Rounds of alternately fitting the two costs. After five, neither changes by as much as 0.1%. */
 const ROUNDS = 5;
 
-/** The costs with which two published numbers come out, one number for each. */
+/**
+ * Fits the per-message cost to the one-server throughput and the per-byte cost to the five-server throughput.
+ */
 async function fit(first: number, last: number, context: ReproduceContext): Promise<Costs> {
   let costs: Costs = { message: 1e-5, byte: 8e-9 };
   for (let round = 0; round < ROUNDS; round++) {
@@ -130,7 +136,10 @@ function throughputOf(threads: number, servers: number, costs: Costs, context: R
   }).throughput;
 }
 
-/** The cost at which a throughput that falls with it has the value wanted: bisection of the logarithm about a guess. */
+/**
+ * Finds the cost that gives the wanted throughput, by bisection on a log scale. Throughput must fall as cost
+ * rises.
+ */
 function solve(guess: number, wanted: number, throughput: (cost: number) => number): number {
   let [low, high] = [guess / 1.6, guess * 1.6];
   while (throughput(low) < wanted) low /= 2;

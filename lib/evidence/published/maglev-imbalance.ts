@@ -1,10 +1,13 @@
-/** Entries of Maglev's look-up table at its nodes, beside tables filled by a ring and by rendezvous hashing. */
+/** Lookup table entries per backend for Maglev, compared with ring hashing and rendezvous hashing. */
 import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
-/** Tables drawn: small ones scatter more, and rendezvous asks every node for every entry. */
+/**
+ * Number of tables to sample. Small tables vary more, and large ones are slow to build with rendezvous
+ * hashing.
+ */
 const tablesFor = (method: string, size: number): number =>
   method === "karger" ? 100 : size < 100_000 ? 40 : 8;
 const TWO_32 = 2 ** 32;
@@ -15,7 +18,7 @@ const SINGLE =
 
 type Owner = (slot: number) => number;
 
-/** Largest number of slots at one node over the mean, less 1. */
+/** Returns the overprovisioning factor: the maximum entries per backend divided by the mean, minus 1. */
 export function overprovision(size: number, backends: number, owner: Owner): number {
   const entries = new Int32Array(backends);
   for (let slot = 0; slot < size; slot++) entries[owner(slot)]++;

@@ -1,4 +1,4 @@
-/** The sort of the MapReduce paper: with second attempts, without them, and with 200 workers killed. */
+/** The MapReduce paper's sort benchmark: with backup tasks, without them, and with 200 workers killed. */
 import { normalTruncated } from "../../core/distributions.ts";
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
@@ -12,11 +12,16 @@ import { Cases, giveWay, type ReproduceContext, type Reproduction, shifted } fro
 
 const build = systemBuilder(jobScheduler);
 
-/** Workers, those of them that are slow ("all but 5 reducers done"), and those that are killed. */
+/** Numbers of workers, stragglers ("all but 5 reducers done"), and killed workers. */
 const [WORKERS, SLOW, KILLED] = [1746, 5, 200];
-/** "Several minutes into the computation". */
+/**
+ * Time at which the workers are killed, in seconds. The paper says "several minutes into the computation".
+ */
 const KILLED_AT = 300;
-/** Fitted: mean times of a map and a reduce task to 200 s and 891 s, how slow the slow workers are to 1283 s. */
+/**
+ * Fitted values. The mean map and reduce task times match the published 200 s and 891 s, and the straggler
+ * slowdown matches 1283 s.
+ */
 const [MAP, REDUCE, SLOWNESS] = [14.5, 217, 4.5];
 const RUNS = 4;
 
@@ -29,7 +34,7 @@ interface Sort {
 const range = (from: number, count: number): number[] => Array.from({ length: count }, (_, i) => from + i);
 const around = (mean: number) => normalTruncated({ mean, sd: mean / 10 });
 
-/** Seconds until the end of the maps and of the job. */
+/** Simulates the sort and returns the seconds until the map phase ends and until the job ends. */
 async function sort(
   { secondAttempts = true, slow = SLOW, killed = 0 }: Sort,
   { seed, signal }: Pick<ReproduceContext, "seed" | "signal">,
@@ -94,7 +99,7 @@ export const mapreduceBackup: Reproduction = {
     const [normal, alone, killed] = cases.table.rows.map((row) => Number(row.elapsed_s));
     const usual = (await sort({}, context)).total;
     context.progress(0.3);
-    /** Per cent more than the usual sort of the same kind. */
+    /** Returns the percentage increase over the simulated normal sort. */
     const more = (total: Interval) => shifted(total, -100, 100 / usual.mean);
     const increase = (seconds: number): number => 100 * (seconds / normal - 1);
     const noBackups = (await sort({ secondAttempts: false }, context)).total;

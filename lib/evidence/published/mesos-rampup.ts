@@ -1,4 +1,7 @@
-/** How long a job waits for slots that others hold (Mesos): by the formula of the slowest of n, and simulated. */
+/**
+ * Mesos ramp-up time: how long a job waits for occupied slots, modeled as the maximum of n task times and
+ * simulated.
+ */
 import { exponential } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -12,10 +15,13 @@ import { Cases, giveWay, type ReproduceContext, type Reproduction } from "./case
 
 const build = systemBuilder(jobScheduler);
 const RUNS = 10;
-/** Tasks so short that slots are filled as if work could be divided at will. */
+/** Task length for elastic jobs. It is short enough that the work is almost infinitely divisible. */
 const PIECE = 0.02;
 
-/** Mean time of a job's last stage while `slots` exponential tasks hold all slots; without other work, of these. */
+/**
+ * Returns the mean time to run `work` on slots that are initially held by exponential tasks. If `work` is 0,
+ * returns the time until those tasks finish.
+ */
 async function meanTime(
   { slots, work, jobs }: { readonly slots: number; readonly work: number; readonly jobs: number },
   { seed, signal }: Pick<ReproduceContext, "seed" | "signal">,

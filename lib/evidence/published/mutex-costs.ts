@@ -1,12 +1,15 @@
 /**
- * What seven algorithms for mutual exclusion cost, as their papers and Singhal's survey (JPDC 18(1), 1993) tell, counted in simulations.
+ * Simulated costs of seven mutual exclusion algorithms, compared with their papers and Singhal's survey (JPDC
+ * 18(1), 1993).
  *
- * The table gives no number of nodes. 31 have quorums of exactly six (a projective plane's). A message takes T = 1 ms, and a visit as
- * long as a token needs to go round, so that in a ring it comes back to where the visit found it.
+ * The table does not fix the number of nodes. 31 is used because it gives projective-plane quorums of exactly
+ * six. A message takes T = 1 ms. The critical section lasts one token circulation, so a ring's token keeps
+ * its phase.
  *
- * Low load is one visit alone, at a node that neither coordinates nor has the token; where it matters which node asks, it is the mean
- * over all. Heavy load is as the papers have it: whoever leaves asks again at once. Counts are cut to a decimal: a window of time ends
- * between the messages of a visit.
+ * Low load is a single request from a node that is neither the coordinator nor the token holder, averaged
+ * over all nodes where that matters. At heavy load, each node requests again as soon as it exits, as in the
+ * papers. Counts are rounded to one decimal, because the measurement window may end in the middle of an
+ * entry.
  */
 import { exponential } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
@@ -22,14 +25,14 @@ const NODES = 31;
 const QUORUM = 6;
 const ONE_WAY = 1e-3;
 const HOLD = NODES * ONE_WAY;
-/** A node that is neither the coordinator nor the token's first. */
+/** A node that is neither the coordinator nor the initial token holder. */
 const SOMEBODY = ["node 17"];
 const EVERYBODY = Array.from({ length: NODES }, (_, node) => `node ${node}`);
 const VISITS = 1000;
-/** Runs of an experiment with chance. */
+/** Number of runs for randomized experiments. */
 const RUNS = 10;
 
-/** Rows of the table by the protocol's names for them. */
+/** Maps the table's row names to the protocol's algorithm names. */
 const ROWS = {
   "centralised coordinator": "central",
   Lamport: "lamport",
@@ -41,7 +44,10 @@ const ROWS = {
 } as const;
 type Row = keyof typeof ROWS;
 
-/** What the table's formulas come to; ranges are none. Times in T, without the time inside. */
+/**
+ * The value of each formula in the table. Ranges are omitted. Times are in units of T and exclude the
+ * critical section.
+ */
 const FORMULAS: Readonly<Record<string, number>> = {
   "3(N-1)": 3 * (NODES - 1),
   "2(N-1)": 2 * (NODES - 1),
@@ -78,19 +84,22 @@ function simulated(row: Row, load: WorkloadSpec, operations: number, warmUp = 0,
   return simulateRun(protocolNamed("mutex"), system, load, { seed, operations, warmUp });
 }
 
-/** One visit alone, or the mean of many where it matters who asks, and when: so seldom that none meets another. */
+/**
+ * Simulates low load: a single request, or many non-overlapping ones if the requester or the timing matters.
+ */
 function alone(row: Row, context: ReproduceContext): readonly RunResult[] {
   if (row === "Raymond tree")
     return Array.from({ length: RUNS }, (_, run) =>
       simulated(row, workload.deterministic(1, { clients: EVERYBODY }), VISITS, 0, context.seed + run),
     );
-  // Of a ring's token each thousandth of its way: 1.031 s are 33 rounds and a thousandth and so on.
+  // For the token ring, advance the token's phase by a thousandth of a circulation between requests, to
+  // sample it evenly.
   const period = row === "token ring" ? HOLD * (33 + 1 / VISITS) : 1;
   const visits = row === "token ring" ? VISITS : 1;
   return [simulated(row, workload.deterministic(1 / period, { clients: SOMEBODY }), visits)];
 }
 
-/** Half of the nodes wait at any time, and who comes next is chance. */
+/** Simulates heavy load in which about half of the nodes are waiting and the order of entry is random. */
 function inRandomOrder(row: Row, { seed }: ReproduceContext): readonly RunResult[] {
   const load = workload.closed(NODES, { clients: EVERYBODY, think: exponential((NODES / 2) * HOLD) });
   return Array.from({ length: RUNS }, (_, run) => simulated(row, load, VISITS, 10 * NODES, seed + run));

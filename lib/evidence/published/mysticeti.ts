@@ -1,8 +1,9 @@
 /**
- * Mysticeti as its authors measured it in 6 and 13 regions, with the set-up of their runs and nothing fitted.
+ * Mysticeti as its authors measured it in 6 and 13 regions, using their setup with nothing fitted.
  *
- * Their files of results list the regions, which nodes take in turn, and show that the first nodes are the dead ones. Our table of round
- * trips lacks us-east-2 (Ohio): ca-central-1 (Montreal) takes its place.
+ * Their result files list the regions, which are assigned to nodes round-robin, and show that the first nodes
+ * are the crashed ones. Protolab's RTT table lacks us-east-2 (Ohio), so ca-central-1 (Montreal) is used
+ * instead.
  */
 import { mean, quantile } from "simple-statistics";
 import { fault } from "../../core/faults.ts";

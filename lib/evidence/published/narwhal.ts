@@ -11,17 +11,17 @@ import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from ".
 
 const build = systemBuilder(narwhal);
 
-/** Bursts a second at each node. */
+/** Bursts per second at each node. */
 const BURSTS = 20;
 
 interface Setup {
   readonly nodes: number;
-  /** Transactions a second. */
+  /** Offered load, in transactions per second. */
   readonly offered: number;
   readonly workers: number;
 }
 
-/** Mean time to order a batch, and from a client's request to its answer, in ms. */
+/** Returns the mean time to order a batch and the mean client latency, in ms. */
 function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext): Promise<Interval[]> {
   const system = build({
     network: inRegions(FIVE_REGIONS, nodes, { interleave: false, gigabits: 10 * workers }),
@@ -33,10 +33,10 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
   const load = workload.poisson(rate, {
     clients: atEachNode(nodes),
     payload: (offered * TRANSACTION) / rate,
-    // What is lost is waited for no longer than that.
+    // Limits how long a client waits for a lost request.
     timeout: 8,
   });
-  // Of many nodes a short run has as many headers as a long one of few.
+  // More nodes produce headers faster, so larger clusters need shorter runs.
   const seconds = Math.min(30, Math.max(6, 200 / nodes));
   return eachOverRuns(context, (seed) => {
     const run = simulateRun(erased(narwhal), system, load, {
@@ -51,7 +51,10 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
 
 const UNEXPLAINED = "not explained: at the highest rates measured times rise, simulated ones do not";
 
-/** Compares the rows of Tusk whose measured latency is below saturation. The tables' headers count the others. */
+/**
+ * Compares the Tusk rows whose measured latency is below saturation. The tables' headers count the excluded
+ * rows.
+ */
 async function ofTusk(table: string, words: string, context: ReproduceContext): Promise<Cases> {
   const cases = new Cases(table);
   const tolerance = cases.tolerance(words);

@@ -14,14 +14,14 @@ import { saturate } from "./saturation.ts";
 const PRINTED_RATE = "rounded to whole rounds per second, as the table prints them";
 const PRINTED_TIME =
   "rounded to the table's 4 decimals; that column is a Monte-Carlo estimate, ours is by quadrature: the last digit is its noise";
-/** The file's "exact", of numbers that it prints as whole rounds per second. */
+/** The file's tolerance is "exact", but it rounds to whole rounds per second. */
 const ROUNDING = { absolute: 0.5 };
 const SIMULATED =
   "the file says exact and prints whole rounds: a simulated number is exact where its interval lies within half a round; the engine charges every copy, so the paper's two serialisations are spread over the round's sends";
 
 const build = systemBuilder(multiPaxos);
 
-/** The authors' parameters, from their own table, in SI. */
+/** Reads the authors' parameters from their table and converts them to SI units. */
 function parameters(): Readonly<Record<string, number>> {
   const rows = publishedTable("paxos_model_parameters").rows;
   const value = (name: string): number => {
@@ -69,7 +69,8 @@ export const paxosLanMaxThroughput: Reproduction = {
         network: network.lan({ nodes, rtt }),
         cpu: cpu({ receive: deserialise + transmission, send: (2 * (serialise + transmission)) / nodes }),
       });
-      // Just enough clients that the leader never rests: those beyond wait, and end the run with work half done.
+      // Use just enough clients to keep the leader busy. Extra clients would only queue and leave work
+      // unfinished at the end.
       const clients = Math.ceil((rtt + roundTime) / roundTime) + 2;
       const throughput = await saturate(system, workload.closed(clients), 100_000, context);
       const measure = "maximum throughput, Multi-Paxos simulated [1/s]";

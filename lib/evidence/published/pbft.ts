@@ -1,4 +1,4 @@
-/** PBFT as its authors measured it in their laboratory. */
+/** PBFT's latency microbenchmark, as measured by its authors. */
 import { mean } from "simple-statistics";
 import { cpu } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
@@ -10,7 +10,10 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { latenciesOf, MS } from "./byzantine-runs.ts";
 import { Cases, overRuns, type Reproduction } from "./case.ts";
 
-/** Mean latency of one client after the other in the laboratory, in ms; `handling` is what a message costs a processor. */
+/**
+ * Returns the mean latency of one closed-loop client on the authors' LAN, in ms. `handling` is the CPU time
+ * per message.
+ */
 function inLaboratory(handling: number, payload: number, seed: number): number {
   const lan = networks.lan({ nodes: 4, rtt: 0.0002, bandwidth: 10e6 });
   const system = systemBuilder(pbft)({

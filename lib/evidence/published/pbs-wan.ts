@@ -1,9 +1,11 @@
 /**
- * Staleness of a quorum store whose replicas stand in different data centers, by drawing lots as its authors did.
+ * Staleness of a quorum store whose replicas are in different datacenters, by Monte Carlo simulation as in
+ * the paper.
  *
- * Source: Bailis et al., "Probabilistically Bounded Staleness for Practical Partial Quorums", PVLDB 5(8), 2012, §5.5 and Table 4. The
- * replica beside whoever asks answers as LNKD-DISK; each other is 75 ms further by each of the four ways. Where a write and the read
- * after it are asked is drawn for each. The exact law (`quorumStaleness`) is of replicas that are all alike.
+ * Source: Bailis et al., "Probabilistically Bounded Staleness for Practical Partial Quorums", PVLDB 5(8),
+ * 2012, §5.5 and Table 4. The local replica has LNKD-DISK latencies, and remote replicas add 75 ms to each of
+ * the four one-way delays. The writer's and reader's datacenters are chosen independently at random. The
+ * exact model (`quorumStaleness`) does not apply, because it assumes identical replicas.
  */
 import { RandomStream } from "../../core/random.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
@@ -11,15 +13,15 @@ import { TRACES } from "./pbs.ts";
 
 const REPLICAS = 3;
 const FURTHER = 0.075;
-/** Draws between two looks at the signal. */
+/** Number of samples between checks of the abort signal. */
 const PORTION = 50_000;
 const DRAWS = 40 * PORTION;
-/** Of a 95 % interval. */
+/** The z-score for a 95% confidence interval. */
 const Z = 1.96;
 
 const DRAWN = "the authors' numbers are drawn, too: of this one law they give 55.12, 56.36 and 55.19 ms";
 
-/** Quantiles of many draws. */
+/** Collects samples and computes their quantiles. */
 class Drawn {
   private readonly values: Float64Array;
   private count = 0;
@@ -32,7 +34,7 @@ class Drawn {
     this.values[this.count++] = value;
   }
 
-  /** The p-quantile in ms, between the two draws that hold it whatever the law is. */
+  /** Returns the p-quantile in ms, with a distribution-free confidence interval from order statistics. */
   quantile(p: number): { readonly mean: number; readonly low: number; readonly high: number } {
     const sorted = this.values.sort((a, b) => a - b);
     const spread = Z * Math.sqrt(sorted.length * p * (1 - p));
@@ -46,11 +48,11 @@ class Drawn {
 interface Lots {
   readonly reads: readonly Drawn[];
   readonly writes: readonly Drawn[];
-  /** By R and W: after which time a read is fresh. */
+  /** Time after a write commits until reads are fresh, indexed by R − 1 and W − 1. */
   readonly fresh: readonly (readonly Drawn[])[];
 }
 
-/** One write and the read after it, for every R and W at once. */
+/** Samples one write and a subsequent read, for all values of R and W at once. */
 function draw(random: RandomStream, { reads, writes, fresh }: Lots): void {
   const [send, other] = TRACES["LNKD-DISK"];
   const [writer, reader] = [random.integer(REPLICAS), random.integer(REPLICAS)];
@@ -70,7 +72,7 @@ function draw(random: RandomStream, { reads, writes, fresh }: Lots): void {
   for (let r = 0; r < REPLICAS; r++) {
     reads[r].add(replicas[r].answered);
     writes[r].add(ended[r]);
-    // Fresh once one of those that answer first had the write when it was asked.
+    // A read is fresh if any of the first R replicas to reply had the write when the request arrived.
     behind = Math.min(behind, replicas[r].behind);
     for (let w = 0; w < REPLICAS; w++) fresh[r][w].add(Math.max(0, behind - ended[w]));
   }

@@ -1,16 +1,24 @@
-/** Staleness of quorum stores as Bailis et al. published it: by the exact law of their model, and by closed form. */
+/**
+ * Quorum store staleness as published by Bailis et al., computed from their model's exact distribution and in
+ * closed form.
+ */
 import { exponential, mixture, pareto } from "../../core/distributions.ts";
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** An exponential body with a Pareto tail; rates in 1/ms, the least value in ms. */
+/**
+ * Builds a mixture of an exponential and a Pareto distribution. `rate` is in 1/ms, and `minimum` is in ms.
+ */
 const fitted = (share: number, rate: number, minimum: number, shape: number) =>
   mixture([
     { weight: share, of: exponential(1e-3 / rate) },
     { weight: 1 - share, of: pareto({ minimum: minimum * 1e-3, shape }) },
   ]);
 
-/** `pbs_latency_fits`: the write's way, and that of everything else; of YMMR by the authors' code, which gives their results. */
+/**
+ * Latency fits from `pbs_latency_fits`. Each trace has one for the write request and one for the other three
+ * messages. The YMMR values come from the authors' code, which reproduces their results.
+ */
 const SSD = fitted(0.0878, 1.66, 0.235, 10);
 export const TRACES: Readonly<Record<string, readonly [send: typeof SSD, other: typeof SSD]>> = {
   "LNKD-SSD": [SSD, SSD],

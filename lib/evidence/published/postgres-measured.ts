@@ -1,4 +1,7 @@
-/** Commits of a real PostgreSQL that waits for standbys, and of the primary with backups here. */
+/**
+ * Commit latency of a real PostgreSQL server with synchronous standbys, compared with simulated
+ * primary-backup replication.
+ */
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { ms } from "../../core/units.ts";

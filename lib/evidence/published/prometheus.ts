@@ -1,4 +1,4 @@
-/** How late alerts of Prometheus are: by its source code, and as measured on the real programs. */
+/** Prometheus alert delay, as derived from its source code and as measured on real servers. */
 import { exponential, uniform } from "../../core/distributions.ts";
 import { networks } from "../../core/networks.ts";
 import { models } from "../../models/index.ts";
@@ -12,10 +12,10 @@ import { Cases, giveWay, type Reproduction } from "./case.ts";
 const build = systemBuilder(monitoring);
 type Given = Omit<Parameters<typeof build>[0], "network">;
 
-/** Targets of a run, each with one problem, and runs. */
+/** Targets per run, each with one incident, and the number of runs. */
 const [TARGETS, RUNS] = [900, 12];
 
-/** The mean of a measure over runs in which every target has one problem. */
+/** Returns a metric's mean over runs in which every target has one incident. */
 async function meanOf(
   measure: "alertDelay" | "endDelay",
   given: Given,
@@ -55,7 +55,7 @@ export const prometheusAlertDelay: Reproduction = {
       cases.formula(name, "mean delay, formula [s]", Number(row.mean_s), law.alertDelay, tolerance);
       cases.formula(name, "shortest delay, formula [s]", Number(row.min_s), law.alertDelayMin, tolerance);
       cases.formula(name, "longest delay, formula [s]", Number(row.max_s), law.alertDelayMax, tolerance);
-      // No reading may be late for the next one.
+      // A scrape must time out before the next one starts.
       const scrapeTimeout = Math.min(10, given.scrapeInterval);
       const problem = { ...given, scrapeTimeout, problemLength: 2000 };
       const ours = await meanOf("alertDelay", problem, { seed, signal });

@@ -1,4 +1,7 @@
-/** Erlang B: the load that c servers carry at a tolerated loss; and that the loss does not depend on the service law. */
+/**
+ * Erlang B: the offered load that c servers can handle at a given blocking probability, and its insensitivity
+ * to the service time distribution.
+ */
 import { type Distribution, deterministic, distributionFrom, exponential } from "../../core/distributions.ts";
 import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { erlangBCapacity } from "../../models/queueing/erlang-b-planning.ts";
@@ -6,7 +9,7 @@ import { replicationSeed } from "../../runs/seeds.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
-/** Laws of mean 1: the published one, the steadiest, and one of scv 4. */
+/** Service time distributions with mean 1: the published one, a constant, and one with an SCV of 4. */
 const SERVICE: Readonly<Record<string, Distribution>> = {
   exponential: exponential(1),
   constant: deterministic(1),
@@ -15,7 +18,10 @@ const SERVICE: Readonly<Record<string, Distribution>> = {
 const SIMULATED = [5, 20];
 const REPLICATIONS = 20;
 
-/** Share of arrivals that find all servers busy, the first tenth left out. */
+/**
+ * Simulates a loss system and returns the fraction of arrivals that are blocked. Warm-up adds a tenth more
+ * arrivals.
+ */
 export function lostShare(
   servers: number,
   load: number,

@@ -1,10 +1,10 @@
-/** Erlang C: chance of waiting and mean wait of M/M/c, for 1 to 100 servers. */
+/** Erlang C: the probability of waiting and the mean wait in M/M/c, for 1 to 100 servers. */
 import { exponential } from "../../core/distributions.ts";
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 import { simulateQueues } from "./queues.ts";
 
-/** Rows whose waits are so small that 1e-4 of a service time is within reach of a run of seconds. */
+/** Rows whose waits are small enough that a few seconds of simulation resolve 1e-4 of a service time. */
 const SIMULATED: readonly (readonly [servers: number, load: number])[] = [
   [20, 0.5],
   [100, 0.7],

@@ -1,10 +1,10 @@
 /**
- * Fork-join: Nelson and Tantawi's formula, and the mean response by a simulation of its own.
+ * Fork-join queues: Nelson and Tantawi's formula, and the mean response time from a dedicated simulation.
  *
- * The simulation is Lindley's recursion at 32 queues with common arrivals; disjoint groups of n of them are as many
- * fork-joins of n. At ρ = 0.9 a plain mean of 0.3 % would take some 10⁸ jobs. But the mean response of one task is
- * known, 1/(μ − λ), and moves with that of the job: its error in each replication, times the slope over all
- * replications, is taken out (a control variate; Law, Simulation Modeling and Analysis, 5th ed. 2015, §11.4).
+ * The simulation runs Lindley's recursion on 32 queues with common arrivals, and each disjoint group of n
+ * queues forms one fork-join system. At ρ = 0.9, a plain mean would need about 10⁸ jobs for 0.3% precision.
+ * The mean task response time, which is known to be 1/(μ − λ), is therefore used as a control variate (Law,
+ * Simulation Modeling and Analysis, 5th ed. 2015, §11.4).
  */
 import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { forkJoin } from "../../models/queueing/fork-join.ts";
@@ -18,13 +18,13 @@ export const WIDTHS = [2, 4, 8, 16, 32] as const;
 const REPLICATIONS = 40;
 const JOBS = 60_000;
 
-/** Mean responses of one run: of jobs of each width, and of single tasks. */
+/** One run's mean response times, for jobs of each width and for single tasks. */
 export interface ForkJoinRun {
   readonly jobs: readonly number[];
   readonly task: number;
 }
 
-/** One run after a warm-up of 40 relaxation times, at service rate 1. */
+/** Simulates one run with service rate 1, after a warm-up of 40 relaxation times. */
 export function forkJoinRun(rho: number, jobs: number, stream: RandomStream): ForkJoinRun {
   const left = new Float64Array(QUEUES);
   const longest = new Float64Array(QUEUES);
@@ -42,7 +42,7 @@ export function forkJoinRun(rho: number, jobs: number, stream: RandomStream): Fo
       tasks += left[i];
       longest[i] = left[i];
     }
-    // Pairs, pairs of pairs, …: the last of each group is its job's response.
+    // Merge groups pairwise. A job's response time is the maximum within its group.
     for (let w = 0, groups = QUEUES / 2; w < WIDTHS.length; w++, groups /= 2) {
       let sum = 0;
       for (let g = 0; g < groups; g++) {
@@ -56,7 +56,10 @@ export function forkJoinRun(rho: number, jobs: number, stream: RandomStream): Fo
   return { jobs: sums.map((sum) => sum / jobs), task: tasks / jobs / QUEUES };
 }
 
-/** Mean response of jobs of one width, the known error of the tasks taken out. */
+/**
+ * Returns the mean response time for one job width, corrected with the task response time as a control
+ * variate.
+ */
 export function controlled(runs: readonly ForkJoinRun[], width: number, task: number): Interval {
   const responses = runs.map((run) => run.jobs[width]);
   const errors = runs.map((run) => run.task - task);
@@ -114,7 +117,7 @@ export const queueForkjoinNelsonTantawi: Reproduction = {
   },
 };
 
-/** What is known of the published simulations. */
+/** Returns a note on the accuracy of the published simulation, if one applies. */
 function noteOf(n: number, rho: number): string | undefined {
   if (rho < 0.9) return undefined;
   return n === 2

@@ -1,4 +1,7 @@
-/** Waits of M/M/1, M/D/1 and M/G/1 (Pollaczek–Khinchine), processor sharing, and Kingman's approximation. */
+/**
+ * Waiting times in M/M/1, M/D/1, and M/G/1 (Pollaczek–Khinchine), processor sharing, and Kingman's
+ * approximation.
+ */
 import {
   type Distribution,
   deterministic,
@@ -9,7 +12,7 @@ import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 import { simulateQueues } from "./queues.ts";
 
-/** Decimals that the table prints. */
+/** Number of decimals in the table. */
 const DECIMALS = 5;
 const ROUNDED = "rounded to the 5 decimals that the table prints";
 
@@ -17,11 +20,11 @@ interface Service {
   readonly column: string;
   readonly name: string;
   readonly distribution: Distribution;
-  /** (Ca² + Cs²)/2: in proportion to it a queue needs operations for the same relative interval. */
+  /** (Ca² + Cs²)/2. The run length needed for a given relative precision is proportional to it. */
   readonly variability: number;
 }
 
-/** Services of mean 1 that are simulated, first come first served. */
+/** The service time distributions to simulate, each with mean 1 and FCFS scheduling. */
 const SERVICES: readonly Service[] = [
   { column: "Wq_MM1", name: "M/M/1", distribution: exponential(1), variability: 1 },
   { column: "Wq_MD1", name: "M/D/1", distribution: deterministic(1), variability: 0.5 },
@@ -33,7 +36,7 @@ const SERVICES: readonly Service[] = [
   },
 ];
 
-/** Loads up to which the file asks for a simulation. */
+/** The highest utilization for which the file specifies a simulation tolerance. */
 const HIGHEST_SIMULATED = 0.9;
 
 function formulas(rho: number): readonly (readonly [column: string, measure: string, ours: number])[] {
@@ -52,8 +55,9 @@ function formulas(rho: number): readonly (readonly [column: string, measure: str
 }
 
 /**
- * Operations for a half-width of about 1 % of the wait. Near saturation a queue forgets over (1 − ρ)^−2 services
- * (Whitt, "Planning queueing simulations", Management Science 35(11), 1989); at low load few wait at all.
+ * Returns the run length for a confidence half-width of about 1% of the wait. Near saturation, the relaxation
+ * time grows as (1 − ρ)^−2 (Whitt, "Planning queueing simulations", Management Science 35(11), 1989). At low
+ * load, longer runs are needed because few requests wait.
  */
 function operationsFor(rho: number, variability: number): number {
   const memory = ((1 + rho) / (1 - rho)) ** 2;

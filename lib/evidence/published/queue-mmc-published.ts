@@ -1,4 +1,4 @@
-/** M/M/c of a published exercise: number waiting and time in system, by Erlang C and by the engine. */
+/** A published M/M/c exercise: mean queue length and response time, by Erlang C and by simulation. */
 import { exponential } from "../../core/distributions.ts";
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction, shifted } from "./case.ts";
@@ -35,7 +35,7 @@ export const queueMmcPublished: Reproduction = {
     );
     rows.forEach(({ name, arrivalRate, Lq, R }, i) => {
       const { wait, timeInSystem } = simulated[i];
-      // Little's law on the known rate.
+      // Convert the wait to a queue length with Little's law.
       cases.simulated(name, "number waiting, simulated", Lq, shifted(wait, 0, arrivalRate), simulation);
       cases.simulated(name, "time in system, simulated [s]", R, timeInSystem, simulation);
     });

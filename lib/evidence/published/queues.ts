@@ -1,8 +1,9 @@
 /**
- * Queues built from the engine's own node: the station under Poisson arrivals.
+ * Simulates classical queues with the engine's `station` protocol and Poisson arrivals.
  *
- * The wait of a replication is its mean time in system less its own mean service, which is its busy time per
- * operation: the known mean would leave the noise of the services in the wait, which at low load is all there is.
+ * A run's mean wait is its mean response time minus its measured mean service time. Subtracting the
+ * theoretical mean instead would leave the service times' sampling noise in the wait, and that noise
+ * dominates at low load.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
@@ -20,18 +21,18 @@ import { replications } from "../../study/estimation/replication.ts";
 import type { Replication, ReplicationTask } from "../../study/estimation/task.ts";
 import type { ReproduceContext } from "./case.ts";
 
-/** One queue at one load. */
+/** One queue configuration and arrival rate. */
 export interface QueuePoint {
-  /** What its random numbers are named by. */
+  /** Name from which the random seeds are derived. */
   readonly name: string;
   readonly service: Distribution;
   readonly arrivalRate: number;
   readonly servers: number;
-  /** Operations of all replications together, before `effort`. */
+  /** Total operations across all runs, before scaling by `effort`. */
   readonly operations: number;
 }
 
-/** Times of a queue with their 95 % intervals, in seconds. */
+/** A queue's mean response time and wait in seconds, with 95% confidence intervals. */
 export interface QueueTimes {
   readonly timeInSystem: Interval;
   readonly wait: Interval;
@@ -40,7 +41,7 @@ export interface QueueTimes {
 const REPLICATIONS = 20;
 const build = systemBuilder(station);
 
-/** Simulates queues, all replications of all of them at once; the answers stand in the order of the points. */
+/** Simulates all points in parallel and returns their results in the same order. */
 export async function simulateQueues(
   points: readonly QueuePoint[],
   context: ReproduceContext,
@@ -76,7 +77,7 @@ function taskOf(point: QueuePoint, replication: number, { seed, effort }: Reprod
     point: name,
     first: replication,
     seeds: [replicationSeed(seed, name, replication)],
-    // At the loads simulated here the empty start is forgotten within some thousand operations.
+    // At these loads, the transient from the empty start lasts a few thousand operations.
     warmUp: Math.max(5000, Math.ceil(operations / 20)),
     operations,
     attribution: false,

@@ -1,4 +1,4 @@
-/** Availability of a quorum of independent nodes. */
+/** Quorum availability with independent node failures. */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 

@@ -1,9 +1,9 @@
-/** Load and capacity of the quorum systems of Naor and Wool, by the linear program and by their lower bound. */
+/** Load and capacity of Naor and Wool's quorum systems, computed by linear programming. */
 import { models } from "../../models/index.ts";
 import { type QuorumSystem, quorums } from "../../models/replication/quorum-sets.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** The table's names of systems, given their nodes. */
+/** Builds each quorum system in the table from its number of nodes. */
 const SYSTEMS: Readonly<Record<string, (nodes: number) => QuorumSystem>> = {
   singleton: quorums.majority,
   "ROWA write": quorums.readOneWriteAll,
@@ -13,7 +13,10 @@ const SYSTEMS: Readonly<Record<string, (nodes: number) => QuorumSystem>> = {
   "finite projective plane order 3": () => quorums.projectivePlane(3),
 };
 
-/** A whole number, a fraction or a decimal, and half of its last digit where it was rounded: from three decimals on. */
+/**
+ * Parses an integer, fraction, or decimal. `half` is its rounding error, which is 0 unless it has three or
+ * more decimals.
+ */
 function printed(cell: string | number): { readonly value: number; readonly half: number } {
   const [above, below = "1"] = String(cell).split("/");
   const digits = /\.(\d+)/.exec(above)?.[1].length ?? 0;

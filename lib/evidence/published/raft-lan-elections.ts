@@ -1,15 +1,19 @@
 /**
- * Elections of LogCabin on a LAN, by formula and by the engine's own Raft (Ongaro 2014, ch. 9, both benchmark figures).
+ * LogCabin's election times on a LAN, by model and by simulating Raft (Ongaro 2014, ch. 9, both benchmark
+ * figures).
  *
- * As the files state it: five servers, the leader crashes at a random time of its heartbeat interval (half the shortest
- * timeout), the timers of all others start together, the logs differ in length so that two of the four survivors cannot
- * win, and the time counts until the others hear the new leader. A broadcast (round trip and disk write) takes 15 ms.
+ * The data files give the setup:
+ * - There are five servers, and the heartbeat interval is half the minimum election timeout.
+ * - The leader crashes at a random point in that interval, and all followers' timers start together.
+ * - Logs differ in length, so two of the four survivors cannot win.
+ * - An election ends when the followers hear from the new leader.
+ * - A broadcast (round trip plus disk write) takes 15 ms.
  *
- * What the files leave open. A gigabit link is taken to need 0.1 ms one way. Writes are random: exponential, the law of one
- * number. Their mean follows from the 15 ms and the thesis' meaning of a broadcast (ch. 3.9: requests to every server, until
- * all have answered): a candidate writes its own vote before it asks, as Raft must, and the last of four voters then takes
- * 1 + 1/2 + 1/3 + 1/4 mean writes: 4.8 ms each. Without the own write it would be 7.1 ms, and more is missed: that reading
- * was chosen knowing the table. The formula knows no random writes and has every write take 4.8 ms.
+ * The rest is assumed. One-way latency is 0.1 ms, and disk writes are exponential. Their mean follows from
+ * the thesis's definition of broadcast time (ch. 3.9: from sending requests until all servers reply). A
+ * candidate persists its own vote first, and the slowest of four voters then takes 1 + 1/2 + 1/3 + 1/4 mean
+ * writes, which gives 4.8 ms per write. Ignoring the candidate's write would give 7.1 ms and more misses, and
+ * this interpretation was chosen after seeing the table. The model uses a constant 4.8 ms.
  */
 import { deterministic, exponential } from "../../core/distributions.ts";
 import { disk } from "../../core/machines.ts";
@@ -28,7 +32,10 @@ import { Cases, type ReproduceContext, type ReproducedCase, type Reproduction, s
 const ELECTIONS = 2000;
 export const ONE_WAY = 1e-4;
 const BROADCAST = 0.015;
-/** Mean of a write: one before asking and the slowest of four make a broadcast. */
+/**
+ * Mean write time, chosen so that the candidate's write plus the slowest of four voters' writes equals one
+ * broadcast.
+ */
 export const WRITE = (BROADCAST - 2 * ONE_WAY) / (1 + 1 + 1 / 2 + 1 / 3 + 1 / 4);
 export const QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99];
 
@@ -43,13 +50,14 @@ function simulate(min: number, max: number, context: ReproduceContext): Promise<
     electionTimeoutMax: max,
     heartbeatInterval: min / 2,
   });
-  // Late enough for the first leader to have come out of any trouble that slow writes make with short timeouts.
+  // Crash the leader late enough that the cluster has settled, because slow writes disrupt it when timeouts
+  // are short.
   const after = Math.max(2 * min, 0.5);
   const asked = { system, protocol: erased(benchmarkedRaft), elections: ELECTIONS * effort, seed, after };
   return electionsOn(benchmarkedElections, { ...asked, workers, on, signal, progress: false });
 }
 
-/** The law of an election of the benchmark, every write taking as long. */
+/** Returns the model's election time distribution and mean for this benchmark, with constant write times. */
 export function lawOf(min: number, max: number, write = WRITE) {
   const inputs = {
     nodes: 5,
@@ -67,14 +75,14 @@ export function lawOf(min: number, max: number, write = WRITE) {
 
 const EQUAL_WRITES =
   "the formula has every write take 4.8 ms; where they differ, the faster writer comes first, and fewer votes are split: see the simulated number next to it";
-/** Shown for an election that never ends, in ms: a day. */
+/** The value shown for an election that never ends: one day, in ms. */
 const NEVER = 8.64e7;
 const ALL_SPLIT =
   "the formula has every write take 4.8 ms, longer than the range of the timeouts: every vote is split, and no election ends (shown as a day); real writes differ, as in the simulated number next to it";
 const NOT_EXPLAINED = "not explained";
 const TOO_FEW = "2,000 elections leave the interval wider than the tolerance: --effort 4 decides it";
 
-/** One table: every quantile of every range by formula and simulated. */
+/** Compares every quantile of every timeout range in one table, by model and by simulation. */
 async function run(cases: Cases, words: string, context: ReproduceContext): Promise<ReproducedCase[]> {
   const tolerance = cases.tolerance(words);
   const rows = cases.table.rows.filter(({ timeout_ms: range }) => range !== "150-150");
@@ -84,7 +92,7 @@ async function run(cases: Cases, words: string, context: ReproduceContext): Prom
       .split("-")
       .map((ms) => Number(ms) / 1e3);
     const { law, mean } = lawOf(min, max);
-    // Timeouts below the broadcast: the simulated group hardly ever has a leader to crash.
+    // If timeouts are shorter than a broadcast, the simulated cluster almost never has a leader to crash.
     const simulated = min < BROADCAST ? null : (await simulate(min, max, context)).electionTime;
     const add = (column: string, formula: number, interval: Interval | undefined): void => {
       const published = Number(row[column]);

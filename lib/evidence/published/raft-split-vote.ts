@@ -1,4 +1,4 @@
-/** Split votes in Raft under a fixed latency: by formula, and by elections of the engine's own Raft. */
+/** The probability of a split vote in Raft with constant latency, by model and by simulation. */
 import { models } from "../../models/index.ts";
 import { pieceOf } from "../../runs/piece.ts";
 import { runPieces } from "../../runs/run-pieces.ts";
@@ -7,7 +7,7 @@ import { asPrinted, Cases, type ReproduceContext, type Reproduction } from "./ca
 import { splitVoteCounts } from "./elections.ts";
 
 const ELECTIONS = 100_000;
-/** Elections of a task: enough to keep a thread busy, few enough to stop soon. */
+/** Elections per task: enough to keep a thread busy, but few enough that an abort takes effect quickly. */
 const BATCH = 2500;
 const WIDE =
   "with 1e5 elections, as the file says, the interval alone is about as wide as the tolerance; --effort 4 decides it";
@@ -58,7 +58,7 @@ export const raftSplitVote: Reproduction = {
   },
 };
 
-/** Split votes of each row, counted on worker threads. */
+/** Counts each row's split votes on the workers. */
 async function elections(
   rows: readonly { readonly servers: number; readonly available: number; readonly latency: number }[],
   context: ReproduceContext,

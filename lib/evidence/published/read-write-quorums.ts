@@ -1,20 +1,23 @@
-/** Load and capacity of read-write quorum systems on uneven nodes, as Whittaker et al. print them, by the linear program. */
+/**
+ * Load and capacity of read-write quorum systems on heterogeneous nodes (Whittaker et al.), by linear
+ * programming.
+ */
 import { models } from "../../models/index.ts";
 import { type QuorumMasks, readQuorums } from "../../models/replication/quorum-sets.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
-/** `ab+cde` as lists of nodes. */
+/** Parses an expression such as `ab+cde` into lists of node indexes. */
 const setsOf = (text: string): number[][] =>
   text.split("+").map((set) => [...set].map((node) => node.charCodeAt(0) - "a".charCodeAt(0)));
 
-/** `0.9*0.8+0.1*0.2`: weight times share. */
+/** Parses a workload mix such as `0.9*0.8+0.1*0.2`, where each term is a weight times a read fraction. */
 const mixOf = (text: string): (readonly [share: number, weight: number])[] =>
   text.split("+").map((part) => {
     const [weight, share] = part.includes("*") ? part.split("*").map(Number) : [1, Number(part)];
     return [share, weight];
   });
 
-/** The smallest sets that still hold one of the quorums when any one of their nodes is gone. */
+/** Returns the minimal sets that still contain a quorum after any one of their nodes fails. */
 function resilient(masks: readonly number[], nodes: number): number[][] {
   const holds = (set: number): boolean => masks.some((quorum) => (quorum & set) === quorum);
   const list = (set: number): number[] =>
@@ -52,7 +55,7 @@ export const readWriteQuorums: Reproduction = {
         writeCapacity,
       });
       const isLoad = row.quantity === "load";
-      // Load is told in operations of the fastest node. Capacities are printed as whole numbers, without what comes after.
+      // The paper normalizes load to the fastest node and truncates capacities to integers.
       const ours = isLoad ? asPrinted(load, 3) : Math.floor((times * fastest) / load + 1e-6);
       const also = row.resilient === "yes" ? ", 1-resilient" : "";
       cases.formula(

@@ -1,4 +1,7 @@
-/** How long a real Redis with Sentinel takes no writes after its primary was killed or cut off, and the simulated one. */
+/**
+ * The write outage of a real Redis Sentinel deployment after its primary is killed or partitioned, compared
+ * with simulation.
+ */
 
 import type { FaultSpec } from "../../core/fault-types.ts";
 import { fault } from "../../core/faults.ts";
@@ -10,15 +13,18 @@ import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, giveWay, type Reproduction, shifted } from "./case.ts";
 
 const RUNS = 100;
-/** The failures come at any time between two pings, which are at most a second apart. */
+/**
+ * Earliest failure time, in seconds. Failures are spread over the next second, which is the longest ping
+ * interval.
+ */
 const FROM = 3;
-/** The measuring client writes this often, in seconds. */
+/** Interval between the measuring client's writes, in seconds. */
 const EVERY = 0.01;
 
-/** Seconds until another primary takes writes. */
+/** Returns the seconds until a new primary accepts writes. */
 function outage(isCut: boolean, downAfter: string, rtt: number, run: number): number {
   const at = FROM + run / RUNS;
-  // Servers 0 to 2, and a sentinel beside each.
+  // Nodes 0 to 2 are servers, and nodes 3 to 5 are their colocated sentinels.
   const failure: FaultSpec = isCut
     ? fault.partition({ groups: [[0, 3]], at })
     : fault.crash({ node: 0, at, killed: true });
@@ -50,7 +56,7 @@ export const redisFailoverMeasured: Reproduction = {
         `primary ${row.failure === "cut" ? "cut off" : "killed"}, down-after-milliseconds ${row.down_after_ms}`,
         "time without writes [s]",
         Number(row.outage_mean_s),
-        // The first write after it is on its way already.
+        // The client sees the recovery after half a write interval plus a one-way delay, on average.
         shifted(replicationInterval(times), (rtt + EVERY) / 2),
         tolerance,
       );

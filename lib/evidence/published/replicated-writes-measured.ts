@@ -1,4 +1,7 @@
-/** Writes of real ZooKeeper, NATS and RabbitMQ servers at the leader and at a follower, and simulated. */
+/**
+ * Write latency of real ZooKeeper, NATS, and RabbitMQ clusters at the leader and at a follower, compared with
+ * simulation.
+ */
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { ms } from "../../core/units.ts";
@@ -7,7 +10,7 @@ import { products } from "../../products/system.ts";
 import { Cases, type Reproduction } from "./case.ts";
 import { clientLatency } from "./client-latency.ts";
 
-/** Bytes of a value that TCP sends in one packet. */
+/** Largest value, in bytes, that fits in one TCP packet. */
 const PACKET = 1400;
 const LARGE =
   "not explained: measured writes that span several packets took 1 to 2 ms longer than single-packet writes, although they fit in TCP's initial congestion window";

@@ -1,32 +1,34 @@
-/** Published tables judged: each number beside ours, with a verdict. */
+/** Compares Protolab's results with published tables and gives a verdict for each value. */
 import { refuseMisplaced } from "../../core/errors.ts";
 import { processors } from "../../runs/builtin.ts";
 import type { ReproducedCase } from "./case.ts";
 import { reproductionsOf } from "./index.ts";
 
-/** How published tables are reproduced. */
+/** Options for `reproducePublished`. */
 export interface ReproduceOptions {
-  /** Times as many operations as usual; default 1. */
+  /** Multiplier for the number of operations. Defaults to 1. */
   readonly effort?: number;
-  /** Threads; default: all cores. */
+  /** Number of worker threads. Defaults to the number of cores. */
   readonly workers?: number;
-  /** Where they run: `threads`, the default, or the workers of a Redis, as in `study.run`. */
+  /** The backend, as in `study.run`: `threads` (the default) or Redis workers. */
   readonly on?: string | undefined;
   readonly signal?: AbortSignal;
-  /** Told of the share done of each table. */
+  /** Called with the overall completed fraction and the name of the current table. */
   readonly progress?: (fraction: number, table: string) => void;
-  /** Gets the cases of each table as it is finished. */
+  /** Called with each table's cases as soon as the table is finished. */
   readonly finished?: (table: string, cases: readonly ReproducedCase[]) => void;
 }
 
-/** Seed of all simulations: it is not chosen, so that everybody sees the same intervals. */
+/** The seed for all simulations. It is fixed so that everyone gets the same results. */
 export const REPRODUCE_SEED = 1;
 
 /**
- * Reproduces published tables, one after the other: the same as `npx protolab reproduce`.
+ * Reproduces published tables and returns a verdict for each value, like `npx protolab reproduce`.
  *
- * @param tables names as `publishedNames` gives them; none: all that can be reproduced, which takes minutes
- * @throws UsageError for a table that is not known; the signal's reason when it aborts
+ * @param tables table names from `publishedNames`; an empty list selects all reproducible tables, which takes
+ *   minutes
+ * @throws UsageError for an unknown table
+ * @throws the signal's reason if it aborts
  * @example (await reproducePublished(["dissecting_load_formula"])).every(({ verdict }) => verdict === "agrees"); // => true
  */
 export async function reproducePublished(

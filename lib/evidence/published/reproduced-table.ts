@@ -1,4 +1,7 @@
-/** Reproduced cases as a table, committed so that anybody sees what agrees without running it. */
+/**
+ * Reads and writes the CSV of reproduced cases, which is committed so that the results are visible without a
+ * rerun.
+ */
 import { DataError } from "../../core/errors.ts";
 import { readDataFile } from "../../input/data-file.ts";
 import type { DataColumn } from "../../study/results/columns.ts";
@@ -11,7 +14,7 @@ const NUMBERS = ["published", "ours", "low", "high", "tolerance"] as const;
 const ORDER = ["table", "case", "measure", ...NUMBERS, "verdict", "note"] as const;
 const VERDICTS: readonly string[] = ["agrees", "differs", "undecided", "calibration"] satisfies CaseVerdict[];
 
-/** The cases as CSV; numbers read back bit for bit. */
+/** Formats cases as CSV. Numbers round-trip exactly. */
 export function reproducedTable(cases: readonly ReproducedCase[]): string {
   return csvText(
     ORDER.map(
@@ -27,9 +30,9 @@ export function reproducedTable(cases: readonly ReproducedCase[]): string {
 }
 
 /**
- * Reads such a table.
+ * Reads a CSV file written by `reproducedTable`.
  *
- * @throws DataError for another header, a number that is none, or a verdict that there is not
+ * @throws DataError for an unexpected header, an invalid number, or an unknown verdict
  */
 export function readReproducedTable(path: string): ReproducedCase[] {
   const { columns, rows } = readDataFile(path, ORDER);

@@ -1,4 +1,6 @@
-/** Whether a real HAProxy and its servers come back after a stop while clients retry, and whether they do here. */
+/**
+ * Whether a real HAProxy deployment with retries recovers after its servers pause, compared with simulation.
+ */
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -8,11 +10,11 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const [SERVERS, RUNS] = [8, 20];
-/** Requests per second that the servers can do. */
+/** Total server capacity, in requests per second. */
 const CAPACITY = SERVERS / 0.04;
 const moment = "recoveredAfterPause";
 
-/** Whether clients are served as before within a minute after the stop. */
+/** Returns true if service returns to normal within a minute after the pause. */
 function recovers(retries: number, load: number, abortonclose: string, seed: number): boolean {
   const rate = load * CAPACITY;
   const system = products.haproxy({

@@ -1,4 +1,7 @@
-/** From which load on an overload by retries stays: by formula, and on both sides of it by simulation. */
+/**
+ * The utilization above which a retry storm sustains itself (a metastable failure), by model and by
+ * simulation.
+ */
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -12,7 +15,7 @@ import { Cases, giveWay, type Reproduction } from "./case.ts";
 const build = systemBuilder(balancer);
 const [SERVERS, SERVICE] = [4, 0.01];
 
-/** Whether the system serves as before a stop of 1 s again, within 150 s. */
+/** Returns true if the system recovers from a 1 s pause within a 150 s run. */
 function recovers(
   load: number,
   given: { readonly retries: number; readonly retryBudget?: number },
@@ -52,7 +55,8 @@ export const retryMetastability: Reproduction = {
       const { threshold } = models.retryThreshold({ retries, layers, ...limit });
       cases.formula(name, "load from which an overload stays, formula", published, threshold, tolerance);
       if (["1 retry", "3 retries", "retry budget 10%"].includes(name)) {
-        // The highest load at which most of five runs recover, in steps of one point.
+        // Find the highest load, in steps of one percentage point, at which at least three of five runs
+        // recover.
         const given = { retries, ...(budget === undefined ? {} : { retryBudget: Number(budget) / 100 }) };
         const isBack = (load: number): boolean =>
           [0, 1, 2, 3, 4].filter((run) => recovers(load, given, seed + run)).length >= 3;

@@ -1,9 +1,9 @@
-/** Round robin against random dispatch: waits of E_k/M/1, M/M/1 and D/M/1. */
+/** Round-robin versus random dispatch: waiting times in E_k/M/1, M/M/1, and D/M/1. */
 import { models } from "../../models/index.ts";
 import { dM1, ekM1 } from "../../models/queueing/gi-m1.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** Columns of the table with the number of servers dealt to in turn. */
+/** The table's round-robin columns, each with its number of servers. */
 const IN_TURN = [
   ["Wq_RR_2_servers_E2M1", 2],
   ["Wq_RR_5_E5M1", 5],

@@ -1,4 +1,4 @@
-/** The most a system gives: throughput under so many closed-loop clients that its bottleneck never rests. */
+/** Measures maximum throughput, using enough closed-loop clients to keep the bottleneck busy. */
 import type { SystemSpec, WorkloadSpec } from "../../core/system.ts";
 import type { Estimate } from "../../study/estimation/estimates.ts";
 import { study } from "../../study/study.ts";
@@ -6,7 +6,7 @@ import type { ReproduceContext } from "./case.ts";
 
 const REPLICATIONS = 5;
 
-/** Throughput in operations per second, with its interval over replications. */
+/** Returns the throughput in operations per second, with its confidence interval across runs. */
 export async function saturate(
   system: SystemSpec,
   load: WorkloadSpec,

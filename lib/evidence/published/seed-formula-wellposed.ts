@@ -1,4 +1,7 @@
-/** The well-posed readings of d = t(n − 1)/b: time of the leader's port, of its processor, and which of them rules. */
+/**
+ * Dimensionally consistent interpretations of d = t(n − 1)/b: the leader's NIC time, its CPU time, and their
+ * sum.
+ */
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 

@@ -1,4 +1,4 @@
-/** Requests lost to a dead server behind a real HAProxy, and in the simulation. */
+/** Requests that fail when a server dies behind a real HAProxy, compared with simulation. */
 import { fault } from "../../core/faults.ts";
 import { networks } from "../../core/networks.ts";
 import { workload } from "../../core/workloads.ts";
@@ -15,14 +15,14 @@ const FEW =
 
 type Row = Readonly<Record<string, string | number>>;
 
-/** Requests that fail after one of eight servers has died at some time between two checks. */
+/** Returns the number of failed requests when one of eight servers dies between two health checks. */
 function failures({ failure, redispatch, inter_s: inter }: Row, seed: number): number {
   const killed = failure === "killed";
   const system = products.haproxy({
     network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }),
     inter: `${inter} s`,
     redispatch,
-    // Four attempts to connect, of a second each.
+    // Four connection attempts of one second each.
     ...(killed ? {} : { tryTimeout: "4 s" }),
     serviceTime: "exponential(mean=40 ms)",
     faults: [fault.crash({ node: 1, at: 10 + seed / RUNS, killed })],

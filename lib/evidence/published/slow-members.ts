@@ -1,8 +1,8 @@
 /**
- * Members that are slow, as Lifeguard's authors made them (Dadgar, Phillips and Currey 2018, §V-D): by turns such a member stands
- * still before whatever it sends and after whatever it is sent.
+ * Slow members as in the Lifeguard experiments (Dadgar, Phillips, and Currey 2018, §V-D). Such a member
+ * periodically blocks before sending and after receiving any message.
  *
- * memberlist probes and gossips in loops of their own, each of which waits at its first message; suspicions run out meanwhile.
+ * memberlist's probe and gossip loops each block at their first message, while suspicion timers keep running.
  */
 import type { NodeId } from "../../core/system.ts";
 import { swim } from "../../protocols/membership/swim.ts";
@@ -10,9 +10,11 @@ import type { Ctx, SwimMessage, SwimNode } from "../../protocols/membership/swim
 import { type AnyProtocol, erased } from "../../simulation/protocol.ts";
 
 export interface Slowness {
-  /** The first so many members. */
+  /** Number of slow members. They have the lowest IDs. */
   readonly members: number;
-  /** Seconds that all waits, and then that nothing does; and from when on. */
+  /**
+   * From time `from`, a slow member alternates between `blocked` seconds blocked and `free` seconds running.
+   */
   readonly blocked: number;
   readonly free: number;
   readonly from: number;
@@ -20,11 +22,14 @@ export interface Slowness {
 
 interface Waiting {
   readonly received: [NodeId, SwimMessage][];
-  /** Timers whose work begins with a message. */
+  /** Timers that fired while the member was blocked, and whose handlers start by sending a message. */
   readonly due: Set<string>;
 }
 
-/** Members taken for failed that were not slow: each time by anybody, and by somebody who was not slow either. */
+/**
+ * The number of times that a healthy member was declared failed, by any member (`all`) or by a healthy one
+ * (`byHealthy`).
+ */
 export interface FalsePositives {
   readonly all: number;
   readonly byHealthy: number;
@@ -32,11 +37,11 @@ export interface FalsePositives {
 
 type Handler = (node: SwimNode, message: SwimMessage, from: NodeId, ctx: Ctx) => void;
 
-/** `swim` with slow members; `told` gets the false positives when a run ends. */
+/** Returns `swim` with slow members. `onResult` receives the false positives at the end of a run. */
 export function withSlowMembers(slow: Slowness, told: (found: FalsePositives) => void): AnyProtocol {
   const { members, blocked, free, from: begin } = slow;
   const waiting = new WeakMap<SwimNode, Waiting>();
-  /** Seconds until what a member sends or is sent goes on its way; 0: it need not wait. */
+  /** Returns the seconds until this member unblocks, or 0 if it is not blocked. */
   const waits = (ctx: Ctx): number => {
     const at = ctx.localTime() - begin;
     const since = at % (blocked + free);
@@ -73,7 +78,7 @@ export function withSlowMembers(slow: Slowness, told: (found: FalsePositives) =>
       Object.keys(handlers).map((kind) => [
         kind,
         (node: SwimNode, message: SwimMessage, from: NodeId, ctx: Ctx) => {
-          // Whatever waits longer than a rounding error waits.
+          // The threshold ignores rounding error.
           if (waits(ctx) > 1e-9) waiting.get(node)?.received.push([from, message]);
           else handlers[kind](node, message, from, ctx);
         },

@@ -1,4 +1,7 @@
-/** Spanner's clocks and what a commit waits for them: from how the paper sets them, and from how long its log takes. */
+/**
+ * Spanner's TrueTime uncertainty and commit wait, derived from the paper's clock settings and log write
+ * times.
+ */
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
 import { ms } from "../../core/units.ts";
@@ -11,7 +14,7 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { asPrinted, Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 
-/** Milliseconds, without what binary fractions add. */
+/** Converts seconds to milliseconds and rounds away floating-point error. */
 const inMs = (seconds: number): number => asPrinted(1000 * seconds, 9);
 
 export const spannerTruetime: Reproduction = {
@@ -44,7 +47,9 @@ export const spannerTruetime: Reproduction = {
   },
 };
 
-/** Time of a message, as the paper takes it; there and back are not spent on writes. */
+/**
+ * One-way network delay, from the paper. A round trip is subtracted from the latency to get the write time.
+ */
 const ONE_WAY = ms(1);
 const LOGS =
   "the standard deviation that the paper prints. Every write goes to two logs (§2.1); the tablet's is taken to be written as the commit is applied, after the wait (§4.2.1), and to take as long as that of Paxos, during the wait. Read this way after a miss: with both during the wait, one replica would take 11.4 ms";
@@ -52,9 +57,10 @@ const build = systemBuilder(spanner);
 const REPLICATIONS = 5;
 
 /**
- * The mean latency of writes that hardly meet, over ten minutes and so twenty polls of the clocks, in milliseconds.
+ * Returns the mean latency of uncontended writes in milliseconds, over ten minutes (twenty clock polls).
  *
- * @param write time of one of the two logs; the simulation has that of Paxos, and the tablet's comes after the wait
+ * @param write time of one log write; the Paxos log is simulated, and the tablet log is added after the
+ *   commit wait
  */
 function simulatedWrites(
   replicas: number,
@@ -62,7 +68,7 @@ function simulatedWrites(
   write: number,
   context: ReproduceContext,
 ): Interval {
-  // The last node is the client's, the one before it the time server.
+  // The last node is the client, and the one before it is the time server.
   const network = networks.lan({ nodes: replicas + 2, oneWay: ONE_WAY });
   const system = build({ network, groups: 1, servers: replicas, replicas, wait, disk: disk.fsync(write) });
   const load = workload.poisson(10, { clients: `node ${replicas + 1}`, keys: 10_000 });

@@ -1,11 +1,14 @@
-/** The power of d choices: predictions for infinitely many servers, and simulations of a hundred. */
+/**
+ * The power of d choices: Mitzenmacher's predictions for infinitely many servers, and simulations of 100
+ * servers.
+ */
 import { models } from "../../models/index.ts";
 import { pieceOf } from "../../runs/piece.ts";
 import { runPieces } from "../../runs/run-pieces.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { type ChoicesRun, choicesRuns, controlledInterval } from "./supermarket-simulation.ts";
 
-/** Queues of the published simulations. */
+/** Number of queues in the published simulations. */
 const SERVERS = 100;
 const REPLICATIONS = 20;
 const LOW_CERTAINTY = "the file recalls this published value with low certainty";
@@ -17,7 +20,7 @@ interface Row {
   readonly lambda: number;
 }
 
-/** Events of a replication: the number present forgets over about (1 − λ)^−2 services (Whitt 1989). */
+/** Events per run. The relaxation time is about (1 − λ)^−2 service times (Whitt 1989). */
 const eventsFor = (lambda: number): number => (lambda <= 0.8 ? 1e6 : lambda <= 0.95 ? 3e6 : 6e6);
 
 export const supermarketMitzenmacher: Reproduction = {
@@ -57,7 +60,7 @@ export const supermarketMitzenmacher: Reproduction = {
   },
 };
 
-/** All replications of each row, on worker threads. */
+/** Simulates all runs of each row on the workers. */
 async function simulated(rows: readonly Row[], context: ReproduceContext): Promise<ChoicesRun[][]> {
   const pieces = rows.flatMap((row) =>
     Array.from({ length: REPLICATIONS }, (_, replication) =>

@@ -1,10 +1,11 @@
 /**
- * The supermarket model simulated for itself: n exponential servers, each arrival to the shortest of d queues.
+ * A dedicated simulation of the supermarket model: n exponential servers, with each arrival joining the
+ * shortest of d random queues.
  *
- * A Markov chain of queue lengths, without the engine: what the formulas are held against must cost no more than a
- * random number or two for each of the hundreds of millions of events that 0.5 % takes near saturation. The mean time
- * in system is the mean number over the arrival rate (Little); each state counts with its mean length, not a drawn one.
- * The mean number of busy servers is known, nλ, and moves with the number present: it is returned as a control.
+ * It simulates the Markov chain of queue lengths directly, because 0.5% precision near saturation takes
+ * hundreds of millions of events, which is too many for the engine. Each state is weighted by its expected
+ * holding time, and Little's law gives the mean response time. The mean number of busy servers, known to be
+ * nλ, is returned as a control variate.
  */
 import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { studentQuantile } from "../../core/special.ts";
@@ -12,26 +13,29 @@ import { inPieces, type Piece } from "../../runs/piece.ts";
 import type { Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
 
-/** A replication: `events` arrivals and departures, after a tenth as many to forget the empty start. */
+/** One run of `events` arrivals and departures, after a warm-up of a tenth as many. */
 export interface ChoicesTask {
   readonly servers: number;
   readonly choices: number;
-  /** Arrivals per server and mean service time. */
+  /** Arrival rate per server, per mean service time. */
   readonly lambda: number;
-  /** Whether the queues looked at are all different. */
+  /** Whether the d queues are sampled without replacement. */
   readonly distinct: boolean;
   readonly events: number;
   readonly seed: number;
   readonly replication: number;
 }
 
-/** Mean time in system in service times, and busy servers over their known mean. */
+/**
+ * `time` is the mean response time in service times. `busy` is the mean number of busy servers divided by its
+ * expected value.
+ */
 export interface ChoicesRun {
   readonly time: number;
   readonly busy: number;
 }
 
-/** The shortest of d queues drawn at random; of equally short ones the first drawn. */
+/** Samples d queues and returns the shortest. Ties go to the first one sampled. */
 function shortest(lengths: Int32Array, drawn: Int32Array, distinct: boolean, stream: RandomStream): number {
   const n = lengths.length;
   let best = -1;
@@ -48,7 +52,7 @@ function shortest(lengths: Int32Array, drawn: Int32Array, distinct: boolean, str
   return best;
 }
 
-/** Puts a server at a place of the order, and who was there at the server's. */
+/** Swaps `server` with the server at position `to` in `order`, and updates the inverse mapping. */
 function swap(order: Int32Array, place: Int32Array, server: number, to: number): void {
   const from = place[server];
   const other = order[to];
@@ -58,14 +62,15 @@ function swap(order: Int32Array, place: Int32Array, server: number, to: number):
   place[server] = to;
 }
 
-/** Runs one replication. */
+/** Simulates one run. */
 export function simulateChoices(task: ChoicesTask): ChoicesRun {
   const { servers: n, lambda, distinct, events } = task;
   const name = `${n} ${task.choices} ${lambda} ${distinct}`;
   const stream = randomStreams(task.seed).child(name).child(task.replication).stream("supermarket");
   const lengths = new Int32Array(n);
   const drawn = new Int32Array(task.choices);
-  // Busy servers stand first; who becomes busy or idle changes places with the one at the border.
+  // `order` lists the busy servers first. A server that changes state is swapped with the one at the
+  // boundary.
   const order = Int32Array.from({ length: n }, (_, i) => i);
   const place = Int32Array.from(order);
   const arrivals = n * lambda;
@@ -90,10 +95,10 @@ export function simulateChoices(task: ChoicesTask): ChoicesRun {
   return { time: area / time / arrivals, busy: busyArea / time / arrivals };
 }
 
-/** `simulateChoices` for a worker. */
+/** `simulateChoices`, wrapped for a worker. */
 export const simulateChoicesPiece = inPieces(simulateChoices);
 
-/** The work of simulating the supermarket model. */
+/** The job definition that workers use to simulate the supermarket model. */
 export const choicesRuns: Work<Piece<ChoicesTask>, ChoicesRun> = {
   module: "lib/evidence/published/supermarket-simulation",
   name: "simulateChoicesPiece",
@@ -102,10 +107,11 @@ export const choicesRuns: Work<Piece<ChoicesTask>, ChoicesRun> = {
 };
 
 /**
- * The 95 % interval of the mean time at the busy servers' known mean: the regression line of the replications at 1.
+ * Returns the 95% confidence interval of the mean response time, using `busy` as a control variate. The
+ * estimate is the regression line of `time` on `busy`, evaluated at 1.
  *
- * Source: Lavenberg and Welch, "A perspective on the use of control variables to increase the efficiency of Monte Carlo
- * simulations", Management Science 27(3), 1981, §3.
+ * Source: Lavenberg and Welch, "A perspective on the use of control variables to increase the efficiency of
+ * Monte Carlo simulations", Management Science 27(3), 1981, §3.
  */
 export function controlledInterval(runs: readonly ChoicesRun[]): Interval {
   const n = runs.length;

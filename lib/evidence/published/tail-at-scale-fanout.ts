@@ -1,4 +1,7 @@
-/** Fan-out and hedging after Dean and Barroso: the chances that they print, and the load that a hedge adds. */
+/**
+ * Fan-out and hedging from Dean and Barroso: the probability of a slow request, and the extra load from
+ * hedging.
+ */
 import { exponential, lognormal } from "../../core/distributions.ts";
 import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
@@ -31,7 +34,7 @@ export const tailAtScaleFanout: Reproduction = {
         );
     }
     const hedge = cases.table.rows.find((row) => String(row.case).startsWith("hedge at p95"));
-    // At a quantile of its own law the added load is what lies above it, whatever the law.
+    // Hedging at the p95 adds 5% load for any latency distribution, so check two of them.
     for (const [law, response] of [
       ["exponential", exponential(0.01)],
       ["lognormal", lognormal({ p50: 0.005, p99: 0.02 })],

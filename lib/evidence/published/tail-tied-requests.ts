@@ -1,13 +1,14 @@
 /**
- * Tied requests in BigTable after Dean and Barroso: the law without them is read from its own percentiles, and what a
- * second request 1 ms later makes of it is predicted for two servers that know nothing of one another.
+ * Tied requests in BigTable (Dean and Barroso). The latency distribution without them is fitted to its
+ * percentiles. The effect of a second request 1 ms later is then predicted, assuming that the two servers are
+ * independent.
  */
 import { lognormal } from "../../core/distributions.ts";
 import { ms } from "../../core/units.ts";
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** After which the tied request is sent (Dean and Barroso 2013, p. 79). */
+/** Delay before the tied request is sent (Dean and Barroso 2013, p. 79). */
 const DELAY = ms(1);
 const MS = 1000;
 const FITTED = ["50", "99"];
@@ -35,7 +36,8 @@ export const tailTiedRequests: Reproduction = {
         const add = FITTED.includes(percentile) ? "calibrated" : "formula";
         cases[add](name, "without ties, lognormal [ms]", plain, at.plainResponseTimeQuantile * MS, tolerance);
         const tied = cell(percentile, "tied");
-        // How much more often both are slow than two independent servers would be, by the law fitted.
+        // Estimate how much more often both servers are slow than the fitted distribution predicts under
+        // independence.
         const both = response.survival(ms(tied)) * response.survival(ms(tied) - DELAY);
         const times = ((1 - probability) / both).toPrecision(2);
         const note =

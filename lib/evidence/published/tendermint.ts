@@ -1,6 +1,7 @@
 /**
- * Tendermint in CometBFT's test of 200 nodes. The gossip delay is fitted at the lowest rate, and the time per
- * transaction at 400/s. The simulation depends only on the offered rate, so every row at these two rates is fitted.
+ * Tendermint in CometBFT's 200-node test. The gossip delay is fitted at the lowest rate, and the time per
+ * transaction at 400/s. The simulation depends only on the offered rate, so every row at those two rates
+ * counts as fitted.
  */
 import { mean } from "simple-statistics";
 import { networks } from "../../core/networks.ts";
@@ -18,12 +19,15 @@ const LATE =
 const KNEE =
   "the fitted time per transaction does not determine the saturation point. The real system also rejects transactions when its mempool is full, and loses rounds. Neither is simulated";
 
-/** Transactions that an operation stands for; the most in a block, which is CometBFT's default size of the mempool; seconds of load. */
+/**
+ * Transactions per simulated operation, maximum transactions per block (CometBFT's default mempool size), and
+ * seconds of load.
+ */
 const [BUNDLE, MEMPOOL, SECONDS] = [5, 5000, 89];
-/** The highest rate at which the measured network kept up, per second. */
+/** The highest rate that the measured network sustained, in transactions per second. */
 const SUSTAINED = 400;
 
-/** Mean latency in seconds, and transactions committed per second. */
+/** Simulates one run and returns the mean latency in seconds and the committed transactions per second. */
 function measured(delay: number, checkTime: number, offered: number, seed: number): number[] {
   const system = systemBuilder(tendermint)({
     network: networks.lan({ nodes: 10, rtt: 2 * delay }),
@@ -45,7 +49,7 @@ function measured(delay: number, checkTime: number, offered: number, seed: numbe
   return [mean(latenciesOf(run)), BUNDLE * run.throughput];
 }
 
-/** The value up to `most` at which a rising function reaches its target. */
+/** Finds the value from 0 to `most` at which an increasing function reaches `target`, by bisection. */
 function solve(rising: (value: number) => number, target: number, most: number): number {
   let [low, high] = [0, most];
   for (let i = 0; i < 10; i++) {
@@ -80,7 +84,7 @@ export const tendermintSaturation: Reproduction = {
     const results = new Map<number, Interval[]>();
     for (const [i, row] of rows.entries()) {
       const offered = Number(row.offered_tx_s);
-      // From twice the knee on, every block is full.
+      // At twice the sustained rate and above, every block is full, so higher rates give the same result.
       const simulated = Math.min(offered, 2 * SUSTAINED);
       const [time, committed] =
         results.get(simulated) ??

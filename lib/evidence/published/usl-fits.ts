@@ -1,11 +1,14 @@
-/** The universal scalability law: fits under its bounds to the shipped data sets, against those of the `usl` package. */
+/**
+ * The Universal Scalability Law: constrained fits to the bundled datasets, compared with those of the `usl`
+ * package.
+ */
 
 import { publishedTable } from "../../input/published-table.ts";
 import { usl } from "../../models/queueing/scalability.ts";
 import { fitUsl } from "../../models/queueing/usl-fit.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-/** Names of the fits and of their data. */
+/** Maps each row of the table to its dataset in `usl_datasets`. */
 const DATA: Readonly<Record<string, string>> = {
   specsdm91: "specsdm91",
   synthetic: "synthetic_alpha0.02_beta0.02",
@@ -20,7 +23,7 @@ export const uslFits: Reproduction = {
     const { rows } = publishedTable("usl_datasets");
     for (const row of cases.table.rows) {
       const name = String(row.dataset);
-      // "7.0 (=sqrt(.98/.02))" is a number and how it comes about.
+      // A cell such as "7.0 (=sqrt(.98/.02))" holds a number followed by its derivation.
       const peak = Number.parseFloat(String(row.N_peak_published));
       const [contention, coherency] = [Number(row.alpha_contention), Number(row.beta_coherency)];
       if (!Object.hasOwn(DATA, name)) {

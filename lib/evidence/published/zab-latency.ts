@@ -1,8 +1,9 @@
 /**
- * Latency of a broadcast protocol without load, by the number of servers: flat, as an order statistic is.
+ * Zab's unloaded latency by number of servers. It is nearly flat, because a quorum's latency is an order
+ * statistic.
  *
- * What a request costs besides the round (clients, Java, the disk's own time) is unknown and is fitted to the group
- * of 3; from there each column must follow Zab's model and its simulation.
+ * The cost outside the broadcast round (clients, JVM, and disk) is unknown, so it is fitted to the 3-server
+ * row. The model and the simulation then predict the rest of each column.
  */
 import { cpu } from "../../core/machines.ts";
 import { workload } from "../../core/workloads.ts";
@@ -48,7 +49,10 @@ export const zabLatency: Reproduction = {
 const UNCACHED =
   "no trend in the measurements either: without a write cache they scatter by seeks of a disk (44 to 67 ms), which no published distribution describes; 1 ms is the timer's resolution and not that scatter";
 
-/** One request at a time on the table's network: 1 Gbit/s, ping 0.1 ms, values of 1 kB. */
+/**
+ * Returns the modeled and simulated unloaded latency on the table's network: 1 Gbit/s, 0.1 ms ping, and 1 kB
+ * values.
+ */
 async function latency(
   nodes: number,
   context: ReproduceContext,

@@ -1,11 +1,17 @@
-/** Zipf's law over keys: the share of the hottest one, of the hottest hundred, and of the hottest thousandth. */
+/**
+ * Zipf-distributed keys: the fraction of traffic that goes to the hottest key, the top 100, and the top 0.1%.
+ */
 import { Cases, type Reproduction } from "./case.ts";
 
-/** Shares of the `top` hottest of `keys` keys with chances in proportion to i^(−s), for some ascending tops. */
+/**
+ * Returns the fraction of traffic for each top-k in `tops` (ascending), when key i has probability
+ * proportional to i^(−s).
+ */
 export function zipfShares(s: number, keys: number, tops: readonly number[]): number[] {
   const sums = new Array<number>(tops.length).fill(0);
   let sum = 0;
-  // Small terms first, and each top is what is left of the whole when all beyond it is taken away.
+  // Sum the smallest terms first for accuracy. Each top-k fraction is 1 minus the fraction in the tail beyond
+  // k.
   let t = tops.length - 1;
   for (let i = keys; i > 0; i--) {
     while (t >= 0 && i === tops[t]) sums[t--] = sum;
@@ -24,7 +30,7 @@ export const zipfHotKeys: Reproduction = {
       const [s, keys] = [Number(row.s), Number(row.N)];
       const name = `s ${s}, ${keys} keys`;
       const thousandth = keys / 1000;
-      // Of ten thousand keys a thousandth is fewer than a hundred.
+      // Sort, because with 10,000 keys, the top 0.1% is smaller than the top 100.
       const tops = [1, 100, thousandth].sort((a, b) => a - b);
       const shares = zipfShares(s, keys, tops);
       const share = (top: number): number => shares[tops.indexOf(top)];

@@ -1,10 +1,11 @@
 /**
- * Creates per second in ZooKeeper by workers and servers: a closed loop of workers at the leader.
+ * ZooKeeper's create throughput by number of workers and servers, modeled as a closed loop at the leader.
  *
- * Every worker has one create outstanding. One create without others takes S + Z; the leader's own part S grows in a
- * straight line with the followers. Three of the twelve numbers fix the three unknowns: one and twenty workers at the
- * smallest group, twenty at the largest; nine are predicted by exact mean-value analysis. The table came without a number
- * for the tolerance; 15 % were chosen when a first fit had been seen, so this shows a shape and is no test.
+ * Each worker has one create outstanding. An uncontended create takes S + Z, where the leader's service time
+ * S grows linearly with the number of followers. The three unknowns are fitted to three of the twelve values:
+ * 1 and 20 workers on the smallest ensemble, and 20 on the largest. Exact mean-value analysis predicts the
+ * other nine. The 15% tolerance was chosen after seeing a first fit, so this illustrates the shape but is not
+ * a test.
  */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
@@ -14,7 +15,7 @@ const AFTERWARDS =
 const KNEE =
   "one queue with a fixed delay saturates near 4 workers, so ten should get what twenty get; the servers gain another quarter to a third from ten to twenty: not explained";
 
-/** Service time at which so many workers get a throughput, by bisection: more service, less throughput. */
+/** Finds, by bisection, the service time at which `clients` workers achieve the given throughput. */
 function serviceFor(clients: number, throughput: number, thinkTime: (service: number) => number): number {
   let [low, high] = [0, 1 / throughput];
   for (let i = 0; i < 100; i++) {

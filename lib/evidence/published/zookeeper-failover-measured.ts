@@ -1,4 +1,7 @@
-/** How long a real ZooKeeper takes no writes after its leader was killed or cut off, and the simulated one. */
+/**
+ * The write outage of a real ZooKeeper ensemble after its leader is killed or partitioned, compared with
+ * simulation.
+ */
 import { fault } from "../../core/faults.ts";
 import { disk } from "../../core/machines.ts";
 import { networks } from "../../core/networks.ts";
@@ -11,7 +14,10 @@ import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const RUNS = 40;
 
-/** Seconds until a client of another server has a write answered; the failure comes at any time between two pings. */
+/**
+ * Returns the seconds until a follower's client completes a write. `run` shifts the failure within the ping
+ * interval.
+ */
 function outage(isCut: boolean, nodes: number, rtt: number, run: number): number {
   const at = 3 + run / RUNS;
   const system = products.zookeeper({

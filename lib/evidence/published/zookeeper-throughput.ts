@@ -1,7 +1,9 @@
 /**
- * Throughput of ZooKeeper by the number of servers: writes fall as 1/(a + b(n − 1)), reads grow in a straight line.
+ * ZooKeeper's throughput by number of servers. Write throughput falls as 1/(a + b(n − 1)), and read
+ * throughput grows linearly.
  *
- * Both laws have two unknowns, fitted to the smallest and the largest group; the three groups between are predicted.
+ * Each model has two parameters, fitted to the smallest and largest ensembles. The three sizes in between are
+ * predicted.
  */
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
