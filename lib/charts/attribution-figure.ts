@@ -66,7 +66,7 @@ export function attributionFigure(input: AttributionFigureInput): Chart {
 function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
   if (input.y?.scale === "log")
     throw new UsageError(
-      `${where}: y.scale must be linear (stacked parts have no length on a log axis), got "log"`,
+      `${where}: y.scale must be linear (stacked bars cannot be compared on a log axis), got "log"`,
     );
   const groups = filled(where, "groups", input.groups, "case");
   const names = componentNames(where, input);
@@ -118,7 +118,7 @@ function componentNames(where: string, input: Framed<AttributionFigureInput>): s
   const names = [...(input.components ?? found)];
   refuseUnknown(where, "component", found, names);
   if (names.length < 1 || names.length > 8)
-    throw new DomainError(`${where}: components must be 1 to 8, got ${names.length}`);
+    throw new DomainError(`${where}: number of components must be 1 to 8, got ${names.length}`);
   return names;
 }
 
@@ -130,7 +130,7 @@ function readGroup(where: string, group: AttributionGroup, i: number, names: rea
   const at = `groups[${i}]`;
   refuseUnknown(where, `option of ${at}`, Object.keys(group), GROUP_KEYS);
   if (typeof group.label !== "string" || group.label === "")
-    throw new DomainError(`${where}: ${at}.label must name the case, got ${show(group.label)}`);
+    throw new DomainError(`${where}: ${at}.label must be a non-empty string, got ${show(group.label)}`);
   const bar = (what: "simulated" | "model", given: Readonly<Record<string, number>>): Bar => {
     let total = 0;
     for (const name of names) {

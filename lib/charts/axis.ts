@@ -221,7 +221,7 @@ function checkAxisInput(where: string, input: AxisInput): void {
     throw new DomainError(`${where}: axis must be { name, dimension, ... }, got ${show(input)}`);
   refuseUnknown(where, "axis option", Object.keys(input), KEYS);
   if (typeof input.name !== "string" || input.name.trim() === "")
-    throw new DomainError(`${where}: name must be the quantity in words, got ${show(input.name)}`);
+    throw new DomainError(`${where}: name must be a non-empty string, got ${show(input.name)}`);
   if (input.scale !== undefined && input.scale !== "linear" && input.scale !== "log")
     throw new UsageError(`${where}: scale must be linear or log, got ${show(input.scale)}`);
   if (input.dimension !== undefined && !Object.hasOwn(LADDERS, input.dimension))

@@ -22,7 +22,7 @@ export interface BrowserPlace {
 
 const INSTALL: Readonly<Record<string, string>> = {
   darwin: "install one with: brew install --cask google-chrome",
-  win32: "Microsoft Edge is used where it is installed; set PROTOLAB_BROWSER to another",
+  win32: "Microsoft Edge is used if it is installed; set PROTOLAB_BROWSER to use another browser",
   linux: "install one with: apt-get install -y chromium",
 };
 

@@ -96,9 +96,9 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   refuseUnknown(where, `option of ${at}`, Object.keys(series), ["name", "samples", "model"]);
   const complementary = input.complementary ?? false;
   if (typeof series.name !== "string" || series.name === "")
-    throw new DomainError(`${where}: ${at}.name must name the distribution, got ${show(series.name)}`);
+    throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(series.name)}`);
   if (series.samples === undefined && series.model === undefined)
-    throw new UsageError(`${where}: ${at} must have samples, a model or both, got neither`);
+    throw new UsageError(`${where}: ${at} must have samples, a model, or both, got neither`);
   const keep = (points: readonly Point[]) =>
     complementary ? points.map(([x, p]) => [x, 1 - p] as const).filter(([, p]) => p > 0) : points;
   const model = (series.model ?? []).map((point, i) => {
@@ -132,7 +132,7 @@ function massart(count: number, percent: number): number {
 /** Returns the downsampled steps of the empirical CDF as [sample, cumulative fraction] pairs. */
 function empirical(where: string, at: string, samples: ArrayLike<number>): Point[] {
   if (samples.length === 0)
-    throw new DomainError(`${where}: ${at}.samples must hold at least one sample, got []`);
+    throw new DomainError(`${where}: ${at}.samples must contain at least one sample, got []`);
   for (let i = 0; i < samples.length; i++) finite(where, `${at}.samples[${i}]`, samples[i]);
   const sorted = Float64Array.from(samples).sort((a, b) => a - b);
   const n = sorted.length;
@@ -161,7 +161,7 @@ function staircase(steps: readonly Point[]): Point[] {
 }
 
 function probabilityAxis(where: string, input: CdfFigureInput, ps: readonly number[]): Axis {
-  const name = input.complementary ? `share with a greater ${input.x.name}` : "cumulative probability";
+  const name = input.complementary ? `fraction with greater ${input.x.name}` : "cumulative probability";
   if (!input.complementary) return makeAxis(`${where}: y`, { name, range: [0, 1.02] }, [0, 0.5, 1]);
   const least = Math.min(0.1, ...ps.filter((p) => p > 0));
   return makeAxis(`${where}: y`, { name, scale: "log", range: [least / 1.3, 1.3] }, [least, 1]);
@@ -245,7 +245,7 @@ function meaningKeys(series: readonly Distribution[], band: number | undefined):
     keys.push(key("simulated", { line: { color: INK.muted, width: 2 } }));
   if (band !== undefined && series.some((s) => s.low.length > 0))
     keys.push(
-      key(`${band} % band`, {
+      key(`${band}% band`, {
         fill: "toself",
         fillcolor: withOpacity(INK.muted, 0.25),
         line: { width: 0, color: INK.muted },

@@ -71,5 +71,5 @@ function labelled(figure: Figure, x: string | undefined, y: string | undefined):
 function described({ layout }: Figure): string {
   const title = plainLines((layout.title as { text?: string } | undefined)?.text ?? "").join(" ");
   const name = title === "" ? "Figure" : `Figure "${title}"`;
-  return `${name} (${layout.width} × ${layout.height} px): await figure.save("figure.svg") writes it, also as png, pdf or html`;
+  return `${name} (${layout.width} × ${layout.height} px): save it with await figure.save("figure.svg"), or as png, pdf, or html`;
 }

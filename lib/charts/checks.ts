@@ -10,7 +10,7 @@ export function finite(where: string, name: string, value: unknown): number {
 /** Returns `list` if it is a non-empty array, and throws a DomainError otherwise. */
 export function filled<T>(where: string, name: string, list: readonly T[], what: string): readonly T[] {
   if (Array.isArray(list) && list.length > 0) return list;
-  throw new DomainError(`${where}: ${name} must hold at least one ${what}, got ${show(list)}`);
+  throw new DomainError(`${where}: ${name} must contain at least one ${what}, got ${show(list)}`);
 }
 
 /**
@@ -26,10 +26,10 @@ export function interval(
   const { low, high } = ends;
   if (low === undefined && high === undefined) return undefined;
   if (typeof low !== "number" || typeof high !== "number" || Number.isNaN(low) || Number.isNaN(high))
-    throw new DomainError(`${where}: ${name} interval must have both ends, got ${show([low, high])}`);
+    throw new DomainError(`${where}: ${name} interval must have both low and high, got ${show([low, high])}`);
   if (!(low <= value && value <= high))
     throw new DomainError(
-      `${where}: ${name} interval must hold the estimate ${show(value)}, got ${show(low)} to ${show(high)}`,
+      `${where}: ${name} interval must contain the estimate ${show(value)}, got ${show(low)} to ${show(high)}`,
     );
   return [low, high];
 }

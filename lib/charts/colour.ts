@@ -14,7 +14,7 @@ export type LinearRgb = readonly [number, number, number];
 /** Converts `#rrggbb` to linear RGB. */
 export function linearRgb(hex: string): LinearRgb {
   if (!/^#[0-9a-f]{6}$/i.test(hex))
-    throw new DomainError(`colour: hex must be written as #rrggbb, got ${show(hex)}`);
+    throw new DomainError(`color: hex must be written as #rrggbb, got ${show(hex)}`);
   const channel = (at: number) => {
     const c = Number.parseInt(hex.slice(at, at + 2), 16) / 255;
     return c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4;

@@ -73,7 +73,7 @@ function checkPoint(where: string, at: string, point: ComparisonPoint): void {
   interval(where, at, point.simulated, point);
   if (!VERDICTS.includes(point.verdict))
     throw new UsageError(
-      `${where}: ${at}.verdict must be ${VERDICTS.join(", ")}, got ${show(point.verdict)}`,
+      `${where}: ${at}.verdict must be one of ${VERDICTS.join(", ")}, got ${show(point.verdict)}`,
     );
 }
 
@@ -178,7 +178,7 @@ function line(name: string, xs: readonly number[], ys: readonly number[], parts:
 }
 
 function toleranceName(tolerance: number): string {
-  return `tolerance ±${Number((100 * tolerance).toPrecision(3))} %`;
+  return `tolerance ±${Number((100 * tolerance).toPrecision(3))}%`;
 }
 
 const BAND = {
@@ -252,12 +252,12 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
   const { points, tolerance } = input;
   if (points.length > MOST_NAMED)
     throw new DomainError(
-      `${where}: points must be at most ${MOST_NAMED} to be named one by one (use view scatter), got ${points.length}`,
+      `${where}: view "error" can show at most ${MOST_NAMED} points (use view "scatter" for more), got ${points.length}`,
     );
   for (const [i, point] of points.entries())
     if (point.predicted === 0)
       throw new DomainError(
-        `${where}: points[${i}].predicted must not be 0 where relative errors are drawn, got 0`,
+        `${where}: points[${i}].predicted must be nonzero to plot a relative error, got 0`,
       );
   const error = (point: ComparisonPoint, v: number) => (v - point.predicted) / Math.abs(point.predicted);
   const errors = points.flatMap((p) => [

@@ -51,7 +51,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const level = checkLevel(where, input.level);
   const names = filled(where, "names", input.names, "name");
   if (names.length > MOST_NAMES)
-    throw new DomainError(`${where}: names must be at most ${MOST_NAMES} in one figure, got ${names.length}`);
+    throw new DomainError(`${where}: names must have at most ${MOST_NAMES} entries, got ${names.length}`);
   // Drop the points at which the model is unstable, because they have no value to draw.
   const lines = readLines(where, { series: input.series }).map((line) => ({
     ...line,
@@ -61,7 +61,7 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const odd = places.find((at) => names[at] === undefined);
   if (odd !== undefined)
     throw new DomainError(
-      `${where}: x must be the number of a name, 0 to ${names.length - 1}, got ${show(odd)}`,
+      `${where}: x must be an index into names, 0 to ${names.length - 1}, got ${show(odd)}`,
     );
   const { ys } = valuesOf([{ lines, input: { series: input.series } }], input.x);
   const x = makeAxis(`${where}: x`, input.x, ys, { fromZero: true });
@@ -96,7 +96,7 @@ function asDots(key: Data): Data {
   if (trace.fill === undefined)
     return {
       ...trace,
-      name: `${(trace as { name: string }).name} (upright)`,
+      name: `${(trace as { name: string }).name} (vertical line)`,
       line: { color: INK.text, width: 1.6 },
     } as Data;
   const { fill: _, fillcolor: __, ...bar } = trace as typeof trace & { fillcolor?: string };

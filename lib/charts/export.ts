@@ -148,7 +148,9 @@ function checkJobs(jobs: readonly ExportJob[]): void {
   const taken = new Set<string>();
   for (const job of jobs) {
     if (typeof job.path !== "string" || job.path === "" || job.path.endsWith("/"))
-      throw new DomainError(`exportFigures: path must name a file without extension, got ${show(job.path)}`);
+      throw new DomainError(
+        `exportFigures: path must be a file path without an extension, got ${show(job.path)}`,
+      );
     for (const format of job.formats) {
       if (!FIGURE_FORMATS.includes(format))
         throw unknownName("exportFigures", "format", String(format), FIGURE_FORMATS);
@@ -160,9 +162,13 @@ function checkJobs(jobs: readonly ExportJob[]): void {
     for (const key of ["width", "height"] as const) {
       const value = job[key];
       if (value !== undefined && isDrawing(job.figure))
-        throw new DomainError(`exportFigures: ${key} of a drawing is its own, got ${show(value)}`);
+        throw new DomainError(
+          `exportFigures: ${key} cannot be set for a drawing, which has a fixed size, got ${show(value)}`,
+        );
       if (value !== undefined && !(Number.isInteger(value) && value >= 200 && value <= 8000))
-        throw new DomainError(`exportFigures: ${key} must be whole pixels, 200 to 8000, got ${show(value)}`);
+        throw new DomainError(
+          `exportFigures: ${key} must be an integer from 200 to 8000 pixels, got ${show(value)}`,
+        );
     }
     if (job.scale !== undefined && !(job.scale >= 0.5 && job.scale <= 8))
       throw new DomainError(`exportFigures: scale must be 0.5 to 8, got ${show(job.scale)}`);
@@ -247,7 +253,7 @@ async function image(
   const argument = JSON.stringify({ figure, format, width, height, scale });
   const drawn: unknown = await page.evaluate(`(${DRAW})(${argument})`);
   if (typeof drawn !== "string" || drawn === "")
-    throw new Error(`exportFigures: the browser drew no ${format}, got ${show(drawn)}`);
+    throw new Error(`exportFigures: the browser failed to render the ${format}, got ${show(drawn)}`);
   return drawn;
 }
 

@@ -58,7 +58,7 @@ export function frameText(where: string, text: FigureText): FrameText {
     const value: unknown = text[key];
     const none = value === undefined || (value === false && !key.endsWith("Label"));
     if (!none && typeof value !== "string")
-      throw new DomainError(`${where}: ${key} must be a text, got ${show(value)}`);
+      throw new DomainError(`${where}: ${key} must be a string, got ${show(value)}`);
   }
   const width = text.width === undefined ? undefined : pixelsOf(where, text.width);
   for (const [key, value, least] of [
@@ -66,7 +66,9 @@ export function frameText(where: string, text: FigureText): FrameText {
     ["height", text.height, 160],
   ] as const) {
     if (value !== undefined && !(Number.isInteger(value) && value >= least && value <= 8000))
-      throw new DomainError(`${where}: ${key} must be whole pixels, ${least} to 8000, got ${show(value)}`);
+      throw new DomainError(
+        `${where}: ${key} must be an integer from ${least} to 8000 pixels, got ${show(value)}`,
+      );
   }
   const { title, subtitle, note, warning, height } = text;
   return {

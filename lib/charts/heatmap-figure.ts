@@ -339,7 +339,7 @@ function verdictKeys(grid: Grid): Data[] {
     }) as Data;
   const wanted = [
     ["agrees", "agrees: plain", "", 0.5],
-    ["differs", "differs: framed", "", 2.5],
+    ["differs", "differs: outlined", "", 2.5],
     ["undecided", "undecided: hatched", "/", 0.5],
   ] as const;
   return wanted

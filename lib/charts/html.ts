@@ -115,7 +115,7 @@ export function standaloneHtml(
   options: { readonly title?: string } = {},
 ): string {
   if (figures.length === 0)
-    throw new DomainError("standaloneHtml: figures must hold at least one figure, got []");
+    throw new DomainError("standaloneHtml: figures must contain at least one figure, got []");
   const title = options.title ?? figureTitle(figures[0]);
   return [
     "<!DOCTYPE html>",

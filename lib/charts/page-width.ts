@@ -42,6 +42,6 @@ function readWidth(where: string, text: string): number {
   const [, number, unit] = /^([\d.]+)\s*([a-z]+)$/.exec(name) ?? [];
   if (unit !== undefined && Object.hasOwn(UNITS, unit)) return Number(number) * UNITS[unit];
   throw new UsageError(
-    `${where}: width must be pixels, "column", "two columns" or a length such as "89 mm" or "3.5 in", got ${show(text)}`,
+    `${where}: width must be a number of pixels, "column", "two columns", or a length such as "89 mm" or "3.5 in", got ${show(text)}`,
   );
 }

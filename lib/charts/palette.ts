@@ -62,7 +62,7 @@ const PRIORITY = [3, 7, 1, 5, 2, 6, 0, 4];
 export function seriesStyles(count: number, where = "seriesStyles"): SeriesStyle[] {
   if (!Number.isInteger(count) || count < 1 || count > SERIES_COLOURS.length)
     throw new DomainError(
-      `${where}: series must be 1 to ${SERIES_COLOURS.length} in one panel (use small multiples for more), got ${show(count)}`,
+      `${where}: a panel must have 1 to ${SERIES_COLOURS.length} series (use small multiples for more), got ${show(count)}`,
     );
   const chosen = PRIORITY.slice(0, count).sort((a, b) => a - b);
   return chosen.map((colour, i) => ({

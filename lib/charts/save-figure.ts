@@ -71,7 +71,7 @@ export async function saveEdited(figure: Figure, file: string, options: SaveOpti
   const [idle] = Object.keys(words);
   if (idle !== undefined)
     throw new UsageError(
-      `${where}: ${idle} has no effect on a figure whose data or layout was changed: change it there, or pass it to the plot`,
+      `${where}: ${idle} has no effect on a figure whose data or layout was edited; edit the layout directly, or pass the option when creating the plot`,
     );
   const size = {
     ...(width === undefined ? {} : { width: pixelsOf(where, width) }),
@@ -92,7 +92,8 @@ export async function saveDrawing(drawing: Drawing, file: string, dpi = 300): Pr
 async function written(job: ExportJob, file: string): Promise<string> {
   try {
     const { hint } = await exportFigures([job], { warn: () => {} });
-    if (hint !== undefined) throw new DataError(`${file}: ${hint}; ${job.path}.svg needs none`);
+    if (hint !== undefined)
+      throw new DataError(`${file}: ${hint}; ${job.path}.svg can be saved without a browser`);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (typeof code !== "string") throw error;
@@ -107,7 +108,7 @@ function placeOf(where: string, file: unknown): { readonly path: string; readonl
     throw new UsageError(`${where}: file must be a name such as "latency.pdf", got ${show(file)}`);
   const ending = extname(file).slice(1).toLowerCase();
   const format = FIGURE_FORMATS.find((known) => known === ending);
-  if (format === undefined) throw unknownName(where, "ending of a file", ending, FIGURE_FORMATS);
+  if (format === undefined) throw unknownName(where, "file extension", ending, FIGURE_FORMATS);
   return { path: file.slice(0, -extname(file).length), format };
 }
 
@@ -116,7 +117,7 @@ function sheet(where: string, length: FigureWidth, scale: number): number {
   const pixels = Math.round(pixelsOf(where, length) / scale);
   if (pixels >= 240 || length === undefined) return pixels;
   throw new DomainError(
-    `${where}: ${show(length)} is too little for type of ${Math.round(scale * OWN_POINTS)} points`,
+    `${where}: ${show(length)} is too small for a ${Math.round(scale * OWN_POINTS)}-point font`,
   );
 }
 

@@ -76,7 +76,7 @@ export function readLines(where: string, panel: PanelInput): SeriesLine[] {
     const name = JSON.stringify([series, measure]);
     if (seen.has(name))
       throw new DomainError(
-        `${where}: each series and measure must occur once, got ${show([series, measure])} twice`,
+        `${where}: each pair of series and measure must be unique, got ${show([series, measure])} twice`,
       );
     seen.add(name);
   }
@@ -97,7 +97,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
   refuseUnknown(where, `option of ${name}`, Object.keys(input), SERIES_KEYS);
   const { series = "", measure = "", simulated = [], model = [], modelName = "" } = input;
   if (simulated.length + model.length === 0)
-    throw new DomainError(`${where}: ${name} must hold at least one simulated or model point, got none`);
+    throw new DomainError(`${where}: ${name} must contain at least one simulated or model point, got none`);
   for (const [i, point] of simulated.entries()) {
     refuseStray(where, `${name}.simulated[${i}]`, point, POINT_KEYS);
     finite(where, `${name}.simulated[${i}].x`, point.x);
@@ -110,7 +110,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     if ("unstable" in point) {
       if (typeof point.unstable !== "string" || point.unstable === "")
         throw new DomainError(
-          `${where}: ${name}.model[${i}].unstable must say why, got ${show(point.unstable)}`,
+          `${where}: ${name}.model[${i}].unstable must be a non-empty reason, got ${show(point.unstable)}`,
         );
     } else finite(where, `${name}.model[${i}].y`, point.y);
   }

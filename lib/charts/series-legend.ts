@@ -105,7 +105,7 @@ function meaningKeys(
   }
   if (lines.some((line) => line.simulated.some((point) => point.low !== undefined)))
     keys.push(
-      key(`${level} % interval`, "key interval", {
+      key(`${level}% interval`, "key interval", {
         mode: "lines",
         fill: "toself",
         fillcolor: withOpacity(color, 0.25),

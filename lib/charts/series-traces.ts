@@ -77,7 +77,7 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
   for (const [most, list] of [[FILLINGS.length, filled] as const, [FURTHER.length, further] as const])
     if (bySeries && list.length > most)
       throw new DomainError(
-        `${where}: measures must be at most ${most} where there are several series, got ${show(list)}`,
+        `${where}: a chart with several series can show at most ${most} metrics, got ${show(list)}`,
       );
   const named = bySeries ? series : measures;
   const styles = seriesStyles(named.length, where);
@@ -237,7 +237,7 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Da
           `${axes.y.name} ${valueText(axes.y, p.y)}`,
           p.low === undefined || p.high === undefined
             ? "no interval"
-            : `${axes.level} % interval ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
+            : `${axes.level}% interval ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
           p.note ?? "",
         ]),
       ),

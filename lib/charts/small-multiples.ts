@@ -133,12 +133,12 @@ function readPanels(
 ): { lines: SeriesLine[]; input: PanelOfMany }[] {
   const panels = filled(where, "panels", input.panels, "panel");
   if (panels.length > 16)
-    throw new DomainError(`${where}: panels must be at most 16 in one figure, got ${panels.length}`);
+    throw new DomainError(`${where}: a figure can have at most 16 panels, got ${panels.length}`);
   return panels.map((panel, i) => {
     refuseUnknown(where, `option of panels[${i}]`, Object.keys(panel), PANEL_KEYS);
     if (typeof panel.title !== "string" || panel.title === "")
       throw new DomainError(
-        `${where}: panels[${i}].title must say what the panel shows, got ${show(panel.title)}`,
+        `${where}: panels[${i}].title must be a non-empty string, got ${show(panel.title)}`,
       );
     return { lines: readLines(`${where}: panels[${i}]`, panel), input: panel };
   });

@@ -70,7 +70,7 @@ function lastHeard(message: TraceMessage): number {
  */
 export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): SpaceTimeView {
   if (trace === null || typeof trace !== "object")
-    throw new DomainError(`${WHERE}: trace must be a window of a run, got ${show(trace)}`);
+    throw new DomainError(`${WHERE}: trace must be a space-time trace of a run, got ${show(trace)}`);
   checkWindow("trace", trace.from, trace.to);
   checkProcesses(trace.processes);
   checkParts(trace);
@@ -78,7 +78,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
   checkWindow("window", from, to);
   if (from < trace.from || to > trace.to)
     throw new DomainError(
-      `${WHERE}: window must lie in the trace's, ${trace.from} to ${trace.to} s, got ${show([from, to])}`,
+      `${WHERE}: window must be within the trace's window, ${trace.from} to ${trace.to} s, got ${show([from, to])}`,
     );
   checkKinds(kinds, trace.messages);
   const quorum = new Set(trace.quorumEdges);
@@ -156,7 +156,7 @@ function checkWindow(what: string, from: number, to: number): void {
 
 function checkProcesses(processes: readonly string[]): void {
   if (!Array.isArray(processes) || processes.length === 0)
-    throw new DomainError(`${WHERE}: processes must hold at least one name, got ${show(processes)}`);
+    throw new DomainError(`${WHERE}: processes must contain at least one name, got ${show(processes)}`);
   processes.forEach((name, i) => {
     if (typeof name !== "string" || name.trim() === "")
       throw new DomainError(`${WHERE}: processes[${i}] must be a name, got ${show(name)}`);
@@ -166,24 +166,25 @@ function checkProcesses(processes: readonly string[]): void {
 function checkKinds(kinds: readonly string[] | undefined, messages: readonly TraceMessage[]): void {
   if (kinds === undefined) return;
   if (!Array.isArray(kinds) || kinds.length === 0)
-    throw new DomainError(`${WHERE}: kinds must name at least one kind of message, got ${show(kinds)}`);
-  refuseUnknown(WHERE, "kind of message", kinds, [...new Set(messages.map((message) => message.kind))]);
+    throw new DomainError(`${WHERE}: kinds must contain at least one message kind, got ${show(kinds)}`);
+  refuseUnknown(WHERE, "message kind", kinds, [...new Set(messages.map((message) => message.kind))]);
 }
 
 function checkParts(trace: SpaceTime): void {
   const n = trace.processes.length;
   const process = (name: string, value: number) => {
     if (!Number.isInteger(value) || value < 0 || value >= n)
-      throw new DomainError(`${WHERE}: ${name} must be a process, 0 to ${n - 1}, got ${show(value)}`);
+      throw new DomainError(`${WHERE}: ${name} must be a process index, 0 to ${n - 1}, got ${show(value)}`);
   };
   const touches = (name: string, from: number, to: number) => {
     if (!(from <= trace.to && to >= trace.from))
       throw new DomainError(
-        `${WHERE}: ${name} must touch the window ${trace.from} to ${trace.to} s, got ${show(from)}${from === to ? "" : ` to ${show(to)}`}`,
+        `${WHERE}: ${name} must overlap the window ${trace.from} to ${trace.to} s, got ${show(from)}${from === to ? "" : ` to ${show(to)}`}`,
       );
   };
   const word = (name: string, value: string, known: readonly (string | undefined)[]) => {
-    if (!known.includes(value)) throw new DomainError(`${WHERE}: ${name} is not known, got ${show(value)}`);
+    if (!known.includes(value))
+      throw new DomainError(`${WHERE}: ${name} has an unknown value, got ${show(value)}`);
   };
   const lasting = (name: string, { from, to }: { readonly from: number; readonly to: number }) => {
     if (!(finite(WHERE, `${name}.from`, from) <= finite(WHERE, `${name}.to`, to)))
@@ -215,7 +216,9 @@ function checkParts(trace: SpaceTime): void {
   });
   for (const edge of trace.quorumEdges) {
     if (trace.messages[edge]?.arrived == null)
-      throw new DomainError(`${WHERE}: quorumEdges must be positions of arrived messages, got ${show(edge)}`);
+      throw new DomainError(
+        `${WHERE}: quorumEdges must be indexes of messages that arrived, got ${show(edge)}`,
+      );
   }
 }
 
@@ -227,7 +230,7 @@ function checkMessage(name: string, message: TraceMessage): void {
     throw new DomainError(`${WHERE}: ${name}.bytes must be >= 0, got ${show(bytes)}`);
   if (arrived === null && handled !== null)
     throw new DomainError(
-      `${WHERE}: ${name}.handled must be null for one that never arrived, got ${handled}`,
+      `${WHERE}: ${name}.handled must be null if the message never arrived, got ${handled}`,
     );
   const times = Object.entries({ sent, left, arrived, handled });
   let before = Number.NEGATIVE_INFINITY;

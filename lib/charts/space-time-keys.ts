@@ -78,7 +78,7 @@ function arrowKeys(view: SpaceTimeView, drawn: Arrows, width: ReturnType<typeof 
         ),
       );
   if (drawn.slot === 0 && messages.some((m) => m.left > m.sent || (m.handled ?? 0) > (m.arrived ?? Infinity)))
-    keys.push(entry("waits next to the line, then travels", 44, queueSymbol));
+    keys.push(entry("queued (drawn alongside the line)", 44, queueSymbol));
   if (drawn.arrows.some((arrow) => arrow.quorum))
     keys.push(
       entry("completed a quorum", LINE, (x, y) => {
@@ -88,7 +88,7 @@ function arrowKeys(view: SpaceTimeView, drawn: Arrows, width: ReturnType<typeof 
     );
   if (messages.some(isLost))
     keys.push(
-      entry("never handled (place of loss not known)", LINE, (x, y) => {
+      entry("never handled (point of loss unknown)", LINE, (x, y) => {
         const cross = element("path", {
           d: CROSS,
           transform: `translate(${num(x + LINE - 5)} ${num(y)})`,
@@ -99,9 +99,9 @@ function arrowKeys(view: SpaceTimeView, drawn: Arrows, width: ReturnType<typeof 
       }),
     );
   if (messages.some((message) => message.fate === "copy"))
-    keys.push(entry("copy made by the network", LINE, (x, y) => line(x, y, ink, 1.4, "6,3")));
+    keys.push(entry("duplicated by the network", LINE, (x, y) => line(x, y, ink, 1.4, "6,3")));
   if (messages.some((message) => message.arrived === null && !isLost(message)))
-    keys.push(entry("still under way", LINE, (x, y) => line(x, y, ink, 1.4, "2,3")));
+    keys.push(entry("still in flight", LINE, (x, y) => line(x, y, ink, 1.4, "2,3")));
   return keys;
 }
 
@@ -137,7 +137,7 @@ function processKeys(view: SpaceTimeView): Key[] {
   const cuts = view.cuts.every((cut) => cut.disturbed)
     ? []
     : [
-        entry("links cut; the smaller side hatched", 40, (x, y) => {
+        entry("partition (minority side hatched)", 40, (x, y) => {
           const box = (from: number) => ({
             left: x + from,
             right: x + from + 20,
@@ -148,7 +148,7 @@ function processKeys(view: SpaceTimeView): Key[] {
         }),
       ];
   const disturbed = view.cuts.some((cut) => cut.disturbed)
-    ? [entry("links disturbed", 26, disturbedSymbol)]
+    ? [entry("degraded links", 26, disturbedSymbol)]
     : [];
   const marks = Object.entries(MARKS)
     .filter(([kind]) => view.marks.some((mark) => mark.kind === kind))

@@ -88,8 +88,8 @@ const BOX = "M-5,-5H5V5H-5Z";
 
 /** Event marks, in legend order. */
 export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: string }>> = {
-  invoke: { name: "operation asked", ...GROUND, outline: "M-4,-5.5L5.5,0L-4,5.5Z" },
-  answer: { name: "operation answered", ...GROUND, outline: "M4,-5.5L-5.5,0L4,5.5Z", fill: INK.text },
+  invoke: { name: "request sent", ...GROUND, outline: "M-4,-5.5L5.5,0L-4,5.5Z" },
+  answer: { name: "reply received", ...GROUND, outline: "M4,-5.5L-5.5,0L4,5.5Z", fill: INK.text },
   commit: {
     name: "commit",
     outline: CIRCLE,
@@ -135,14 +135,14 @@ export interface SpanStyle {
 
 /** Span styles in drawing order, so that taller bands are underneath. */
 export const SPANS: Readonly<Record<TraceSpan["kind"], SpanStyle>> = {
-  isolated: { name: "cut off", fill: "#f9e3df", stroke: "#c98a80", hatch: 9, half: 17 },
-  clock: { name: "clock wrong", fill: "#f4f0cf", stroke: "#a3964a", hatch: 22, half: 14 },
-  failing: { name: "disk fails", fill: "#efe3da", stroke: "#a07a5c", hatch: 11, half: 12 },
+  isolated: { name: "isolated", fill: "#f9e3df", stroke: "#c98a80", hatch: 9, half: 17 },
+  clock: { name: "clock fault", fill: "#f4f0cf", stroke: "#a3964a", hatch: 22, half: 14 },
+  failing: { name: "disk failing", fill: "#efe3da", stroke: "#a07a5c", hatch: 11, half: 12 },
   leads: { name: "leads", fill: "#d5e3fa", stroke: "#7d9fd6", half: 9 },
   slow: { name: "slow", fill: "#ffffff", stroke: "#8a8a8a", hatch: 14, half: 7 },
   paused: { name: "paused", fill: "#ececec", stroke: "#8a8a8a", hatch: 7, half: 7 },
   down: { name: "down", fill: "#ffffff", stroke: "#444444", hatch: 4, half: 7 },
-  writes: { name: "writes to disk", fill: "#444444", stroke: "#444444", half: 3 },
+  writes: { name: "disk write", fill: "#444444", stroke: "#444444", half: 3 },
 };
 
 /** Colors of leadership bands, used in rotation so that consecutive leaders differ. */

@@ -125,18 +125,18 @@ function remarkOf(view: SpaceTimeView, drawn: Arrows, { omitted, hidden }: LeftO
   const parts: string[] = [];
   if (drawn.tooMany)
     parts.push(
-      `${count} messages of too many kinds and links to draw: choose a narrower window or fewer kinds`,
+      `${count} messages span too many kinds and links to draw; choose a narrower window or fewer kinds`,
     );
   else if (drawn.slot > 0)
     parts.push(
-      `${count} messages: each arrow stands for all of one kind on one link sent within ${durationText(drawn.slot)}, at their mean times; a window with at most ${SINGLE_MESSAGES} shows each`,
+      `${count} messages: each arrow bundles those of one kind sent on one link within ${durationText(drawn.slot)}, drawn at their mean times; a window with at most ${SINGLE_MESSAGES} messages shows them individually`,
     );
   const leftOut = [
     [hidden, "mark"],
     [omitted, "label"],
   ] as const;
   for (const [number, what] of leftOut)
-    if (number > 0) parts.push(`${number} ${what}${number === 1 ? "" : "s"} left out for want of room`);
+    if (number > 0) parts.push(`${number} ${what}${number === 1 ? "" : "s"} omitted for lack of space`);
   return parts.join(" · ");
 }
 
@@ -146,7 +146,7 @@ function titleOf(arrow: Arrow, view: SpaceTimeView): string {
   const many = arrow.members.length > 1 ? `${arrow.members.length} × ` : "";
   const spent = [
     ["queued", arrow.left - arrow.sent],
-    ["flew", arrow.arrived && !isLost(arrow) ? arrow.end - arrow.left : 0],
+    ["in transit", arrow.arrived && !isLost(arrow) ? arrow.end - arrow.left : 0],
     ["waited", arrow.handled === null ? 0 : arrow.handled - arrow.end],
   ] as const;
   return [
@@ -155,7 +155,7 @@ function titleOf(arrow: Arrow, view: SpaceTimeView): string {
     bytesText(arrow.bytes),
     `sent ${durationText(arrow.sent)}`,
     ...spent.filter(([, time]) => time > 0).map(([word, time]) => `${word} ${durationText(time)}`),
-    arrow.fate ?? (arrow.arrived ? "" : "still under way"),
+    arrow.fate ?? (arrow.arrived ? "" : "still in flight"),
     arrow.quorum ? "completed a quorum" : "",
   ]
     .filter((part) => part !== "")

@@ -67,6 +67,6 @@ export function spaceTime(trace: SpaceTime, options: SpaceTimeOptions = {}): Spa
     [RICH_DISPLAY]: bundle,
     save: (file) => saveDrawing(diagram, file),
   };
-  const line = `Space-time diagram "${view.text.title}": await diagram.save("diagram.html") writes it, also as svg, png or pdf`;
+  const line = `Space-time diagram "${view.text.title}": save it with await diagram.save("diagram.html"), or as svg, png, or pdf`;
   return Object.defineProperty(diagram, inspect.custom, { value: () => line });
 }

@@ -112,9 +112,9 @@ function readBar(where: string, bar: TornadoBar, row: number, centre: number): D
   const at = `bars[${row}]`;
   refuseUnknown(where, `option of ${at}`, Object.keys(bar), BAR_KEYS);
   if (typeof bar.name !== "string" || bar.name === "")
-    throw new DomainError(`${where}: ${at}.name must be a text, got ${show(bar.name)}`);
+    throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(bar.name)}`);
   if (!Array.isArray(bar.ends) || bar.ends.length !== 2)
-    throw new DomainError(`${where}: ${at}.ends must be the low and the high end, got ${show(bar.ends)}`);
+    throw new DomainError(`${where}: ${at}.ends must be [low end, high end], got ${show(bar.ends)}`);
   const values = bar.ends.map((end, i) => {
     refuseUnknown(where, `option of ${at}.ends[${i}]`, Object.keys(end), END_KEYS);
     const value = end.value === undefined ? centre : finite(where, `${at}.ends[${i}].value`, end.value);
@@ -254,6 +254,6 @@ function keysOf(ends: readonly Drawn[], level: number): Data[] {
   return [
     key("parameter low", area(false)),
     key("parameter high", area(true)),
-    ...(hasIntervals ? [key(`${level} % interval`, { line: { color: INK.text, width: 1.6 } })] : []),
+    ...(hasIntervals ? [key(`${level}% interval`, { line: { color: INK.text, width: 1.6 } })] : []),
   ];
 }

@@ -52,21 +52,16 @@ const blocked = (load: number, places: number): number =>
 
 /** All cases, grouped by metric. */
 export const COUNTED_CASES: readonly CountedCase[] = [
-  ...levels("refusedShare", "a queue with few places", [0.14, 0.26, 0.48, 1.92], (load) => ({
+  ...levels("refusedShare", "a queue with few slots", [0.14, 0.26, 0.48, 1.92], (load) => ({
     system: station({ network: one, serviceTime: 1, places: 5 }),
     load: workload.poisson(load),
     truth: blocked(load, 5),
   })),
-  ...levels(
-    "unansweredShare",
-    "clients that give up waiting for M/M/1",
-    [5e-5, 1e-3, 0.01, 0.5],
-    (share) => ({
-      system: station({ network: one, serviceTime: 1 }),
-      load: workload.poisson(0.1, { timeout: -Math.log(share) / 0.9 }),
-      truth: share,
-    }),
-  ),
+  ...levels("unansweredShare", "an M/M/1 queue whose clients time out", [5e-5, 1e-3, 0.01, 0.5], (share) => ({
+    system: station({ network: one, serviceTime: 1 }),
+    load: workload.poisson(0.1, { timeout: -Math.log(share) / 0.9 }),
+    truth: share,
+  })),
   ...levels("abortShare", "two participants, one of which votes no", [5e-5, 1e-3, 0.01, 0.5], (share) => ({
     system: atomicCommit({
       network: network.lan({ nodes: 3, rtt: "1 ms" }),
@@ -75,7 +70,7 @@ export const COUNTED_CASES: readonly CountedCase[] = [
     load: workload.poisson(1),
     truth: share,
   })),
-  ...levels("staleShare", "two replicas that each answer alone", [5e-5, 1e-3, 0.01, 0.49], (share) => ({
+  ...levels("staleShare", "two replicas with R = W = 1", [5e-5, 1e-3, 0.01, 0.49], (share) => ({
     system: quorumStore({ network: network.lan({ nodes: 2, rtt: "20 ms" }), read: 1, write: 1 }),
     // A read is stale if the other replica accepted a write in the last 10 ms. Those writes are a quarter of
     // all operations.
@@ -85,12 +80,12 @@ export const COUNTED_CASES: readonly CountedCase[] = [
     }),
     truth: share,
   })),
-  ...levels("restarts", "optimistic transactions of two keys", [0.2, 4, 40, 1000], (rate) => ({
+  ...levels("restarts", "optimistic transactions on two keys", [0.2, 4, 40, 1000], (rate) => ({
     system: transactionStore({ network: network.lan({ nodes: 2, rtt: "1 ms" }), concurrency: "optimistic" }),
     load: workload.poisson(rate, { reads: 0.5, keys: 10, transactionSize: 2 }),
     truth: null,
   })),
-  ...levels("mistakeRate", "heartbeats that are lost", [5e-5, 1e-3, 0.01, 0.5], (probability) => ({
+  ...levels("mistakeRate", "lost heartbeats", [5e-5, 1e-3, 0.01, 0.5], (probability) => ({
     system: failureDetector({
       network: network.lan({ nodes: 2, rtt: "1 ms" }),
       detectionTimeout: 1.5,

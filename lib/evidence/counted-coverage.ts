@@ -108,15 +108,15 @@ export async function measureCountedCoverage(options: CountedCoverageOptions): P
 }
 
 const MEANINGS: Readonly<Record<keyof CountedCoverage, string>> = {
-  measure: "a share, or a rate by operation or second",
-  level: "about how common its events are",
-  truth: "the value itself",
-  isExact: "1: by a formula; 0: as all studies together have counted",
-  intervals: "studies, each with an interval of 95 %",
-  covered: "intervals that hold the truth",
-  tooLow: "intervals below it",
-  noneSeen: "studies without an event",
-  operations: "in a study, in 20 runs; seconds where there are no clients",
+  measure: "metric: a fraction, or a rate per operation or per second",
+  level: "approximate frequency of the event",
+  truth: "true value of the metric",
+  isExact: "1 if the true value comes from a formula, 0 if it is the mean over all studies",
+  intervals: "number of studies, each with a 95% confidence interval",
+  covered: "intervals that contain the true value",
+  tooLow: "intervals entirely below the true value",
+  noneSeen: "studies that observed no events",
+  operations: "operations per study of 20 runs, or seconds if there are no clients",
 };
 
 /** Formats the results as CSV. */

@@ -86,17 +86,17 @@ export function coverageCsv<Row extends { readonly covered: number; readonly int
     ...own,
     column(
       "share",
-      "covered of intervals",
+      "fraction of intervals that contain the true value",
       shares.map(({ mean }) => mean),
     ),
     column(
       "shareLow",
-      "its 95 % interval",
+      "95% confidence bound of that fraction",
       shares.map(({ low }) => low),
     ),
     column(
       "shareHigh",
-      "its 95 % interval",
+      "95% confidence bound of that fraction",
       shares.map(({ high }) => high),
     ),
   ]);

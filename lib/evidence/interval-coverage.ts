@@ -97,14 +97,14 @@ export async function measureCoverage(options: CoverageOptions): Promise<Coverag
 }
 
 const MEANINGS: Readonly<Record<keyof Coverage, string>> = {
-  load: "utilisation of an M/M/1 queue",
-  statistic: "of the response time",
-  truth: "in mean services",
-  intervals: "studies at default settings that gave an interval of 95 %",
+  load: "utilization of the M/M/1 queue",
+  statistic: "statistic of the response time",
+  truth: "true value, in mean service times",
+  intervals: "studies with default settings that produced a 95% confidence interval",
   without: "studies that found no steady state",
-  covered: "intervals that hold the truth",
-  tooLow: "intervals below it",
-  halfWidth: "mean half-width, relative to the truth",
+  covered: "intervals that contain the true value",
+  tooLow: "intervals entirely below the true value",
+  halfWidth: "mean half-width, relative to the true value",
 };
 
 /** Formats the results as CSV. */

@@ -13,7 +13,7 @@ export class CellOutputs {
 
   /** Appends text to a stream. Consecutive writes to the same stream are merged into one output. */
   stream(name: "stdout" | "stderr", text: string): void {
-    this.#clearIfAsked();
+    this.#applyPendingClear();
     const last = this.outputs.at(-1);
     if (last?.output_type === "stream" && last.name === name)
       this.outputs[this.outputs.length - 1] = { ...last, text: joined(last.text) + text };
@@ -22,16 +22,16 @@ export class CellOutputs {
 
   /** Adds an output and returns its index. */
   add(output: Output): number {
-    this.#clearIfAsked();
+    this.#applyPendingClear();
     return this.outputs.push(output) - 1;
   }
 
   clear(wait: boolean): void {
     this.#clear = true;
-    if (!wait) this.#clearIfAsked();
+    if (!wait) this.#applyPendingClear();
   }
 
-  #clearIfAsked(): void {
+  #applyPendingClear(): void {
     if (this.#clear) this.outputs.length = 0;
     this.#clear = false;
   }
@@ -99,7 +99,7 @@ export class OutputCollector {
     const at = cell.add({ output_type: "display_data", ...dataOf(content) });
     const id = (content["transient"] as { display_id?: unknown } | undefined)?.display_id;
     if (typeof id === "string") this.#displays.set(id, [...(this.#displays.get(id) ?? []), { cell, at }]);
-    this.#tell(content);
+    this.#reportText(content);
   }
 
   #update(content: WireContent): void {
@@ -108,10 +108,10 @@ export class OutputCollector {
       const output = cell.outputs[at];
       if (output?.output_type === "display_data") cell.outputs[at] = { ...output, ...dataOf(content) };
     }
-    this.#tell(content);
+    this.#reportText(content);
   }
 
-  #tell(content: WireContent): void {
+  #reportText(content: WireContent): void {
     const text = dataOf(content).data["text/plain"];
     if (typeof text === "string") this.onText(text.trim());
   }

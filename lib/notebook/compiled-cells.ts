@@ -50,13 +50,13 @@ function stateOf(path: string): string {
 /** One kernel's view of the compiled-cell cache. */
 export class CompiledCells {
   readonly #folder: string;
-  readonly #keptIn: string;
+  readonly #cacheFolder: string;
   readonly #sources: typeof sourcesOfCell;
   /**
    * Whether each manifest is still valid. It is checked once, because a kernel loads those files only once.
    */
-  readonly #same = new Map<string, boolean>();
-  readonly #begun = Date.now();
+  readonly #isValid = new Map<string, boolean>();
+  readonly #startedAt = Date.now();
   #pruned = false;
 
   /**
@@ -66,14 +66,14 @@ export class CompiledCells {
    */
   constructor(folder: string, keptIn = FOLDER, sources = sourcesOfCell) {
     this.#folder = folder;
-    this.#keptIn = keptIn;
+    this.#cacheFolder = keptIn;
     this.#sources = sources;
   }
 
   /** Returns the cached compilation of a cell, or undefined if it is missing or stale. */
   find(declarations: string, text: string): CompiledCell | undefined {
     const kept = this.#read<Kept>(this.#nameOf(declarations, text));
-    return kept !== undefined && this.#isSame(kept.sources) ? kept : undefined;
+    return kept !== undefined && this.#isManifestValid(kept.sources) ? kept : undefined;
   }
 
   /** Caches a compiled cell, unless it has compile errors or imports the user's own files. */
@@ -86,19 +86,19 @@ export class CompiledCells {
     return `${hashOf(process.version, this.#folder, declarations, text)}.json`;
   }
 
-  #isSame(sources: string): boolean {
-    const known = this.#same.get(sources);
+  #isManifestValid(sources: string): boolean {
+    const known = this.#isValid.get(sources);
     if (known !== undefined) return known;
     const states = this.#read<States>(sources);
     const same =
       states !== undefined && Object.entries(states).every(([path, state]) => stateOf(path) === state);
-    this.#same.set(sources, same);
+    this.#isValid.set(sources, same);
     return same;
   }
 
   #read<Content>(name: string): Content | undefined {
     try {
-      return JSON.parse(readFileSync(join(this.#keptIn, name), "utf8")) as Content;
+      return JSON.parse(readFileSync(join(this.#cacheFolder, name), "utf8")) as Content;
     } catch {
       return undefined; // The entry is missing or corrupt.
     }
@@ -113,35 +113,35 @@ export class CompiledCells {
     const paths = [...types, ...own, join(this.#folder, "node_modules", ".package-lock.json")];
     if (
       paths.some(
-        (path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > this.#begun - JUST_CHANGED,
+        (path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > this.#startedAt - JUST_CHANGED,
       )
     )
       return;
     const states = JSON.stringify(Object.fromEntries(paths.map((path) => [path, stateOf(path)])));
     const sources = `sources-${hashOf(states)}.json`;
     try {
-      mkdirSync(this.#keptIn, { recursive: true });
+      mkdirSync(this.#cacheFolder, { recursive: true });
       this.#prune();
-      if (!this.#same.get(sources)) this.#writeWhole(sources, states);
-      this.#same.set(sources, true);
-      this.#writeWhole(name, JSON.stringify({ sources, ...cell } satisfies Kept));
+      if (!this.#isValid.get(sources)) this.#writeAtomic(sources, states);
+      this.#isValid.set(sources, true);
+      this.#writeAtomic(name, JSON.stringify({ sources, ...cell } satisfies Kept));
     } catch {
       // The cache is not writable, so the next kernel will compile the cell again.
     }
   }
 
   /** Writes a file atomically, because another kernel may be reading it. */
-  #writeWhole(name: string, text: string): void {
-    const half = join(this.#keptIn, `${name}.${process.pid}`);
+  #writeAtomic(name: string, text: string): void {
+    const half = join(this.#cacheFolder, `${name}.${process.pid}`);
     writeFileSync(half, text);
-    renameSync(half, join(this.#keptIn, name));
+    renameSync(half, join(this.#cacheFolder, name));
   }
 
   #prune(): void {
     if (this.#pruned) return;
     this.#pruned = true;
-    for (const name of readdirSync(this.#keptIn)) {
-      const path = join(this.#keptIn, name);
+    for (const name of readdirSync(this.#cacheFolder)) {
+      const path = join(this.#cacheFolder, name);
       if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - MONTH)
         rmSync(path, { force: true });
     }

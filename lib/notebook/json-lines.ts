@@ -46,7 +46,7 @@ class Scanner {
     const rest = this.#text.slice(this.#at, this.#at + 12).split("\n")[0] ?? "";
     const ended = this.#at >= this.#text.length;
     const open = rest.startsWith('"') && !this.#text.slice(this.#at + 1).includes('"');
-    const got = ended ? "the end of the file" : open ? "a text that does not end" : JSON.stringify(rest);
+    const got = ended ? "the end of the file" : open ? "an unterminated string" : JSON.stringify(rest);
     throw new Expected(`${expected}, got ${got}`);
   }
 
@@ -73,7 +73,7 @@ class Scanner {
     const c = this.#text[this.#at];
     if (c === "{") this.#object(path);
     else if (c === "[") this.#array(path);
-    else if (c === '"') this.#string("a text");
+    else if (c === '"') this.#string("a string");
     else this.#token(/true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y, "a value");
   }
 
@@ -91,7 +91,7 @@ class Scanner {
 
   #object(path: JsonPath): void {
     this.#items("}", () => {
-      const name = this.#string("a name in quotes");
+      const name = this.#string("a quoted property name");
       this.#space();
       this.#token(/:/y, "a colon");
       this.#value([...path, name]);

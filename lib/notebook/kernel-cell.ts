@@ -40,11 +40,11 @@ export class CellRunner {
    * The compiler. It is created on the first cache miss, because loading the standard types takes a second.
    */
   #converter: Converter | undefined;
-  readonly #kept: CompiledCells;
+  readonly #cache: CompiledCells;
   readonly #executor: Executor;
   #streams: CellStreams | undefined;
   #context: CellContext | undefined;
-  readonly #begunBy = new AsyncLocalStorage<StartedCell>();
+  readonly #owningCell = new AsyncLocalStorage<StartedCell>();
   readonly #folder: string;
   #files = new Set<string>();
   readonly #shared: Int32Array;
@@ -54,7 +54,7 @@ export class CellRunner {
   #compiled:
     | { readonly declarations: string; readonly code: string; readonly result: ConvertResult }
     | undefined;
-  #written = "";
+  #source = "";
   #cell: PreparedCell = NO_CELL;
   #interrupted = false;
   #problems: Problem[] = [];
@@ -64,7 +64,7 @@ export class CellRunner {
   constructor(folder: string, shared: Int32Array) {
     this.#shared = shared;
     this.#folder = folder;
-    this.#kept = new CompiledCells(folder);
+    this.#cache = new CompiledCells(folder);
     const node: Converter = {
       convert: (declarations, code) => this.#compile(declarations, code),
       inspect: (...given) => this.#compiler().inspect(...given),
@@ -78,8 +78,8 @@ export class CellRunner {
       error: (...values: unknown[]) => this.#problems.push(readProblem(values)),
     });
     shareVariables();
-    Object.assign(cellScope(), stopFunctions(this.#begunBy, shared));
-    watchReads((path) => this.#begunBy.getStore()?.files.add(path));
+    Object.assign(cellScope(), stopFunctions(this.#owningCell, shared));
+    watchReads((path) => this.#owningCell.getStore()?.files.add(path));
   }
 
   /** The JavaScript that the last cell compiled to. */
@@ -99,7 +99,7 @@ export class CellRunner {
   expect(cells: readonly string[]): void {
     let declarations: string | undefined = this.#declarations;
     for (const cell of cells) {
-      declarations = this.#kept.find(declarations, cell)?.result.declOutput;
+      declarations = this.#cache.find(declarations, cell)?.result.declOutput;
       if (declarations === undefined) return void this.#compiler();
     }
   }
@@ -107,7 +107,7 @@ export class CellRunner {
   /** Runs one cell. Resolves to its failure, or to `undefined` if it succeeded. */
   async run(code: string, context: CellContext): Promise<CellFailure | undefined> {
     this.#streams?.flush();
-    this.#written = code;
+    this.#source = code;
     this.#cell = this.#prepare(code);
     this.#context = context;
     this.#problems = [];
@@ -137,7 +137,7 @@ export class CellRunner {
     this.#files = files;
     let ok = false;
     try {
-      ok = await this.#begunBy.run({ context, signal: stop.signal, files }, () =>
+      ok = await this.#owningCell.run({ context, signal: stop.signal, files }, () =>
         this.#execute(this.#cell.code, stop.signal),
       );
       await this.#pending;
@@ -219,7 +219,7 @@ export class CellRunner {
 
   /** Rewrites a cell for tslab, or loads the rewritten and compiled code from the cache. */
   #prepare(text: string): PreparedCell {
-    const kept = this.#kept.find(this.#declarations, text);
+    const kept = this.#cache.find(this.#declarations, text);
     if (kept === undefined) return prepareCell(text);
     const { prepared, result } = kept;
     this.#compiled = { declarations: this.#declarations, code: prepared.code, result };
@@ -237,7 +237,7 @@ export class CellRunner {
     const converted = this.#compiler().convert(declarations, code);
     const result = this.#cell.awaitsInLoop ? { ...converted, hasToplevelAwait: true } : converted;
     if (code === this.#cell.code)
-      this.#kept.keep(declarations, this.#written, { prepared: this.#cell, result });
+      this.#cache.keep(declarations, this.#source, { prepared: this.#cell, result });
     this.#compiled = { declarations, code, result };
     return result;
   }
@@ -249,7 +249,7 @@ export class CellRunner {
   late(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
     if (thrown instanceof Interrupted) return;
     const text = `${kind}: ${readableStack(thrown).join("\n")}\n`;
-    const cell = this.#begunBy.getStore()?.context;
+    const cell = this.#owningCell.getStore()?.context;
     if (cell === undefined || cell === this.#context) process.stderr.write(text);
     else cell.publish("stream", { name: "stderr", text });
   }
@@ -338,7 +338,7 @@ export class CellRunner {
     if (thrown !== undefined && "thrown" in thrown) return describeThrown(thrown.thrown);
     const messages = this.#problems.filter((problem): problem is Diagnostic => "message" in problem);
     const evalue = messages[0]?.message ?? "the cell failed without a message";
-    const traceback = describeDiagnostics(messages, this.#written, this.#cell);
+    const traceback = describeDiagnostics(messages, this.#source, this.#cell);
     return { ename: "TypeScriptError", evalue, traceback: traceback.length > 0 ? traceback : [evalue] };
   }
 }

@@ -35,7 +35,7 @@ export class KernelDied extends Error {
     // Node prints a full page when it runs out of memory. Keep only the line that states the cause.
     const text = (/^FATAL ERROR: (.*)$/m.exec(printed)?.[1] ?? printed).trim();
     super(
-      `the kernel ended (${typeof how === "number" ? `exit code ${how}` : how})${text === "" ? "" : `: ${text}`}`,
+      `the kernel exited (${typeof how === "number" ? `exit code ${how}` : how})${text === "" ? "" : `: ${text}`}`,
     );
     this.how = how;
   }
@@ -230,12 +230,12 @@ export class KernelClient {
     };
     while (!seen) {
       const left = end - performance.now();
-      if (left <= 0) throw new Error(`the kernel did not answer within ${milliseconds / 1000} s`);
+      if (left <= 0) throw new Error(`the kernel did not respond within ${milliseconds / 1000} s`);
       const id = this.#sendRequest("kernel_info_request", {});
       const reply = new Promise<void>((resolve) => this.#replies.set(id, () => resolve()));
       const timer = new AbortController();
       try {
-        await Promise.race([reply, this.#death(), pause(left, timer.signal)]);
+        await Promise.race([reply, this.#rejectOnExit(), pause(left, timer.signal)]);
       } finally {
         timer.abort();
         this.#replies.delete(id);
@@ -260,7 +260,7 @@ export class KernelClient {
     const reply = new Promise<WireContent>((resolve) => this.#replies.set(id, resolve));
     const idle = new Promise<void>((resolve) => this.#idles.set(id, resolve));
     try {
-      const [answer] = await Promise.race([Promise.all([reply, idle]), this.#death()]);
+      const [answer] = await Promise.race([Promise.all([reply, idle]), this.#rejectOnExit()]);
       return answer;
     } finally {
       this.#replies.delete(id);
@@ -293,7 +293,7 @@ export class KernelClient {
   }
 
   /** Rejects with `KernelDied` when the process exits. */
-  async #death(): Promise<never> {
+  async #rejectOnExit(): Promise<never> {
     const how = await this.#exited;
     throw new KernelDied(how, this.#kernelStderr);
   }
@@ -353,7 +353,8 @@ async function freeConnection(): Promise<KernelConnection> {
   );
   const ports = servers.map((server) => {
     const address = server.address();
-    if (address === null || typeof address === "string") throw new Error("kernel: a port has no number");
+    if (address === null || typeof address === "string")
+      throw new Error("kernel: could not determine the number of a free port");
     return address.port;
   });
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));

@@ -99,7 +99,7 @@ const isSet = (value: string | undefined): boolean =>
  */
 export function installKernel(options: { readonly folder?: string } = {}): string {
   const path = join(options.folder ?? kernelFolder(), "kernel.json");
-  refuseForeign(path, "written over");
+  refuseForeign(path, "overwritten");
   publishFile(path, `${JSON.stringify(kernelSpec(), null, 2)}\n`);
   return path;
 }
@@ -126,7 +126,5 @@ export function uninstallKernel(options: { readonly folder?: string } = {}): str
 
 function refuseForeign(path: string, done: string): void {
   if (!existsSync(path) || readFileSync(path, "utf8").includes("kernel-launcher.cjs")) return;
-  throw new DataError(
-    `${path}:1: must be the kernelspec of Protolab to be ${done}, got that of another kernel`,
-  );
+  throw new DataError(`${path}:1: this kernelspec belongs to another kernel, so it was not ${done}`);
 }

@@ -48,12 +48,12 @@ class KernelServer {
   readonly #queue: Request[] = [];
   readonly #control: ControlThread;
   readonly #history = new KernelHistory();
-  readonly #old = new OldCells();
-  readonly #oldNote = new OldNote();
+  readonly #staleTracker = new OldCells();
+  readonly #staleNotice = new OldNote();
   #running: WireMessage | undefined;
   #count = 0;
   /** The resources that keep the event loop alive before any cell has run. */
-  #atRest: readonly string[] | undefined;
+  #baselineResources: readonly string[] | undefined;
 
   constructor(connection: KernelConnection) {
     this.#connection = connection;
@@ -101,17 +101,17 @@ class KernelServer {
 
   #read(frames: readonly Buffer[], reply: Request["reply"]): void {
     try {
-      this.#take({ message: unpackMessage(this.#connection.key, frames), reply });
+      this.#dispatch({ message: unpackMessage(this.#connection.key, frames), reply });
     } catch (error) {
-      console.error("kernel: a request was ignored:", error instanceof Error ? error.message : error);
+      console.error("kernel: ignored a request:", error instanceof Error ? error.message : error);
     }
   }
 
-  #take(request: Request): void {
+  #dispatch(request: Request): void {
     if (request.message.header.msg_type === "execute_request") {
-      this.#atRest ??= process.getActiveResourcesInfo();
+      this.#baselineResources ??= process.getActiveResourcesInfo();
       this.#queue.push(request);
-      if (this.#running === undefined) void this.#work();
+      if (this.#running === undefined) void this.#drainQueue();
       return;
     }
     this.#status(request.message, "busy");
@@ -119,14 +119,14 @@ class KernelServer {
       this.#settle(request);
       return;
     }
-    const answer = this.#answer(request.message);
+    const answer = this.#handleImmediate(request.message);
     if (answer !== undefined) this.#finish(request, answer);
     else this.#idle(request.message);
     if (request.message.header.msg_type === "shutdown_request") void this.#stop();
   }
 
   /** Handles the requests that bypass the execution queue. Returns undefined if there is no reply. */
-  #answer(message: WireMessage): WireContent | undefined {
+  #handleImmediate(message: WireMessage): WireContent | undefined {
     const { header, content } = message;
     const code = String(content["code"] ?? "");
     const cursor = Number(content["cursor_pos"] ?? code.length);
@@ -165,7 +165,7 @@ class KernelServer {
     }
   }
 
-  async #work(): Promise<void> {
+  async #drainQueue(): Promise<void> {
     for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
       this.#running = next.message;
       this.#status(next.message, "busy");
@@ -222,8 +222,8 @@ class KernelServer {
     if (kept) this.#history.add(count, code, shown);
     const { cellId } = message.metadata ?? {};
     if (failure === undefined && typeof cellId === "string" && !silent) {
-      this.#old.ran(cellId, count, this.#cells.javascript, files);
-      this.#oldNote.tell(this.#old.old(), context);
+      this.#staleTracker.ran(cellId, count, this.#cells.javascript, files);
+      this.#staleNotice.tell(this.#staleTracker.old(), context);
     }
     if (failure === undefined) {
       const user_expressions = await this.#evaluate(message.content["user_expressions"], context);
@@ -265,7 +265,8 @@ class KernelServer {
    */
   #settle(request: Request): void {
     const left = process.getActiveResourcesInfo();
-    for (const known of this.#atRest ?? []) if (left.includes(known)) left.splice(left.indexOf(known), 1);
+    for (const known of this.#baselineResources ?? [])
+      if (left.includes(known)) left.splice(left.indexOf(known), 1);
     const seconds = left.length === 0 ? 0 : Number(request.message.content["seconds"] ?? 0);
     setTimeout(() => {
       this.#cells.flush();
@@ -290,7 +291,7 @@ class KernelServer {
  */
 export function startKernel(connectionFile: string | undefined): void {
   if (connectionFile === undefined) {
-    console.error("kernel: needs the path of a Jupyter connection file");
+    console.error("kernel: expected the path of a Jupyter connection file");
     process.exit(2);
   }
   const connection = JSON.parse(readFileSync(connectionFile, "utf8")) as KernelConnection;

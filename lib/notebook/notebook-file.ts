@@ -135,13 +135,13 @@ class Reader {
     this.#path = path;
   }
 
-  #refuse(at: JsonPath, message: string): never {
+  #reject(at: JsonPath, message: string): never {
     throw new DataError(`${this.#path}:${jsonLines(this.#json).lineOf(at)}: ${message}`);
   }
 
   #object(value: unknown, at: JsonPath, name: string): Record<string, unknown> {
     if (value === null || typeof value !== "object" || Array.isArray(value))
-      this.#refuse(at, `${name} must be an object, got ${value === undefined ? "none" : show(value)}`);
+      this.#reject(at, `${name} must be an object, got ${value === undefined ? "none" : show(value)}`);
     return value as Record<string, unknown>;
   }
 
@@ -149,17 +149,17 @@ class Reader {
     const top = this.#object(value, [], "the notebook");
     const { nbformat, nbformat_minor } = top;
     if (nbformat !== 4)
-      this.#refuse(
+      this.#reject(
         ["nbformat"],
         `nbformat must be 4, got ${nbformat === undefined ? "none" : show(nbformat)}`,
       );
     if (typeof nbformat_minor !== "number" || !Number.isInteger(nbformat_minor) || nbformat_minor < 0)
-      this.#refuse(["nbformat_minor"], `nbformat_minor must be an integer >= 0, got ${show(nbformat_minor)}`);
+      this.#reject(["nbformat_minor"], `nbformat_minor must be an integer >= 0, got ${show(nbformat_minor)}`);
     const metadata = this.#object(top["metadata"], ["metadata"], "metadata");
     this.#format(metadata);
     this.#kernel(metadata);
     if (!Array.isArray(top["cells"]))
-      this.#refuse(["cells"], `cells must be a list, got ${show(top["cells"])}`);
+      this.#reject(["cells"], `cells must be a list, got ${show(top["cells"])}`);
     const ids = new Set<string>();
     const cells = (top["cells"] as unknown[]).map((cell, i) => this.#cell(cell, i, ids));
     return { ...top, nbformat: 4, nbformat_minor: Math.max(5, nbformat_minor), metadata, cells };
@@ -180,14 +180,14 @@ class Reader {
     const info = metadata["language_info"] as { name?: unknown } | undefined;
     const given = metadata["kernelspec"];
     if (given === undefined && info?.name === undefined)
-      this.#refuse(
+      this.#reject(
         at,
         'metadata.kernelspec must name the kernel ("protolab", language "typescript"), got none',
       );
     // VS Code and converters may write only the language, with no kernelspec.
     const spec = given === undefined ? {} : this.#object(given, at, "metadata.kernelspec");
     if (given !== undefined && (typeof spec["name"] !== "string" || spec["name"] === ""))
-      this.#refuse([...at, "name"], `metadata.kernelspec.name must be a name, got ${show(spec["name"])}`);
+      this.#reject([...at, "name"], `metadata.kernelspec.name must be a name, got ${show(spec["name"])}`);
     const language = spec["language"] ?? info?.name;
     if (language === "typescript") return;
     // An old notebook may omit the language, in which case the kernel name implies it.
@@ -195,7 +195,7 @@ class Reader {
     const from =
       spec["language"] === undefined && language !== undefined ? ["metadata", "language_info", "name"] : at;
     const where = from === at ? [...at, "language"] : from;
-    this.#refuse(
+    this.#reject(
       where,
       `${where.join(".")} must be "typescript", got ${language === undefined ? "none" : show(language)}`,
     );
@@ -207,22 +207,22 @@ class Reader {
     const cell = this.#object(value, at, name);
     const type = cell["cell_type"];
     if (type !== "code" && type !== "markdown" && type !== "raw")
-      this.#refuse(
+      this.#reject(
         [...at, "cell_type"],
-        `${name}: cell_type must be "code", "markdown" or "raw", got ${show(type)}`,
+        `${name}: cell_type must be "code", "markdown", or "raw", got ${show(type)}`,
       );
     const source = this.#text(cell["source"], [...at, "source"], `${name}: source`);
     const metadata = this.#object(cell["metadata"], [...at, "metadata"], `${name}: metadata`);
     const tags = metadata["tags"];
     if (tags !== undefined && !(Array.isArray(tags) && tags.every((tag) => typeof tag === "string")))
-      this.#refuse([...at, "metadata", "tags"], `${name}: tags must be a list of texts, got ${show(tags)}`);
+      this.#reject([...at, "metadata", "tags"], `${name}: tags must be a list of strings, got ${show(tags)}`);
     const id = this.#id(cell["id"], at, `${name}: id`, { source: joined(source), index }, ids);
     if (type !== "code") return { ...cell, cell_type: type, id, metadata, source };
     const { outputs, execution_count: count } = cell;
     if (!Array.isArray(outputs))
-      this.#refuse([...at, "outputs"], `${name}: outputs must be a list, got ${show(outputs)}`);
+      this.#reject([...at, "outputs"], `${name}: outputs must be a list, got ${show(outputs)}`);
     if (count !== null && count !== undefined && !Number.isInteger(count))
-      this.#refuse(
+      this.#reject(
         [...at, "execution_count"],
         `${name}: execution_count must be an integer or null, got ${show(count)}`,
       );
@@ -236,7 +236,7 @@ class Reader {
   #text(value: unknown, at: JsonPath, name: string): MultilineText {
     if (typeof value === "string") return value;
     if (Array.isArray(value) && value.every((line): line is string => typeof line === "string")) return value;
-    return this.#refuse(at, `${name} must be a text or a list of lines, got ${show(value)}`);
+    return this.#reject(at, `${name} must be a string or a list of lines, got ${show(value)}`);
   }
 
   /**
@@ -254,7 +254,7 @@ class Reader {
       createHash("sha256").update(`${cell.index}\n${cell.source}${salt}`).digest("hex").slice(0, 8);
     let id = given ?? made("");
     if (typeof id !== "string" || !/^[a-zA-Z0-9_-]{1,64}$/.test(id))
-      this.#refuse([...at, "id"], `${name} must be 1 to 64 letters, digits, - or _, got ${show(id)}`);
+      this.#reject([...at, "id"], `${name} must be 1 to 64 letters, digits, - or _, got ${show(id)}`);
     for (let salt = ""; ids.has(id as string); salt += "\n") id = made(salt);
     ids.add(id as string);
     return id as string;
@@ -269,14 +269,14 @@ class Reader {
       this.#object(output["data"], [...at, "data"], `${cell}: output data`);
     } else if (type === "error") {
       if (!Array.isArray(output["traceback"]))
-        this.#refuse(
+        this.#reject(
           [...at, "traceback"],
           `${cell}: traceback must be a list, got ${show(output["traceback"])}`,
         );
     } else {
-      this.#refuse(
+      this.#reject(
         [...at, "output_type"],
-        `${cell}: output_type must be "stream", "display_data", "execute_result" or "error", got ${show(type)}`,
+        `${cell}: output_type must be "stream", "display_data", "execute_result", or "error", got ${show(type)}`,
       );
     }
     return value as Output;

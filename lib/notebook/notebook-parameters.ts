@@ -106,7 +106,8 @@ function declaredIn(cell: CodeCell | undefined): DeclaredParameter[] {
 
 function taggedCell(notebook: Notebook, tag: string, path: string): CodeCell | undefined {
   const cells = notebook.cells.filter((cell) => cell.cell_type === "code" && tagged(cell, tag));
-  if (cells.length > 1) throw new DataError(`${path}: one cell may be tagged "${tag}", got ${cells.length}`);
+  if (cells.length > 1)
+    throw new DataError(`${path}: at most one cell may be tagged "${tag}", got ${cells.length}`);
   return cells[0] as CodeCell | undefined;
 }
 
@@ -221,7 +222,7 @@ export function injectParameters(
     if (parameter === undefined) {
       if (taggedCell(notebook, PARAMETERS_TAG, path) === undefined)
         throw new UsageError(
-          `${path}: a cell must be tagged "${PARAMETERS_TAG}" to set parameter ${name}, got none`,
+          `${path}: cannot set parameter ${name}, because no cell is tagged "${PARAMETERS_TAG}"`,
         );
       const known = declared.filter((p) => !p.constant).map((p) => p.name);
       throw unknownName(path, "parameter", name, known);
@@ -299,14 +300,14 @@ function readValue(where: string, value: ParameterValue, type: ParameterKind): P
       return typeof flag === "boolean" ? flag : refuse("true or false");
     }
     case "text":
-      return typeof value === "string" ? value : refuse("a text");
+      return typeof value === "string" ? value : refuse("a string");
     case "choice":
       return typeof value === "string" && type.choices.includes(value)
         ? value
         : refuse(`one of ${type.choices.join(", ")}`);
     case "quantity":
       if (typeof value !== "string" && typeof value !== "number")
-        return refuse(`a number of ${SI_UNIT[type.dimension]} or a text with a unit`);
+        return refuse(`a number in ${SI_UNIT[type.dimension]} or a string with a unit`);
       return parseQuantity(where, value, type.dimension);
     case "list": {
       const list = typeof value === "string" ? readJson(value) : value;

@@ -143,7 +143,12 @@ export function failedFile(path: string): string {
  */
 export async function runNotebook(path: string, options: RunOptions = {}): Promise<NotebookRun> {
   refuseMisplaced("runNotebook", "option", options, RUN_KEYS);
-  const time = { dimension: "time", above: 0, max: MAX_SECONDS, meaning: "seconds a cell may take" } as const;
+  const time = {
+    dimension: "time",
+    above: 0,
+    max: MAX_SECONDS,
+    meaning: "timeout per cell, in seconds",
+  } as const;
   checkNumber("runNotebook", "cellTimeout", options.cellTimeout ?? DEFAULT_CELL_SECONDS, time);
   const { notebook, values } = injectParameters(readNotebook(path), options.parameters ?? {}, path);
   const folder = projectRoot(dirname(resolve(path)));
@@ -193,7 +198,7 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
 class Run {
   readonly cells: CellRun[] = [];
   results: NotebookRun["results"] = {};
-  readonly #asked: readonly string[];
+  readonly #resultVariables: readonly string[];
   readonly #notebook: Notebook;
   readonly #folder: string;
   readonly #options: RunOptions;
@@ -205,7 +210,7 @@ class Run {
   readonly #clock = performance.now();
 
   constructor(notebook: Notebook, folder: string, options: RunOptions, asked: readonly string[]) {
-    this.#asked = asked;
+    this.#resultVariables = asked;
     this.#notebook = notebook;
     this.#folder = folder;
     this.#options = options;
@@ -238,7 +243,7 @@ class Run {
         clearTimeout(early);
         if (failed !== undefined) return failed;
       }
-      if (this.#asked.length > 0) this.results = await readResults(kernel, this.#asked);
+      if (this.#resultVariables.length > 0) this.results = await readResults(kernel, this.#resultVariables);
       await this.#settle(kernel);
       return this.#lateFailure();
     } finally {
@@ -381,8 +386,8 @@ class CellLimits {
   readonly #seconds: number;
   readonly #timer: NodeJS.Timeout;
   readonly #onAbort: () => void;
-  #killer: NodeJS.Timeout | undefined;
-  #again: NodeJS.Timeout | undefined;
+  #killTimer: NodeJS.Timeout | undefined;
+  #retryTimer: NodeJS.Timeout | undefined;
   #timedOut = false;
 
   constructor(kernel: KernelClient, { cellTimeout = DEFAULT_CELL_SECONDS, signal }: RunOptions) {
@@ -395,21 +400,21 @@ class CellLimits {
     this.#onAbort = () => {
       kernel.interrupt();
       // Repeat the interrupt, because Node drops a signal that arrives just as the cell starts to await.
-      this.#again = setInterval(() => kernel.interrupt(), INTERRUPT_SECONDS * 200);
-      this.#killer = setTimeout(() => kernel.kill(), INTERRUPT_SECONDS * 1000);
+      this.#retryTimer = setInterval(() => kernel.interrupt(), INTERRUPT_SECONDS * 200);
+      this.#killTimer = setTimeout(() => kernel.kill(), INTERRUPT_SECONDS * 1000);
     };
     signal?.addEventListener("abort", this.#onAbort);
   }
 
   end(): void {
     clearTimeout(this.#timer);
-    clearTimeout(this.#killer);
-    clearInterval(this.#again);
+    clearTimeout(this.#killTimer);
+    clearInterval(this.#retryTimer);
     this.#signal?.removeEventListener("abort", this.#onAbort);
   }
 
   failure(): ErrorOutput | undefined {
-    if (this.#timedOut) return errorOutput("Timeout", `the cell did not end within ${this.#seconds} s`);
+    if (this.#timedOut) return errorOutput("Timeout", `the cell timed out after ${this.#seconds} s`);
     return this.#signal?.aborted === true ? errorOutput("Interrupted", "the run was interrupted") : undefined;
   }
 }

@@ -48,7 +48,7 @@ function namesIn(javascript: string): {
 
 export class OldCells {
   readonly #cells = new Map<string, RanCell>();
-  readonly #makers = new Map<string, Maker>();
+  readonly #definitions = new Map<string, Maker>();
 
   /**
    * Records that a cell has run.
@@ -60,13 +60,13 @@ export class OldCells {
   ran(cell: string, count: number, javascript: string, files: Readonly<Record<string, string>>): void {
     const { reads, makes } = namesIn(javascript);
     const made = [...reads].flatMap((name) => {
-      const maker = this.#makers.get(name);
+      const maker = this.#definitions.get(name);
       return maker === undefined || maker.cell === cell ? [] : [[name, maker] as const];
     });
     const key = JSON.stringify([javascript, made, files]);
     const version = createHash("sha256").update(key).digest("hex").slice(0, 16);
     this.#cells.set(cell, { count, version, reads: new Map(made) });
-    for (const name of makes) this.#makers.set(name, { cell, version });
+    for (const name of makes) this.#definitions.set(name, { cell, version });
   }
 
   /** Returns the stale cells in execution order. */

@@ -27,9 +27,9 @@ const COLOURS = { zauto: "cauto", zmin: "cmin", zmax: "cmax" } as const;
 
 /** Attributes that were removed with no replacement, and the effect on the chart. */
 const LOST = {
-  transforms: "transforms: all data is shown, neither filtered nor grouped",
-  cameraposition: "cameraposition: the view is the usual one",
-  "error bars' opacity": "opacity of error bars: they are opaque",
+  transforms: "transforms, so the data is not filtered or grouped",
+  cameraposition: "cameraposition, so the default view is shown",
+  "error bars' opacity": "error bar opacity, so error bars are opaque",
 } as const;
 
 /** Returns a figure's data and layout in Plotly 3 form. */

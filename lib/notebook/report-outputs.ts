@@ -75,9 +75,10 @@ export class OutputRenderer {
     const label = escapeHtml(titleOf(figure) ?? `Figure ${this.figures.length}`);
     const still = imageOf(data);
     const lost = ignored(figure).map(
-      (what) => `<p class="old-note">Plotly 3, which draws this chart, has no ${escapeHtml(what)}.</p>`,
+      (what) =>
+        `<p class="old-note">This chart is drawn by Plotly 3, which does not support ${escapeHtml(what)}.</p>`,
     );
-    const fallback = still ?? `<p>${label}: an interactive chart, which needs scripts to be allowed.</p>`;
+    const fallback = still ?? `<p>${label}: enable JavaScript to see this interactive chart.</p>`;
     return (
       `<figure class="chart"><div class="plot${fixed ? " fixed" : ""}" id="${id}" role="img" aria-label="${label}" style="${size}"></div>` +
       `<script type="application/json" id="${id}-data">${scriptJson(this.figures.at(-1))}</script>` +
@@ -90,7 +91,7 @@ function stillFigure(figure: PlotlyFigure, data: MimeBundle): string {
   const still = imageOf(data);
   const title = escapeHtml(titleOf(figure) ?? "Figure");
   return still === undefined
-    ? `<p class="html">${title}: an interactive chart, which the report shows.</p>\n`
+    ? `<p class="html">${title}: open the report to see this interactive chart.</p>\n`
     : `<figure class="picture">${still}</figure>\n`;
 }
 

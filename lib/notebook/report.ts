@@ -73,9 +73,9 @@ interface Renderer {
 }
 
 const OLD_PAGE =
-  '<p class="failed"><strong>Parts of this page are out of date.</strong> Code or a file was changed after they had been computed; they are marked. Run all cells again.</p>';
+  '<p class="failed"><strong>Parts of this page are out of date.</strong> The marked outputs were computed before their code or input files changed. Run all cells again.</p>';
 const OLD_CELL =
-  '<p class="old-note">Out of date: computed before this code, code above it or a file that it reads was changed.</p>';
+  '<p class="old-note">Out of date: this cell, a cell above it, or a file that it reads has changed since this output was computed.</p>';
 
 function renderCell(cell: Cell, { markdown, outputs, code, changed }: Renderer): string {
   if (cell.cell_type !== "code") {
@@ -98,7 +98,7 @@ function textWrittenFor(html: string, changed: readonly ChangedParameter[], hasN
   const [before, now] = (["before", "now"] as const).map((which) =>
     escapeHtml(parameterText(changed, which)),
   );
-  const note = `<p class="old-note">Written for ${before}. This run has ${now}: its tables, charts and findings count.</p>`;
+  const note = `<p class="old-note">Written for ${before}. This run uses ${now}, so rely on its tables, charts, and findings instead of the numbers in this text.</p>`;
   return `${heading}<div class="old">${note}${html.slice(heading.length)}</div>`;
 }
 
@@ -149,7 +149,7 @@ function failureNote(notebook: Notebook): string {
     const error = cell.outputs.find((output) => output.output_type === "error");
     if (error?.output_type !== "error") continue;
     const where = cell.execution_count === null ? "" : ` in cell [${cell.execution_count}]`;
-    return `<p class="failed"><strong>This run failed${where}:</strong> ${escapeHtml(error.ename)}: ${escapeHtml(error.evalue)}<br>What follows the cell was not computed.</p>`;
+    return `<p class="failed"><strong>This run failed${where}:</strong> ${escapeHtml(error.ename)}: ${escapeHtml(error.evalue)}<br>The remaining cells were not run.</p>`;
   }
   return "";
 }

@@ -39,9 +39,9 @@ function hideable(model) {
       .map(({ name }, key) => ({ group: "kind", key, name }))
       .filter(({ key }) => styles.has(key)),
     ...of(spans, "span", packed.look.spans),
-    ...(packed.cuts.some((cut) => !cut.disturbed) ? [{ group: "cut", key: "", name: "links cut" }] : []),
+    ...(packed.cuts.some((cut) => !cut.disturbed) ? [{ group: "cut", key: "", name: "partition" }] : []),
     ...(packed.cuts.some((cut) => cut.disturbed)
-      ? [{ group: "cut", key: "disturbed", name: "links disturbed" }]
+      ? [{ group: "cut", key: "disturbed", name: "degraded links" }]
       : []),
     ...of(model.marks, "mark", packed.look.marks),
   ];
@@ -95,7 +95,7 @@ export function buttons(actions) {
     ["+", "Zoom in", actions.closer],
     ["−", "Zoom out", actions.wider],
     ["whole window", "Show the whole window", actions.whole],
-    ["‹ event", "Event before", actions.before],
+    ["‹ event", "Previous event", actions.before],
     ["event ›", "Next event", actions.next],
   ];
   return make(

@@ -7,7 +7,7 @@ import { outline, paint, placeOf } from "./paint.js";
 import { duration, ofArrow, ofMark, ofSpan } from "./words.js";
 
 const KEYS =
-  "Drag or ← → to move, + − or Ctrl and wheel to zoom, Shift and drag to choose a window, 0 for all, comma and full stop from event to event, Esc to let go.";
+  "Drag or press ← → to pan. Press + − or use Ctrl+wheel to zoom. Shift+drag selects a window, 0 resets it, comma and period step through events, and Esc clears the selection.";
 const GAPS = [
   [6, 74],
   [10, 58],
@@ -85,7 +85,7 @@ function diagramOf(figure, model) {
     box.style.width = `${part(view.to) - part(view.from)}%`;
     const together =
       drawn.slot > 0
-        ? `each line stands for all messages of one kind on one link sent within ${duration(drawn.slot)}; zoom in to tell them apart. `
+        ? `each line bundles the messages of one kind sent on one link within ${duration(drawn.slot)}; zoom in to see them individually. `
         : "";
     told.textContent = `${drawn.count} messages in ${duration(view.to - view.from)}: ${together}${KEYS}`;
     figure.setAttribute("data-view", `${view.from} ${view.to}`);

@@ -65,12 +65,12 @@ export function ofArrow(arrow, packed, columns, span) {
     link,
     `${mean}${size(arrow.bytes)}`,
     `${mean}sent at ${moment(arrow.sent, span)}`,
-    arrow.left > arrow.sent ? `queued and sent out in ${duration(arrow.left - arrow.sent)}` : "",
-    flags & ARRIVED ? `flew ${duration(arrow.end - arrow.left)}` : "",
+    arrow.left > arrow.sent ? `queued and transmitted in ${duration(arrow.left - arrow.sent)}` : "",
+    flags & ARRIVED ? `in transit ${duration(arrow.end - arrow.left)}` : "",
     flags & HANDLED && arrow.last > arrow.end ? `waited ${duration(arrow.last - arrow.end)}` : "",
     isLost(flags) ? `never handled: ${packed.fates[fateOf(flags)]}` : "",
-    fateOf(flags) === 4 ? "copy made by the network" : "",
-    !isLost(flags) && !(flags & HANDLED) ? (flags & ARRIVED ? "not handled yet" : "still under way") : "",
+    fateOf(flags) === 4 ? "duplicated by the network" : "",
+    !isLost(flags) && !(flags & HANDLED) ? (flags & ARRIVED ? "not handled yet" : "still in flight") : "",
     flags & QUORUM ? "completed a quorum" : "",
   ];
   return parts.filter((part) => part !== "").join(" · ");

@@ -102,7 +102,7 @@ function byKeys(servers: number, rho: number): Theory {
 }
 
 const MANY_DISPATCHERS =
-  "the formula is for many dispatchers; with one, an arrival finds either an idle server or none at all, and arrivals sent at random meet servers that are all busy";
+  "the formula assumes many dispatchers; with only one, an arrival is routed at random only when no server is idle, so it always finds a busy server";
 
 const choices = (servers: number, rho: number): Theory =>
   servers === 2
@@ -174,9 +174,9 @@ export interface Order {
   readonly note?: string;
 }
 
-const WINSTON = "Winston 1977, Weber 1978: the best from queue lengths alone";
+const WINSTON = "Winston 1977, Weber 1978: optimal among policies that use only queue lengths";
 const NO_THEOREM =
-  "no theorem: two choices tend to the sum over i of ρ^(2^i − 2) and round robin to D/M/1, which is less at ρ = 0.5 (1.2550 against 1.2657)";
+  "not a theorem: with many servers, two choices tends to the sum over i of ρ^(2^i − 2) and round robin tends to D/M/1, which is lower at ρ = 0.5 (1.2550 vs. 1.2657)";
 
 /** The orderings to check. With two servers, `d-choices` equals `shortest-queue`, so that pair is skipped. */
 export const ORDERS: readonly Order[] = [
@@ -185,7 +185,11 @@ export const ORDERS: readonly Order[] = [
   { better: "shortest-queue", worse: "idle-queue", source: WINSTON },
   { better: "shortest-queue", worse: "least-loaded", source: WINSTON },
   { better: "shortest-queue", worse: "peak-ewma", source: WINSTON },
-  { better: "d-choices", worse: "round-robin", source: "said of small groups", note: NO_THEOREM },
+  { better: "d-choices", worse: "round-robin", source: "claimed for small clusters", note: NO_THEOREM },
   { better: "d-choices", worse: "random", source: "Azar et al. 1999: coupling" },
-  { better: "round-robin", worse: "random", source: "Hajek 1983: the least varied gaps wait least" },
+  {
+    better: "round-robin",
+    worse: "random",
+    source: "Hajek 1983: the most regular interarrival times minimize waiting",
+  },
 ];

@@ -69,6 +69,6 @@ function listed(
 ): readonly number[] {
   for (const value of given ?? [])
     if (!known.includes(value))
-      throw new UsageError(`policies: ${name} must be of ${known.join(", ")}, got ${show(value)}`);
+      throw new UsageError(`policies: ${name} must be chosen from ${known.join(", ")}, got ${show(value)}`);
   return given ?? known;
 }

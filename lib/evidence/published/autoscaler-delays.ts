@@ -39,7 +39,8 @@ function secondsAbove(rise: number, scaleDelay: number, seed: number): number {
 
 export const autoscalerDelays: Reproduction = {
   table: "autoscaler_delays",
-  tried: "the total from a rise of the load to new servers, from the other rows: by formula and simulated",
+  tried:
+    "the total delay from a load increase to new servers, derived from the other rows by model and by simulation",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("30% on the total");

@@ -97,7 +97,7 @@ const MEASURE = "stale blocks, simulated [%]";
 export const bitcoinStaleInterval: Reproduction = {
   table: "bitcoin_stale_interval",
   tried:
-    "three kinds of relay up to 10 s, and the standard one at 60 s and 600 s with other nodes that miners serve",
+    "three relay schemes at intervals up to 10 s, and the standard scheme at 60 s and 600 s with miners also serving other nodes",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on the stale rate above 1%");
@@ -136,7 +136,7 @@ function meanDelay(parts: number, checkTime: number): number {
 export const bitcoinStaleMiners: Reproduction = {
   table: "bitcoin_stale_miners",
   tried:
-    "all rows above 1 % by formula, from the miners' distances and the time to check a block; those of 16 miners simulated",
+    "all rows above 1% by model, from the delays between miners and the block validation time; the rows with 16 miners also by simulation",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on the stale rate above 1%");

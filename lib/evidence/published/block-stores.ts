@@ -26,7 +26,7 @@ function recovery(servers: number, bandwidth: number, given: Given, seed: number
 export const gfsRecovery: Reproduction = {
   table: "gfs_recovery",
   tried:
-    "one killed server: the least time by formula, the time by simulation; heartbeats of 3 s and death after 30 s are assumed",
+    "one killed server: the lower bound on recovery time by model, and the recovery time by simulation, assuming 3 s heartbeats and a 30 s failure timeout",
   async run(context) {
     const cases = new Cases(this.table);
     const row = cases.table.rows[0];
@@ -58,7 +58,7 @@ export const gfsRecovery: Reproduction = {
 export const hdfsYahoo: Reproduction = {
   table: "hdfs_yahoo",
   tried:
-    "re-replication after a node is dead, by simulation of a tenth of the nodes and blocks; the time that its orders take, by formula",
+    "re-replication after a node failure, simulated with a tenth of the nodes and blocks; the time to schedule the copies, by model",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20%");
@@ -83,7 +83,7 @@ export const hdfsYahoo: Reproduction = {
       published("re-replication of a lost node"),
       shifted(time, -given.deadAfter),
       tolerance,
-      "not explained: the simulated cluster is otherwise idle. The source says only about 120 s, which is too rough for a 20% tolerance, but even a factor of two would be missed",
+      "not explained: the simulated cluster is otherwise idle. The source says only about 120 s, which is too rough for a 20% tolerance, but the result would miss even a tolerance of a factor of two",
     );
     return cases.list;
   },
@@ -92,7 +92,7 @@ export const hdfsYahoo: Reproduction = {
 export const gfsPipelineBandwidth: Reproduction = {
   table: "gfs_pipeline_bandwidth",
   tried:
-    "reads and writes: the rate of a client alone is calibrated, that of 16 clients together predicted; appends to one file are not modelled",
+    "reads and writes: one client's rate is calibrated, and the total rate of 16 clients is predicted; appends to a single file are not modeled",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15%");
@@ -130,4 +130,4 @@ export const gfsPipelineBandwidth: Reproduction = {
 };
 
 const CLIENTS =
-  "GFS names collisions of clients at one server as the cause of its loss; they cost less here, where ports share perfectly";
+  "the GFS paper attributes its lost throughput to clients colliding at one server; collisions cost less here, because links share bandwidth perfectly";

@@ -6,11 +6,11 @@ import { sampleQuantile } from "../../statistics/quantiles.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
 const REPLICATIONS = 200;
-const SINGLE = "the paper's maximum is of one run; ours the mean of the maxima of many";
+const SINGLE = "the paper's maximum comes from a single run, whereas ours is the mean maximum over many runs";
 
 export const chordLoad: Reproduction = {
   table: "chord_load",
-  tried: "by formula, and by 200 rings of 10,000 nodes with 500,000 keys",
+  tried: "by model, and by simulating 200 rings of 10,000 nodes with 500,000 keys",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [largest, percentile] = [cases.tolerance("max 8.1..11.3"), cases.tolerance("p99 2%")];

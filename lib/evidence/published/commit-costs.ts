@@ -75,7 +75,7 @@ function simulated(protocol: Protocol, colocated: boolean): { messages: number; 
 
 export const commitCosts: Reproduction = {
   table: "commit_costs",
-  tried: `messages, delays and stable writes of all six variants for N = ${N} and F = ${F}, by formula and counted in a simulation`,
+  tried: `messages, message delays, and stable writes of all six variants for N = ${N} and F = ${F}, by model and by simulation`,
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");
@@ -86,7 +86,7 @@ export const commitCosts: Reproduction = {
         const cell = row[column];
         const value = typeof cell === "number" ? cell : EXPRESSIONS[cell];
         if (value === undefined)
-          throw new DataError(`${cases.table.name}: unknown expression "${cell}" of ${column}`);
+          throw new DataError(`${cases.table.name}: unknown expression "${cell}" in column ${column}`);
         return value;
       };
       const costs = models.commitCosts({

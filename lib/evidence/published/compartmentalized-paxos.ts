@@ -11,11 +11,11 @@ import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
 const COUNTED =
-  "counting alone: 3f + 4 = 7 messages against 2 are 3.5 times if all cost the same; 150,000 commands of 2 messages are 3.3 us a message, 25,000 of 7 are 5.7 us: the leader of MultiPaxos spends 1.7 times as long on each, as it also broadcasts, gathers votes, executes and answers, and 3.5 times 1.7 are the measured 6";
+  "message counts alone predict a speedup of 3.5 (3f + 4 = 7 messages vs. 2) if all messages cost the same. But 150,000 commands/s at 2 messages each is 3.3 us per message, and 25,000 at 7 is 5.7 us. The MultiPaxos leader spends 1.7 times as long per message, because it also broadcasts, collects votes, executes, and replies, and 3.5 times 1.7 gives the measured 6";
 const ROLES =
-  "with a time per message for each role the broadcast is dearer than a client's message, which explains part; the rest is that MultiPaxos' leader, which does every kind of work, spends 5.7 us on a message where no role alone spends more than 4.9 us";
+  "with per-role message times, a broadcast costs more than a client message, which explains part of the gap. The rest arises because the MultiPaxos leader does every kind of work and spends 5.7 us per message, while no single role spends more than 4.9 us";
 const UNREPLICATED =
-  "a server without replication handles the same two messages as the decoupled leader, one of them an answer to a client; that it is faster must be the bookkeeping it is spared, which no count sees";
+  "an unreplicated server handles the same two messages as the decoupled leader, one of them a reply to the client. It is faster, presumably because it does less bookkeeping, which message counts do not capture";
 
 const SETTINGS = {
   twoProxies: "decoupled MultiPaxos 2 proxy leaders 2 replicas",
@@ -26,7 +26,7 @@ const SETTINGS = {
 export const compartmentalizedPaxos: Reproduction = {
   table: "compartmentalized_paxos",
   tried:
-    "counting messages, and a time per message for each role from 3 rows of the ablation; batched rows left out",
+    "by message counts, and by per-role message times fitted to 3 rows of the ablation study; batched rows are omitted",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

@@ -14,12 +14,13 @@ function printed(cell: string | number): { readonly value: number; readonly half
 }
 
 const COUNT_NOTE =
-  "the paper contradicts itself: its formula N·C(S, R − 1) gives 225,000 for S = 10, and 275,000 for S = 11. The chance of a loss was worked out with 275,000";
-const CUT_NOTE = "the formula gives 0.157 %, which the paper seems to have cut to two digits and not rounded";
+  "the paper contradicts itself: its formula N·C(S, R − 1) gives 225,000 for S = 10, and 275,000 for S = 11. The loss probability was computed with 275,000";
+const CUT_NOTE =
+  "the formula gives 0.157%, which the paper seems to have truncated to two digits rather than rounded";
 
 export const copysetsProbability: Reproduction = {
   table: "copysets_probability",
-  tried: "the chance of a loss by formula from the paper's numbers of copysets, and those numbers by formula",
+  tried: "the loss probability by model, from the paper's copyset counts; those counts also by model",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1% of value");
@@ -67,12 +68,12 @@ function recoveryShares(nodes: number, scatterWidth: number, stream: RandomStrea
  */
 const draws = (scatterWidth: number): number => Math.min(60, Math.ceil(4000 / scatterWidth));
 const EDGE_NOTE =
-  "of the pairs that share a set 1.0 % share two, so that the 99 % quantile of one draw is 1 or 2: the paper has 2, ours is a mean over draws";
+  "1.0% of the pairs that share a copyset share two, so the p99 of a single placement is either 1 or 2. The paper reports 2, and ours is a mean over placements";
 const LOADS = { mean_pct: "mean", p75_pct: "75 % quantile", p99_pct: "99 % quantile", max_pct: "largest" };
 
 export const copysetsLoad: Reproduction = {
   table: "copysets_load",
-  tried: "shares that other nodes have in a node's recovery, by drawn copysets of 5000 nodes",
+  tried: "the fraction of a node's recovery that each other node handles, from random copysets on 5000 nodes",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on max");
@@ -131,12 +132,12 @@ export function drawnCopysets(
 
 const HDFS = { nodes: 39, nodeData: "100 GB" } as const;
 const UNEVEN_NOTE =
-  "the formula takes all helpers as equal; in drawn copysets some share several sets with the failed node and read more: they are worth 14.9 equal helpers here, and 19.5 in the last row, which gives 162 s and 123 s";
+  "the model assumes that all helpers do equal work. In random copysets, some share several sets with the failed node and read more. They are equivalent to 14.9 equal helpers here and 19.5 in the last row, which gives 162 s and 123 s";
 
 export const copysetsHdfsRecovery: Reproduction = {
   table: "copysets_hdfs_recovery",
   tried:
-    "recovery times by formula, the bandwidth of a node from the first row; copysets by formula and drawn",
+    "recovery times by model, with the node bandwidth calibrated on the first row; copyset counts by model and by random sampling",
   async run({ seed, effort }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("calibrate-then-predict 15%");

@@ -5,11 +5,11 @@ import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
 const LONGER =
-  "by the formula a chain writes as fast as its busiest server, whatever its length; measured, every two servers more cost a tenth. Not explained";
+  "not explained: the model says that a chain of any length writes as fast as its bottleneck server, but measured throughput drops by a tenth for every two added servers";
 
 export const craqThroughput: Reproduction = {
   table: "craq_throughput",
-  tried: "queries from those of a plain chain's tail, updates from those of the shortest chain",
+  tried: "read throughput calibrated on a plain chain's tail, and write throughput on the shortest chain",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("calibrate-then-predict 15%");

@@ -64,7 +64,7 @@ function rounds(
 export const demersAntiEntropyCin: Reproduction = {
   table: "demers_anti_entropy_cin",
   tried:
-    "only sites drawn uniformly without a limit: all other rows, and all traffic, rest on the map of the network, which was not published; the number of sites neither, so it is fitted to the last one's time",
+    "only the row with uniform peer selection and no connection limit, because all other rows and all traffic figures depend on the unpublished topology; the number of sites is also unpublished, so it is fitted to the time until the last site is updated",
   async run({ seed, effort, signal }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

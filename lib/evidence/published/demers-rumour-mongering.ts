@@ -30,13 +30,14 @@ const MEASURES = [
 ] as const;
 
 const MEAN =
-  "where it differs: not explained. With push the last site hears when the published one does, a site on average up to three rounds earlier; with pull both agree. The mean over all messages, or over what each site receives, is no nearer";
+  "where it differs: not explained. With push, the last site is informed at the published time, but the average site is informed up to three rounds earlier. With pull, both agree. Averaging over all messages, or over the messages that each site receives, comes no closer";
 
-const FEW = "where it differs: 8 sites of 1000 in the paper are 7 here, by formula and simulated";
+const FEW =
+  "where it differs: the paper has 8 uninformed sites per 1000, and both the model and the simulation have 7";
 
 export const demersRumourMongering: Reproduction = {
   table: "demers_rumour_mongering",
-  tried: `${SITES} sites simulated in all 13 settings, except the last residue, of four sites in a million; the blind ones' by formula, too`,
+  tried: `all 13 configurations simulated with ${SITES} sites, except the last residue (four sites per million); the residues of the blind variant also by model`,
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

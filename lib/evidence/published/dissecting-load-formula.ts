@@ -10,14 +10,15 @@ const CONFLICTS = [0, 0.25, 1];
 function publishedLoad(text: string, conflict: number): number {
   const match = /^(\d+)(?:\/(\d+))?(\*\(1\+c\))?$/.exec(text);
   if (match === null)
-    throw new DataError(`dissecting_load_formula: load must be like 4/3*(1+c), got "${text}"`);
+    throw new DataError(`dissecting_load_formula: load must have a form such as 4/3*(1+c), got "${text}"`);
   const [, above, below = "1", factor] = match;
   return (Number(above) / Number(below)) * (factor === undefined ? 1 : 1 + conflict);
 }
 
 export const dissectingLoadFormula: Reproduction = {
   table: "dissecting_load_formula",
-  tried: "all 3 rows by formula, the open conflict chance at 0, 0.25 and 1",
+  tried:
+    "all 3 rows by model, with conflict probabilities of 0, 0.25, and 1 where the table leaves it variable",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

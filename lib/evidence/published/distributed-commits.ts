@@ -16,11 +16,12 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 
-const TOLERANCE = "the file states no tolerance: the 15 % of zookeeper_throughput, the like case";
+const TOLERANCE =
+  "the file states no tolerance, so the 15% of the similar table zookeeper_throughput is used";
 const SERVERS = 75;
-const CROWDED = `not explained: with more participants than the ${SERVERS} servers some lead several groups of one transaction, but simulated so 100 of them take 46 ms`;
+const CROWDED = `not explained: with more participants than the ${SERVERS} servers, some servers lead several groups of one transaction, but a simulation that includes this gives 46 ms for 100 participants`;
 const EVENED =
-  "the formula has a group's log as uneven as the whole of one participant's commit; it is less so, two of three disks being enough: simulated with them, 10 and 25 participants take 30 and 34 ms";
+  "the model assumes that a group's log write varies as much as a whole single-participant commit. It varies less, because two of three disks suffice. Simulated with those disks, 10 and 25 participants take 30 and 34 ms";
 /** The round-trip time within a datacenter, for both the model and the simulation. */
 const ROUND_TRIP = ms(1);
 const likeCase = () => new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");
@@ -70,7 +71,7 @@ function p99OfSum(one: Law, other: Law, n: number): number {
 }
 
 const SIMULATED =
-  "as in spanner_microbench the tablet's log is written after the commit wait; the disks' writes were fitted to one participant";
+  "as in spanner_microbench, the tablet's log is written after the commit wait; disk write times were fitted to the single-participant row";
 /** Maximum number of participants to simulate. Larger cases take minutes and add no information. */
 const MOST_SIMULATED = 100;
 const build = systemBuilder(spanner);
@@ -112,7 +113,7 @@ function simulatedCommits(
 export const spanner2pcScaling: Reproduction = {
   table: "spanner_2pc_scaling",
   tried:
-    "what one participant takes, and the slowest of the others' promises, by formula; up to 100 simulated",
+    "by model, as the single-participant latency plus the slowest prepare of the other participants; up to 100 participants also by simulation",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = likeCase();
@@ -171,7 +172,7 @@ export const spanner2pcScaling: Reproduction = {
 
 export const percolatorOverhead: Reproduction = {
   table: "percolator_overhead",
-  tried: "writes from what a commit reads and writes, at the storage's own rates",
+  tried: "write throughput, from the storage reads and writes per commit and Bigtable's measured rates",
   async run() {
     const cases = new Cases(this.table);
     const rowOf = (op: string) => cases.table.rows.find((row) => row.op === op);

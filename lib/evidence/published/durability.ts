@@ -7,7 +7,7 @@ import { Cases, type Reproduction } from "./case.ts";
 
 export const raidMttdl: Reproduction = {
   table: "raid_mttdl",
-  tried: "all rows by the exact chain, and by the product that the paper uses",
+  tried: "all rows, by the exact Markov chain and by the paper's product approximation",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");
@@ -40,7 +40,7 @@ export const raidMttdl: Reproduction = {
 
 export const checkpointYoungDaly: Reproduction = {
   table: "checkpoint_young_daly",
-  tried: "all rows by formula; the exact optimum against Daly's estimate of it",
+  tried: "all rows by model; the exact optimum is compared with Daly's estimate",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");

@@ -10,13 +10,13 @@
 import { Cases, type Reproduction } from "./case.ts";
 
 const ROBOTS =
-  "writes that meet are not independent: the authors put them down to many writers at once, mostly robots, and not to failures";
-const MISSING = "the published shares add up to 0.99941: of six requests in ten thousand nothing is said";
+  "conflicting writes are not independent: the authors attribute them to many concurrent writers, mostly robots, rather than to failures";
+const MISSING = "the published fractions sum to 0.99941, so six requests in ten thousand are unaccounted for";
 
 export const dynamoDivergence: Reproduction = {
   table: "dynamo_divergence",
   tried:
-    "whether versions meet independently; rates and partitions, which a simulation needs, are not published",
+    "whether conflicting versions arise independently; the write rates and partitions that a simulation would need are not published",
   async run() {
     const cases = new Cases(this.table);
     const [whole, other] = [cases.tolerance("1e-3 abs"), cases.tolerance("10%")];

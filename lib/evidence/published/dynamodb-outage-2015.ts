@@ -54,7 +54,7 @@ function withoutLists(minutes: readonly number[], paused: number, seed: number):
 
 export const dynamodbOutage2015: Reproduction = {
   table: "dynamodb_outage_2015",
-  tried: "an illustration with assumed inputs: the errors persist until requests are paused, and then end",
+  tried: "an illustration with assumed inputs: errors persist until requests are paused, and then stop",
   async run(context) {
     const cases = new Cases(this.table);
     const { rows } = cases.table;

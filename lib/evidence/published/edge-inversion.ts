@@ -3,11 +3,12 @@ import { models } from "../../models/index.ts";
 import { simulateQueues } from "../../study/special/queues.ts";
 import { Cases, giveWay, type Reproduction } from "./case.ts";
 
-const DIGITS = "where it differs: the table has four digits";
+const DIGITS = "where it differs: the table is rounded to four digits";
 
 export const edgeInversion: Reproduction = {
   table: "edge_inversion",
-  tried: "all rows by formula; near and far simulated for up to ten sites at 50 to 80 % load",
+  tried:
+    "all rows by model; the edge servers and the pool also by simulation, for up to ten sites at 50% to 80% utilization",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("1e-3");

@@ -37,8 +37,8 @@ const KEYS = 10_000;
 const led = { "multi-paxos": systemBuilder(multiPaxos), raft: systemBuilder(raft) } as const;
 const everyoneLeads = { epaxos: systemBuilder(epaxos), mencius: systemBuilder(mencius) } as const;
 const MS = 1000;
-const RULE = "published: the file's rule on its round trips";
-const LEADER_RULE = `${RULE} (to the leader, and from it to its nearest peer); it holds no measured median of Multi-Paxos`;
+const RULE = "the reference value is the file's rule applied to its RTTs";
+const LEADER_RULE = `${RULE} (client to leader, plus leader to its nearest peer); the file has no measured median for Multi-Paxos`;
 /**
  * Two readings of Moraru et al. (2013, §7.2), whose ten clients per replica "generate requests
  * simultaneously". If a site's clients stay in lockstep, they act as one client. If not, each command has
@@ -54,12 +54,12 @@ const READINGS = [
  */
 const JITTER = 0.05;
 const INTERFERING =
-  "published: execution latency on EC2, ten clients a site who ask 'simultaneously'; ours: closed loops on one key, answered after execution, delays that vary by 5 % (own assumption). A command waits until it hears that those before it are committed; how many there are depends on whether a site's clients stay in step, which is not stated";
+  "published: execution latency on EC2, with ten clients per site that send requests 'simultaneously'. Ours: closed-loop clients on one key, with replies after execution and an assumed 5% jitter. A command waits until it learns that its dependencies are committed. Their number depends on whether a site's clients stay in lockstep, which the paper does not state";
 
 export const epaxosWanRtts: Reproduction = {
   table: "epaxos_wan_rtts",
   tried:
-    "3 sites: Multi-Paxos and Raft by leader and client site, EPaxos and Mencius by client site, EPaxos when all interfere; not Generalized Paxos, which is no protocol here, nor 5 sites, of whose ten round trips the file has four",
+    "3 sites: Multi-Paxos and Raft by leader and client site, EPaxos and Mencius by client site, and EPaxos with all commands interfering; omits Generalized Paxos, which Protolab does not implement, and 5 sites, for which the file has only four of ten RTTs",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("+-5 ms");

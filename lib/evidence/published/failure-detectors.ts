@@ -9,7 +9,7 @@ import { Cases, type Reproduction } from "./case.ts";
 
 export const chenTouegExample: Reproduction = {
   table: "chen_toueg_example",
-  tried: "both rows by the configurator",
+  tried: "both rows, using configureDetector",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("0.01 s");
@@ -38,12 +38,12 @@ export const chenTouegExample: Reproduction = {
 };
 
 const BURSTS =
-  "the formula has losses independent, and they came in bursts: the longest, 1093 heartbeats, alone makes a deviation of 47 ms; how long the others were the file does not say";
+  "the model assumes independent losses, but they came in bursts. The longest burst, 1093 heartbeats, alone causes a standard deviation of 47 ms. The file does not give the lengths of the others";
 
 export const phiAccrualExperiment: Reproduction = {
   table: "phi_accrual_experiment",
   tried:
-    "mean and deviation of the times between arrivals, which φ is made of, by formula; how often φ was wrong is not in the file",
+    "by model, the mean and standard deviation of the interarrival times from which φ is computed; the file does not include φ's false positive rate",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");

@@ -12,9 +12,9 @@ import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from ".
 
 const BLOCK_TIME = "time to commit a block, simulated [ms]";
 const WITH_LOAD =
-  "measured times rise with the load, probably because each batch is stored and read back before a vote. No storage rate is published, so none is simulated. Storage would not explain the erratic times with 50 nodes";
+  "measured times rise with load, probably because each batch is stored and read back before a vote. No storage rate is published, so storage is not simulated. It would not explain the erratic times with 50 nodes";
 const SCATTER =
-  "not explained: measured times of neighbouring rates differ by up to a quarter, simulated ones hardly do";
+  "not explained: measured times at adjacent rates differ by up to a quarter, while simulated times barely differ";
 
 /** Size of a full batch in bytes, and the number of bursts that each client sends per second. */
 const BATCH = 500e3;
@@ -71,7 +71,7 @@ const isCalm = (row: Readonly<Record<string, string | number>>): boolean =>
 export const bftWanHotstuff: Reproduction = {
   table: "bft_wan_hotstuff",
   tried:
-    "time to commit a block and client latency below the knee, simulated on the round trips of wan_rtt_aws14; the time to fill a batch of 500 kB is not simulated",
+    "block commit time and client latency below saturation, simulated with the RTTs of wan_rtt_aws14; the time to fill a 500 kB batch is not simulated",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% below the knee");
@@ -99,7 +99,8 @@ export const bftWanHotstuff: Reproduction = {
 
 export const bftHotstuffRuns: Reproduction = {
   table: "bft_hotstuff_runs",
-  tried: "time to commit a block against the spread of the single runs, or 20 % where that is wider",
+  tried:
+    "block commit time, with a tolerance of the spread of the individual runs or 20%, whichever is wider",
   async run(context) {
     const cases = new Cases(this.table);
     const { relative } = cases.tolerance("20% below the knee") as { readonly relative: number };

@@ -7,7 +7,7 @@ const printed = (value: number): number => Number(value.toPrecision(4));
 
 export const sparrowZeroWait: Reproduction = {
   table: "sparrow_zero_wait",
-  tried: "all chances above the tolerance, by formula",
+  tried: "all probabilities larger than the tolerance, by model",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

@@ -15,9 +15,9 @@ const RINGS = new Map([
   [100, 80],
   [1000, 60],
 ]);
-const PRINTED = "printed to two decimals";
+const PRINTED = "the published value is rounded to two decimals";
 const JUMP_NOTE =
-  "the paper does not say for how many buckets; the chain of 31-bit steps gives its value at about 40 buckets and 32 times as much at the 1000 that its rings fit. Either is far below what any number of keys would show";
+  "the paper does not state the number of buckets. The exact 31-bit Markov chain matches its value at about 40 buckets, and gives 32 times as much at the 1000 buckets that fit its ring results. Both are far too small to observe with any number of keys";
 
 /** Returns the coefficient of variation of fractions that sum to 1. */
 function relativeSpread(shares: readonly number[]): number {
@@ -43,7 +43,8 @@ export function jumpShares(buckets: number, steps = 2 ** 31): number[] {
 
 export const jumpHashUniformity: Reproduction = {
   table: "jump_hash_uniformity",
-  tried: "rings by formula and by drawn rings of 1000 buckets; jump by its exact chain of 31-bit steps",
+  tried:
+    "rings by model and by sampling random rings of 1000 buckets; jump hash by its exact 31-bit Markov chain",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [deviation, interval] = [cases.tolerance("sd 1%"), cases.tolerance("CI 2%")];

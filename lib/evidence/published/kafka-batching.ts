@@ -31,13 +31,14 @@ export function batchCosts(
 /** Parses the per-batch and per-message times, in microseconds, from the table's header comment. */
 function printedCosts(comment: string): { readonly fixed: number; readonly each: number } {
   const text = /a=([\d.]+) us, b=([\d.]+) us/.exec(comment);
-  if (text === null) throw new DataError('kafka_batching: comment must print "a=… us, b=… us"');
+  if (text === null) throw new DataError('kafka_batching: header comment must contain "a=… us, b=… us"');
   return { fixed: Number(text[1]), each: Number(text[2]) };
 }
 
 export const kafkaBatching: Reproduction = {
   table: "kafka_batching",
-  tried: "the two constants from both rows; the row of 50 from the row of 1 and the link alone",
+  tried:
+    "the two cost constants, fitted to both rows; the rate at batch size 50, predicted from batch size 1 and the link bandwidth alone",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");
@@ -59,7 +60,7 @@ export const kafkaBatching: Reproduction = {
       large.rate,
       predicted,
       tolerance,
-      `a message costs ${(costs.each * 1e6).toFixed(2)} us and its wire time is ${(wire * 1e6).toFixed(2)} us: copying and headers, which the paper does not itemise, make the rest`,
+      `a message costs ${(costs.each * 1e6).toFixed(2)} us, of which ${(wire * 1e6).toFixed(2)} us is transmission time; the rest is copying and headers, which the paper does not itemize`,
     );
     const { maxRate } = nicBound({ nodes: 2, messageSize: MESSAGE, bandwidth: LINK });
     cases.formula(
@@ -68,7 +69,7 @@ export const kafkaBatching: Reproduction = {
       large.rate,
       maxRate,
       tolerance,
-      `payload fills ${((100 * large.rate) / maxRate).toFixed(0)} % of the link: not the limit`,
+      `the payload uses only ${((100 * large.rate) / maxRate).toFixed(0)}% of the link, so the link is not the bottleneck`,
     );
     return cases.list;
   },

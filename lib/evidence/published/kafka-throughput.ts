@@ -24,7 +24,7 @@ const WAITING = 4000;
 const MEASURE = "records per second of one producer, simulated [1/s]";
 
 const ONE_BATCH =
-  "Kafka puts the batches for several partitions of a broker into one request; the simulated producer sends each alone, and so has fewer on their way";
+  "Kafka combines the batches for several partitions of a broker into one request, whereas the simulated producer sends each separately and so has fewer batches in flight";
 
 interface SetUp {
   readonly partitions: number;
@@ -66,7 +66,7 @@ async function rateOf(given: SetUp, seed: number, signal: AbortSignal) {
 export const kafkaLinkedinThroughput: Reproduction = {
   table: "kafka_linkedin_throughput",
   tried:
-    "one producer; the time for a record from the row without replication, the delay of a message from the end-to-end latency of 2 ms",
+    "one producer, with the time per record calibrated on the unreplicated row and the message delay on the 2 ms end-to-end latency",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15% shape");
@@ -94,7 +94,8 @@ export const kafkaLinkedinThroughput: Reproduction = {
 
 export const kafkaRecordSize: Reproduction = {
   table: "kafka_record_size_latency",
-  tried: "throughput of all sizes; the time for a record from the smallest, the link from the largest",
+  tried:
+    "throughput at all record sizes, with the time per record calibrated on the smallest size and the bandwidth on the largest",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% throughput");

@@ -11,7 +11,8 @@ const build = systemBuilder(multiPaxos);
 
 export const leaderNicBound: Reproduction = {
   table: "leader_nic_bound",
-  tried: "all rows by formula; Multi-Paxos saturated by a closed load for 3 to 13 nodes",
+  tried:
+    "all rows by model; Multi-Paxos with 3 to 13 nodes also by simulation, saturated by a closed-loop workload",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");

@@ -46,7 +46,7 @@ export const lifeguardLatency: Reproduction = {
   table: "lifeguard_latency",
   onlySimulated: true,
   tried:
-    "medians of all rows by 100 crashes each, and with --effort 4 their 99th percentiles; not the 99.9th",
+    "the medians of all rows, from 100 crashes each; the 99th percentiles with --effort 4; not the 99.9th percentiles",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");
@@ -84,8 +84,8 @@ const GRID = [4, 16, 32].flatMap((members) =>
   [8.192, 32.768].flatMap((blocked) => [0.001, 0.064].map((free) => ({ members, blocked, free, from: 15 }))),
 );
 const STANDING =
-  "not explained. A member that stands still is modelled by which of its loops do, chosen after a first run with all that it sent waiting instead, whose false positives were mostly at healthy members";
-const TOO_FEW = "so few in 60 runs that a share says little; --effort 4 makes more";
+  "not explained. A blocked member is modeled by blocking specific protocol loops. That model was chosen after a first run, which delayed all of the member's messages instead and produced false positives mostly at healthy members";
+const TOO_FEW = "60 runs produce too few false positives for a reliable percentage; --effort 4 produces more";
 const REPLICATIONS = 5;
 const SECONDS = 120;
 
@@ -111,7 +111,7 @@ export const lifeguardFalsePositives: Reproduction = {
   table: "lifeguard_false_positives",
   onlySimulated: true,
   tried:
-    "shares of SWIM's false positives, by 12 of the paper's settings of slow members, 5 runs each; not the messages, which its TCP adds to",
+    "false positives as a percentage of SWIM's, over 12 of the paper's slow-member configurations with 5 runs each; not the message counts, which include the paper's TCP traffic",
   async run({ seed, effort, signal, progress }: ReproduceContext) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10 points");

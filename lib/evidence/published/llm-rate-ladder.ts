@@ -85,12 +85,12 @@ function kneeOf(rates: readonly number[], times: readonly number[]): number {
 }
 
 const ON_THE_WAY =
-  "where it differs: reading the text of 7,200 tokens and the way to the client are not simulated; they take about as long as the rest";
+  "where it differs: parsing the 7,200-token prompt and the network path to the client are not simulated, and they take about as long as everything else";
 
 export const llmRateLadder: Reproduction = {
   table: "llm_rate_ladder",
   tried:
-    "Qwen3-32B, run 1: the knee without routing by prefix, and times to the first token; of gpt-oss-120b neither the times of a step nor the size of the memory are published",
+    "Qwen3-32B, run 1: the saturation rate without prefix routing, and the time to first token; gpt-oss-120b is omitted because neither its step times nor its memory size is published",
   async run(context) {
     const cases = new Cases(this.table);
     const rows = cases.table.rows.filter(({ deployment }) => deployment === "Qwen3-32B run 1");

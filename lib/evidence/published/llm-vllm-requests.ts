@@ -73,7 +73,7 @@ function simulated(
 export const llmVllmRequests: Reproduction = {
   table: "llm_vllm_requests",
   onlySimulated: true,
-  tried: "both runs: mean, median and p99 of the time to the first token and to the whole answer",
+  tried: "both runs: the mean, median, and p99 of the time to first token and of the end-to-end latency",
   async run({ signal, progress }) {
     const cases = new Cases(this.table);
     for (const [name, run] of Object.entries(RUNS)) {

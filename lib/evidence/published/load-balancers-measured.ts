@@ -43,12 +43,12 @@ function measuredSystem(row: Row) {
 }
 
 const ONE_RUN =
-  "where it differs: each row is one run of about a minute; of 100 simulated runs as long as the one at load 0.84, 90 have a 99th percentile between 527 and 931 ms, and 17 one below the measured 567 ms";
+  "where it differs: each row is a single run of about a minute. Of 100 simulated runs as long as the one at load 0.84, 90 have a p99 between 527 and 931 ms, and 17 have a p99 below the measured 567 ms";
 
 export const loadBalancersMeasured: Reproduction = {
   table: "load_balancers_measured",
   onlySimulated: true,
-  tried: "all rows: mean, median and 99th percentile, with the load that was drawn",
+  tried: "all rows: mean, median, and p99, at the load that each run actually sampled",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of mean, median and p99");

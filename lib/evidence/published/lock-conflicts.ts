@@ -16,10 +16,10 @@ function conflictsOf(arrivalRate: number, transactionSize: number, actionTime: n
 }
 
 const LONGER =
-  "a transaction that waits holds its locks for longer, so that others wait more: two-phase locking counts that and gives all rates above";
+  "a waiting transaction holds its locks longer, which makes others wait more; the two-phase locking model includes this effect and matches all of the rates above";
 
 const UNCONFIRMED =
-  "the published power is unconfirmed: as quoted by others, the proceedings print the fourth, a corrected copy the fifth";
+  "the published exponent is unconfirmed: according to secondary sources, the proceedings print 4 and a corrected copy prints 5";
 
 /**
  * For each row, the event to count. `copies` is 1 if each action runs on every node while holding locks, and
@@ -34,7 +34,7 @@ const SCHEMES = {
 
 export const grayDangersScaling: Reproduction = {
   table: "gray_dangers_scaling",
-  tried: "the powers of all rows from two-phase locking, request by request, where waits are rare",
+  tried: "the exponents of all rows, from the per-request two-phase locking model at low contention",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exponents exact");
@@ -74,7 +74,8 @@ export const grayDangersScaling: Reproduction = {
 
 export const graySingleNodeSim: Reproduction = {
   table: "gray_single_node_sim",
-  tried: "waits and deadlocks by two-phase locking, request by request; their powers by the paper's formula",
+  tried:
+    "wait and deadlock rates by the per-request two-phase locking model; their exponents by the paper's formula",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("sim 5%");

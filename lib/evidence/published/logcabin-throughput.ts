@@ -25,7 +25,8 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { saturate } from "./saturation.ts";
 
-const TOLERANCE = "the file states no tolerance: the 15 % of zookeeper_throughput, the like case";
+const TOLERANCE =
+  "the file states no tolerance, so the 15% of the similar table zookeeper_throughput is used";
 const SATURATED = 100;
 const SERVERS = { first: 1, last: 5 } as const;
 /** Junqueira, Reed, and Serafini, DSN 2011: 0.1 ms ping on 1 Gbit/s Ethernet (`zab_latency`). */
@@ -45,7 +46,7 @@ interface Costs {
 export const logcabinThroughput: Reproduction = {
   table: "logcabin_throughput",
   tried:
-    "100 threads by the leader model, all rows by simulated Raft, both fitted to 100 threads on 1 and 5 servers",
+    "the rows with 100 threads by the leader model, and all rows by simulating Raft; both are fitted to 100 threads on 1 and 5 servers",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");

@@ -12,9 +12,9 @@ const tablesFor = (method: string, size: number): number =>
   method === "karger" ? 100 : size < 100_000 ? 40 : 8;
 const TWO_32 = 2 ** 32;
 const RING_NOTE =
-  "one run in the paper, which leaves open how slots are looked up; here slot i of M is at i/M of the ring. The file's own repetition of single runs, 5 to 95 %, does not contain this value either";
+  "the paper reports a single run and does not say how slots are looked up; here, slot i of M is at position i/M on the ring. The file's own 5% to 95% range of repeated single runs does not contain the published value either";
 const SINGLE =
-  "one run in the paper, our mean of many; the tolerance is half the file's 5 to 95 % range of single runs";
+  "the paper reports a single run, and ours is the mean of many; the tolerance is half of the file's 5% to 95% range of single runs";
 
 type Owner = (slot: number) => number;
 
@@ -38,7 +38,7 @@ function tableOf(method: string, size: number, nodes: readonly number[], views: 
 
 export const maglevImbalance: Reproduction = {
   table: "maglev_imbalance",
-  tried: "all 6 rows by building tables; rendezvous also by the formula of balls in bins",
+  tried: "all 6 rows by building lookup tables; rendezvous hashing also by the balls-into-bins model",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     for (const [i, row] of cases.table.rows.entries()) {

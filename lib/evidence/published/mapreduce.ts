@@ -69,7 +69,8 @@ async function sort(
 
 export const mapreducePhases: Reproduction = {
   table: "mapreduce_phases",
-  tried: "the sort: two rows fitted, and when all but the five slowest tasks are done without backup tasks",
+  tried:
+    "the sort: two rows are fitted, and the time until all but the five slowest tasks finish without backup tasks is predicted",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("15%");
@@ -91,7 +92,7 @@ export const mapreducePhases: Reproduction = {
 
 export const mapreduceBackup: Reproduction = {
   table: "mapreduce_backup",
-  tried: "all rows: the first two fitted, the one with killed workers predicted",
+  tried: "all rows: the first two are fitted, and the one with killed workers is predicted",
   async run(context) {
     const cases = new Cases(this.table);
     const without = cases.tolerance("10 points on the increase without backup tasks");

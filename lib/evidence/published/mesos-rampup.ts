@@ -43,12 +43,12 @@ async function meanTime(
   return replicationInterval(means);
 }
 
-const ALL_SLOTS = "the paper counts as if the job had got all of its slots before it ends";
+const ALL_SLOTS = "the paper assumes that the job acquires all of its slots before it finishes";
 
 export const mesosRampup: Reproduction = {
   table: "mesos_rampup",
   tried:
-    "exact ramp-up with exponential tasks by formula, and simulated up to 100 slots; elastic jobs on 10 slots",
+    "the exact ramp-up time with exponential tasks, by model and by simulation for up to 100 slots; elastic jobs on 10 slots",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2% simulation against the exact column");

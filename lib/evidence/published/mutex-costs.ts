@@ -65,17 +65,18 @@ const FORMULAS: Readonly<Record<string, number>> = {
 
 const NOTES: Readonly<Record<string, string>> = {
   "maekawa messages, heavy":
-    "5(K-1) is the worst case, each grant asked back: nodes that take turns get a message to wait (4 messages per member), and ask nothing back",
+    "5(K-1) is the worst case, in which every grant is revoked. When nodes take turns, each member only tells the requester to wait (4 messages per member), and no grant is revoked",
   "maekawa delay":
-    "nodes that take turns share the quorum's member that leaves or enters: one message is enough. In random order it is more, see below",
+    "when nodes take turns, the member shared by consecutive quorums is the node that exits or enters, so one message suffices. In random order, the delay is longer; see below",
   "maekawa messages, random":
-    "5(K-1) is the worst case: a grant is asked back only where an earlier request comes after a later one",
-  "maekawa delay, random": "2T but where the one member that two quorums share is one of the two nodes",
-  "raymond messages, heavy": "4(N-1)/N: the token takes each link of the tree twice while N nodes enter",
+    "5(K-1) is the worst case: a grant is revoked only when an earlier request arrives after a later one",
+  "maekawa delay, random":
+    "the delay is 2T, except when the member that two quorums share is one of the two requesters",
+  "raymond messages, heavy": "4(N-1)/N: the token crosses each link of the tree twice while N nodes enter",
   "raymond delay":
-    "the token moves to a neighbour, 2(N-1)/N links per visit; the published one would be that of a token from anywhere",
+    "the token moves to a neighbor, crossing 2(N-1)/N links per entry; the published value assumes that it comes from an arbitrary node",
   "raymond response":
-    "the request goes to the token and that comes back: twice the mean distance in a binary tree, 4.8 links",
+    "the request travels to the token and the token travels back, which is twice the mean distance in a binary tree (4.8 links)",
 };
 
 function simulated(row: Row, load: WorkloadSpec, operations: number, warmUp = 0, seed = 1): RunResult {
@@ -109,7 +110,7 @@ const inWays = ({ own }: RunResult, measure: string): number => own[measure] / O
 
 export const mutexCosts: Reproduction = {
   table: "mutex_costs",
-  tried: `messages and delays of all 7 algorithms among ${NODES} nodes; ranges and "1..inf" are no numbers`,
+  tried: `messages and delays of all 7 algorithms on ${NODES} nodes; cells with ranges or "1..inf" are skipped`,
   async run(context) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

@@ -42,12 +42,12 @@ const MEASURES = [
   ["p99", "99th percentile"],
 ] as const;
 
-const UNEXPLAINED = "not explained: measured latency rises with the load, and simulated latency barely does";
+const UNEXPLAINED = "not explained: measured latency rises with load, while simulated latency barely does";
 
 export const bftWanMysticeti: Reproduction = {
   table: "bft_wan_mysticeti",
   tried:
-    "mean and percentiles of the latency, also with two dead nodes, simulated on the round trips of wan_rtt_aws14",
+    "mean and percentile latency, including with two crashed nodes, simulated with the RTTs of wan_rtt_aws14",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20%");

@@ -49,7 +49,7 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
   });
 }
 
-const UNEXPLAINED = "not explained: at the highest rates measured times rise, simulated ones do not";
+const UNEXPLAINED = "not explained: measured times rise at the highest rates, while simulated times do not";
 
 /**
  * Compares the Tusk rows whose measured latency is below saturation. The tables' headers count the excluded
@@ -76,13 +76,13 @@ async function ofTusk(table: string, words: string, context: ReproduceContext): 
 export const bftWanNarwhal: Reproduction = {
   table: "bft_wan_narwhal",
   tried:
-    "time to order a batch and client latency of Tusk below the knee, simulated on the round trips of wan_rtt_aws14; Narwhal with HotStuff is another protocol, and the knee needs the cost of storing batches",
+    "Tusk's batch ordering time and client latency below saturation, simulated with the RTTs of wan_rtt_aws14; Narwhal with HotStuff is a different protocol, and predicting saturation would need the cost of storing batches",
   run: async (context) => (await ofTusk("bft_wan_narwhal", "15% latency below the knee", context)).list,
 };
 
 export const bftWanWorkers: Reproduction = {
   table: "bft_wan_workers",
   tried:
-    "the same with 4 validators, whose workers are simulated as one with as much bandwidth and as large batches",
+    "Tusk's batch ordering time and client latency with 4 validators; each validator's workers are simulated as one worker with their combined bandwidth and batch size",
   run: async (context) => (await ofTusk("bft_wan_workers", "15%", context)).list,
 };

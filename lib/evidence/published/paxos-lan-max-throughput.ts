@@ -11,13 +11,13 @@ import { systemBuilder } from "../../protocols/system.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 import { saturate } from "./saturation.ts";
 
-const PRINTED_RATE = "rounded to whole rounds per second, as the table prints them";
+const PRINTED_RATE = "rounded to whole rounds per second, as in the table";
 const PRINTED_TIME =
-  "rounded to the table's 4 decimals; that column is a Monte-Carlo estimate, ours is by quadrature: the last digit is its noise";
+  "rounded to the table's 4 decimals; the published column is a Monte Carlo estimate and ours uses quadrature, so the last digit is sampling noise";
 /** The file's tolerance is "exact", but it rounds to whole rounds per second. */
 const ROUNDING = { absolute: 0.5 };
 const SIMULATED =
-  "the file says exact and prints whole rounds: a simulated number is exact where its interval lies within half a round; the engine charges every copy, so the paper's two serialisations are spread over the round's sends";
+  "the file says exact and prints whole rounds, so a simulated value agrees if its interval is within half a round; the simulator charges for every copy of a message, so the paper's two serializations are spread over the round's sends";
 
 const build = systemBuilder(multiPaxos);
 
@@ -44,7 +44,7 @@ function parameters(): Readonly<Record<string, number>> {
 
 export const paxosLanMaxThroughput: Reproduction = {
   table: "paxos_lan_max_throughput",
-  tried: "maximum throughput by formula and by saturating Multi-Paxos; quorum round trip by quadrature",
+  tried: "maximum throughput by model and by saturating Multi-Paxos; the quorum round trip by quadrature",
   async run(context) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

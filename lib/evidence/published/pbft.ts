@@ -31,7 +31,7 @@ function inLaboratory(handling: number, payload: number, seed: number): number {
 export const pbftMicrobenchmark: Reproduction = {
   table: "pbft_microbenchmark",
   tried:
-    "latency of a request of 4 kB; the cost of a message is fitted to the empty request; results of 4 kB and reads are not simulated",
+    "the latency of a 4 kB request, with the cost per message fitted to the empty request; 4 kB results and read-only requests are not simulated",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10%");

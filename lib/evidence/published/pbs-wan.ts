@@ -19,7 +19,8 @@ const DRAWS = 40 * PORTION;
 /** The z-score for a 95% confidence interval. */
 const Z = 1.96;
 
-const DRAWN = "the authors' numbers are drawn, too: of this one law they give 55.12, 56.36 and 55.19 ms";
+const DRAWN =
+  "the authors' numbers are also Monte Carlo estimates: for this one distribution, they report 55.12, 56.36, and 55.19 ms";
 
 /** Collects samples and computes their quantiles. */
 class Drawn {
@@ -80,7 +81,7 @@ function draw(random: RandomStream, { reads, writes, fresh }: Lots): void {
 
 export const pbsTVisibilityWan: Reproduction = {
   table: "pbs_t_visibility_wan",
-  tried: "all 6 rows by drawing lots from the authors' model, two million writes and reads",
+  tried: "all 6 rows, by sampling two million writes and reads from the authors' model",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [latency, time] = [cases.tolerance("latencies 3%"), cases.tolerance("t 10%")];

@@ -26,13 +26,14 @@ export const TRACES: Readonly<Record<string, readonly [send: typeof SSD, other: 
   YMMR: [fitted(0.061, 0.0028, 3, 3.5), fitted(0.018, 0.0217, 1.5, 3.8)],
 };
 const DRAWN =
-  "the authors' numbers are quantiles of draws: of one law, reads of YMMR with R 2, they give 32.6 and 33.18 ms";
+  "the authors' numbers are Monte Carlo quantiles: for one distribution (YMMR reads with R 2), they report both 32.6 and 33.18 ms";
 const EARLY =
-  "the authors took the first time at which a noisy estimate of 50,000 draws reached 99.9 %, which is too early";
+  "the authors took the first time at which a noisy estimate from 50,000 samples reached 99.9%, which is too early";
 
 export const pbsTVisibility: Reproduction = {
   table: "pbs_t_visibility",
-  tried: "all 18 rows by the exact law of the authors' model, latencies and the time to 99.9 %",
+  tried:
+    "all 18 rows, from the exact distribution of the authors' model: the latencies and the time until 99.9% of reads are fresh",
   async run() {
     const cases = new Cases(this.table);
     const [latency, time] = [cases.tolerance("latencies 3%"), cases.tolerance("t 10%")];
@@ -69,7 +70,7 @@ export const pbsTVisibility: Reproduction = {
 
 export const pbsKStaleness: Reproduction = {
   table: "pbs_k_staleness",
-  tried: "all 8 rows by closed form",
+  tried: "all 8 rows, in closed form",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-3");

@@ -13,7 +13,8 @@ import { clientLatency } from "./client-latency.ts";
 export const postgresMeasured: Reproduction = {
   table: "postgres_measured",
   onlySimulated: true,
-  tried: "all rows: median and 99th percentile of a commit; for the far standby alone the wait for both",
+  tried:
+    "all rows: median and p99 commit latency; waiting for only the distant standby is simulated as waiting for both",
   async run(context) {
     const cases = new Cases(this.table);
     const [ofMedian, ofP99] = [cases.tolerance("10% of the median"), cases.tolerance("10% of p99")];

@@ -39,7 +39,7 @@ async function meanOf(
 
 export const prometheusAlertDelay: Reproduction = {
   table: "prometheus_alert_delay",
-  tried: "all rows: mean, shortest and longest delay by formula, the mean by simulation",
+  tried: "all rows: the mean, minimum, and maximum delay by model; the mean also by simulation",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");
@@ -67,12 +67,12 @@ export const prometheusAlertDelay: Reproduction = {
 };
 
 const SHARED =
-  "all 80 rules read one target, so their phases leave more to chance than this tolerance allows: with the measured phases, 159 of the 160 all-clears came at the notification at which they come here";
+  "all 80 rules read the same target, so their correlated phases cause more sampling noise than this tolerance allows. With the measured phases, 159 of the 160 resolutions arrive in the same notification as in the simulation";
 
 export const prometheusMeasured: Reproduction = {
   table: "prometheus_measured",
   tried:
-    "all rows: the mean delay of the alert and of the all-clear, simulated with the settings of the real programs",
+    "all rows: the mean delay until an alert fires and until it resolves, simulated with the real servers' settings",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2% on the mean");

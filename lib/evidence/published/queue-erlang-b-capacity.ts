@@ -44,7 +44,8 @@ export function lostShare(
 
 export const queueErlangBCapacity: Reproduction = {
   table: "queue_erlang_b_capacity",
-  tried: "all 28 loads by the inverse of Erlang B; the loss at 5 % simulated with three laws of service",
+  tried:
+    "all 28 loads by inverting Erlang B; the 5% blocking probability also by simulation with three service time distributions",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-3");

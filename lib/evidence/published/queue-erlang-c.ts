@@ -13,7 +13,7 @@ const SIMULATED: readonly (readonly [servers: number, load: number])[] = [
 export const queueErlangC: Reproduction = {
   table: "queue_erlang_c",
   tried:
-    "all 40 rows by formula; waits of 2 rows simulated, where a difference of 1e-4 of a service time can be seen",
+    "all 40 rows by model; the waits of 2 rows also by simulation, where a difference of 1e-4 service times can be resolved",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

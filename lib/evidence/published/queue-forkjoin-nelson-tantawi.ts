@@ -69,7 +69,7 @@ export function controlled(runs: readonly ForkJoinRun[], width: number, task: nu
 
 export const queueForkjoinNelsonTantawi: Reproduction = {
   table: "queue_forkjoin_nelson_tantawi",
-  tried: "all 15 rows by formula and by simulation; two servers also by the exact formula",
+  tried: "all 15 rows by model and by simulation; two servers also by the exact formula",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("sim 0.3%");
@@ -121,6 +121,6 @@ export const queueForkjoinNelsonTantawi: Reproduction = {
 function noteOf(n: number, rho: number): string | undefined {
   if (rho < 0.9) return undefined;
   return n === 2
-    ? "the published simulation lies 0.2 % below the exact 13.875 of Flatto and Hahn; ours is about that exact value"
-    : "the published column is one simulation of 2e7 jobs: by M/M/1's asymptotic variance its standard error is near 0.5 % at this load, more than the tolerance of 0.3 %";
+    ? "the published simulation is 0.2% below Flatto and Hahn's exact value of 13.875; ours is close to the exact value"
+    : "the published column is a single simulation of 2e7 jobs; from the asymptotic variance of M/M/1, its standard error at this load is about 0.5%, which exceeds the 0.3% tolerance";
 }

@@ -14,7 +14,7 @@ import { simulateQueues } from "./queues.ts";
 
 /** Number of decimals in the table. */
 const DECIMALS = 5;
-const ROUNDED = "rounded to the 5 decimals that the table prints";
+const ROUNDED = "rounded to the table's 5 decimals";
 
 interface Service {
   readonly column: string;
@@ -66,7 +66,8 @@ function operationsFor(rho: number, variability: number): number {
 
 export const queueMg1Pk: Reproduction = {
   table: "queue_mg1_pk",
-  tried: "all 7 loads by formula, 5 columns; M/M/1, M/D/1 and cv² 4 simulated up to rho 0.9",
+  tried:
+    "5 columns at all 7 utilizations by model; M/M/1, M/D/1, and cv² 4 also by simulation, up to rho 0.9",
   async run(context) {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("1e-9 closed form");

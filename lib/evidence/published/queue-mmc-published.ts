@@ -6,7 +6,7 @@ import { simulateQueues } from "./queues.ts";
 
 export const queueMmcPublished: Reproduction = {
   table: "queue_mmc_published",
-  tried: "both rows by formula; both simulated with the station protocol on c cores",
+  tried: "both rows, by model and by simulating the station protocol with c cores",
   async run(context) {
     const cases = new Cases(this.table);
     const [formula, simulation] = [cases.tolerance("1e-3 abs"), cases.tolerance("sim 1%")];

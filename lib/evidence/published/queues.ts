@@ -59,7 +59,7 @@ export async function simulateQueues(
   signal.throwIfAborted();
   const runs = (outcomes as Outcomes<Replication>[]).map(([outcome], i) => {
     if (outcome.is === "done") return outcome.value;
-    throw new DomainError(`reproduce: ${tasks[i].point}: replication must finish, got ${outcome.message}`);
+    throw new DomainError(`reproduce: ${tasks[i].point}: a run did not finish: ${outcome.message}`);
   });
   return points.map((point, i) => timesOf(point, runs.slice(i * REPLICATIONS, (i + 1) * REPLICATIONS)));
 }

@@ -74,13 +74,14 @@ export function lawOf(min: number, max: number, write = WRITE) {
 }
 
 const EQUAL_WRITES =
-  "the formula has every write take 4.8 ms; where they differ, the faster writer comes first, and fewer votes are split: see the simulated number next to it";
+  "the model assumes that every write takes 4.8 ms. When write times vary, the faster candidate gets ahead and fewer votes split; see the corresponding simulated value";
 /** The value shown for an election that never ends: one day, in ms. */
 const NEVER = 8.64e7;
 const ALL_SPLIT =
-  "the formula has every write take 4.8 ms, longer than the range of the timeouts: every vote is split, and no election ends (shown as a day); real writes differ, as in the simulated number next to it";
+  "the model assumes that every write takes 4.8 ms, which exceeds the timeout range, so every vote splits and no election ends (shown as one day). Real write times vary, as in the corresponding simulated value";
 const NOT_EXPLAINED = "not explained";
-const TOO_FEW = "2,000 elections leave the interval wider than the tolerance: --effort 4 decides it";
+const TOO_FEW =
+  "with 2,000 elections, the confidence interval is wider than the tolerance; --effort 4 gives a verdict";
 
 /** Compares every quantile of every timeout range in one table, by model and by simulation. */
 async function run(cases: Cases, words: string, context: ReproduceContext): Promise<ReproducedCase[]> {
@@ -121,7 +122,7 @@ async function run(cases: Cases, words: string, context: ReproduceContext): Prom
 export const raftLanElectionRandomness: Reproduction = {
   table: "raft_lan_election_randomness_cdf",
   tried:
-    "5 of 6 ranges, 8 quantiles each, by formula and by 2000 elections of the engine's Raft; 150-150 not: equal timers on equal machines split every vote for ever, in LogCabin the machines' own noise ends it",
+    "5 of 6 timeout ranges with 8 quantiles each, by model and by 2000 simulated Raft elections; 150-150 is omitted because identical timers on identical machines split every vote forever, whereas real machine noise breaks the tie in LogCabin",
   run(context) {
     return run(new Cases(this.table), "+-15% on quantiles", context);
   },
@@ -130,7 +131,7 @@ export const raftLanElectionRandomness: Reproduction = {
 export const raftLanElectionScale: Reproduction = {
   table: "raft_lan_election_scale_cdf",
   tried:
-    "all 5 ranges by formula, mean and 8 quantiles each; 4 by 2000 elections of the engine's Raft: with timeouts of 12-24 ms, shorter than a broadcast, it hardly ever has a leader",
+    "the mean and 8 quantiles of all 5 timeout ranges by model, and of 4 by 2000 simulated Raft elections; with 12-24 ms timeouts, which are shorter than a broadcast, the simulated cluster almost never has a leader",
   run(context) {
     return run(new Cases(this.table), "+-15%", context);
   },

@@ -10,11 +10,11 @@ const ELECTIONS = 100_000;
 /** Elections per task: enough to keep a thread busy, but few enough that an abort takes effect quickly. */
 const BATCH = 2500;
 const WIDE =
-  "with 1e5 elections, as the file says, the interval alone is about as wide as the tolerance; --effort 4 decides it";
+  "with the 1e5 elections that the file specifies, the confidence interval alone is about as wide as the tolerance; --effort 4 gives a verdict";
 
 export const raftSplitVote: Reproduction = {
   table: "raft_split_vote_fixed_latency",
-  tried: "all 9 rows by formula, and by 1e5 elections each with the engine's Raft",
+  tried: "all 9 rows, by model and by 1e5 simulated Raft elections each",
   async run(context) {
     const cases = new Cases(this.table);
     const [formula, simulation] = [
@@ -39,8 +39,8 @@ export const raftSplitVote: Reproduction = {
         const ours = asPrinted(100 * model.splitVote, decimals);
         const note =
           decimals > 0
-            ? `as the thesis prints it: "${text}"`
-            : `the thesis' text rounds to "${text}" what its formula gives as ${asPrinted(100 * model.splitVote, 2)} %`;
+            ? `the thesis prints "${text}"`
+            : `the thesis rounds this to "${text}", but its formula gives ${asPrinted(100 * model.splitVote, 2)}%`;
         cases.formula(
           name,
           "chance of a split vote, formula [%]",

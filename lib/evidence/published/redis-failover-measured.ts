@@ -42,7 +42,7 @@ function outage(isCut: boolean, downAfter: string, rtt: number, run: number): nu
 export const redisFailoverMeasured: Reproduction = {
   table: "redis_failover_measured",
   onlySimulated: true,
-  tried: "all rows: the mean time without a primary; nothing was fitted",
+  tried: "all rows: the mean time without a primary, with nothing fitted",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of the mean");

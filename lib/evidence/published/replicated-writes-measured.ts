@@ -16,7 +16,7 @@ const LARGE =
   "not explained: measured writes that span several packets took 1 to 2 ms longer than single-packet writes, although they fit in TCP's initial congestion window";
 
 const TAIL =
-  "where it differs: the slowest writes depend on pauses of the software, which a single cost cannot separate by load; those of ZooKeeper's writes are not simulated";
+  "where it differs: tail latency depends on software pauses, and a single cost cannot capture how they vary with load; the pauses in ZooKeeper's writes are not simulated";
 
 const noteOn = (row: Readonly<Record<string, string | number>>, column: string): string | undefined =>
   Number(row.size_B) > PACKET ? LARGE : column === "p99_ms" ? TAIL : undefined;
@@ -24,8 +24,7 @@ const noteOn = (row: Readonly<Record<string, string | number>>, column: string):
 export const replicatedWritesMeasured: Reproduction = {
   table: "replicated_writes_measured",
   onlySimulated: true,
-  tried:
-    "all rows: median and 99th percentile; the first write at a leader and the first read calibrate each product",
+  tried: "all rows: median and p99; each product is calibrated on its first leader write and its first read",
   async run(context) {
     const cases = new Cases(this.table);
     const [ofMedian, ofP99] = [cases.tolerance("10% of the median"), cases.tolerance("10% of p99")];

@@ -35,7 +35,7 @@ function recovers(retries: number, load: number, abortonclose: string, seed: num
 export const retriesMeasured: Reproduction = {
   table: "retries_measured",
   onlySimulated: true,
-  tried: `all rows: the share of ${RUNS} simulated runs that recover`,
+  tried: `all rows: the fraction of ${RUNS} simulated runs that recover`,
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10 points on the share of runs");

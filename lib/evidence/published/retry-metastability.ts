@@ -41,7 +41,7 @@ function recovers(
 
 export const retryMetastability: Reproduction = {
   table: "retry_metastability",
-  tried: "all rows by formula; one retry, three retries and the budget of 10 % by simulation",
+  tried: "all rows by model; one retry, three retries, and the 10% retry budget also by simulation",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2 pp on the threshold");

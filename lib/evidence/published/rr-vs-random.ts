@@ -12,7 +12,7 @@ const IN_TURN = [
 
 export const rrVsRandom: Reproduction = {
   table: "rr_vs_random",
-  tried: "all 5 loads by formula, 5 columns",
+  tried: "5 columns at all 5 utilizations, by model",
   async run({ progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");

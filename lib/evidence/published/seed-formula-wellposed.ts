@@ -6,11 +6,11 @@ import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
 const MICRO = 1e6;
-const ROUNDED = "rounded to the 2 decimals that the table prints";
+const ROUNDED = "rounded to the table's 2 decimals";
 
 export const seedFormulaWellposed: Reproduction = {
   table: "seed_formula_wellposed",
-  tried: "all 12 rows by formula: port, processor, their sum",
+  tried: "all 12 rows by model: NIC time, CPU time, and their sum",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact");

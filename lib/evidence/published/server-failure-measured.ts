@@ -11,7 +11,7 @@ import { Cases, giveWay, type Reproduction } from "./case.ts";
 const [SERVERS, RATE, RUNS] = [8, 100, 200];
 
 const FEW =
-  "only the requests that the server had are lost: 3 in eight failures, where 5.3 are expected here; chance alone gives 3 or fewer in one of five such experiments";
+  "only the requests already on the server are lost: 3 were measured over eight failures, where the simulation expects 5.3. Sampling noise alone gives 3 or fewer in one of five such experiments";
 
 type Row = Readonly<Record<string, string | number>>;
 
@@ -39,7 +39,7 @@ function failures({ failure, redispatch, inter_s: inter }: Row, seed: number): n
 export const serverFailureMeasured: Reproduction = {
   table: "server_failure_measured",
   onlySimulated: true,
-  tried: "all rows: requests that fail until health checks have taken the server out",
+  tried: "all rows: the requests that fail before health checks remove the server",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of the mean");

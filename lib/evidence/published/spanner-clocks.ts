@@ -19,7 +19,7 @@ const inMs = (seconds: number): number => asPrinted(1000 * seconds, 9);
 
 export const spannerTruetime: Reproduction = {
   table: "spanner_truetime",
-  tried: "sawtooth, mean uncertainty and expected wait by formula",
+  tried: "the sawtooth amplitude, mean uncertainty, and expected commit wait, by model",
   async run() {
     const cases = new Cases(this.table);
     const exact = cases.tolerance("exact for sawtooth");
@@ -52,7 +52,7 @@ export const spannerTruetime: Reproduction = {
  */
 const ONE_WAY = ms(1);
 const LOGS =
-  "the standard deviation that the paper prints. Every write goes to two logs (§2.1); the tablet's is taken to be written as the commit is applied, after the wait (§4.2.1), and to take as long as that of Paxos, during the wait. Read this way after a miss: with both during the wait, one replica would take 11.4 ms";
+  "the tolerance is the paper's standard deviation. Every write goes to two logs (§2.1). The Paxos log is assumed to be written during the commit wait, and the tablet log to take equally long and to be written after it, when the commit is applied (§4.2.1). This interpretation was adopted after a miss: with both written during the wait, one replica would take 11.4 ms";
 const build = systemBuilder(spanner);
 const REPLICATIONS = 5;
 
@@ -87,7 +87,7 @@ function simulatedWrites(
 export const spannerMicrobench: Reproduction = {
   table: "spanner_microbench",
   tried:
-    "writes with the wait, from one replica without it, by formula and simulated; not throughput, for which the file has no machine",
+    "write latency with commit wait, by model and by simulation, calibrated on one replica without it; throughput is omitted because the file does not describe the hardware",
   async run(context) {
     const cases = new Cases(this.table);
     const [without, withWait] = ["1D", "1"].map((replicas) =>

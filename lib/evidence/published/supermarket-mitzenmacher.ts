@@ -11,9 +11,9 @@ import { type ChoicesRun, choicesRuns, controlledInterval } from "./supermarket-
 /** Number of queues in the published simulations. */
 const SERVERS = 100;
 const REPLICATIONS = 20;
-const LOW_CERTAINTY = "the file recalls this published value with low certainty";
+const LOW_CERTAINTY = "the file marks this published value as recalled with low certainty";
 const FIRST_ORDER =
-  "the correction for finite n is the first term in 1/n, and at lambda 0.99 n(1 - rho) is only 1";
+  "the finite-n correction is only first order in 1/n, and at lambda 0.99, n(1 - rho) is only 1";
 
 interface Row {
   readonly choices: number;
@@ -26,7 +26,7 @@ const eventsFor = (lambda: number): number => (lambda <= 0.8 ? 1e6 : lambda <= 0
 export const supermarketMitzenmacher: Reproduction = {
   table: "supermarket_mitzenmacher",
   tried:
-    "all 12 rows: the limit by formula, the published simulations by our own of 100 queues and by the formula corrected for them",
+    "all 12 rows: the limit by model; the published simulations by simulating 100 queues and by the model with a finite-n correction",
   async run(context) {
     const cases = new Cases(this.table);
     const prediction = cases.tolerance("prediction 1e-3");

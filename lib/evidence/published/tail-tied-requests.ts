@@ -16,7 +16,7 @@ const FITTED = ["50", "99"];
 export const tailTiedRequests: Reproduction = {
   table: "tail_tied_requests",
   tried:
-    "both loads: a lognormal law through the median and p99 without ties, compared with the other percentiles, and the formula of two independent answers against those with ties",
+    "both loads: a lognormal distribution fitted to the median and p99 without tied requests, compared with the other percentiles; the model of two independent replies, compared with the percentiles with tied requests",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("+-15% on quantiles");
@@ -43,7 +43,7 @@ export const tailTiedRequests: Reproduction = {
         const note =
           load === "idle"
             ? undefined
-            : `both answers are late more often than independent ones: ${times} times at p${percentile}; the formula takes them for independent, and here all replicas work for the same sort at the same time`;
+            : `both replies are slow ${times} times as often as independent replies would be at p${percentile}; the model assumes independence, but here all replicas work on the same sort at the same time`;
         cases.formula(
           name,
           "tied after 1 ms, formula [ms]",

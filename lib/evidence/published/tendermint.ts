@@ -15,7 +15,7 @@ import { latenciesOf } from "./byzantine-runs.ts";
 import { Cases, eachOverRuns, type Reproduction } from "./case.ts";
 
 const LATE =
-  "not explained: at some of these rates a few transactions waited for a later block, by the spread of the measured latencies";
+  "not explained: the spread of the measured latencies suggests that at some of these rates, a few transactions waited for a later block";
 const KNEE =
   "the fitted time per transaction does not determine the saturation point. The real system also rejects transactions when its mempool is full, and loses rounds. Neither is simulated";
 
@@ -63,7 +63,7 @@ function solve(rising: (value: number) => number, target: number, most: number):
 export const tendermintSaturation: Reproduction = {
   table: "tendermint_saturation",
   tried:
-    "mean latency up to the knee and throughput beyond it, simulated with 10 validators instead of 175; the times of gossip and of checking a transaction are fitted at one rate each",
+    "mean latency up to saturation and throughput beyond it, simulated with 10 validators instead of 175; the gossip delay and the transaction check time are each fitted at one rate",
   async run(context) {
     const cases = new Cases(this.table);
     const [latency, throughput] = [cases.tolerance("30% latency"), cases.tolerance("15% throughput")];

@@ -16,7 +16,7 @@ const DATA: Readonly<Record<string, string>> = {
 
 export const uslFits: Reproduction = {
   table: "usl_fits",
-  tried: "both data sets fitted by least squares with α, β >= 0; the third peak by the formula alone",
+  tried: "both datasets, fitted by least squares with α, β >= 0; the third peak by the formula alone",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4 rel");
@@ -38,7 +38,7 @@ export const uslFits: Reproduction = {
       const { low, high } = fit.intervals.contention;
       const note =
         name === "synthetic"
-          ? `made with α = β = 0.02 and printed to four decimals: the fit is of the printed data, and its 95 % interval for α, ${low.toFixed(6)} to ${high?.toFixed(6)}, holds 0.02`
+          ? `the data was generated with α = β = 0.02 and rounded to four decimals; the fit uses the rounded data, and its 95% confidence interval for α, ${low.toFixed(6)} to ${high?.toFixed(6)}, contains 0.02`
           : undefined;
       cases.formula(name, "α, fit", contention, fit.contention, tolerance, note);
       cases.formula(name, "β, fit", coherency, fit.coherency, tolerance, note);

@@ -21,7 +21,8 @@ const build = systemBuilder(zab);
 
 export const zabLatency: Reproduction = {
   table: "zab_latency",
-  tried: "shape: the change from 3 to 13 servers by Zab's model and simulation, the level fitted at 3",
+  tried:
+    "the change in latency from 3 to 13 servers, by model and by simulating Zab, with the baseline fitted at 3 servers",
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1 ms timer resolution");
@@ -47,7 +48,7 @@ export const zabLatency: Reproduction = {
 };
 
 const UNCACHED =
-  "no trend in the measurements either: without a write cache they scatter by seeks of a disk (44 to 67 ms), which no published distribution describes; 1 ms is the timer's resolution and not that scatter";
+  "the measurements show no trend either. Without a write cache, they vary with disk seeks (44 to 67 ms), for which no distribution is published. The 1 ms tolerance is the timer's resolution and does not cover that variation";
 
 /**
  * Returns the modeled and simulated unloaded latency on the table's network: 1 Gbit/s, 0.1 ms ping, and 1 kB

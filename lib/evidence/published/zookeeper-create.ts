@@ -11,9 +11,9 @@ import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
 const AFTERWARDS =
-  "shape only: the tolerance of 15 % was chosen after a first fit had been seen, so that this verdict describes and tests nothing";
+  "shape only: the 15% tolerance was chosen after seeing a first fit, so this verdict is descriptive and tests nothing";
 const KNEE =
-  "one queue with a fixed delay saturates near 4 workers, so ten should get what twenty get; the servers gain another quarter to a third from ten to twenty: not explained";
+  "not explained: a single queue with a fixed delay saturates at about 4 workers, so ten workers should match twenty, but measured throughput rises by another quarter to a third from ten to twenty";
 
 /** Finds, by bisection, the service time at which `clients` workers achieve the given throughput. */
 function serviceFor(clients: number, throughput: number, thinkTime: (service: number) => number): number {
@@ -29,7 +29,8 @@ function serviceFor(clients: number, throughput: number, thinkTime: (service: nu
 
 export const zookeeperCreate: Reproduction = {
   table: "zookeeper_create",
-  tried: "shape: mean-value analysis of one queue, fitted to 3 of the 12 numbers, the other 9 predicted",
+  tried:
+    "shape only: mean-value analysis of one queue, fitted to 3 of the 12 values and predicting the other 9",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("shape (calibrate; the 15% were chosen after a first fit)");

@@ -34,7 +34,7 @@ function outage(isCut: boolean, nodes: number, rtt: number, run: number): number
 export const zookeeperFailoverMeasured: Reproduction = {
   table: "zookeeper_failover_measured",
   onlySimulated: true,
-  tried: "all rows: the mean time without writes; the killed leader calibrates how long an election takes",
+  tried: "all rows: the mean write outage; the election time is calibrated on the killed-leader rows",
   async run({ seed, signal, progress }) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10% of the mean");

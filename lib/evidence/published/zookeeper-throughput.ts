@@ -10,7 +10,8 @@ import { Cases, type Reproduction } from "./case.ts";
 
 export const zookeeperThroughput: Reproduction = {
   table: "zookeeper_throughput",
-  tried: "writes by the leader model and reads by a line, each fitted to 3 and 13 servers, 5 to 9 predicted",
+  tried:
+    "writes by the leader model and reads by a linear model, each fitted to 3 and 13 servers and predicting 5 to 9",
   async run() {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("calibrate-then-predict 15%");
