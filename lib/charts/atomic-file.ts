@@ -2,7 +2,7 @@
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 
-let written = 0;
+let tempFileCount = 0;
 
 /**
  * Sets a system error's `path` to the path that the caller requested. Otherwise, a disk-full error would name
@@ -21,11 +21,11 @@ export async function writeAtomic(
   path: string,
   content: string | Uint8Array | Iterable<string>,
 ): Promise<void> {
-  written += 1;
-  const draft = `${path}.${process.pid}-${written}.tmp`;
+  tempFileCount += 1;
+  const tempPath = `${path}.${process.pid}-${tempFileCount}.tmp`;
   try {
     await mkdir(dirname(path), { recursive: true });
-    const file = await open(draft, "w");
+    const file = await open(tempPath, "w");
     try {
       const isWhole = typeof content === "string" || content instanceof Uint8Array;
       for (const part of isWhole ? [content] : content) await file.appendFile(part);
@@ -33,9 +33,9 @@ export async function writeAtomic(
     } finally {
       await file.close();
     }
-    await rename(draft, path);
+    await rename(tempPath, path);
   } catch (error) {
-    await rm(draft, { force: true }).catch(() => {});
+    await rm(tempPath, { force: true }).catch(() => {});
     throw atPath(error, path);
   }
 }

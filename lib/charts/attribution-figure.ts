@@ -3,7 +3,7 @@ import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled, finite, interval } from "./checks.ts";
+import { finite, interval, nonEmpty } from "./checks.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
 import { isNarrow, withEntries } from "./narrow.ts";
@@ -36,8 +36,8 @@ export interface AttributionFigureInput extends FigureText {
 const KEYS = ["y", "groups", "components", "groupName"];
 const GROUP_KEYS = ["label", "simulated", "model", "low", "high"];
 /** Offset of each bar from the center of its group, and the bar width. A group is 1 unit wide. */
-const ASIDE = 0.21;
-const BAR = 0.36;
+const BAR_OFFSET = 0.21;
+const BAR_WIDTH = 0.36;
 
 /** One stacked bar. `at` is the index of its group. */
 interface Bar {
@@ -68,13 +68,13 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
     throw new UsageError(
       `${where}: y.scale must be linear (stacked bars cannot be compared on a log axis), got "log"`,
     );
-  const groups = filled(where, "groups", input.groups, "case");
+  const groups = nonEmpty(where, "groups", input.groups, "case");
   const names = componentNames(where, input);
   const bars = groups.flatMap((group, i) => readGroup(where, group, i, names));
   const tops = bars.flatMap((bar) => [bar.total, ...(bar.model ? [] : endsOf(bar.group))]);
   const y = makeAxis(`${where}: y`, input.y, tops, { fromZero: true, pad: 0.1 });
   const legend = withEntries(
-    [...componentTraces(bars, names, y), ...whiskers(bars, y), ...meaningKeys(bars)],
+    [...componentTraces(bars, names, y), ...whiskers(bars, y), ...styleLegend(bars)],
     input.width,
   );
   const [stacks, keys] = [legend.slice(0, names.length), legend.slice(names.length)];
@@ -82,14 +82,14 @@ function draw(where: string, input: Framed<AttributionFigureInput>): Figure {
   const roughWidth = (width - (isNarrow(width) ? 80 : 260)) / groups.length;
   const labels = groups.map((group) => wrap(group.label, roughWidth - 6, 12).slice(0, 2));
   const twoBars = bars.some((bar) => bar.model);
-  const wordy = roughWidth * ASIDE * 2 > 58;
+  const labelBars = roughWidth * BAR_OFFSET * 2 > 58;
   const needs = {
     tickWidth: tickWidth(y, 12),
-    below: 16 * (Math.max(...labels.map((lines) => lines.length)) + (twoBars && wordy ? 1 : 0)) - 16,
+    below: 16 * (Math.max(...labels.map((lines) => lines.length)) + (twoBars && labelBars ? 1 : 0)) - 16,
   };
   const area = areaOf(input, [...stacks, ...keys], needs);
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
-  const { x, texts } = groupAxis(input, bars, labels, twoBars && wordy);
+  const { x, texts } = groupAxis(input, bars, labels, twoBars && labelBars);
   const lift = (3 / plot.height) * (y.range[1] - y.range[0]);
   const layout = baseLayout(input, [...stacks, ...keys], area, needs);
   return {
@@ -131,14 +131,15 @@ function readGroup(where: string, group: AttributionGroup, i: number, names: rea
   refuseUnknown(where, `option of ${at}`, Object.keys(group), GROUP_KEYS);
   if (typeof group.label !== "string" || group.label === "")
     throw new DomainError(`${where}: ${at}.label must be a non-empty string, got ${show(group.label)}`);
-  const bar = (what: "simulated" | "model", given: Readonly<Record<string, number>>): Bar => {
+  const bar = (source: "simulated" | "model", given: Readonly<Record<string, number>>): Bar => {
     let total = 0;
     for (const name of names) {
-      const part = finite(where, `${at}.${what}.${name}`, given[name] ?? 0);
-      if (part < 0) throw new DomainError(`${where}: ${at}.${what}.${name} must be >= 0, got ${show(part)}`);
+      const part = finite(where, `${at}.${source}.${name}`, given[name] ?? 0);
+      if (part < 0)
+        throw new DomainError(`${where}: ${at}.${source}.${name} must be >= 0, got ${show(part)}`);
       total += part;
     }
-    return { at: i, model: what === "model", group, parts: given, total };
+    return { at: i, model: source === "model", group, parts: given, total };
   };
   const simulated = bar("simulated", group.simulated);
   // The error bar is drawn on the stacked total, so the interval must contain it, up to rounding error.
@@ -152,9 +153,9 @@ function readGroup(where: string, group: AttributionGroup, i: number, names: rea
 }
 
 /** Returns a bar's x position. The bar is centered if its group has no model. */
-function placeOf(bar: Bar): number {
+function barPosition(bar: Bar): number {
   if (bar.group.model === undefined) return bar.at;
-  return bar.at + (bar.model ? ASIDE : -ASIDE);
+  return bar.at + (bar.model ? BAR_OFFSET : -BAR_OFFSET);
 }
 
 function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis): Data[] {
@@ -162,11 +163,11 @@ function componentTraces(bars: readonly Bar[], names: readonly string[], y: Axis
   return names.map((name, i) => ({
     type: "bar",
     name: legendName(name),
-    x: bars.map(placeOf),
+    x: bars.map(barPosition),
     y: bars.map((bar) => (bar.parts[name] ?? 0) / y.factor),
     xaxis: "x",
     yaxis: "y",
-    width: BAR,
+    width: BAR_WIDTH,
     legendgroup: name,
     showlegend: true,
     marker: {
@@ -207,9 +208,9 @@ function hatching(
       .flatMap((bar) => {
         const below = names.slice(0, n).reduce((sum, other) => sum + (bar.parts[other] ?? 0), 0) / y.factor;
         const box = {
-          x: (placeOf(bar) - BAR / 2) * across,
+          x: (barPosition(bar) - BAR_WIDTH / 2) * across,
           y: below * upwards,
-          width: BAR * across,
+          width: BAR_WIDTH * across,
           height: ((bar.parts[name] ?? 0) / y.factor) * upwards,
         };
         return box.height === 0 ? [] : hatchLines(box, 7);
@@ -241,7 +242,7 @@ function whiskers(bars: readonly Bar[], y: Axis): Data[] {
   const cap = 0.05;
   const strokes = own.flatMap((bar) => {
     const [low, high] = endsOf(bar.group).map((end) => end / y.factor);
-    const x = placeOf(bar);
+    const x = barPosition(bar);
     return [
       [x - cap, low],
       [x + cap, low],
@@ -271,14 +272,14 @@ function whiskers(bars: readonly Bar[], y: Axis): Data[] {
 
 /** Labels each bar with its total, `lift` above the bar or its error bar. Skips narrow bars. */
 function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number): Data[] {
-  if (groupWidth * BAR < 40) return [];
+  if (groupWidth * BAR_WIDTH < 40) return [];
   const top = (bar: Bar) => Math.max(bar.total, ...(bar.model ? [] : endsOf(bar.group)));
   return [
     {
       type: "scatter",
       mode: "text",
       name: "total",
-      x: bars.map(placeOf),
+      x: bars.map(barPosition),
       y: bars.map((bar) => top(bar) / y.factor + lift),
       text: bars.map((bar) => escapeText(valueText(y, bar.total))),
       textposition: "top center",
@@ -292,7 +293,7 @@ function totals(bars: readonly Bar[], y: Axis, groupWidth: number, lift: number)
   ];
 }
 
-function meaningKeys(bars: readonly Bar[]): Data[] {
+function styleLegend(bars: readonly Bar[]): Data[] {
   if (!bars.some((bar) => bar.model)) return [];
   const key = (name: string, shape: string): Data =>
     ({
@@ -322,13 +323,15 @@ function groupAxis(
   input: Framed<AttributionFigureInput>,
   bars: readonly Bar[],
   labels: readonly (readonly string[])[],
-  wordy: boolean,
+  labelBars: boolean,
 ): { x: Axis; texts: string[] } {
   const range = [-0.5, labels.length - 0.5] as const;
   const axis = makeAxis("attributionFigure: x", { name: "case", range }, [0]);
   const ticks = [
-    ...labels.map((lines, at) => ({ at, text: joinLines(wordy ? ["", ...lines] : lines) })),
-    ...(wordy ? bars.map((bar) => ({ at: placeOf(bar), text: bar.model ? "model" : "simulated" })) : []),
+    ...labels.map((lines, at) => ({ at, text: joinLines(labelBars ? ["", ...lines] : lines) })),
+    ...(labelBars
+      ? bars.map((bar) => ({ at: barPosition(bar), text: bar.model ? "model" : "simulated" }))
+      : []),
   ];
   return {
     x: { ...withTicks(axis, ticks), title: input.groupName ?? "" },

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chooseUnit, fractionAt, makeAxis, plotlyAxis, valueText, withRoom } from "./axis.ts";
+import { chooseUnit, fractionAt, makeAxis, plotlyAxis, valueText, withoutOverlaps } from "./axis.ts";
 import { linearTicks, logTicks, tickText } from "./ticks.ts";
 
 test("the unit is the one a reader would choose, and stands in the title", () => {
@@ -126,9 +126,9 @@ test("in a narrow panel the rounder texts stay, and none run into one another", 
     axis.ticks.map(({ text }) => text),
     ["1,000", "2,000", "5,000", "10,000"],
   );
-  const textsAt = (pixels: number): string[] => withRoom(axis, pixels).ticks.map(({ text }) => text);
+  const textsAt = (pixels: number): string[] => withoutOverlaps(axis, pixels).ticks.map(({ text }) => text);
   assert.deepEqual(textsAt(500), ["1,000", "2,000", "5,000", "10,000"]);
   assert.deepEqual(textsAt(145), ["1,000", "", "", "10,000"]);
   assert.deepEqual(textsAt(220), ["1,000", "2,000", "", "10,000"]);
-  assert.equal(withRoom(axis, 145).ticks.length, 4, "the lines stay");
+  assert.equal(withoutOverlaps(axis, 145).ticks.length, 4, "the lines stay");
 });

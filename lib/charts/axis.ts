@@ -10,7 +10,7 @@ import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { titleSize } from "./narrow.ts";
 import { INK } from "./palette.ts";
 import { escapeText, textWidth } from "./text.ts";
-import { extent, linearTicks, logMinor, logTicks, ticksToAsk, tickText } from "./ticks.ts";
+import { extent, linearTicks, logMinor, logTicks, requestedTickCount, tickText } from "./ticks.ts";
 
 /** Describes an axis. Values are in SI units: seconds, bytes, bits per second, or events per second. */
 export interface AxisInput {
@@ -49,7 +49,7 @@ export interface Axis {
 const KEYS = ["name", "dimension", "unit", "scale", "range"];
 
 /** Units for each dimension, largest first, each with the smallest SI value for which it is used. */
-const LADDERS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
+const UNIT_THRESHOLDS: { readonly [D in Dimension]: readonly (readonly [string, number])[] } = {
   time: [
     ["d", 864_000],
     ["h", 36_000],
@@ -92,10 +92,13 @@ const BINARY_SIZES: readonly (readonly [string, number])[] = [
 ];
 
 /** Returns the candidate units. Sizes use binary units if all values of 1000 B or more are whole KiB. */
-function ladderOf(dimension: Dimension, values: readonly number[]): readonly (readonly [string, number])[] {
-  if (dimension !== "size") return LADDERS[dimension];
+function candidateUnits(
+  dimension: Dimension,
+  values: readonly number[],
+): readonly (readonly [string, number])[] {
+  if (dimension !== "size") return UNIT_THRESHOLDS[dimension];
   const large = values.filter((v) => v >= 1000);
-  return large.length > 0 && large.every((v) => v % 1024 === 0) ? BINARY_SIZES : LADDERS.size;
+  return large.length > 0 && large.every((v) => v % 1024 === 0) ? BINARY_SIZES : UNIT_THRESHOLDS.size;
 }
 
 /**
@@ -108,10 +111,10 @@ export function chooseUnit(
   scale: "linear" | "log" = "linear",
 ): string {
   const sizes = values.map(Math.abs).filter((v) => v > 0);
-  if (sizes.length === 0) return LADDERS[dimension].find(([, least]) => least <= 1)?.[0] ?? "";
+  if (sizes.length === 0) return UNIT_THRESHOLDS[dimension].find(([, least]) => least <= 1)?.[0] ?? "";
   const [low, high] = extent(sizes);
   const typical = (scale === "log" ? Math.sqrt(low) * Math.sqrt(high) : high) * (1 + 1e-9);
-  const ladder = ladderOf(dimension, sizes);
+  const ladder = candidateUnits(dimension, sizes);
   return (ladder.find(([, least]) => typical >= least) ?? ladder[ladder.length - 1])[0];
 }
 
@@ -151,7 +154,7 @@ export function makeAxis(
       ? logRange(shown, options.pad ?? 0.04)
       : linearRange(shown, options.pad ?? 0.04, options.fromZero ?? false);
   const few = fewIntegers(shown);
-  const places = log ? logTicks(range) : (few ?? linearTicks(range));
+  const positions = log ? logTicks(range) : (few ?? linearTicks(range));
   return {
     name: input.name,
     unit,
@@ -159,7 +162,7 @@ export function makeAxis(
     log,
     range,
     title: unit === "" ? input.name : `${input.name} [${unit}]`,
-    ticks: places.map((at, _, all) => ({ at, text: tickText(at, all) })),
+    ticks: positions.map((at, _, all) => ({ at, text: tickText(at, all) })),
     minor: log ? logMinor(range) : [],
     fixedTicks: log || few !== undefined,
   };
@@ -171,30 +174,30 @@ export function withTicks(axis: Axis, ticks: readonly Tick[]): Axis {
 }
 
 /** Minimum gap between tick labels, in pixels. */
-const APART = 8;
+const LABEL_GAP = 8;
 
 /**
  * Blanks fixed tick labels that would overlap on a horizontal axis `pixels` long. Rounder values take
  * priority.
  */
-export function withRoom(axis: Axis, pixels: number, size = 12): Axis {
+export function withoutOverlaps(axis: Axis, pixels: number, size = 12): Axis {
   if (!axis.fixedTicks) return axis;
   const kept: { at: number; half: number }[] = [];
-  const rounder = [...axis.ticks].sort((a, b) => digitsOf(a.at) - digitsOf(b.at) || a.at - b.at);
-  const stay = new Set<Tick>();
+  const rounder = [...axis.ticks].sort((a, b) => roundnessRank(a.at) - roundnessRank(b.at) || a.at - b.at);
+  const visible = new Set<Tick>();
   for (const tick of rounder) {
     const at = fractionAt(axis, tick.at) * pixels;
     const half = textWidth(tick.text, size) / 2;
-    if (kept.some((other) => Math.abs(other.at - at) < half + other.half + APART)) continue;
+    if (kept.some((other) => Math.abs(other.at - at) < half + other.half + LABEL_GAP)) continue;
     kept.push({ at, half });
-    stay.add(tick);
+    visible.add(tick);
   }
-  return { ...axis, ticks: axis.ticks.map((tick) => (stay.has(tick) ? tick : { ...tick, text: "" })) };
+  return { ...axis, ticks: axis.ticks.map((tick) => (visible.has(tick) ? tick : { ...tick, text: "" })) };
 }
 
 /** Returns the Plotly layout of an x-axis that is `pixels` long. */
 function axisBelow(axis: Axis, pixels: number): Partial<LayoutAxis> {
-  return plotlyAxis(withRoom(axis, pixels), { pixels, each: tickWidth(axis, 12) + APART });
+  return plotlyAxis(withoutOverlaps(axis, pixels), { pixels, each: tickWidth(axis, 12) + LABEL_GAP });
 }
 
 /** Returns the Plotly layout of both axes of a single-panel figure. */
@@ -211,7 +214,7 @@ export function axesIn(
 }
 
 /** Ranks a number by roundness, lowest first: mantissa 1, then 5, then all others. */
-function digitsOf(value: number): number {
+function roundnessRank(value: number): number {
   const digits = Number(value.toExponential().split("e")[0]);
   return digits === 1 ? 0 : digits === 5 ? 1 : digits;
 }
@@ -224,9 +227,9 @@ function checkAxisInput(where: string, input: AxisInput): void {
     throw new DomainError(`${where}: name must be a non-empty string, got ${show(input.name)}`);
   if (input.scale !== undefined && input.scale !== "linear" && input.scale !== "log")
     throw new UsageError(`${where}: scale must be linear or log, got ${show(input.scale)}`);
-  if (input.dimension !== undefined && !Object.hasOwn(LADDERS, input.dimension))
+  if (input.dimension !== undefined && !Object.hasOwn(UNIT_THRESHOLDS, input.dimension))
     throw new UsageError(
-      `${where}: dimension must be one of ${Object.keys(LADDERS).join(", ")}, got ${show(input.dimension)}`,
+      `${where}: dimension must be one of ${Object.keys(UNIT_THRESHOLDS).join(", ")}, got ${show(input.dimension)}`,
     );
   if (input.range !== undefined) {
     const [low, high] = input.range;
@@ -240,8 +243,8 @@ function checkAxisInput(where: string, input: AxisInput): void {
 function logRange(values: readonly number[], pad: number): [number, number] {
   const [low, high] = values.length === 0 ? [1, 10] : extent(values);
   const span = Math.max(Math.log10(high / low), 0.2);
-  const room = 10 ** (span * pad + (high / low < 1.5 ? 0.15 : 0));
-  return [low / room, high * room];
+  const padding = 10 ** (span * pad + (high / low < 1.5 ? 0.15 : 0));
+  return [low / padding, high * padding];
 }
 
 function linearRange(values: readonly number[], pad: number, fromZero: boolean): [number, number] {
@@ -249,8 +252,8 @@ function linearRange(values: readonly number[], pad: number, fromZero: boolean):
   const zero = fromZero && low >= 0;
   if (zero) low = 0;
   if (low === high) {
-    const room = low === 0 ? 1 : Math.abs(low) * 0.2;
-    return zero ? [0, high === 0 ? 1 : high * 1.2] : [low - room, high + room];
+    const padding = low === 0 ? 1 : Math.abs(low) * 0.2;
+    return zero ? [0, high === 0 ? 1 : high * 1.2] : [low - padding, high + padding];
   }
   const room = (high - low) * pad;
   return [zero ? 0 : low - room, high + room];
@@ -320,7 +323,11 @@ export function plotlyAxis(
         }
       : {
           tickmode: "auto",
-          nticks: ticksToAsk(axis.range, Math.max(3, Math.min(8, Math.floor(pixels / 55))), pixels / each),
+          nticks: requestedTickCount(
+            axis.range,
+            Math.max(3, Math.min(8, Math.floor(pixels / 55))),
+            pixels / each,
+          ),
           separatethousands: true,
           exponentformat: "SI",
           minexponent: 5,

@@ -48,7 +48,7 @@ const NAMES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns well-known install locations that are not on the PATH. */
-function fixedPlaces(platform: string, env: Readonly<Record<string, string | undefined>>): string[] {
+function installLocations(platform: string, env: Readonly<Record<string, string | undefined>>): string[] {
   if (platform === "darwin") {
     const names = ["Chromium", "Google Chrome", "Microsoft Edge"];
     return ["/Applications", join(env["HOME"] ?? "/", "Applications")].flatMap((folder) =>
@@ -104,7 +104,7 @@ export function findBrowser(place: BrowserPlace = {}): FoundBrowser | undefined 
   const onPath = (NAMES[platform] ?? NAMES["linux"]).flatMap((name) =>
     folders.map((folder) => join(folder, name)),
   );
-  const system = [...onPath, ...fixedPlaces(platform, env)].find(isExecutable);
+  const system = [...onPath, ...installLocations(platform, env)].find(isExecutable);
   if (system !== undefined) return { path: system, source: "system" };
   const own = playwrightBrowser();
   return own !== undefined && isExecutable(own) ? { path: own, source: "playwright" } : undefined;
@@ -169,7 +169,7 @@ export interface OpenBrowser {
  */
 export async function openBrowser(found: FoundBrowser): Promise<OpenBrowser> {
   const browser = await start(found);
-  const stopListening = endBySignals();
+  const stopListening = exitOnSignals();
   const handles = handlesOf(browser);
   return {
     session: { path: found.path, newPage: (size) => newPage(browser, size) },
@@ -251,14 +251,14 @@ const SIGNALS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
  * files on exit, but not when a signal kills the process. Does nothing if the signal has another listener.
  * Returns a function that removes the handlers.
  */
-function endBySignals(): () => void {
+function exitOnSignals(): () => void {
   const names = Object.keys(SIGNALS) as (keyof typeof SIGNALS)[];
-  const hear = (name: keyof typeof SIGNALS): void => {
-    if (process.listeners(name).every((listener) => listener === hear)) process.exit(SIGNALS[name]);
+  const onSignal = (name: keyof typeof SIGNALS): void => {
+    if (process.listeners(name).every((listener) => listener === onSignal)) process.exit(SIGNALS[name]);
   };
-  for (const name of names) process.on(name, hear);
+  for (const name of names) process.on(name, onSignal);
   return () => {
-    for (const name of names) process.off(name, hear);
+    for (const name of names) process.off(name, onSignal);
   };
 }
 

@@ -3,7 +3,7 @@ import type { Dash, Data } from "plotly.js";
 import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled, finite } from "./checks.ts";
+import { finite, nonEmpty } from "./checks.ts";
 import { withOpacity } from "./colour.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, legendName } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
@@ -41,7 +41,7 @@ export interface CdfFigureInput extends FigureText {
 
 const KEYS = ["x", "series", "complementary", "band"];
 /** Maximum number of steps drawn per CDF. Half are spaced evenly, and half are concentrated in the tail. */
-const KEPT = 400;
+const MAX_STEPS = 400;
 
 type Point = readonly [number, number];
 
@@ -60,7 +60,7 @@ export function cdfFigure(input: CdfFigureInput): Chart {
 
 function draw(where: string, input: Framed<CdfFigureInput>): Figure {
   if (input.band !== undefined) checkLevel(`${where}: band`, input.band);
-  const series = filled(where, "series", input.series, "distribution").map((s, i) =>
+  const series = nonEmpty(where, "series", input.series, "distribution").map((s, i) =>
     readSeries(where, i, s, input),
   );
   const xs = series.flatMap((s) => [...s.stairs, ...s.model].map(([x]) => x));
@@ -71,7 +71,7 @@ function draw(where: string, input: Framed<CdfFigureInput>): Figure {
   const traces: Data[] = [
     ...series.flatMap((s, i) => bandTrace(s, x, y, styles[i])),
     ...series.flatMap((s, i) => lineTraces(s, x, styles[i], y)),
-    ...meaningKeys(series, input.band),
+    ...styleLegend(series, input.band),
   ];
   const data = withEntries(traces, input.width);
   const needs = { tickWidth: tickWidth(y, 12) };
@@ -112,15 +112,15 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
   if (series.samples === undefined)
     return { name: series.name, stairs: [], model: keep(model), low: [], high: [] };
   const steps = empirical(where, at, series.samples);
-  const reach = input.band === undefined ? 0 : massart(series.samples.length, input.band);
+  const halfWidth = input.band === undefined ? 0 : massart(series.samples.length, input.band);
   const shifted = (by: number) =>
     staircase(steps).map(([x, p]) => [x, Math.min(1, Math.max(0, p + by))] as const);
   return {
     name: series.name,
     stairs: keep(staircase(steps)),
     model: keep(model),
-    low: reach === 0 ? [] : shifted(-reach),
-    high: reach === 0 ? [] : shifted(reach),
+    low: halfWidth === 0 ? [] : shifted(-halfWidth),
+    high: halfWidth === 0 ? [] : shifted(halfWidth),
   };
 }
 
@@ -137,9 +137,9 @@ function empirical(where: string, at: string, samples: ArrayLike<number>): Point
   const sorted = Float64Array.from(samples).sort((a, b) => a - b);
   const n = sorted.length;
   const ranks = new Set<number>([0, n - 1]);
-  if (n <= KEPT) for (let i = 0; i < n; i++) ranks.add(i);
+  if (n <= MAX_STEPS) for (let i = 0; i < n; i++) ranks.add(i);
   else {
-    const half = KEPT / 2;
+    const half = MAX_STEPS / 2;
     for (let k = 0; k <= half; k++) ranks.add(Math.round(((n - 1) * k) / half));
     // Sample the upper tail on a log scale, with 1 - p going from 1 down to 1/n.
     for (let k = 0; k <= half; k++) ranks.add(n - Math.max(1, Math.round(n ** (1 - k / half))));
@@ -168,7 +168,7 @@ function probabilityAxis(where: string, input: CdfFigureInput, ps: readonly numb
 }
 
 function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis): Data[] {
-  const trace = (points: readonly Point[], what: string, parts: Partial<Data>): Data =>
+  const trace = (points: readonly Point[], source: string, parts: Partial<Data>): Data =>
     ({
       type: "scatter",
       mode: "lines",
@@ -177,10 +177,10 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis):
       xaxis: "x",
       yaxis: "y",
       legendgroup: series.name,
-      name: escapeText(`${series.name} · ${what}`),
+      name: escapeText(`${series.name} · ${source}`),
       showlegend: false,
       // Use a template instead of one string per point, because a CDF has many points.
-      hovertemplate: `${escapeText(`${series.name} · ${what}`)}<br>${escapeText(x.name)} %{x:.4~g} ${escapeText(x.unit)}<br>${escapeText(y.name)} %{y:.4~g}<extra></extra>`,
+      hovertemplate: `${escapeText(`${series.name} · ${source}`)}<br>${escapeText(x.name)} %{x:.4~g} ${escapeText(x.unit)}<br>${escapeText(y.name)} %{y:.4~g}<extra></extra>`,
       ...parts,
     }) as Data;
   const dashed = { color: style.color, width: 2, dash: style.dash as Dash };
@@ -205,14 +205,14 @@ function lineTraces(series: Distribution, x: Axis, style: SeriesStyle, y: Axis):
 function bandTrace(series: Distribution, x: Axis, y: Axis, style: SeriesStyle): Data[] {
   if (series.low.length === 0) return [];
   const outline = [...series.high, ...series.low.slice().reverse()];
-  const cut = (p: number) => Math.min(y.range[1], Math.max(y.range[0], p));
+  const clamp = (p: number) => Math.min(y.range[1], Math.max(y.range[0], p));
   const shown = y.log ? outline.map(([at, p]) => [at, 1 - p] as const) : outline;
   return [
     {
       type: "scatter",
       mode: "lines",
       x: shown.map(([at]) => at / x.factor),
-      y: shown.map(([, p]) => cut(p)),
+      y: shown.map(([, p]) => clamp(p)),
       xaxis: "x",
       yaxis: "y",
       name: escapeText(`${series.name} · band`),
@@ -227,7 +227,7 @@ function bandTrace(series: Distribution, x: Axis, y: Axis, style: SeriesStyle): 
 }
 
 /** Returns the legend entries that explain the solid line, the band, and the dashed line. */
-function meaningKeys(series: readonly Distribution[], band: number | undefined): Data[] {
+function styleLegend(series: readonly Distribution[], band: number | undefined): Data[] {
   const key = (name: string, parts: Partial<Data>): Data =>
     ({
       type: "scatter",

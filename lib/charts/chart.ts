@@ -37,22 +37,22 @@ export function chart<Input extends FigureText>(
 ): Chart {
   const text = checkInput(where, input, keys);
   const { title, subtitle, note, warning, xLabel, yLabel, width, height, ...own } = input;
-  const figure = labelled(draw(where, { ...own, ...text } as Framed<Input>), xLabel, yLabel);
-  const again = (changes: FigureText): Figure => chart(where, keys, changed(input, changes), draw);
+  const figure = withAxisLabels(draw(where, { ...own, ...text } as Framed<Input>), xLabel, yLabel);
+  const redraw = (changes: FigureText): Figure => chart(where, keys, changed(input, changes), draw);
   // The methods are non-enumerable, so the figure is plain JSON when copied, compared, or stored.
   return Object.defineProperties(figure, {
     save: {
       value: async (file: string, options: SaveOptions = {}) => {
-        const isEdited = JSON.stringify(again({})) !== JSON.stringify(figure);
-        return isEdited ? saveEdited(figure, file, options) : saveFigure(again, file, options);
+        const isEdited = JSON.stringify(redraw({})) !== JSON.stringify(figure);
+        return isEdited ? saveEdited(figure, file, options) : saveFigure(redraw, file, options);
       },
     },
-    [inspect.custom]: { value: () => described(figure) },
+    [inspect.custom]: { value: () => describeFigure(figure) },
   }) as Chart;
 }
 
 /** Overrides the axis titles. Each keeps its unit unless the new label has one. */
-function labelled(figure: Figure, x: string | undefined, y: string | undefined): Figure {
+function withAxisLabels(figure: Figure, x: string | undefined, y: string | undefined): Figure {
   if (x === undefined && y === undefined) return figure;
   const layout = Object.fromEntries(
     Object.entries(figure.layout).map(([key, part]: [string, unknown]) => {
@@ -68,7 +68,7 @@ function labelled(figure: Figure, x: string | undefined, y: string | undefined):
 }
 
 /** Returns the one-line description that `console.log` prints: title, size, and how to save the figure. */
-function described({ layout }: Figure): string {
+function describeFigure({ layout }: Figure): string {
   const title = plainLines((layout.title as { text?: string } | undefined)?.text ?? "").join(" ");
   const name = title === "" ? "Figure" : `Figure "${title}"`;
   return `${name} (${layout.width} × ${layout.height} px): save it with await figure.save("figure.svg"), or as png, pdf, or html`;

@@ -8,9 +8,9 @@ export function finite(where: string, name: string, value: unknown): number {
 }
 
 /** Returns `list` if it is a non-empty array, and throws a DomainError otherwise. */
-export function filled<T>(where: string, name: string, list: readonly T[], what: string): readonly T[] {
+export function nonEmpty<T>(where: string, name: string, list: readonly T[], itemName: string): readonly T[] {
   if (Array.isArray(list) && list.length > 0) return list;
-  throw new DomainError(`${where}: ${name} must contain at least one ${what}, got ${show(list)}`);
+  throw new DomainError(`${where}: ${name} must contain at least one ${itemName}, got ${show(list)}`);
 }
 
 /**

@@ -25,8 +25,8 @@ export function linearRgb(hex: string): LinearRgb {
 /** Converts linear RGB to `#rrggbb`, clamping each channel to the range 0 to 1. */
 export function hexOf(rgb: LinearRgb): string {
   const channel = (c: number) => {
-    const cut = Math.min(1, Math.max(0, c));
-    const coded = cut <= 0.0031308 ? 12.92 * cut : 1.055 * cut ** (1 / 2.4) - 0.055;
+    const clamped = Math.min(1, Math.max(0, c));
+    const coded = clamped <= 0.0031308 ? 12.92 * clamped : 1.055 * clamped ** (1 / 2.4) - 0.055;
     return Math.round(coded * 255)
       .toString(16)
       .padStart(2, "0");
@@ -71,9 +71,9 @@ export function oklab(hex: string): LinearRgb {
 export function oklch(lightness: number, chroma: number, hue: number): string {
   const angle = (hue * Math.PI) / 180;
   for (let c = chroma; ; c -= 0.002) {
-    const cut = Math.max(0, c);
-    const rgb = linearOfOklab(lightness, cut * Math.cos(angle), cut * Math.sin(angle));
-    if (cut === 0 || rgb.every((v) => v >= -1e-4 && v <= 1 + 1e-4)) return hexOf(rgb);
+    const clamped = Math.max(0, c);
+    const rgb = linearOfOklab(lightness, clamped * Math.cos(angle), clamped * Math.sin(angle));
+    if (clamped === 0 || rgb.every((v) => v >= -1e-4 && v <= 1 + 1e-4)) return hexOf(rgb);
   }
 }
 

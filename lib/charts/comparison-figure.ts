@@ -3,7 +3,7 @@ import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled, finite, interval } from "./checks.ts";
+import { finite, interval, nonEmpty } from "./checks.ts";
 import { withOpacity } from "./colour.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
@@ -37,7 +37,7 @@ export interface ComparisonFigureInput extends FigureText {
 const KEYS = ["quantity", "points", "tolerance", "view"];
 const POINT_KEYS = ["label", "simulated", "low", "high", "predicted", "verdict"];
 const VERDICTS = ["agrees", "differs", "undecided"] as const;
-const MOST_NAMED = 60;
+const MAX_LABELED_POINTS = 60;
 
 /**
  * Draws simulated values against a model's predictions. The figure shows the line of exact agreement, the
@@ -56,7 +56,7 @@ export function comparisonFigure(input: ComparisonFigureInput): Chart {
 }
 
 function draw(where: string, input: Framed<ComparisonFigureInput>): Figure {
-  const points = filled(where, "points", input.points, "point");
+  const points = nonEmpty(where, "points", input.points, "point");
   for (const [i, point] of points.entries()) checkPoint(where, `points[${i}]`, point);
   if (!(input.tolerance >= 0) || !Number.isFinite(input.tolerance))
     throw new DomainError(`${where}: tolerance must be finite and >= 0, got ${show(input.tolerance)}`);
@@ -122,14 +122,14 @@ function intervalBars(
 function verdictTraces(
   points: readonly ComparisonPoint[],
   axis: Axis,
-  place: (point: ComparisonPoint, i: number) => readonly [number, number],
+  position: (point: ComparisonPoint, i: number) => readonly [number, number],
   stroke: (point: ComparisonPoint, i: number) => readonly [number, number, number, number],
 ): Data[] {
   return VERDICTS.flatMap((verdict): Data[] => {
     const own = points.map((point, i) => ({ point, i })).filter(({ point }) => point.verdict === verdict);
     if (own.length === 0) return [];
     const { color, symbol } = VERDICT_STYLE[verdict];
-    const at = own.map(({ point, i }) => place(point, i));
+    const at = own.map(({ point, i }) => position(point, i));
     const strokes = own
       .filter(({ point }) => point.low !== undefined)
       .map(({ point, i }) => stroke(point, i));
@@ -191,12 +191,12 @@ function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figur
   const { points, tolerance, quantity } = input;
   const log = quantity.scale === "log";
   const values = points.flatMap((point) => [point.simulated, point.predicted]);
-  const far = points.flatMap(ends).filter((end) => Number.isFinite(end) && (!log || end > 0));
-  const axis = makeAxis(`${where}: quantity`, quantity, [...values, ...far], { fromZero: true });
+  const bounds = points.flatMap(ends).filter((end) => Number.isFinite(end) && (!log || end > 0));
+  const axis = makeAxis(`${where}: quantity`, quantity, [...values, ...bounds], { fromZero: true });
   const x = { ...axis, title: axis.title.replace(axis.name, `predicted ${axis.name}`) };
   const y = { ...axis, title: axis.title.replace(axis.name, `simulated ${axis.name}`) };
   const [low, high] = axis.range;
-  const cut = (v: number) => Math.min(high, Math.max(low, v));
+  const clamp = (v: number) => Math.min(high, Math.max(low, v));
   const unit = (v: number) => v / axis.factor;
   const band = bandCorners(low, high, tolerance);
   const traces: Data[] = [
@@ -208,7 +208,7 @@ function scatterView(where: string, input: Framed<ComparisonFigureInput>): Figur
       points,
       axis,
       (p) => [unit(p.predicted), unit(p.simulated)],
-      (p) => [unit(p.predicted), cut(unit(ends(p)[0])), unit(p.predicted), cut(unit(ends(p)[1]))],
+      (p) => [unit(p.predicted), clamp(unit(ends(p)[0])), unit(p.predicted), clamp(unit(ends(p)[1]))],
     ),
   ];
   // Make the plot nearly square, because both axes have the same range.
@@ -250,9 +250,9 @@ function bandCorners(low: number, high: number, tolerance: number): { x: number[
 
 function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure {
   const { points, tolerance } = input;
-  if (points.length > MOST_NAMED)
+  if (points.length > MAX_LABELED_POINTS)
     throw new DomainError(
-      `${where}: view "error" can show at most ${MOST_NAMED} points (use view "scatter" for more), got ${points.length}`,
+      `${where}: view "error" can show at most ${MAX_LABELED_POINTS} points (use view "scatter" for more), got ${points.length}`,
     );
   for (const [i, point] of points.entries())
     if (point.predicted === 0)
@@ -271,7 +271,7 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
     { name: "relative error (simulated − predicted)/predicted", unit: "%" },
     [...errors, tolerance, -tolerance, 0],
   );
-  const cut = (v: number) => Math.min(x.range[1], Math.max(x.range[0], v));
+  const clamp = (v: number) => Math.min(x.range[1], Math.max(x.range[0], v));
   const row = (i: number) => points.length - 1 - i;
   const rows = makeAxis(`${where}: points`, { name: "point", range: [-0.6, points.length - 0.4] }, [0]);
   const y = {
@@ -287,10 +287,17 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
     points.map((p) => p.simulated),
   );
   const [bottom, top] = y.range;
-  const reach = tolerance * 100;
+  const tolerancePercent = tolerance * 100;
   const traces: Data[] = [
     ...(tolerance > 0
-      ? [line(toleranceName(tolerance), [-reach, reach, reach, -reach], [bottom, bottom, top, top], BAND)]
+      ? [
+          line(
+            toleranceName(tolerance),
+            [-tolerancePercent, tolerancePercent, tolerancePercent, -tolerancePercent],
+            [bottom, bottom, top, top],
+            BAND,
+          ),
+        ]
       : []),
     line("predicted = simulated", [0, 0], [bottom, top], {
       line: { color: INK.text, width: 1.2, dash: "dash" },
@@ -299,7 +306,7 @@ function errorView(where: string, input: Framed<ComparisonFigureInput>): Figure 
       points,
       quantity,
       (p, i) => [100 * error(p, p.simulated), row(i)],
-      (p, i) => [cut(100 * error(p, ends(p)[0])), row(i), cut(100 * error(p, ends(p)[1])), row(i)],
+      (p, i) => [clamp(100 * error(p, ends(p)[0])), row(i), clamp(100 * error(p, ends(p)[1])), row(i)],
     ),
   ];
   const data = withEntries(traces, input.width);

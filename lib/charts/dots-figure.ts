@@ -3,7 +3,7 @@ import type { Data } from "plotly.js";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled } from "./checks.ts";
+import { nonEmpty } from "./checks.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
 import { withEntries } from "./narrow.ts";
@@ -34,7 +34,7 @@ const KEYS = ["name", "names", "x", "series", "seriesName", "level"];
 const SPREAD = 0.6;
 const ROW = 22;
 const SIZE = 9;
-const MOST_NAMES = 60;
+const MAX_NAMES = 60;
 
 /**
  * Draws a dot plot of one metric across several categories.
@@ -49,19 +49,19 @@ export function dotsFigure(input: DotsFigureInput): Chart {
 
 function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const level = checkLevel(where, input.level);
-  const names = filled(where, "names", input.names, "name");
-  if (names.length > MOST_NAMES)
-    throw new DomainError(`${where}: names must have at most ${MOST_NAMES} entries, got ${names.length}`);
+  const names = nonEmpty(where, "names", input.names, "name");
+  if (names.length > MAX_NAMES)
+    throw new DomainError(`${where}: names must have at most ${MAX_NAMES} entries, got ${names.length}`);
   // Drop the points at which the model is unstable, because they have no value to draw.
   const lines = readLines(where, { series: input.series }).map((line) => ({
     ...line,
     model: line.model.filter((point) => "y" in point),
   }));
-  const places = lines.flatMap((line) => [...line.simulated, ...line.model].map((point) => point.x));
-  const odd = places.find((at) => names[at] === undefined);
-  if (odd !== undefined)
+  const indexes = lines.flatMap((line) => [...line.simulated, ...line.model].map((point) => point.x));
+  const invalid = indexes.find((at) => names[at] === undefined);
+  if (invalid !== undefined)
     throw new DomainError(
-      `${where}: x must be an index into names, 0 to ${names.length - 1}, got ${show(odd)}`,
+      `${where}: x must be an index into names, 0 to ${names.length - 1}, got ${show(invalid)}`,
     );
   const { ys } = valuesOf([{ lines, input: { series: input.series } }], input.x);
   const x = makeAxis(`${where}: x`, input.x, ys, { fromZero: true });
@@ -110,11 +110,11 @@ interface Rows {
 }
 
 /** Draws the error bars, dots, and model marks of one series. */
-function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows): Data[] {
+function tracesOf(line: SeriesLine, offset: number, { x, names, styling }: Rows): Data[] {
   const { style, fill } = styleOf(styling, line);
-  const place = (row: number): number => -row - aside * SPREAD;
+  const position = (row: number): number => -row - offset * SPREAD;
   const [floor, ceiling] = x.range;
-  const cut = (end: number): number => Math.min(ceiling, Math.max(floor, end / x.factor));
+  const clamp = (end: number): number => Math.min(ceiling, Math.max(floor, end / x.factor));
   const head = [line.series, line.measure].filter((word) => word !== "").join(" · ");
   const text = (row: number, values: string): string =>
     [head, names[row], values]
@@ -122,7 +122,7 @@ function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows):
       .map(escapeText)
       .join("<br>");
   const bars = line.simulated.filter((point) => point.low !== undefined && point.high !== undefined);
-  const answers = line.model.flatMap((point) => ("y" in point ? [point] : []));
+  const predictions = line.model.flatMap((point) => ("y" in point ? [point] : []));
   const strokes = (from: readonly (readonly [number, number, number, number])[]) => ({
     x: from.flatMap(([x0, , x1]) => [x0, x1, null]),
     y: from.flatMap(([, y0, , y1]) => [y0, y1, null]),
@@ -134,7 +134,12 @@ function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows):
     {
       ...common,
       ...strokes(
-        bars.map((point) => [cut(point.low ?? 0), place(point.x), cut(point.high ?? 0), place(point.x)]),
+        bars.map((point) => [
+          clamp(point.low ?? 0),
+          position(point.x),
+          clamp(point.high ?? 0),
+          position(point.x),
+        ]),
       ),
       mode: "lines",
       line: { color: style.color, width: 2 },
@@ -143,7 +148,7 @@ function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows):
     {
       ...common,
       x: line.simulated.map((point) => point.y / x.factor),
-      y: line.simulated.map((point) => place(point.x)),
+      y: line.simulated.map((point) => position(point.x)),
       mode: "markers",
       marker: {
         symbol: `${style.symbol}${fill}`,
@@ -162,7 +167,12 @@ function tracesOf(line: SeriesLine, aside: number, { x, names, styling }: Rows):
     {
       ...common,
       ...strokes(
-        answers.map(({ x: row, y }) => [y / x.factor, place(row) - half, y / x.factor, place(row) + half]),
+        predictions.map(({ x: row, y }) => [
+          y / x.factor,
+          position(row) - half,
+          y / x.factor,
+          position(row) + half,
+        ]),
       ),
       mode: "lines",
       line: { color: INK.text, width: 1.6 },

@@ -26,18 +26,18 @@ export interface DrawingPages {
   readonly printer: BrowserPage;
 }
 
-interface Kept {
+interface SharedBrowser {
   readonly path: string;
   readonly browser: Promise<OpenBrowser>;
   readonly pages: Promise<DrawingPages>;
 }
 
 /** Idle timeout, in milliseconds. It is long because the browser may be started early, while a study runs. */
-const IDLE = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 
-let kept: Kept | undefined;
-let idle: NodeJS.Timeout | undefined;
-let turn: Promise<unknown> = Promise.resolve();
+let shared: SharedBrowser | undefined;
+let idleTimer: NodeJS.Timeout | undefined;
+let queue: Promise<unknown> = Promise.resolve();
 
 /**
  * Runs `work` with the shared browser, launching it if necessary. Calls are serialized, because a page draws
@@ -51,9 +51,9 @@ export function withDrawingPages(
   signal: AbortSignal | undefined,
   work: (pages: DrawingPages) => Promise<void>,
 ): Promise<void> {
-  const before = turn;
+  const before = queue;
   const mine = unlessAborted(signal, () => before).then(() => drawNow(found, signal, work));
-  turn = Promise.allSettled([before, mine]);
+  queue = Promise.allSettled([before, mine]);
   return mine;
 }
 
@@ -63,13 +63,13 @@ async function drawNow(
   work: (pages: DrawingPages) => Promise<void>,
 ): Promise<void> {
   try {
-    const usable = kept?.path === found.path && (await kept.browser).isRunning();
+    const usable = shared?.path === found.path && (await shared.browser).isRunning();
     if (!usable) await closeDrawingBrowser();
-    kept ??= open(found);
-    const { browser, pages } = kept;
-    wake(await browser);
+    shared ??= open(found);
+    const { browser, pages } = shared;
+    markBusy(await browser);
     await unlessAborted(signal, async () => work(await pages));
-    rest(await browser);
+    markIdle(await browser);
   } catch (error) {
     await closeDrawingBrowser();
     throw error;
@@ -78,40 +78,40 @@ async function drawNow(
 
 /** Launches the browser in the background, so that the first export does not have to wait for it. */
 export function startDrawingBrowser(): void {
-  if (kept !== undefined) return;
+  if (shared !== undefined) return;
   try {
     const found = findBrowser();
     if (found === undefined) return;
-    kept = open(found);
-    kept.browser.then(rest, () => undefined);
+    shared = open(found);
+    shared.browser.then(markIdle, () => undefined);
   } catch {
     // The first export reports the error.
   }
 }
 
-function wake(browser: OpenBrowser): void {
-  clearTimeout(idle);
+function markBusy(browser: OpenBrowser): void {
+  clearTimeout(idleTimer);
   browser.holdProcess(true);
 }
 
-function rest(browser: OpenBrowser): void {
+function markIdle(browser: OpenBrowser): void {
   browser.holdProcess(false);
-  clearTimeout(idle);
-  idle = setTimeout(closeDrawingBrowser, IDLE).unref();
+  clearTimeout(idleTimer);
+  idleTimer = setTimeout(closeDrawingBrowser, IDLE_TIMEOUT_MS).unref();
 }
 
 /** Closes the shared browser, if any. The next export launches a new one. */
 async function closeDrawingBrowser(): Promise<void> {
-  clearTimeout(idle);
-  const closing = kept;
-  kept = undefined;
+  clearTimeout(idleTimer);
+  const closing = shared;
+  shared = undefined;
   await closing?.browser.then(
     (browser) => browser.close(),
     () => undefined,
   );
 }
 
-function open(found: FoundBrowser): Kept {
+function open(found: FoundBrowser): SharedBrowser {
   const browser = openBrowser(found);
   const pages = browser.then(async ({ session }) => {
     const withPlotly = async (): Promise<BrowserPage> => {

@@ -100,7 +100,7 @@ export async function exportFigures(
     }
   };
   await each(jobs, async (job) => {
-    const { plain, page } = textsOf(job);
+    const { plain, page } = textRenderers(job);
     if (job.formats.includes("json")) await write(job, "json", `${JSON.stringify(plain())}\n`);
     if (job.formats.includes("html")) await write(job, "html", page());
     // A drawing renders its own SVG, so it needs no browser.
@@ -137,7 +137,7 @@ function needsBrowser(format: FigureFormat, { figure }: ExportJob): boolean {
 }
 
 /** Returns lazy renderers for the JSON and HTML formats, which need no browser. */
-function textsOf(job: ExportJob): { plain: () => unknown; page: () => string } {
+function textRenderers(job: ExportJob): { plain: () => unknown; page: () => string } {
   const { figure } = job;
   if (isDrawing(figure)) return { plain: () => figure.data(), page: () => figure.html() };
   const sized = resized(job, figure).figure;
@@ -235,7 +235,7 @@ async function drawDrawing(
  * helpers that the page lacks. Plotly gives clip paths random IDs, so the script reseeds `Math.random` for
  * each figure.
  */
-const DRAW = `async ({ figure, format, width, height, scale }) => {
+const RENDER_SCRIPT = `async ({ figure, format, width, height, scale }) => {
   let state = 1;
   Math.random = () => (state = (state * 48271) % 2147483647) / 2147483647;
   const address = await Plotly.toImage(figure, { format, width, height, scale });
@@ -251,7 +251,7 @@ async function image(
   scale: number,
 ): Promise<string> {
   const argument = JSON.stringify({ figure, format, width, height, scale });
-  const drawn: unknown = await page.evaluate(`(${DRAW})(${argument})`);
+  const drawn: unknown = await page.evaluate(`(${RENDER_SCRIPT})(${argument})`);
   if (typeof drawn !== "string" || drawn === "")
     throw new Error(`exportFigures: the browser failed to render the ${format}, got ${show(drawn)}`);
   return drawn;
@@ -285,8 +285,8 @@ export function cleanSvg(drawn: string): string {
         /(url\((?:&quot;|['"])?#|href="#)([^"')&]+)/g,
         (_, open: string, id: string) => `${open}${prefix}${numbered.get(id) ?? id}`,
       );
-  const mark = createHash("sha256").update(renamed("")).digest("hex").slice(0, 8);
-  return `${renamed(`f${mark}-`).trim()}\n`;
+  const contentHash = createHash("sha256").update(renamed("")).digest("hex").slice(0, 8);
+  return `${renamed(`f${contentHash}-`).trim()}\n`;
 }
 
 /** Prints an SVG as a one-page vector PDF of exactly the figure's size. */

@@ -64,7 +64,7 @@ export interface Area {
 
 /** Pixels from the bottom of the plot to the bottom of the x-axis title. */
 const BELOW_AXIS = 52;
-const SHAPE = 0.66;
+const DEFAULT_ASPECT_RATIO = 0.66;
 const LEGEND_SIZE = 12;
 const LEGEND_TEXT_WIDTH = 170;
 const LABEL_SIZE = 11;
@@ -170,7 +170,7 @@ export function areaOf(text: FrameText, data: readonly Data[], needs: FrameNeeds
     (narrow ? heightBelow(data, width, right) : 0) +
     (lines.note.length > 0 ? lines.note.length * 14 + 10 : 4);
   const beside = (narrow ? 0 : legendHeight(data)) + (needs.barHeight ?? 0);
-  const usual = narrow ? top + Math.round(plotWidth * (needs.shape ?? SHAPE)) + bottom : 500;
+  const usual = narrow ? top + Math.round(plotWidth * (needs.shape ?? DEFAULT_ASPECT_RATIO)) + bottom : 500;
   const height = Math.max(text.height ?? usual, top + Math.max(beside, narrow ? 80 : 0) + bottom);
   return { width, height, left, right, top, bottom };
 }
@@ -184,7 +184,7 @@ export function titlePad(lines: number, size = 17): number {
 }
 
 /** Returns an annotation positioned by a pixel offset from the plot. */
-function pinned(
+function pixelAnnotation(
   lines: readonly string[],
   place: { x: number; y: number; xshift: number; yshift: number; xanchor: "left" | "center" },
   font: { size: number; color: string; weight?: "bold" },
@@ -244,12 +244,12 @@ function banner(
     line: { width: 0, color: INK.alarm },
     layer: "above",
   };
-  const words = pinned(
+  const annotation = pixelAnnotation(
     lines,
     { x: 0.5, y: 1, xshift: 0, yshift: offset + 4, xanchor: "center" },
     { size: 14, color: "#ffffff", weight: "bold" },
   );
-  return { shapes: [band], annotations: [words] };
+  return { shapes: [band], annotations: [annotation] };
 }
 
 /** Builds the Plotly layout for the given traces, except for the axes. */
@@ -267,11 +267,11 @@ export function baseLayout(
   if (lines.subtitle.length > 0) {
     const yshift = area.top - 12 - lines.title.length * 22 - lines.subtitle.length * 17 - 2;
     const place = { x: 0, y: 1, xshift: outwards, yshift, xanchor: "left" as const };
-    annotations.push(pinned(lines.subtitle, place, { size: 13, color: INK.muted }));
+    annotations.push(pixelAnnotation(lines.subtitle, place, { size: 13, color: INK.muted }));
   }
   if (lines.note.length > 0) {
     const place = { x: 0, y: 0, xshift: outwards, yshift: -(area.bottom - 7), xanchor: "left" as const };
-    annotations.push(pinned(lines.note, place, { size: 10.5, color: INK.muted }));
+    annotations.push(pixelAnnotation(lines.note, place, { size: 10.5, color: INK.muted }));
   }
   return {
     width: area.width,
@@ -292,7 +292,7 @@ export function baseLayout(
     paper_bgcolor: INK.paper,
     plot_bgcolor: INK.paper,
     showlegend: legendTexts(data).length > 0,
-    legend: isNarrow(area.width) ? belowPlot(data, area, needs) : LEGEND,
+    legend: isNarrow(area.width) ? bottomLegend(data, area, needs) : LEGEND,
     hovermode: "closest",
     hoverlabel: { align: "left", font: { size: 12 } },
     annotations,
@@ -301,7 +301,7 @@ export function baseLayout(
 }
 
 /** Positions the legend below the x-axis title, aligned with the figure's left edge. */
-function belowPlot(data: readonly Data[], area: Area, needs: FrameNeeds): Partial<Legend> {
+function bottomLegend(data: readonly Data[], area: Area, needs: FrameNeeds): Partial<Legend> {
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const x = -(area.left - EDGE) / plot.width;
   const y = -(BELOW_AXIS + (needs.below ?? 0) - 4) / plot.height;

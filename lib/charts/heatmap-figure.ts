@@ -12,7 +12,7 @@ import {
   withTicks,
 } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled, finite } from "./checks.ts";
+import { finite, nonEmpty } from "./checks.ts";
 import { inkOn } from "./colour.ts";
 import { areaOf, baseLayout, CONFIG, type Figure, legendHeight } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
@@ -53,8 +53,8 @@ export interface HeatmapFigureInput extends FigureText {
 
 const KEYS = ["x", "y", "value", "cells"];
 const CELL_KEYS = ["x", "y", "value", "verdict", "note"];
-const BAR_ROOM = 118;
-const LEAST_BAR = 130;
+const COLOR_BAR_WIDTH = 118;
+const MIN_COLOR_BAR_HEIGHT = 130;
 
 /** The cells, arranged in rows of increasing y. */
 interface Grid {
@@ -88,8 +88,8 @@ function draw(where: string, input: Framed<HeatmapFigureInput>): Figure {
   const y = cellAxis(`${where}: y`, input.y, grid.ys, edges.y);
   const x = cellAxis(`${where}: x`, input.x, grid.xs, edges.x);
   const verdicts = grid.rows.some((row) => row.some((cell) => cell?.verdict !== undefined));
-  const keys = withEntries(verdicts ? verdictKeys(grid) : [], input.width, BAR_ROOM);
-  const needs = { tickWidth: tickWidth(y, 12), right: BAR_ROOM, barHeight: LEAST_BAR + 8 };
+  const keys = withEntries(verdicts ? verdictKeys(grid) : [], input.width, COLOR_BAR_WIDTH);
+  const needs = { tickWidth: tickWidth(y, 12), right: COLOR_BAR_WIDTH, barHeight: MIN_COLOR_BAR_HEIGHT + 8 };
   const area = areaOf(input, keys, needs);
   const plot = { width: area.width - area.left - area.right, height: area.height - area.top - area.bottom };
   const inUnits = { x: edges.x.map((v) => v / x.factor), y: edges.y.map((v) => v / y.factor) };
@@ -104,7 +104,7 @@ function draw(where: string, input: Framed<HeatmapFigureInput>): Figure {
   return {
     data: [
       heatmap(grid, scale, { x, y }, inUnits, bar),
-      ...cellTexts(grid, scale, middles(inUnits, { x, y }), size),
+      ...cellTexts(grid, scale, cellCenters(inUnits, { x, y }), size),
       ...strips(cells, marks),
       ...outline(cells, marks),
       ...keys,
@@ -112,15 +112,15 @@ function draw(where: string, input: Framed<HeatmapFigureInput>): Figure {
     layout: {
       ...baseLayout(input, keys, area, needs),
       plot_bgcolor: INK.missing,
-      xaxis: { ...plotlyAxis(thinned(x, plot.width)), showgrid: false },
-      yaxis: { ...plotlyAxis(thinned(y, plot.height, 16)), showgrid: false },
+      xaxis: { ...plotlyAxis(thinTicks(x, plot.width)), showgrid: false },
+      yaxis: { ...plotlyAxis(thinTicks(y, plot.height, 16)), showgrid: false },
     },
     config: CONFIG,
   };
 }
 
 function readGrid(where: string, input: HeatmapFigureInput): Grid {
-  const cells = filled(where, "cells", input.cells, "cell");
+  const cells = nonEmpty(where, "cells", input.cells, "cell");
   if (input.value?.kind !== "error" && input.value?.kind !== "amount")
     throw new UsageError(`${where}: value.kind must be error or amount, got ${show(input.value?.kind)}`);
   const distinct = (key: "x" | "y") => [...new Set(cells.map((cell) => cell[key]))].sort((a, b) => a - b);
@@ -166,16 +166,16 @@ function cellAxis(
 }
 
 /** Keeps every nth tick, for the smallest n at which the labels do not overlap. */
-function thinned(axis: Axis, pixels: number, height?: number): Axis {
+function thinTicks(axis: Axis, pixels: number, height?: number): Axis {
   const spans = axis.ticks.map((tick) => height ?? textWidth(tick.text, 12) + 10);
   const coordinates = axis.ticks.map(({ at }) => (axis.log ? Math.log10(at) : at));
   const ends = axis.range.map((end) => (axis.log ? Math.log10(end) : end));
-  const places = coordinates.map((c) => ((c - ends[0]) / (ends[1] - ends[0])) * pixels);
+  const positions = coordinates.map((c) => ((c - ends[0]) / (ends[1] - ends[0])) * pixels);
   for (let every = 1; every < axis.ticks.length; every++) {
     const kept = axis.ticks.map((_, i) => i).filter((i) => i % every === 0);
     const clear = kept
       .slice(1)
-      .every((i, k) => places[i] - places[kept[k]] >= (spans[i] + spans[kept[k]]) / 2);
+      .every((i, k) => positions[i] - positions[kept[k]] >= (spans[i] + spans[kept[k]]) / 2);
     if (clear)
       return withTicks(
         axis,
@@ -194,9 +194,9 @@ function cellTextSize(
   plot: { width: number; height: number },
 ): number {
   const narrowest = (list: readonly number[], axis: Axis, pixels: number) => {
-    const places = list.map((v) => (axis.log ? Math.log10(v) : v));
-    const whole = places[places.length - 1] - places[0];
-    return Math.min(...places.slice(1).map((v, i) => ((v - places[i]) / whole) * pixels));
+    const positions = list.map((v) => (axis.log ? Math.log10(v) : v));
+    const whole = positions[positions.length - 1] - positions[0];
+    return Math.min(...positions.slice(1).map((v, i) => ((v - positions[i]) / whole) * pixels));
   };
   const width = narrowest(edges.x, axes.x, plot.width) - 6;
   const height = narrowest(edges.y, axes.y, plot.height) - 4;
@@ -250,7 +250,7 @@ function heatmap(
 }
 
 /** Returns the visual center of each cell, which differs from its swept value if the steps are uneven. */
-function middles(edges: CellEdges, axes: { x: Axis; y: Axis }): CellEdges {
+function cellCenters(edges: CellEdges, axes: { x: Axis; y: Axis }): CellEdges {
   const between = (list: readonly number[], log: boolean) =>
     list.slice(1).map((v, i) => (log ? Math.sqrt(v * list[i]) : (v + list[i]) / 2));
   return { x: between(edges.x, axes.x.log), y: between(edges.y, axes.y.log) };
@@ -293,7 +293,7 @@ function colourBar(value: HeatmapValue, scale: ColourScale, length: number): Par
     yanchor: "bottom",
     ypad: 0,
     lenmode: "pixels",
-    len: Math.round(Math.max(LEAST_BAR, length)),
+    len: Math.round(Math.max(MIN_COLOR_BAR_HEIGHT, length)),
     thicknessmode: "pixels",
     thickness: 14,
     outlinewidth: 1,
@@ -304,7 +304,7 @@ function colourBar(value: HeatmapValue, scale: ColourScale, length: number): Par
     tickfont: { size: 11 },
     ticks: "outside",
     ticklen: 4,
-    title: { text: joinLines(wrap(title, BAR_ROOM - 24, 12)), font: { size: 12 }, side: "top" },
+    title: { text: joinLines(wrap(title, COLOR_BAR_WIDTH - 24, 12)), font: { size: 12 }, side: "top" },
   };
 }
 

@@ -23,16 +23,16 @@ export function colourScale(where: string, value: HeatmapValue, values: readonly
   const { kind, ...axis } = value;
   if (kind === "error")
     return value.scale === "log" ? ratioScale(where, value, values) : errorScale(where, value, values);
-  const made = makeAxis(`${where}: value`, axis, values, { pad: 0 });
+  const valueAxis = makeAxis(`${where}: value`, axis, values, { pad: 0 });
   return {
     name: value.name,
-    unit: made.unit,
+    unit: valueAxis.unit,
     colours: SEQUENTIAL,
-    low: coordinate(made, made.range[0]),
-    high: coordinate(made, made.range[1]),
-    place: (v) => coordinate(made, v / made.factor),
-    text: (v) => tickText(shortened(v / made.factor)),
-    ticks: made.ticks.map((tick) => ({ at: coordinate(made, tick.at), text: tick.text })),
+    low: coordinate(valueAxis, valueAxis.range[0]),
+    high: coordinate(valueAxis, valueAxis.range[1]),
+    place: (v) => coordinate(valueAxis, v / valueAxis.factor),
+    text: (v) => tickText(shortened(v / valueAxis.factor)),
+    ticks: valueAxis.ticks.map((tick) => ({ at: coordinate(valueAxis, tick.at), text: tick.text })),
   };
 }
 
@@ -46,22 +46,22 @@ export function errorText(error: number): string {
 }
 
 /** Minimum half-range of an error scale, so that small errors stay pale. */
-const LEAST_REACH = 0.1;
+const MIN_ERROR_RANGE = 0.1;
 
 /** Builds a linear scale that is symmetric around zero and extends to the largest error. */
 function errorScale(where: string, value: HeatmapValue, values: readonly number[]): ColourScale {
-  const reach = 100 * values.reduce((most, error) => Math.max(most, Math.abs(error)), LEAST_REACH);
-  const axis = makeAxis(`${where}: value`, { name: value.name, range: [-reach, reach] }, [
-    -reach,
+  const limit = 100 * values.reduce((most, error) => Math.max(most, Math.abs(error)), MIN_ERROR_RANGE);
+  const axis = makeAxis(`${where}: value`, { name: value.name, range: [-limit, limit] }, [
+    -limit,
     0.5,
-    reach,
+    limit,
   ]);
   return {
     name: value.name,
     unit: "%",
     colours: DIVERGING,
-    low: -reach,
-    high: reach,
+    low: -limit,
+    high: limit,
     place: (v) => 100 * v,
     text: errorText,
     ticks: axis.ticks.map(({ at, text }) => ({ at, text: at > 0 ? `+${text}` : text })),
@@ -80,12 +80,12 @@ function ratioScale(where: string, value: HeatmapValue, values: readonly number[
       );
   }
   const logs = values.filter((error) => error > -1).map((error) => Math.abs(Math.log10(1 + error)));
-  const reach = Math.max(Math.log10(1 + LEAST_REACH), ...logs);
+  const limit = Math.max(Math.log10(1 + MIN_ERROR_RANGE), ...logs);
   const kept: number[] = [];
   for (const ratio of RATIOS) {
     const at = Math.log10(ratio);
     const last = kept.length === 0 ? Number.POSITIVE_INFINITY : Math.log10(kept[kept.length - 1]);
-    if (at <= reach * (1 + 1e-9) && last - at >= 0.28 * reach && at >= 0.28 * reach) kept.push(ratio);
+    if (at <= limit * (1 + 1e-9) && last - at >= 0.28 * limit && at >= 0.28 * limit) kept.push(ratio);
   }
   const up = kept.map((ratio) => ({ at: Math.log10(ratio), text: `×${tickText(ratio)}` }));
   const down = kept.map((ratio) => ({ at: -Math.log10(ratio), text: `÷${tickText(ratio)}` }));
@@ -93,9 +93,9 @@ function ratioScale(where: string, value: HeatmapValue, values: readonly number[
     name: value.name,
     unit: "",
     colours: DIVERGING,
-    low: -reach,
-    high: reach,
-    place: (error) => Math.max(-reach, Math.log10(1 + error)),
+    low: -limit,
+    high: limit,
+    place: (error) => Math.max(-limit, Math.log10(1 + error)),
     text: errorText,
     ticks: [...down, { at: 0, text: "equal" }, ...up],
   };

@@ -19,7 +19,7 @@ export interface VerdictCell {
 }
 
 /** The geometry needed to draw verdict marks. */
-export interface MarkPlace {
+export interface MarkGeometry {
   readonly edges: CellEdges;
   readonly x: Axis;
   readonly y: Axis;
@@ -34,21 +34,21 @@ export interface MarkPlace {
 export function bounds(centres: readonly number[], log: boolean): number[] {
   const to = log ? Math.log : (v: number) => v;
   const from = log ? Math.exp : (v: number) => v;
-  const places = centres.map(to);
-  if (places.length === 1) {
+  const positions = centres.map(to);
+  if (positions.length === 1) {
     const half = log ? Math.log(2) / 2 : Math.abs(centres[0]) / 10 || 0.5;
-    return [places[0] - half, places[0] + half].map(from);
+    return [positions[0] - half, positions[0] + half].map(from);
   }
-  const inner = places.slice(1).map((place, i) => (place + places[i]) / 2);
-  const last = places.length - 1;
-  const first = places[0] - (inner[0] - places[0]);
-  return [first, ...inner, places[last] + (places[last] - inner[last - 1])].map(from);
+  const inner = positions.slice(1).map((place, i) => (place + positions[i]) / 2);
+  const last = positions.length - 1;
+  const first = positions[0] - (inner[0] - positions[0]);
+  return [first, ...inner, positions[last] + (positions[last] - inner[last - 1])].map(from);
 }
 
 type Segment = readonly [readonly [number, number], readonly [number, number]];
 
 /** Outlines each region of `differs` cells. The line is black on white, so it is visible on any color. */
-export function outline(cells: readonly VerdictCell[], { edges }: MarkPlace): Data[] {
+export function outline(cells: readonly VerdictCell[], { edges }: MarkGeometry): Data[] {
   const differs = new Set(cells.filter((cell) => cell.verdict === "differs").map(({ i, j }) => `${i} ${j}`));
   const outside = (i: number, j: number) => !differs.has(`${i} ${j}`);
   const segments: Segment[] = [];
@@ -81,7 +81,7 @@ export function outline(cells: readonly VerdictCell[], { edges }: MarkPlace): Da
 }
 
 /** Hatches only the bottom strip of each `undecided` cell, so that its label stays readable. */
-export function strips(cells: readonly VerdictCell[], { edges, x, y, plot }: MarkPlace): Data[] {
+export function strips(cells: readonly VerdictCell[], { edges, x, y, plot }: MarkGeometry): Data[] {
   const scaleOf = (axis: Axis, list: readonly number[], pixels: number) => {
     const from = coordinate(axis, list[0]);
     const unit = (coordinate(axis, list[list.length - 1]) - from) / pixels;

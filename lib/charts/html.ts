@@ -43,7 +43,7 @@ export function svgImage(svg: string, title: string): string {
 }
 
 /** Returns the minimum width at which the figure's text is not clipped. Narrower pages scroll. */
-function leastWidth(figure: Figure): number {
+function minWidth(figure: Figure): number {
   const { title, annotations = [], width } = figure.layout;
   const heading = plainLines((title as { text?: string } | undefined)?.text ?? "").map((line) =>
     textWidth(line, 17, true),
@@ -87,7 +87,7 @@ export function figureHtml(
       `figureHtml: id must be a letter followed by letters, digits, - or _, got ${show(id)}`,
     );
   const name = escapeHtml(figureTitle(figure));
-  const size = `min-width:${leastWidth(figure)}px;height:${figure.layout.height ?? 500}px`;
+  const size = `min-width:${minWidth(figure)}px;height:${figure.layout.height ?? 500}px`;
   return [
     `<figure class="protolab-figure" style="margin:0 0 24px;overflow-x:auto">`,
     `<div id="${id}" role="img" aria-label="${name}" style="${size}"></div>`,

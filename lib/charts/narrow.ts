@@ -6,16 +6,17 @@ import type { Data, Legend } from "plotly.js";
 import { joinLines, plainLines, textWidth, wrap } from "./text.ts";
 
 /** Minimum figure width, in pixels, for a legend beside the plot. */
-const LEAST_BESIDE = 560;
+const MIN_WIDTH_FOR_SIDE_LEGEND = 560;
 /** Left and right padding of a figure, in pixels. */
 export const EDGE = 16;
 const TEXT_SIZE = 12;
 /** Plotly's spacing before a legend entry's text and between entries, in pixels. */
-const BEFORE = 40;
-const BETWEEN = 5;
-const LINE = 16;
+const SYMBOL_WIDTH = 40;
+const ENTRY_GAP = 5;
+const LINE_HEIGHT = 16;
 
-export const isNarrow = (width: number | undefined): boolean => (width ?? LEAST_BESIDE) < LEAST_BESIDE;
+export const isNarrow = (width: number | undefined): boolean =>
+  (width ?? MIN_WIDTH_FOR_SIDE_LEGEND) < MIN_WIDTH_FOR_SIDE_LEGEND;
 
 interface Entry {
   readonly showlegend?: boolean;
@@ -38,7 +39,7 @@ function textOf(trace: Data): string {
 function columnWidth(texts: readonly string[], width: number, right: number): number {
   const full = width - EDGE - right;
   const widest = Math.max(0, ...texts.map((text) => textWidth(text, TEXT_SIZE)));
-  const fits = (columns: number): boolean => full / columns >= widest + BEFORE + BETWEEN;
+  const fits = (columns: number): boolean => full / columns >= widest + SYMBOL_WIDTH + ENTRY_GAP;
   // Two columns of wrapped text are easier to read than one column of long lines.
   const columns = [4, 3].find((count) => count <= texts.length && fits(count)) ?? (texts.length > 1 ? 2 : 1);
   return Math.floor(full / columns);
@@ -51,7 +52,10 @@ export function withEntries(data: readonly Data[], width: number | undefined, ri
   return data.map((trace) => {
     if (!isShown(trace)) return trace;
     const { legendgrouptitle: _, ...rest } = trace as Entry;
-    return { ...rest, name: joinLines(wrap(textOf(trace), column - BEFORE - BETWEEN, TEXT_SIZE)) } as Data;
+    return {
+      ...rest,
+      name: joinLines(wrap(textOf(trace), column - SYMBOL_WIDTH - ENTRY_GAP, TEXT_SIZE)),
+    } as Data;
   });
 }
 
@@ -63,7 +67,7 @@ export function heightBelow(data: readonly Data[], width: number, right = EDGE):
   const lines = entries.map((trace) => plainLines((trace as Entry).name ?? "").length);
   let height = 10;
   for (let i = 0; i < lines.length; i += columns)
-    height += 3 + LINE * Math.max(...lines.slice(i, i + columns));
+    height += 3 + LINE_HEIGHT * Math.max(...lines.slice(i, i + columns));
   return height;
 }
 
@@ -79,7 +83,7 @@ export function legendBelow(
   return {
     orientation: "h",
     traceorder: "normal",
-    entrywidth: column - BEFORE - BETWEEN,
+    entrywidth: column - SYMBOL_WIDTH - ENTRY_GAP,
     entrywidthmode: "pixels",
     maxheight: 1,
     ...at,

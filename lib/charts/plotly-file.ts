@@ -10,8 +10,8 @@ import { gunzipSync } from "node:zlib";
  * Reads a file from Plotly's `dist` folder. Protolab's package ships these files gzipped, which saves 8 MB.
  */
 export function plotlyFile(name: string): string {
-  const carried = new URL(`../../plotly/dist/${name}.gz`, import.meta.url);
-  if (existsSync(carried)) return gunzipSync(readFileSync(carried)).toString("utf8");
+  const bundled = new URL(`../../plotly/dist/${name}.gz`, import.meta.url);
+  if (existsSync(bundled)) return gunzipSync(readFileSync(bundled)).toString("utf8");
   const folder = dirname(createRequire(import.meta.url).resolve("plotly.js/package.json"));
   return readFileSync(join(folder, "dist", name), "utf8");
 }

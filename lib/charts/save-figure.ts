@@ -23,7 +23,7 @@ export interface SaveOptions extends Omit<FigureText, "height"> {
 }
 
 /** The font size that builders use, in points (12 pixels). */
-const OWN_POINTS = 9;
+const BASE_POINTS = 9;
 const PRINTED_POINTS = 8;
 /** CSS pixels per inch. */
 const INCH = 96;
@@ -40,19 +40,19 @@ export async function saveFigure(
   options: SaveOptions,
 ): Promise<string> {
   const where = "figure.save";
-  const { format } = placeOf(where, file);
+  const { format } = parseFileName(where, file);
   refuseUnknown(where, "option", Object.getOwnPropertyNames(options), [...TEXT_KEYS, "fontSize", "dpi"]);
-  const { fontSize, dpi = 300, width, height, ...words } = options;
-  const points = fontSize ?? (typeof width === "string" ? PRINTED_POINTS : OWN_POINTS);
+  const { fontSize, dpi = 300, width, height, ...textOptions } = options;
+  const points = fontSize ?? (typeof width === "string" ? PRINTED_POINTS : BASE_POINTS);
   if (!(points >= 4 && points <= 36))
     throw new DomainError(`${where}: fontSize must be 4 to 36 points, got ${show(fontSize)}`);
-  const scale = points / OWN_POINTS;
+  const scale = points / BASE_POINTS;
   const sized = (): FigureText => ({
-    ...words,
-    ...(width === undefined ? {} : { width: sheet(where, width, scale) }),
-    ...(height === undefined ? {} : { height: sheet(where, height, scale) }),
+    ...textOptions,
+    ...(width === undefined ? {} : { width: canvasLength(where, width, scale) }),
+    ...(height === undefined ? {} : { height: canvasLength(where, height, scale) }),
   });
-  const figure = draw(format === "html" ? words : sized());
+  const figure = draw(format === "html" ? textOptions : sized());
   return saveDrawing(
     drawingOf(figure, width === undefined ? undefined : pixelsOf(where, width), scale),
     file,
@@ -66,30 +66,30 @@ export async function saveFigure(
  */
 export async function saveEdited(figure: Figure, file: string, options: SaveOptions): Promise<string> {
   const where = "figure.save";
-  const { path, format } = placeOf(where, file);
-  const { width, height, dpi = 300, ...words } = options;
-  const [idle] = Object.keys(words);
-  if (idle !== undefined)
+  const { path, format } = parseFileName(where, file);
+  const { width, height, dpi = 300, ...textOptions } = options;
+  const [unsupported] = Object.keys(textOptions);
+  if (unsupported !== undefined)
     throw new UsageError(
-      `${where}: ${idle} has no effect on a figure whose data or layout was edited; edit the layout directly, or pass the option when creating the plot`,
+      `${where}: ${unsupported} has no effect on a figure whose data or layout was edited; edit the layout directly, or pass the option when creating the plot`,
     );
   const size = {
     ...(width === undefined ? {} : { width: pixelsOf(where, width) }),
     ...(height === undefined ? {} : { height: pixelsOf(where, height) }),
   };
-  return written({ figure, path, formats: [format], scale: dpi / INCH, ...size }, file);
+  return exportOne({ figure, path, formats: [format], scale: dpi / INCH, ...size }, file);
 }
 
 /** Saves a drawing at its own size and returns the file's path. */
 export async function saveDrawing(drawing: Drawing, file: string, dpi = 300): Promise<string> {
   const where = "figure.save";
-  const { path, format } = placeOf(where, file);
+  const { path, format } = parseFileName(where, file);
   if (!(dpi >= 48 && dpi <= 768)) throw new DomainError(`${where}: dpi must be 48 to 768, got ${show(dpi)}`);
-  return written({ figure: drawing, path, formats: [format], scale: dpi / INCH }, file);
+  return exportOne({ figure: drawing, path, formats: [format], scale: dpi / INCH }, file);
 }
 
 /** Exports one file and returns its path. Reports a missing browser or an I/O error as a DataError. */
-async function written(job: ExportJob, file: string): Promise<string> {
+async function exportOne(job: ExportJob, file: string): Promise<string> {
   try {
     const { hint } = await exportFigures([job], { warn: () => {} });
     if (hint !== undefined)
@@ -103,21 +103,24 @@ async function written(job: ExportJob, file: string): Promise<string> {
 }
 
 /** Splits a file name into its path without the extension and its format. */
-function placeOf(where: string, file: unknown): { readonly path: string; readonly format: FigureFormat } {
+function parseFileName(
+  where: string,
+  file: unknown,
+): { readonly path: string; readonly format: FigureFormat } {
   if (typeof file !== "string" || file === "")
     throw new UsageError(`${where}: file must be a name such as "latency.pdf", got ${show(file)}`);
-  const ending = extname(file).slice(1).toLowerCase();
-  const format = FIGURE_FORMATS.find((known) => known === ending);
-  if (format === undefined) throw unknownName(where, "file extension", ending, FIGURE_FORMATS);
+  const extension = extname(file).slice(1).toLowerCase();
+  const format = FIGURE_FORMATS.find((known) => known === extension);
+  if (format === undefined) throw unknownName(where, "file extension", extension, FIGURE_FORMATS);
   return { path: file.slice(0, -extname(file).length), format };
 }
 
 /** Returns the canvas length, in pixels, that becomes `length` after scaling. */
-function sheet(where: string, length: FigureWidth, scale: number): number {
+function canvasLength(where: string, length: FigureWidth, scale: number): number {
   const pixels = Math.round(pixelsOf(where, length) / scale);
   if (pixels >= 240 || length === undefined) return pixels;
   throw new DomainError(
-    `${where}: ${show(length)} is too small for a ${Math.round(scale * OWN_POINTS)}-point font`,
+    `${where}: ${show(length)} is too small for a ${Math.round(scale * BASE_POINTS)}-point font`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** Input types and validation for line charts. */
 import { DomainError, refuseStray, refuseUnknown, show } from "../core/errors.ts";
 import type { AxisInput } from "./axis.ts";
-import { filled, finite, interval } from "./checks.ts";
+import { finite, interval, nonEmpty } from "./checks.ts";
 
 /**
  * A simulated value and its confidence interval at one point of a sweep, in SI units. An infinite bound is
@@ -68,7 +68,7 @@ const SERIES_KEYS = ["series", "measure", "simulated", "model", "modelName"];
 
 /** Validates a panel and returns its lines. */
 export function readLines(where: string, panel: PanelInput): SeriesLine[] {
-  const lines = filled(where, "series", panel.series, "series").map((input, i) =>
+  const lines = nonEmpty(where, "series", panel.series, "series").map((input, i) =>
     readLine(where, `series[${i}]`, input),
   );
   const seen = new Set<string>();

@@ -5,21 +5,21 @@ import { legendName } from "./figure.ts";
 import { INK } from "./palette.ts";
 import type { SeriesLine } from "./series-input.ts";
 import {
-  FILLING_WORDS,
-  FIRST,
+  connectorColor,
+  FILL_NAMES,
   type PointWord,
+  PRIMARY_DASH,
   type Styling,
   styleOf,
-  throughPoints,
 } from "./series-traces.ts";
 
 /** Returns the legend entries: first the series, then the meaning of the markers, bands, and dashes. */
 export function legendTraces(
   lines: readonly SeriesLine[],
   styling: Styling,
-  words: { series: string; level: number; points: PointWord },
+  labels: { series: string; level: number; points: PointWord },
 ): Data[] {
-  return [...seriesKeys(lines, styling, words.series), ...meaningKeys(lines, styling, words)];
+  return [...seriesKeys(lines, styling, labels.series), ...styleLegend(lines, styling, labels)];
 }
 
 function key(name: string, group: string, parts: Partial<Data>, title?: string): Data {
@@ -57,7 +57,7 @@ function markerOf(symbol: string, color: string, size = 8) {
 }
 
 /** Returns the legend label of the primary model. It includes `modelName` only if all lines share one. */
-function firstModel(lines: readonly SeriesLine[]): string {
+function primaryModelLabel(lines: readonly SeriesLine[]): string {
   const names = new Set(lines.map(({ modelName }) => modelName));
   const [name] = names;
   return names.size === 1 && name !== "" ? `${name}, model` : "model";
@@ -67,7 +67,7 @@ function firstModel(lines: readonly SeriesLine[]): string {
  * Returns the entries that explain markers, bands, and dashes. They are gray unless there is only one series,
  * in which case they use its style.
  */
-function meaningKeys(
+function styleLegend(
   lines: readonly SeriesLine[],
   styling: Styling,
   { level, points }: { level: number; points: PointWord },
@@ -83,11 +83,11 @@ function meaningKeys(
   if (drawn.size > 0) {
     if (measures.length > 1)
       for (const [measure, fill] of measures) {
-        const name = `${measure} (${FILLING_WORDS[fill]}), ${points}`;
+        const name = `${measure} (${FILL_NAMES[fill]}), ${points}`;
         keys.push(
           key(name, `key ${measure}`, {
             mode: "lines+markers",
-            line: { color: throughPoints(styling, color), width: 1.4 },
+            line: { color: connectorColor(styling, color), width: 1.4 },
             marker: markerOf(`${symbol}${fill}`, color),
           }),
         );
@@ -97,7 +97,7 @@ function meaningKeys(
       keys.push(
         key(name, "key simulated", {
           mode: "lines+markers",
-          line: { color: throughPoints(styling, color), width: 2 },
+          line: { color: connectorColor(styling, color), width: 2 },
           marker: markerOf(symbol, color),
         }),
       );
@@ -112,17 +112,21 @@ function meaningKeys(
         line: { width: 0, color },
       }),
     );
-  const answers = (line: SeriesLine): boolean => line.model.some((point) => !("unstable" in point));
-  const first = lines.filter((line) => !styling.further.has(line.measure) && answers(line));
+  const hasPrediction = (line: SeriesLine): boolean => line.model.some((point) => !("unstable" in point));
+  const first = lines.filter((line) => !styling.extraDashes.has(line.measure) && hasPrediction(line));
   if (first.length > 0)
     keys.push(
-      key(firstModel(first), "key model", {
+      key(primaryModelLabel(first), "key model", {
         mode: "lines",
-        line: { color, width: 2, dash: (styling.further.size > 0 ? FIRST : (only?.dash ?? FIRST)) as Dash },
+        line: {
+          color,
+          width: 2,
+          dash: (styling.extraDashes.size > 0 ? PRIMARY_DASH : (only?.dash ?? PRIMARY_DASH)) as Dash,
+        },
       }),
     );
-  for (const [measure, dash] of styling.further)
-    if (lines.some((line) => line.measure === measure && answers(line)))
+  for (const [measure, dash] of styling.extraDashes)
+    if (lines.some((line) => line.measure === measure && hasPrediction(line)))
       keys.push(
         key(`${measure}, model`, `key ${measure}`, {
           mode: "lines",

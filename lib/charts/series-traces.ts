@@ -16,7 +16,7 @@ export interface Styling {
   readonly colours: ReadonlyMap<string, SeriesStyle>;
   readonly fills: ReadonlyMap<string, string>;
   /** Dash pattern of each model-only metric in a chart that also has simulated metrics. */
-  readonly further: ReadonlyMap<string, string>;
+  readonly extraDashes: ReadonlyMap<string, string>;
   readonly bySeries: boolean;
   /** True if any line has a model prediction. */
   readonly modelled: boolean;
@@ -46,14 +46,14 @@ export interface PanelAxes {
 }
 
 /** Plotly symbol suffixes for the first, second, and third metric: filled, open, and open with a dot. */
-const FILLINGS = ["", "-open", "-open-dot"];
+const MARKER_FILLS = ["", "-open", "-open-dot"];
 
 /** Dash patterns of the primary model and of additional models, in charts that compare several. */
-export const FIRST = "7px,4px";
-const FURTHER = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
+export const PRIMARY_DASH = "7px,4px";
+const EXTRA_DASHES = ["1.5px,3px", "10px,3px,1.5px,3px", "1.5px,6px"];
 
 /** Legend text for each marker fill. */
-export const FILLING_WORDS: Readonly<Record<string, string>> = {
+export const FILL_NAMES: Readonly<Record<string, string>> = {
   "": "filled",
   "-open": "open",
   "-open-dot": "dotted",
@@ -74,7 +74,10 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
   const further =
     bySeries && simulated.length > 0 ? measures.filter((measure) => !simulated.includes(measure)) : [];
   const filled = measures.filter((measure) => !further.includes(measure));
-  for (const [most, list] of [[FILLINGS.length, filled] as const, [FURTHER.length, further] as const])
+  for (const [most, list] of [
+    [MARKER_FILLS.length, filled] as const,
+    [EXTRA_DASHES.length, further] as const,
+  ])
     if (bySeries && list.length > most)
       throw new DomainError(
         `${where}: a chart with several series can show at most ${most} metrics, got ${show(list)}`,
@@ -86,8 +89,8 @@ export function styleLines(where: string, lines: readonly SeriesLine[]): Styling
     bySeries,
     modelled: lines.some((line) => line.model.some((point) => !("unstable" in point))),
     colours: new Map(named.map((name, i) => [name, styles[i]])),
-    fills: new Map(fills.map((name, i) => [name, FILLINGS[i]])),
-    further: new Map(further.map((name, i) => [name, FURTHER[i]])),
+    fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),
+    extraDashes: new Map(further.map((name, i) => [name, EXTRA_DASHES[i]])),
   };
 }
 
@@ -137,27 +140,27 @@ export function drawPanel(
 }
 
 function labelOver(x: Axis, from: number, to: number, text: string, color: string): TopLabel {
-  const place = (coordinate(x, from) + coordinate(x, to)) / 2;
+  const position = (coordinate(x, from) + coordinate(x, to)) / 2;
   return {
     text,
     color,
     region: from !== to,
     fraction: (fractionAt(x, from) + fractionAt(x, to)) / 2,
-    coordinate: place,
+    coordinate: position,
   };
 }
 
 /** Formats a point's tooltip. */
 function hoverText(head: string, axes: PanelAxes, x: number, values: readonly string[]): string {
-  const place = `${axes.x.name} ${valueText(axes.x, x)}`;
-  return [head, place, ...values]
+  const position = `${axes.x.name} ${valueText(axes.x, x)}`;
+  return [head, position, ...values]
     .filter((line) => line !== "")
     .map(escapeText)
     .join("<br>");
 }
 
-function heading(line: SeriesLine, what: string): string {
-  return [line.series, line.measure, what].filter((word) => word !== "").join(" · ");
+function heading(line: SeriesLine, source: string): string {
+  return [line.series, line.measure, source].filter((word) => word !== "").join(" · ");
 }
 
 /** Returns the inclusive index ranges of consecutive items that pass `test`. */
@@ -176,13 +179,13 @@ function runs<T>(items: readonly T[], test: (item: T) => boolean): { from: numbe
 function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   const { name, style } = styleOf(styling, line);
   const [floor, ceiling] = axes.y.range;
-  const cut = (end: number) => Math.min(ceiling, Math.max(floor, end / axes.y.factor));
+  const clamp = (end: number) => Math.min(ceiling, Math.max(floor, end / axes.y.factor));
   return runs(line.simulated, (point) => point.low !== undefined && point.high !== undefined).map(
     ({ from, to }) => {
       const points = line.simulated.slice(from, to + 1);
       const xs = points.map((p) => p.x / axes.x.factor);
-      const lows = points.map((p) => cut(p.low ?? p.y));
-      const highs = points.map((p) => cut(p.high ?? p.y));
+      const lows = points.map((p) => clamp(p.low ?? p.y));
+      const highs = points.map((p) => clamp(p.high ?? p.y));
       const lone = points.length === 1;
       return {
         type: "scatter",
@@ -206,14 +209,14 @@ function bandTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
  * Returns the color of the line that connects simulated points. It is pale if the chart has a model, so that
  * the model's dashes stay visible on top of it.
  */
-export function throughPoints(styling: Styling, color: string): string {
+export function connectorColor(styling: Styling, color: string): string {
   return styling.modelled ? withOpacity(color, 0.4) : color;
 }
 
 function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
-  const color = throughPoints(styling, style.color);
+  const color = connectorColor(styling, style.color);
   return [
     {
       type: "scatter",
@@ -250,8 +253,8 @@ function simulatedTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Da
 function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   if (!line.model.some((point) => !("unstable" in point))) return [];
   const { name, style } = styleOf(styling, line);
-  const further = styling.further.get(line.measure);
-  const first = styling.further.size > 0 ? FIRST : style.dash;
+  const further = styling.extraDashes.get(line.measure);
+  const first = styling.extraDashes.size > 0 ? PRIMARY_DASH : style.dash;
   return [
     {
       type: "scatter",

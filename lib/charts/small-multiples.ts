@@ -1,9 +1,9 @@
 /** Small multiples: a grid of line charts with shared axes. */
 import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly.js";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
-import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, withRoom } from "./axis.ts";
+import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled } from "./checks.ts";
+import { nonEmpty } from "./checks.ts";
 import {
   areaOf,
   baseLayout,
@@ -117,7 +117,7 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
         input.panels,
       ),
       ...panelAxes(
-        withRoom(coarse(x, grid.panelWidth), grid.panelWidth),
+        withoutOverlaps(coarse(x, grid.panelWidth), grid.panelWidth),
         coarse(y, grid.panelWidth),
         grid,
         panels.length,
@@ -131,7 +131,7 @@ function readPanels(
   where: string,
   input: Framed<SmallMultiplesInput>,
 ): { lines: SeriesLine[]; input: PanelOfMany }[] {
-  const panels = filled(where, "panels", input.panels, "panel");
+  const panels = nonEmpty(where, "panels", input.panels, "panel");
   if (panels.length > 16)
     throw new DomainError(`${where}: a figure can have at most 16 panels, got ${panels.length}`);
   return panels.map((panel, i) => {

@@ -29,13 +29,13 @@ export function timeScale(from: number, to: number, most = 12): TimeScale {
   const base = from >= 10 * span ? Number((Math.floor(from / grid + 1e-9) * grid).toPrecision(12)) : 0;
   const unit = chooseUnit([base === 0 ? Math.max(Math.abs(from), to) : to - base], "time");
   const factor = unitFactor("spaceTime", unit, "time");
-  const places = linearTicks([(from - base) / factor, (to - base) / factor], most);
+  const positions = linearTicks([(from - base) / factor, (to - base) / factor], most);
   return {
     base,
     factor,
     unit,
     title: base === 0 ? `time [${unit}]` : `time after ${tickText(base)} s [${unit}]`,
-    ticks: places.map((at) => ({ at, text: tickText(at, places) })),
+    ticks: positions.map((at) => ({ at, text: tickText(at, positions) })),
     lengthText: `window of ${durationText(span)}`,
   };
 }

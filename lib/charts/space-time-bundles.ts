@@ -40,10 +40,10 @@ export interface Arrows {
  */
 export function arrowsOf(messages: readonly ViewMessage[], most: number, span: number): Arrows {
   if (messages.length <= most)
-    return { arrows: messages.map((message) => together([message])), slot: 0, tooMany: false };
+    return { arrows: messages.map((message) => toArrow([message])), slot: 0, tooMany: false };
   for (let slot = roundUp(span / most); slot < 4 * span; slot = roundUp(slot * 1.01)) {
-    const groups = grouped(messages, slot, most);
-    if (groups !== undefined) return { arrows: groups.map(together), slot, tooMany: false };
+    const groups = groupMessages(messages, slot, most);
+    if (groups !== undefined) return { arrows: groups.map(toArrow), slot, tooMany: false };
   }
   return { arrows: [], slot: span, tooMany: true };
 }
@@ -55,7 +55,11 @@ function roundUp(value: number): number {
 }
 
 /** Groups messages by slot, link, kind, and fate. Returns undefined if there are more than `most` groups. */
-function grouped(messages: readonly ViewMessage[], slot: number, most: number): ViewMessage[][] | undefined {
+function groupMessages(
+  messages: readonly ViewMessage[],
+  slot: number,
+  most: number,
+): ViewMessage[][] | undefined {
   const groups = new Map<string, ViewMessage[]>();
   for (const message of messages) {
     const { from, to, kind, fate = "", arrived } = message;
@@ -67,7 +71,7 @@ function grouped(messages: readonly ViewMessage[], slot: number, most: number): 
   return [...groups.values()];
 }
 
-function together(group: readonly ViewMessage[]): Arrow {
+function toArrow(group: readonly ViewMessage[]): Arrow {
   const [first] = group;
   const mean = (of: (message: ViewMessage) => number) =>
     group.reduce((sum, message) => sum + of(message), 0) / group.length;

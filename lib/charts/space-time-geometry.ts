@@ -12,7 +12,7 @@ import { isLost } from "./space-time-input.ts";
 import type { Point } from "./svg-marks.ts";
 
 /** Maps times and processes to pixels. `left` and `right` are the edges of the plot. */
-export interface Place {
+export interface Projection {
   readonly x: (time: number) => number;
   readonly y: (process: number) => number;
   readonly left: number;
@@ -37,32 +37,32 @@ export interface ArrowStrokes {
 /** Pixels between a process's line and a message that waits alongside it. */
 export const LANE = 5;
 /** Waits shorter than this many pixels are not drawn, because they would only show as a kink. */
-const SEEN = 1.5;
+const MIN_WAIT_PIXELS = 1.5;
 /** Fraction of the path at which a lost message is crossed out. The real point of loss is unknown. */
 const LOST_AT = 0.6;
 
 /** Computes the strokes of an arrow. */
-export function strokesOf(arrow: Arrow, place: Place): ArrowStrokes {
-  if (arrow.from === arrow.to) return loop(arrow, place);
-  const [y0, y1] = [place.y(arrow.from), place.y(arrow.to)];
+export function strokesOf(arrow: Arrow, projection: Projection): ArrowStrokes {
+  if (arrow.from === arrow.to) return loop(arrow, projection);
+  const [y0, y1] = [projection.y(arrow.from), projection.y(arrow.to)];
   const down = y1 > y0 ? 1 : -1;
-  const [sent, left, end] = [arrow.sent, arrow.left, arrow.end].map(place.x);
-  const handled = arrow.handled === null ? end : place.x(arrow.handled);
-  const queues = left - sent >= SEEN;
-  const waits = handled - end >= SEEN;
+  const [sent, left, end] = [arrow.sent, arrow.left, arrow.end].map(projection.x);
+  const handled = arrow.handled === null ? end : projection.x(arrow.handled);
+  const queues = left - sent >= MIN_WAIT_PIXELS;
+  const waits = handled - end >= MIN_WAIT_PIXELS;
   const start: Point = queues ? [left, y0 + down * LANE] : [sent, y0];
   const goal: Point = waits ? [end, y1 - down * LANE] : [end, y1];
   const reaches = !isLostOnTheWay(arrow);
   const stop: Point = reaches ? goal : between(start, goal, LOST_AT);
   const queue: Point[] = queues ? [[sent, y0], [sent, y0 + down * LANE], start] : [start];
-  const path = clip([...queue, stop], place);
+  const path = clip([...queue, stop], projection);
   const wait: Point[] = waits ? [goal, [handled, y1 - down * LANE], [handled, y1]] : [];
-  const inside = stop[0] >= place.left && stop[0] <= place.right;
+  const inside = stop[0] >= projection.left && stop[0] <= projection.right;
   const angle = (Math.atan2(goal[1] - start[1], goal[0] - start[0]) * 180) / Math.PI;
   const lost = isLost(arrow);
   return {
     path,
-    wait: clip(wait, place),
+    wait: clip(wait, projection),
     ...(inside && !lost && arrow.arrived ? { tip: { at: stop, angle } } : {}),
     ...(inside && lost ? { cross: stop } : {}),
   };
@@ -73,20 +73,20 @@ function isLostOnTheWay(arrow: Arrow): boolean {
 }
 
 /** Draws a message from a process to itself as an arc above the process's line. */
-function loop(arrow: Arrow, place: Place): ArrowStrokes {
-  const y = place.y(arrow.from);
-  const [from, to] = [place.x(arrow.sent), place.x(arrow.handled ?? arrow.end)];
+function loop(arrow: Arrow, projection: Projection): ArrowStrokes {
+  const y = projection.y(arrow.from);
+  const [from, to] = [projection.x(arrow.sent), projection.x(arrow.handled ?? arrow.end)];
   const height = 3 * LANE;
-  const bow: Point[] = Array.from({ length: 9 }, (_, i) => {
+  const arc: Point[] = Array.from({ length: 9 }, (_, i) => {
     const t = i / 8;
     return [from + (to - from) * t, y - 4 * height * t * (1 - t)];
   });
-  const inside = to >= place.left && to <= place.right;
-  const [before, at] = bow.slice(-2);
+  const inside = to >= projection.left && to <= projection.right;
+  const [before, at] = arc.slice(-2);
   const angle = (Math.atan2(at[1] - before[1], at[0] - before[0]) * 180) / Math.PI;
   const lost = isLost(arrow);
   return {
-    path: clip(bow, place),
+    path: clip(arc, projection),
     wait: [],
     ...(inside && !lost && arrow.arrived ? { tip: { at, angle } } : {}),
     ...(inside && lost ? { cross: at } : {}),
@@ -98,7 +98,7 @@ function between(a: Point, b: Point, part: number): Point {
 }
 
 /** Clips a polyline with increasing x to the plot. */
-function clip(points: readonly Point[], { left, right }: Place): Point[] {
+function clip(points: readonly Point[], { left, right }: Projection): Point[] {
   const inside: Point[] = [];
   const push = (point: Point) => {
     const last = inside[inside.length - 1];

@@ -4,9 +4,9 @@
 import type { TraceCut, TraceMark, TraceSpan } from "../core/trace.ts";
 import { INK } from "./palette.ts";
 import type { SpaceTimeView } from "./space-time-input.ts";
-import type { Places, SpaceTimeLayout, Taken } from "./space-time-layout.ts";
+import type { LabelPlacer, Rect, SpaceTimeLayout } from "./space-time-layout.ts";
 import { CUT, DISTURBED, LEADER_BANDS, MARKS, SPANS } from "./space-time-style.ts";
-import { band, cutGround, shapeAt } from "./space-time-symbols.ts";
+import { band, partitionShading, shapeAt } from "./space-time-symbols.ts";
 import { element, num, textAt } from "./svg-marks.ts";
 import { escapeText, textWidth } from "./text.ts";
 
@@ -19,7 +19,7 @@ export interface Labels {
 const SIZE = 11;
 
 /** Draws a label on its own background, so that lines do not run through it. */
-function tag(text: string, box: Taken, color: string, ground: string): string {
+function tag(text: string, box: Rect, color: string, background: string): string {
   const { left, right, top, bottom } = box;
   const style = { size: SIZE, color, anchor: "middle" } as const;
   return (
@@ -28,18 +28,18 @@ function tag(text: string, box: Taken, color: string, ground: string): string {
       y: top,
       width: right - left,
       height: bottom - top,
-      fill: ground,
+      fill: background,
       "fill-opacity": 0.88,
     }) + textAt(escapeText(text), (left + right) / 2, bottom - 3.5, style)
   );
 }
 
 /** Truncates a label to 48 characters. The interactive diagram shows the full text. */
-function short(label: string): string {
+function truncate(label: string): string {
   return label.length > 48 ? `${label.slice(0, 47)}…` : label;
 }
 
-function boxAt(text: string, centre: number, middle: number): Taken {
+function boxAt(text: string, centre: number, middle: number): Rect {
   const half = textWidth(text, SIZE) / 2 + 3;
   return { left: centre - half, right: centre + half, top: middle - 7, bottom: middle + 7 };
 }
@@ -86,12 +86,12 @@ export function drawCuts(
   const named: number[] = []; // Right edge of the last label in each row.
   const half = Math.min(0.42 * layout.gap, 30);
   view.cuts.forEach((cut, i) => {
-    const [left, right] = [cut.from, cut.to].map((time) => within(layout, layout.x(time)));
+    const [left, right] = [cut.from, cut.to].map((time) => clampToPlot(layout, layout.x(time)));
     const { concerned, smaller } = sidesOf(cut);
-    const look = cut.disturbed ? DISTURBED : CUT;
+    const cutStyle = cut.disturbed ? DISTURBED : CUT;
     for (const process of cut.disturbed ? [] : concerned) {
       const y = layout.y(process);
-      grounds.push(cutGround({ left, right, top: y - half, bottom: y + half }, smaller.has(process)));
+      grounds.push(partitionShading({ left, right, top: y - half, bottom: y + half }, smaller.has(process)));
     }
     const y = layout.top + 16 * rows[i] + 8;
     const bottom = concerned.length === 0 ? y : layout.y(Math.max(...concerned)) + half;
@@ -104,24 +104,24 @@ export function drawCuts(
     edges.push(
       element("path", {
         d: inside.join(""),
-        stroke: look.edge,
+        stroke: cutStyle.edge,
         "stroke-width": 1.2,
         "stroke-dasharray": cut.disturbed ? "1.5,3" : "5,3",
       }),
     );
-    const label = short(cut.label);
+    const label = truncate(cut.label);
     const box = boxAt(label, (left + right) / 2, y);
     const shift = Math.max(0, layout.left - box.left) - Math.max(0, box.right - layout.right);
     const placed = { ...box, left: box.left + shift, right: box.right + shift };
     if (placed.left < (named[rows[i]] ?? 0)) return;
     named[rows[i]] = placed.right;
-    texts.push(tag(label, placed, look.text, INK.paper));
+    texts.push(tag(label, placed, cutStyle.text, INK.paper));
   });
   const omitted = view.cuts.length - texts.length;
   return { grounds: grounds.join("\n"), edges: edges.join("\n"), texts: texts.join("\n"), omitted };
 }
 
-function within(layout: SpaceTimeLayout, x: number): number {
+function clampToPlot(layout: SpaceTimeLayout, x: number): number {
   return Math.min(layout.right, Math.max(layout.left, x));
 }
 
@@ -144,7 +144,7 @@ function merged(spans: readonly TraceSpan[], layout: SpaceTimeLayout): TraceSpan
 export function drawSpans(
   view: SpaceTimeView,
   layout: SpaceTimeLayout,
-  places: Places,
+  placer: LabelPlacer,
 ): Labels & { readonly svg: string } {
   const order = Object.keys(SPANS);
   const spans = merged(view.spans, layout).sort((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
@@ -155,11 +155,11 @@ export function drawSpans(
     const usual = SPANS[span.kind];
     const term = LEADER_BANDS[view.leaders.indexOf(span.label) % LEADER_BANDS.length];
     const style = span.kind === "leads" ? { ...usual, fill: term[0], stroke: term[1] } : usual;
-    const [left, right] = [span.from, span.to].map((time) => within(layout, layout.x(time)));
+    const [left, right] = [span.from, span.to].map((time) => clampToPlot(layout, layout.x(time)));
     const y = layout.y(span.process);
     if (span.kind !== "writes" && span.label !== "") {
-      const label = short(span.label);
-      const box = spanLabel(label, left, right, y, places);
+      const label = truncate(span.label);
+      const box = spanLabel(label, left, right, y, placer);
       if (box === undefined) omitted++;
       else texts.push(tag(label, box, INK.text, style.fill));
     }
@@ -172,15 +172,21 @@ export function drawSpans(
 }
 
 /** Finds a free position for a span's label, preferably inside its band and otherwise above or below it. */
-function spanLabel(text: string, left: number, right: number, y: number, places: Places): Taken | undefined {
+function spanLabel(
+  text: string,
+  left: number,
+  right: number,
+  y: number,
+  placer: LabelPlacer,
+): Rect | undefined {
   const width = textWidth(text, SIZE) + 6;
-  const along = (middle: number): Taken[] => {
-    const candidates: Taken[] = [];
+  const along = (middle: number): Rect[] => {
+    const candidates: Rect[] = [];
     for (let x = left + 2; x + width <= right - 1 && candidates.length < 60; x += 6)
       candidates.push({ left: x, right: x + width, top: middle - 7, bottom: middle + 7 });
     return candidates;
   };
-  return places.best(along(y)) ?? places.best([...along(y - 17), ...along(y + 17)]);
+  return placer.best(along(y)) ?? placer.best([...along(y - 17), ...along(y + 17)]);
 }
 
 /** Draws one process's line, with gaps while the process is down. */
@@ -192,7 +198,7 @@ function processLine(process: number, view: SpaceTimeView, layout: SpaceTimeLayo
   let d = "";
   let x = layout.left;
   for (const span of downs) {
-    const [from, to] = [span.from, span.to].map((time) => within(layout, layout.x(time)));
+    const [from, to] = [span.from, span.to].map((time) => clampToPlot(layout, layout.x(time)));
     if (from > x) d += `M${num(x)},${y}H${num(from)}`;
     x = Math.max(x, to);
   }
@@ -201,7 +207,7 @@ function processLine(process: number, view: SpaceTimeView, layout: SpaceTimeLayo
 }
 
 /** Mark kinds in order of priority for labels, when space is short. */
-const FIRST: readonly TraceMark["kind"][] = [
+const LABEL_PRIORITY: readonly TraceMark["kind"][] = [
   "violation",
   "crash",
   "restart",
@@ -213,7 +219,7 @@ const FIRST: readonly TraceMark["kind"][] = [
 ];
 
 /** If a window has more marks of one kind than this, none of them is labeled. */
-const MOST_NAMES = 40;
+const MAX_LABELS = 40;
 /** Half the size of a mark, including padding, in pixels. */
 const MARK = 7;
 
@@ -224,9 +230,9 @@ const MARK = 7;
 export function drawMarks(
   view: SpaceTimeView,
   layout: SpaceTimeLayout,
-  places: Places,
-): { readonly svg: string; readonly hidden: number; readonly label: (places: Places) => Labels } {
-  const apart = view.marks.length > 2 * MOST_NAMES ? 12 : 3;
+  placer: LabelPlacer,
+): { readonly svg: string; readonly hidden: number; readonly label: (places: LabelPlacer) => Labels } {
+  const apart = view.marks.length > 2 * MAX_LABELS ? 12 : 3;
   const last = new Map<string, number>();
   const drawn = [...view.marks]
     .sort((a, b) => a.time - b.time)
@@ -238,23 +244,23 @@ export function drawMarks(
     });
   const svg = drawn.map((mark) => {
     const [x, y] = [layout.x(mark.time), layout.y(mark.process)];
-    places.take({ left: x - MARK, right: x + MARK, top: y - MARK, bottom: y + MARK });
+    placer.take({ left: x - MARK, right: x + MARK, top: y - MARK, bottom: y + MARK });
     return shapeAt(MARKS[mark.kind], x, y);
   });
   const hidden = view.marks.length - drawn.length;
-  return { svg: svg.join("\n"), hidden, label: (free) => nameMarks(drawn, layout, free) };
+  return { svg: svg.join("\n"), hidden, label: (free) => labelMarks(drawn, layout, free) };
 }
 
-function nameMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, places: Places): Labels {
+function labelMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, placer: LabelPlacer): Labels {
   const counts = new Map<string, number>();
   for (const { kind } of marks) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const named = [...marks]
-    .sort((a, b) => FIRST.indexOf(a.kind) - FIRST.indexOf(b.kind) || a.time - b.time)
+    .sort((a, b) => LABEL_PRIORITY.indexOf(a.kind) - LABEL_PRIORITY.indexOf(b.kind) || a.time - b.time)
     .filter((mark) => mark.label !== "");
   const texts: string[] = [];
   for (const mark of named) {
     const [x, y] = [layout.x(mark.time), layout.y(mark.process)];
-    const label = short(mark.label);
+    const label = truncate(mark.label);
     const half = textWidth(label, SIZE) / 2 + 3;
     // Try above the mark first, then below. Shift sideways to stay in the plot or avoid a neighbor.
     const candidates = [-17, 17, -30, 30].flatMap((dy) =>
@@ -268,7 +274,7 @@ function nameMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, places:
         box.bottom <= layout.bottom,
     );
     // Skip very frequent kinds, because that many labels would be unreadable.
-    const box = (counts.get(mark.kind) ?? 0) > MOST_NAMES ? undefined : places.best(inside);
+    const box = (counts.get(mark.kind) ?? 0) > MAX_LABELS ? undefined : placer.best(inside);
     if (box !== undefined) texts.push(tag(label, box, INK.text, INK.paper));
   }
   return { texts: texts.join("\n"), omitted: named.length - texts.length };

@@ -55,7 +55,7 @@ export function isLost(message: { readonly fate?: TraceMessage["fate"] | undefin
 }
 
 /** Returns the time of a message's last event, or infinity if it is still in flight. */
-function lastHeard(message: TraceMessage): number {
+function lastEventTime(message: TraceMessage): number {
   if (message.handled !== null) return message.handled;
   if (isLost(message)) return message.arrived ?? message.left;
   return Number.POSITIVE_INFINITY;
@@ -74,7 +74,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
   checkWindow("trace", trace.from, trace.to);
   checkProcesses(trace.processes);
   checkParts(trace);
-  const { from = trace.from, to = trace.to, kinds, ...words } = options;
+  const { from = trace.from, to = trace.to, kinds, ...textOptions } = options;
   checkWindow("window", from, to);
   if (from < trace.from || to > trace.to)
     throw new DomainError(
@@ -85,7 +85,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
   const endOf = flightEnds(trace);
   const messages = trace.messages
     .map((message, index) => ({ ...message, index, end: endOf(message), quorum: quorum.has(index) }))
-    .filter((m) => m.sent <= to && lastHeard(m) >= from && (kinds?.includes(m.kind) ?? true));
+    .filter((m) => m.sent <= to && lastEventTime(m) >= from && (kinds?.includes(m.kind) ?? true));
   // Exclude spans that only touch the edge of the window. Treat zero-length spans as instants.
   const within = (span: TraceSpan | TraceCut) =>
     span.from === span.to ? span.from >= from && span.to <= to : span.from < to && span.to > from;
@@ -100,7 +100,7 @@ export function viewOfTrace(trace: SpaceTime, options: SpaceTimeOptions = {}): S
     marks: trace.marks.filter((mark) => mark.time >= from && mark.time <= to),
     cuts: trace.cuts.filter(within),
   };
-  return { ...shown, text: textOf(trace, words, shown) };
+  return { ...shown, text: textOf(trace, textOptions, shown) };
 }
 
 /** Returns the distinct labels of leadership spans, in time order. */
@@ -109,13 +109,17 @@ function leadersOf(spans: readonly TraceSpan[]): string[] {
   return [...new Set(led.map((span) => span.label))];
 }
 
-function textOf(trace: SpaceTime, words: Partial<FigureText>, shown: Omit<SpaceTimeView, "text">): FrameText {
+function textOf(
+  trace: SpaceTime,
+  textOptions: Partial<FigureText>,
+  shown: Omit<SpaceTimeView, "text">,
+): FrameText {
   const text = {
     ...(trace.note === undefined ? {} : { note: trace.note }),
     ...(trace.warning === undefined ? {} : { warning: trace.warning }),
     subtitle: summary(shown),
-    ...words,
-    title: words.title ?? trace.title,
+    ...textOptions,
+    title: textOptions.title ?? trace.title,
   };
   // The axes are always time and process, so they cannot be relabeled.
   const known = TEXT_KEYS.filter((key) => key !== "xLabel" && key !== "yLabel");
@@ -148,10 +152,10 @@ export function bytesText(bytes: number): string {
   return `${tickText(shortened(bytes / factor))} ${unit}`;
 }
 
-function checkWindow(what: string, from: number, to: number): void {
-  const [start, end] = [finite(WHERE, `${what} from`, from), finite(WHERE, `${what} to`, to)];
+function checkWindow(label: string, from: number, to: number): void {
+  const [start, end] = [finite(WHERE, `${label} from`, from), finite(WHERE, `${label} to`, to)];
   if (!(start < end))
-    throw new DomainError(`${WHERE}: ${what} from must be before to, got ${show(start)} to ${show(end)}`);
+    throw new DomainError(`${WHERE}: ${label} from must be before to, got ${show(start)} to ${show(end)}`);
 }
 
 function checkProcesses(processes: readonly string[]): void {
@@ -176,42 +180,42 @@ function checkParts(trace: SpaceTime): void {
     if (!Number.isInteger(value) || value < 0 || value >= n)
       throw new DomainError(`${WHERE}: ${name} must be a process index, 0 to ${n - 1}, got ${show(value)}`);
   };
-  const touches = (name: string, from: number, to: number) => {
+  const checkOverlap = (name: string, from: number, to: number) => {
     if (!(from <= trace.to && to >= trace.from))
       throw new DomainError(
         `${WHERE}: ${name} must overlap the window ${trace.from} to ${trace.to} s, got ${show(from)}${from === to ? "" : ` to ${show(to)}`}`,
       );
   };
-  const word = (name: string, value: string, known: readonly (string | undefined)[]) => {
+  const checkOneOf = (name: string, value: string, known: readonly (string | undefined)[]) => {
     if (!known.includes(value))
       throw new DomainError(`${WHERE}: ${name} has an unknown value, got ${show(value)}`);
   };
-  const lasting = (name: string, { from, to }: { readonly from: number; readonly to: number }) => {
+  const checkSpan = (name: string, { from, to }: { readonly from: number; readonly to: number }) => {
     if (!(finite(WHERE, `${name}.from`, from) <= finite(WHERE, `${name}.to`, to)))
       throw new DomainError(`${WHERE}: ${name} must not end before it begins, got ${from} to ${to}`);
-    touches(name, from, to);
+    checkOverlap(name, from, to);
   };
   trace.messages.forEach((message, i) => {
     // A trace may have 100,000 messages, so build error text only for those that fail the fast check.
-    if (isSound(message, trace)) return;
+    if (isValidMessage(message, trace)) return;
     process(`messages[${i}].from`, message.from);
     process(`messages[${i}].to`, message.to);
-    if (!FATES.includes(message.fate)) word(`messages[${i}].fate`, String(message.fate), []);
+    if (!FATES.includes(message.fate)) checkOneOf(`messages[${i}].fate`, String(message.fate), []);
     checkMessage(`messages[${i}]`, message);
-    touches(`messages[${i}]`, message.sent, lastHeard(message));
+    checkOverlap(`messages[${i}]`, message.sent, lastEventTime(message));
   });
   trace.spans.forEach((span, i) => {
     process(`spans[${i}].process`, span.process);
-    word(`spans[${i}].kind`, span.kind, SPANS);
-    lasting(`spans[${i}]`, span);
+    checkOneOf(`spans[${i}].kind`, span.kind, SPANS);
+    checkSpan(`spans[${i}]`, span);
   });
   trace.marks.forEach((mark, i) => {
     process(`marks[${i}].process`, mark.process);
-    word(`marks[${i}].kind`, mark.kind, MARKS);
-    touches(`marks[${i}].time`, finite(WHERE, `marks[${i}].time`, mark.time), mark.time);
+    checkOneOf(`marks[${i}].kind`, mark.kind, MARKS);
+    checkOverlap(`marks[${i}].time`, finite(WHERE, `marks[${i}].time`, mark.time), mark.time);
   });
   trace.cuts.forEach((cut, i) => {
-    lasting(`cuts[${i}]`, cut);
+    checkSpan(`cuts[${i}]`, cut);
     for (const link of cut.links) for (const end of link) process(`cuts[${i}].links`, end);
   });
   for (const edge of trace.quorumEdges) {
@@ -247,7 +251,7 @@ function checkMessage(name: string, message: TraceMessage): void {
 /**
  * Fast validity check. Applies the same rules as `checkParts` and `checkMessage` without building error text.
  */
-function isSound(message: TraceMessage, trace: SpaceTime): boolean {
+function isValidMessage(message: TraceMessage, trace: SpaceTime): boolean {
   const { from, to, kind, bytes, sent, left } = message;
   const arrived = message.arrived ?? left;
   const handled = message.handled ?? arrived;
@@ -271,7 +275,7 @@ function isSound(message: TraceMessage, trace: SpaceTime): boolean {
     (message.arrived !== null || message.handled === null) &&
     FATES.includes(message.fate) &&
     sent <= trace.to &&
-    lastHeard(message) >= trace.from
+    lastEventTime(message) >= trace.from
   );
 }
 

@@ -3,7 +3,7 @@ import { INK } from "./palette.ts";
 import type { Arrows } from "./space-time-bundles.ts";
 import { bytesText, isLost, type SpaceTimeView } from "./space-time-input.ts";
 import { CROSS, DISTURBED, MARKS, QUORUM, SPANS, type widthScale } from "./space-time-style.ts";
-import { band, cutGround, shapeAt } from "./space-time-symbols.ts";
+import { band, partitionShading, shapeAt } from "./space-time-symbols.ts";
 import { element, num, textAt } from "./svg-marks.ts";
 import { escapeText, textWidth } from "./text.ts";
 
@@ -144,7 +144,7 @@ function processKeys(view: SpaceTimeView): Key[] {
             top: y - 7,
             bottom: y + 7,
           });
-          return cutGround(box(0), false) + cutGround(box(20), true);
+          return partitionShading(box(0), false) + partitionShading(box(20), true);
         }),
       ];
   const disturbed = view.cuts.some((cut) => cut.disturbed)

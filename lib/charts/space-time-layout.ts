@@ -4,14 +4,14 @@
  */
 import { INK } from "./palette.ts";
 import { type TimeScale, timeScale } from "./space-time-axis.ts";
-import type { Place } from "./space-time-geometry.ts";
+import type { Projection } from "./space-time-geometry.ts";
 import type { SpaceTimeView } from "./space-time-input.ts";
 import type { Key } from "./space-time-keys.ts";
 import { element, num, type Point, textAt } from "./svg-marks.ts";
 import { joinLines, textWidth, wrap, wrapEvenly } from "./text.ts";
 
 /** A rectangle occupied by a label or symbol. */
-export interface Taken {
+export interface Rect {
   readonly left: number;
   readonly right: number;
   readonly top: number;
@@ -19,7 +19,7 @@ export interface Taken {
 }
 
 /** The dimensions of a diagram, in pixels. */
-export interface SpaceTimeLayout extends Place {
+export interface SpaceTimeLayout extends Projection {
   readonly width: number;
   readonly height: number;
   readonly top: number;
@@ -167,41 +167,41 @@ export function frame(layout: SpaceTimeLayout): string {
 }
 
 /** Places labels so that they never overlap other labels or marks, and cover as few arrows as possible. */
-export class Places {
-  readonly #taken: Taken[] = [];
+export class LabelPlacer {
+  readonly #taken: Rect[] = [];
   readonly #strokes: readonly (readonly Point[])[];
 
   constructor(strokes: readonly (readonly Point[])[]) {
     this.#strokes = strokes;
   }
 
-  take(place: Taken): void {
-    this.#taken.push(place);
+  take(rect: Rect): void {
+    this.#taken.push(rect);
   }
 
   /**
    * Reserves and returns the free candidate that covers the fewest arrows. Ties go to the earliest candidate.
    */
-  best(candidates: readonly Taken[]): Taken | undefined {
-    let found: Taken | undefined;
+  best(candidates: readonly Rect[]): Rect | undefined {
+    let found: Rect | undefined;
     let least = Number.POSITIVE_INFINITY;
-    for (const place of candidates) {
+    for (const rect of candidates) {
       if (least === 0) break;
-      if (this.#taken.some((other) => overlap(place, other))) continue;
-      const hidden = this.#strokes.reduce((sum, stroke) => sum + (crosses(stroke, place) ? 1 : 0), 0);
-      if (hidden < least) [found, least] = [place, hidden];
+      if (this.#taken.some((other) => overlap(rect, other))) continue;
+      const hidden = this.#strokes.reduce((sum, stroke) => sum + (crosses(stroke, rect) ? 1 : 0), 0);
+      if (hidden < least) [found, least] = [rect, hidden];
     }
     if (found !== undefined) this.take(found);
     return found;
   }
 }
 
-function overlap(a: Taken, b: Taken): boolean {
+function overlap(a: Rect, b: Rect): boolean {
   return a.left < b.right && a.right > b.left && a.top < b.bottom && a.bottom > b.top;
 }
 
 /** Returns true if a polyline intersects a rectangle. */
-function crosses(points: readonly Point[], box: Taken): boolean {
+function crosses(points: readonly Point[], box: Rect): boolean {
   for (let i = 1; i < points.length; i++) {
     const [[x0, y0], [x1, y1]] = [points[i - 1], points[i]];
     if (x1 < box.left || x0 > box.right) continue;

@@ -72,8 +72,8 @@ export function kindStyles(messages: readonly Pick<TraceMessage, "kind">[]): Kin
     const head = { outline: FILLED, fill: "#8a8a8a", stroke: "#8a8a8a" };
     styles.push({ name: OTHER_KINDS, color: "#8a8a8a", head });
   }
-  const places = new Map(own.map((name, i) => [name, i]));
-  return { styles, indexOf: (kind) => places.get(kind) ?? styles.length - 1 };
+  const indexes = new Map(own.map((name, i) => [name, i]));
+  return { styles, indexOf: (kind) => indexes.get(kind) ?? styles.length - 1 };
 }
 
 /** The cross that marks a message that was never handled. */
@@ -82,14 +82,14 @@ export const CROSS = "M-4.2,-4.2L4.2,4.2M-4.2,4.2L4.2,-4.2";
 /** Highlight behind the arrow that completes a quorum. The halo is light enough for any arrow color. */
 export const QUORUM = { halo: "#f2b33d", ring: INK.text, radius: 8, haloWidth: 5 } as const;
 
-const GROUND = { fill: INK.paper, stroke: INK.text, innerColor: INK.text } as const;
+const MARK_COLORS = { fill: INK.paper, stroke: INK.text, innerColor: INK.text } as const;
 const CIRCLE = "M5,0A5,5 0 1 1 -5,0A5,5 0 1 1 5,0Z";
 const BOX = "M-5,-5H5V5H-5Z";
 
 /** Event marks, in legend order. */
 export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: string }>> = {
-  invoke: { name: "request sent", ...GROUND, outline: "M-4,-5.5L5.5,0L-4,5.5Z" },
-  answer: { name: "reply received", ...GROUND, outline: "M4,-5.5L-5.5,0L4,5.5Z", fill: INK.text },
+  invoke: { name: "request sent", ...MARK_COLORS, outline: "M-4,-5.5L5.5,0L-4,5.5Z" },
+  answer: { name: "reply received", ...MARK_COLORS, outline: "M4,-5.5L-5.5,0L4,5.5Z", fill: INK.text },
   commit: {
     name: "commit",
     outline: CIRCLE,
@@ -99,8 +99,8 @@ export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: 
     innerColor: INK.paper,
     innerWidth: 1.8,
   },
-  timer: { name: "timer fired", ...GROUND, outline: CIRCLE, inner: "M0,-3.2V0L2.2,1.4" },
-  command: { name: "command", ...GROUND, outline: "M0,-6L6,0L0,6L-6,0Z", inner: "M-2,0H2" },
+  timer: { name: "timer fired", ...MARK_COLORS, outline: CIRCLE, inner: "M0,-3.2V0L2.2,1.4" },
+  command: { name: "command", ...MARK_COLORS, outline: "M0,-6L6,0L0,6L-6,0Z", inner: "M-2,0H2" },
   crash: {
     name: "crash",
     outline: BOX,
@@ -110,7 +110,7 @@ export const MARKS: Readonly<Record<TraceMark["kind"], Shape & { readonly name: 
     innerColor: INK.paper,
     innerWidth: 2,
   },
-  restart: { name: "restart", ...GROUND, outline: BOX, inner: "M0,3.2V-3M-2.6,-0.6L0,-3.2L2.6,-0.6" },
+  restart: { name: "restart", ...MARK_COLORS, outline: BOX, inner: "M0,3.2V-3M-2.6,-0.6L0,-3.2L2.6,-0.6" },
   violation: {
     name: "violation",
     outline: "M0,-8L8,6.5H-8Z",
@@ -159,7 +159,7 @@ export const CUT = { fill: "#f6e9e7", hatch: "#d9aaa2", edge: "#a4503f", text: "
 /** Colors of a period of degraded links, which has edges and a label but no shading. */
 export const DISTURBED = { edge: "#6a5a9c", text: "#43336f" } as const;
 
-const THINNEST = 1.1;
+const MIN_ARROW_WIDTH = 1.1;
 
 /**
  * Returns a logarithmic scale from message size to arrow width, up to `most` pixels, so that both 64 B and 1
@@ -173,6 +173,6 @@ export function widthScale(sizes: readonly number[], most = 3.7): (size: number)
   const ratio = Math.log(high / low);
   if (!(ratio >= Math.log(1.5))) return () => 1.5;
   // Use the full range of widths once the sizes differ by a factor of 8.
-  const range = (most - THINNEST) * Math.min(1, ratio / Math.log(8));
-  return (size) => THINNEST + (range * Math.log(Math.min(high, Math.max(low, size)) / low)) / ratio;
+  const range = (most - MIN_ARROW_WIDTH) * Math.min(1, ratio / Math.log(8));
+  return (size) => MIN_ARROW_WIDTH + (range * Math.log(Math.min(high, Math.max(low, size)) / low)) / ratio;
 }

@@ -11,7 +11,7 @@ import { type ArrowStrokes, strokesOf } from "./space-time-geometry.ts";
 import { cutRows, drawCuts, drawMarks, drawSpans, type Labels } from "./space-time-ground.ts";
 import { bytesText, isLost, type SpaceTimeView } from "./space-time-input.ts";
 import { keysOf } from "./space-time-keys.ts";
-import { frame, layoutOf, Places, type SpaceTimeLayout } from "./space-time-layout.ts";
+import { frame, LabelPlacer, layoutOf, type SpaceTimeLayout } from "./space-time-layout.ts";
 import { CROSS, type KindStyle, QUORUM, widthScale } from "./space-time-style.ts";
 import { shapeAt } from "./space-time-symbols.ts";
 import { element, escapeXml, num, pathOf } from "./svg-marks.ts";
@@ -31,7 +31,7 @@ export function spaceTimeSvg(view: SpaceTimeView): string {
   const compose = (left: LeftOut) => {
     const layout = layoutOf(view, keys, rows, remarkOf(view, drawn, left));
     const strokes = drawn.arrows.map((arrow) => strokesOf(arrow, layout));
-    return { layout, strokes, ground: groundOf(view, layout, drawn.arrows, strokes) };
+    return { layout, strokes, ground: drawBackdrop(view, layout, drawn.arrows, strokes) };
   };
   // The footnote reports how many labels were omitted. With a fixed height, the footnote shrinks the plot,
   // which can change that number, so iterate until it is stable.
@@ -45,7 +45,7 @@ export function spaceTimeSvg(view: SpaceTimeView): string {
   const together = drawn.slot > 0;
   const arrows = drawn.arrows.map((arrow, i) => {
     const look = { style: styles[indexOf(arrow.kind)], width: width(sizes[i]), together };
-    return drawArrow(arrow, strokes[i], look, titleOf(arrow, view));
+    return drawArrow(arrow, strokes[i], look, tooltipOf(arrow, view));
   });
   const name = escapeXml(view.text.title);
   const { width: w, height: h } = layout;
@@ -79,7 +79,7 @@ function same(a: LeftOut, b: LeftOut): boolean {
   return a.omitted === b.omitted && a.hidden === b.hidden;
 }
 
-interface Ground extends Labels, LeftOut {
+interface Backdrop extends Labels, LeftOut {
   readonly grounds: string;
   readonly edges: string;
   readonly spans: string;
@@ -87,23 +87,23 @@ interface Ground extends Labels, LeftOut {
 }
 
 /** Draws everything except the messages. */
-function groundOf(
+function drawBackdrop(
   view: SpaceTimeView,
   layout: SpaceTimeLayout,
   drawn: readonly Arrow[],
   strokes: readonly ArrowStrokes[],
-): Ground {
-  const places = new Places(strokes.flatMap(({ path, wait }) => [path, wait]));
+): Backdrop {
+  const placer = new LabelPlacer(strokes.flatMap(({ path, wait }) => [path, wait]));
   strokes.forEach(({ tip, cross }, i) => {
     const at = cross ?? tip?.at;
     if (at === undefined) return;
     const [[x, y], half] = [at, drawn[i].quorum ? QUORUM.radius : 4];
-    places.take({ left: x - half, right: x + half, top: y - half, bottom: y + half });
+    placer.take({ left: x - half, right: x + half, top: y - half, bottom: y + half });
   });
   const cuts = drawCuts(view, layout);
-  const marks = drawMarks(view, layout, places);
-  const spans = drawSpans(view, layout, places);
-  const names = marks.label(places);
+  const marks = drawMarks(view, layout, placer);
+  const spans = drawSpans(view, layout, placer);
+  const names = marks.label(placer);
   return {
     grounds: cuts.grounds,
     edges: cuts.edges,
@@ -135,13 +135,13 @@ function remarkOf(view: SpaceTimeView, drawn: Arrows, { omitted, hidden }: LeftO
     [hidden, "mark"],
     [omitted, "label"],
   ] as const;
-  for (const [number, what] of leftOut)
-    if (number > 0) parts.push(`${number} ${what}${number === 1 ? "" : "s"} omitted for lack of space`);
+  for (const [number, noun] of leftOut)
+    if (number > 0) parts.push(`${number} ${noun}${number === 1 ? "" : "s"} omitted for lack of space`);
   return parts.join(" · ");
 }
 
 /** Returns an arrow's tooltip. */
-function titleOf(arrow: Arrow, view: SpaceTimeView): string {
+function tooltipOf(arrow: Arrow, view: SpaceTimeView): string {
   const link = `${view.processes[arrow.from]} → ${view.processes[arrow.to]}`;
   const many = arrow.members.length > 1 ? `${arrow.members.length} × ` : "";
   const spent = [

@@ -1,5 +1,5 @@
 /** SVG symbols shared by the space-time diagram and its legend. */
-import type { Taken } from "./space-time-layout.ts";
+import type { Rect } from "./space-time-layout.ts";
 import { CUT, type Shape, type SpanStyle } from "./space-time-style.ts";
 import { element, hatch, num } from "./svg-marks.ts";
 
@@ -39,7 +39,7 @@ export function band(
 }
 
 /** Draws a partition's shading over one process. The minority side is hatched. */
-export function cutGround({ left, right, top, bottom }: Taken, hatched: boolean): string {
+export function partitionShading({ left, right, top, bottom }: Rect, hatched: boolean): string {
   const box = { x: left, y: top, width: right - left, height: bottom - top };
   const strokes = hatched ? hatch(box, 8) : "";
   return (

@@ -51,17 +51,17 @@ function ticksOf(axis: AxisView): { at: number; text: string }[] {
     return axis.tickvals
       .map((at, i) => ({ at, text: axis.ticktext[i] ?? "" }))
       .filter(({ at }) => at >= low - slack && at <= high + slack);
-  const places = linearTicks([low, high], axis.nticks);
-  return places.map((at) => ({ at, text: tickText(at, places) }));
+  const positions = linearTicks([low, high], axis.nticks);
+  return positions.map((at) => ({ at, text: tickText(at, positions) }));
 }
 
 /** Draws the background and grid. */
 export function backdrop({ x, y, box, toX, toY }: PanelView, layout: LayoutView): string {
-  const along = (places: readonly number[]) =>
-    places.map((at) => `M${num(toX(at))},${num(box.top)}v${num(box.height)}`);
-  const across = (places: readonly number[]) =>
-    places.map((at) => `M${num(box.left)},${num(toY(at))}h${num(box.width)}`);
-  const grid = (axis: AxisView, strokes: (places: readonly number[]) => string[]) => {
+  const along = (positions: readonly number[]) =>
+    positions.map((at) => `M${num(toX(at))},${num(box.top)}v${num(box.height)}`);
+  const across = (positions: readonly number[]) =>
+    positions.map((at) => `M${num(box.left)},${num(toY(at))}h${num(box.width)}`);
+  const grid = (axis: AxisView, strokes: (positions: readonly number[]) => string[]) => {
     if (axis.showgrid === false) return "";
     const [minor, major] = [axis.minor?.tickvals ?? [], ticksOf(axis).map((tick) => tick.at)].map(strokes);
     return [
@@ -69,8 +69,14 @@ export function backdrop({ x, y, box, toX, toY }: PanelView, layout: LayoutView)
       major.length > 0 ? element("path", { d: major.join(""), stroke: INK.grid }) : "",
     ].join("");
   };
-  const ground = { x: box.left, y: box.top, width: box.width, height: box.height, fill: layout.plot_bgcolor };
-  return element("rect", ground) + grid(x, along) + grid(y, across);
+  const background = {
+    x: box.left,
+    y: box.top,
+    width: box.width,
+    height: box.height,
+    fill: layout.plot_bgcolor,
+  };
+  return element("rect", background) + grid(x, along) + grid(y, across);
 }
 
 /** Draws the axis lines, ticks, tick labels, and titles. */
@@ -79,8 +85,8 @@ export function drawAxes(panel: PanelView): string {
   const bottom = box.top + box.height;
   const marks = [
     `M${num(box.left)},${num(box.top)}V${num(bottom)}H${num(box.left + box.width)}`,
-    ...tickPlaces(x).map(([at, length]) => `M${num(toX(at))},${num(bottom)}v${length}`),
-    ...tickPlaces(y).map(([at, length]) => `M${num(box.left)},${num(toY(at))}h${-length}`),
+    ...tickMarks(x).map(([at, length]) => `M${num(toX(at))},${num(bottom)}v${length}`),
+    ...tickMarks(y).map(([at, length]) => `M${num(box.left)},${num(toY(at))}h${-length}`),
   ];
   return (
     element("path", { d: marks.join(""), stroke: INK.axis, fill: "none" }) + xTexts(panel) + yTexts(panel)
@@ -88,7 +94,7 @@ export function drawAxes(panel: PanelView): string {
 }
 
 /** Returns each tick's position and its length in pixels. */
-function tickPlaces(axis: AxisView): [number, number][] {
+function tickMarks(axis: AxisView): [number, number][] {
   if (axis.ticks !== "outside") return [];
   return [
     ...ticksOf(axis).map((tick): [number, number] => [tick.at, 5]),

@@ -72,16 +72,16 @@ function tipsOf({ mode, x, y, text }: TraceView, { toX, toY }: PanelView): strin
   if (!mode.includes("markers")) return "";
   const circles = x.map((at, i) => {
     const value = y[i];
-    const told = text[i];
-    if (at === null || value === null || value === undefined || told === undefined) return "";
-    const place = attributes({
+    const tooltip = text[i];
+    if (at === null || value === null || value === undefined || tooltip === undefined) return "";
+    const attrs = attributes({
       cx: toX(at),
       cy: toY(value),
       r: TIP_RADIUS,
       fill: "#ffffff",
       "fill-opacity": 0,
     });
-    return `<circle${place}><title>${plainLines(told).map(escapeXml).join("\n")}</title></circle>`;
+    return `<circle${attrs}><title>${plainLines(tooltip).map(escapeXml).join("\n")}</title></circle>`;
   });
   return circles.join("");
 }

@@ -5,10 +5,10 @@ import { FONT_FAMILY } from "./text.ts";
 
 type Values = readonly (number | null)[];
 /** Either one value for all points or one value per point. */
-type Each = string | readonly string[];
+type PerPoint = string | readonly string[];
 
 /** Returns the value for point `i`. */
-export function pick(value: Each, i: number): string {
+export function pick(value: PerPoint, i: number): string {
   return typeof value === "string" ? value : (value[i] ?? "");
 }
 
@@ -28,7 +28,7 @@ export interface TraceView {
   readonly z: readonly Values[];
   /** Per-point labels or hover text. */
   readonly text: readonly string[];
-  readonly textfont: { readonly size: number; readonly color: Each };
+  readonly textfont: { readonly size: number; readonly color: PerPoint };
   readonly textposition?: string;
   readonly xaxis: string;
   readonly yaxis: string;
@@ -40,10 +40,10 @@ export interface TraceView {
     readonly dash?: string;
   };
   readonly marker: {
-    readonly symbol: Each;
-    readonly color: Each;
+    readonly symbol: PerPoint;
+    readonly color: PerPoint;
     readonly size: number;
-    readonly line: { readonly width: number; readonly color: Each };
+    readonly line: { readonly width: number; readonly color: PerPoint };
     readonly pattern?: { readonly shape: readonly string[] };
   };
   readonly width: number;

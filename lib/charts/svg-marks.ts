@@ -122,7 +122,7 @@ const CORNERS: Readonly<Record<string, readonly Point[] | undefined>> = {
 };
 
 function corners(count: number, first: number, radius: number): Point[] {
-  return Array.from({ length: count }, (_, i) => turned([radius, 0], first + (360 * i) / count));
+  return Array.from({ length: count }, (_, i) => rotate([radius, 0], first + (360 * i) / count));
 }
 
 /** Returns the vertices of a plus sign whose arms are 1.2 long and 0.8 wide. */
@@ -132,10 +132,10 @@ function plus(angle: number): Point[] {
     [1.2, 0.4],
     [1.2, -0.4],
   ];
-  return [90, 0, -90, -180].flatMap((turn) => arm.map((point) => turned(point, turn + angle)));
+  return [90, 0, -90, -180].flatMap((turn) => arm.map((point) => rotate(point, turn + angle)));
 }
 
-function turned([x, y]: Point, degrees: number): Point {
+function rotate([x, y]: Point, degrees: number): Point {
   const angle = (degrees * Math.PI) / 180;
   return [x * Math.cos(angle) - y * Math.sin(angle), x * Math.sin(angle) + y * Math.cos(angle)];
 }

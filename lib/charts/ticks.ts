@@ -25,7 +25,7 @@ export function linearTicks([low, high]: readonly [number, number], most = 8): n
 }
 
 /** Minimum number of tick labels that makes an axis readable. */
-const ENOUGH = 4;
+const MIN_TICKS = 4;
 
 /**
  * Returns the tick count to request from `linearTicks` or Plotly so that enough ticks appear. Steps are
@@ -34,17 +34,21 @@ const ENOUGH = 4;
  * @param usual the preferred count
  * @param maxLabels the number of labels that fit without overlap
  */
-export function ticksToAsk(range: readonly [number, number], usual: number, room: number): number {
-  for (let count = usual; count <= 3 * ENOUGH; count++) {
+export function requestedTickCount(
+  range: readonly [number, number],
+  usual: number,
+  maxLabels: number,
+): number {
+  for (let count = usual; count <= 3 * MIN_TICKS; count++) {
     const found = linearTicks(range, count).length;
-    if (found > Math.max(room, usual)) break;
-    if (found >= ENOUGH) return count;
+    if (found > Math.max(maxLabels, usual)) break;
+    if (found >= MIN_TICKS) return count;
   }
   return usual;
 }
 
 /** Sets of mantissas that a log axis may label in each decade, from sparsest to densest. */
-const LABELLED = [[1], [1, 3], [1, 2, 5], [1, 1.5, 2, 3, 4, 5, 7]] as const;
+const LOG_MANTISSAS = [[1], [1, 3], [1, 2, 5], [1, 1.5, 2, 3, 4, 5, 7]] as const;
 
 /**
  * Returns the labeled ticks of a log axis: powers of ten for a wide range, plus intermediate values for a
@@ -52,33 +56,33 @@ const LABELLED = [[1], [1, 3], [1, 2, 5], [1, 1.5, 2, 3, 4, 5, 7]] as const;
  */
 export function logTicks(range: readonly [number, number]): number[] {
   const decades = Math.log10(range[1] / range[0]);
-  if (decades < 0.35) return linearTicks(range, ticksToAsk(range, 5, 8)).filter((v) => v > 0);
+  if (decades < 0.35) return linearTicks(range, requestedTickCount(range, 5, 8)).filter((v) => v > 0);
   const every = Math.max(1, Math.ceil(decades / 9));
   const fewest = decades > 2.3 ? 0 : decades > 1 ? 2 : 3;
-  const choices = LABELLED.slice(fewest).map((digits) => logPlaces(range, digits, every));
-  return choices.find((places) => places.length >= ENOUGH) ?? choices[choices.length - 1];
+  const choices = LOG_MANTISSAS.slice(fewest).map((digits) => logPositions(range, digits, every));
+  return choices.find((positions) => positions.length >= MIN_TICKS) ?? choices[choices.length - 1];
 }
 
 export function logMinor(range: readonly [number, number]): number[] {
   const decades = Math.log10(range[1] / range[0]);
   if (decades < 0.35) return [];
-  return decades > 9 ? logPlaces(range, [1], 1) : logPlaces(range, [1, 2, 3, 4, 5, 6, 7, 8, 9], 1);
+  return decades > 9 ? logPositions(range, [1], 1) : logPositions(range, [1, 2, 3, 4, 5, 6, 7, 8, 9], 1);
 }
 
-function logPlaces(
+function logPositions(
   [low, high]: readonly [number, number],
   digits: readonly number[],
   every: number,
 ): number[] {
-  const places: number[] = [];
+  const positions: number[] = [];
   for (let power = Math.floor(Math.log10(low)); power <= Math.ceil(Math.log10(high)); power++) {
     if (power % every !== 0) continue;
     for (const digit of digits) {
       const at = Number(`${digit}e${power}`);
-      if (at >= low * (1 - 1e-9) && at <= high * (1 + 1e-9)) places.push(at);
+      if (at >= low * (1 - 1e-9) && at <= high * (1 + 1e-9)) positions.push(at);
     }
   }
-  return places;
+  return positions;
 }
 
 const PREFIXES: readonly (readonly [string, number])[] = [

@@ -6,7 +6,7 @@ import type { Data } from "plotly.js";
 import { DomainError, refuseUnknown, show } from "../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "./axis.ts";
 import { type Chart, chart } from "./chart.ts";
-import { filled, finite, interval } from "./checks.ts";
+import { finite, interval, nonEmpty } from "./checks.ts";
 import { type Area, areaOf, baseLayout, CONFIG, type Figure, legendName } from "./figure.ts";
 import type { FigureText, Framed } from "./figure-text.ts";
 import { withEntries } from "./narrow.ts";
@@ -47,14 +47,14 @@ const KEYS = ["x", "centre", "bars", "level"];
 const BAR_KEYS = ["name", "ends"];
 const END_KEYS = ["label", "value", "low", "high"];
 /** Bar height as a fraction of the row height. */
-const THICK = 0.56;
+const BAR_HEIGHT = 0.56;
 const ROW = 34;
 const TEXT = 11;
 /** Pixels between a bar and its label. */
 const GAP = 5;
 
 /** One drawn bar. It runs from the baseline to `end.value`, and vertically from `bottom` to `top`. */
-interface Drawn {
+interface DrawnBar {
   readonly name: string;
   readonly end: TornadoEnd;
   readonly isHigh: boolean;
@@ -77,7 +77,7 @@ export function tornadoFigure(input: TornadoFigureInput): Chart {
 function draw(where: string, input: Framed<TornadoFigureInput>): Figure {
   const level = checkLevel(where, input.level);
   const centre = finite(where, "centre", input.centre);
-  const bars = filled(where, "bars", input.bars, "bar");
+  const bars = nonEmpty(where, "bars", input.bars, "bar");
   const ends = bars.flatMap((bar, row) => readBar(where, bar, row, centre));
   const rows = withTicks(
     makeAxis(`${where}: name`, { name: "parameter", range: [0.5 - bars.length, 0.5] }, []),
@@ -95,7 +95,7 @@ function draw(where: string, input: Framed<TornadoFigureInput>): Figure {
     data: [...ends.flatMap((end) => barOf(end, centre, x)), ...labelsOf(ends, centre, x, area), ...keys],
     layout: {
       ...layout,
-      ...withoutLines(axesIn(area, x, { ...rows, title: "" })),
+      ...withoutRowGrid(axesIn(area, x, { ...rows, title: "" })),
       shapes: [...(layout.shapes ?? []), centreLine(centre / x.factor)],
     },
     config: CONFIG,
@@ -103,12 +103,12 @@ function draw(where: string, input: Framed<TornadoFigureInput>): Figure {
 }
 
 /** Hides the horizontal grid lines, which would run through the labels. */
-const withoutLines = ({ xaxis, yaxis }: ReturnType<typeof axesIn>): ReturnType<typeof axesIn> => ({
+const withoutRowGrid = ({ xaxis, yaxis }: ReturnType<typeof axesIn>): ReturnType<typeof axesIn> => ({
   xaxis,
   yaxis: { ...yaxis, showgrid: false },
 });
 
-function readBar(where: string, bar: TornadoBar, row: number, centre: number): Drawn[] {
+function readBar(where: string, bar: TornadoBar, row: number, centre: number): DrawnBar[] {
   const at = `bars[${row}]`;
   refuseUnknown(where, `option of ${at}`, Object.keys(bar), BAR_KEYS);
   if (typeof bar.name !== "string" || bar.name === "")
@@ -125,14 +125,19 @@ function readBar(where: string, bar: TornadoBar, row: number, centre: number): D
   const isShared =
     (values[0] - centre) * (values[1] - centre) > 0 || bar.ends.some((end) => end.value === undefined);
   return bar.ends.map((end, i) => {
-    const top = isShared && i === 1 ? 0 : THICK / 2;
-    const bottom = isShared && i === 0 ? 0 : -THICK / 2;
+    const top = isShared && i === 1 ? 0 : BAR_HEIGHT / 2;
+    const bottom = isShared && i === 0 ? 0 : -BAR_HEIGHT / 2;
     return { name: bar.name, end, isHigh: i === 1, bottom: bottom - row, top: top - row };
   });
 }
 
 /** Builds the x-axis, leaving space for the labels outside the bars. */
-function axisFor(where: string, input: Framed<TornadoFigureInput>, ends: readonly Drawn[], area: Area): Axis {
+function axisFor(
+  where: string,
+  input: Framed<TornadoFigureInput>,
+  ends: readonly DrawnBar[],
+  area: Area,
+): Axis {
   const values = [
     input.centre,
     ...ends.flatMap(({ end }) =>
@@ -143,9 +148,9 @@ function axisFor(where: string, input: Framed<TornadoFigureInput>, ends: readonl
   const [low, high] = [Math.min(...values), Math.max(...values)];
   const widest = Math.max(...ends.map(({ end }) => textWidth(textOf(end), TEXT)));
   const pixels = area.width - area.left - area.right;
-  const room = Math.min(0.3, (widest + 2 * GAP) / pixels);
-  const span = (high - low || Math.abs(low) || 1) / (1 - 2 * room);
-  const range = [low - room * span, high + room * span] as const;
+  const margin = Math.min(0.3, (widest + 2 * GAP) / pixels);
+  const span = (high - low || Math.abs(low) || 1) / (1 - 2 * margin);
+  const range = [low - margin * span, high + margin * span] as const;
   return makeAxis(`${where}: x`, { ...input.x, range }, values);
 }
 
@@ -155,7 +160,7 @@ const textOf = ({ label, value }: TornadoEnd): string =>
 const [DARK, LIGHT] = seriesStyles(2).map(({ color }) => color);
 const colourOf = (isHigh: boolean): string => (isHigh ? DARK : LIGHT);
 
-function barOf({ name, end, isHigh, bottom, top }: Drawn, centre: number, x: Axis): Data[] {
+function barOf({ name, end, isHigh, bottom, top }: DrawnBar, centre: number, x: Axis): Data[] {
   if (end.value === undefined) return [];
   const [from, to] = [centre / x.factor, end.value / x.factor];
   const common = { type: "scatter", showlegend: false } as const;
@@ -195,9 +200,9 @@ function barOf({ name, end, isHigh, bottom, top }: Drawn, centre: number, x: Axi
 }
 
 /** Labels the end of each bar with the parameter's value. */
-function labelsOf(ends: readonly Drawn[], centre: number, x: Axis, area: Area): Data[] {
+function labelsOf(ends: readonly DrawnBar[], centre: number, x: Axis, area: Area): Data[] {
   const perPixel = (x.range[1] - x.range[0]) / (area.width - area.left - area.right);
-  const places = ends.map(({ end, bottom, top, isHigh }) => {
+  const labels = ends.map(({ end, bottom, top, isHigh }) => {
     const { value = centre, low = value, high = value } = end;
     const half = textWidth(textOf(end), TEXT) / 2 + GAP;
     // If the bar is missing or has zero length, the label starts at the baseline.
@@ -209,9 +214,9 @@ function labelsOf(ends: readonly Drawn[], centre: number, x: Axis, area: Area): 
     {
       type: "scatter",
       mode: "text",
-      x: places.map(({ at }) => at),
-      y: places.map(({ y }) => y),
-      text: places.map(({ text }) => text),
+      x: labels.map(({ at }) => at),
+      y: labels.map(({ y }) => y),
+      text: labels.map(({ text }) => text),
       textposition: "middle center",
       textfont: { size: TEXT, color: INK.text },
       hoverinfo: "skip",
@@ -233,7 +238,7 @@ const centreLine = (at: number) =>
     line: { color: INK.text, width: 1 },
   }) as const;
 
-function keysOf(ends: readonly Drawn[], level: number): Data[] {
+function keysOf(ends: readonly DrawnBar[], level: number): Data[] {
   const key = (name: string, parts: object): Data =>
     ({
       type: "scatter",

@@ -47,15 +47,15 @@ const levels = (
 const one = network.lan({ nodes: 1, rtt: 0 });
 
 /** Returns the blocking probability of an M/M/1/K queue with K = `capacity`. */
-const blocked = (load: number, places: number): number =>
-  ((1 - load) * load ** places) / (1 - load ** (places + 1));
+const blockingProbability = (load: number, capacity: number): number =>
+  ((1 - load) * load ** capacity) / (1 - load ** (capacity + 1));
 
 /** All cases, grouped by metric. */
 export const COUNTED_CASES: readonly CountedCase[] = [
   ...levels("refusedShare", "a queue with few slots", [0.14, 0.26, 0.48, 1.92], (load) => ({
     system: station({ network: one, serviceTime: 1, places: 5 }),
     load: workload.poisson(load),
-    truth: blocked(load, 5),
+    truth: blockingProbability(load, 5),
   })),
   ...levels("unansweredShare", "an M/M/1 queue whose clients time out", [5e-5, 1e-3, 0.01, 0.5], (share) => ({
     system: station({ network: one, serviceTime: 1 }),

@@ -39,7 +39,7 @@ const OPERATIONS: Readonly<Record<(typeof LEVELS)[number], number>> = {
 };
 const WARM_UP = 20;
 
-interface Given {
+interface Estimate {
   readonly mean: number;
   readonly low: number;
   readonly high: number;
@@ -49,7 +49,7 @@ async function intervalOf(
   { measure, level, system, load }: CountedCase,
   seed: number,
   { executor, signal }: CountedCoverageOptions,
-): Promise<Given | null> {
+): Promise<Estimate | null> {
   const operations = OPERATIONS[level];
   const length =
     load === null
@@ -76,7 +76,7 @@ async function intervalOf(
   return rows[0]?.measures[measure] ?? null;
 }
 
-function summary({ measure, level, truth: exact }: CountedCase, given: readonly Given[]): CountedCoverage {
+function summary({ measure, level, truth: exact }: CountedCase, given: readonly Estimate[]): CountedCoverage {
   const truth = exact ?? given.reduce((sum, { mean }) => sum + mean, 0) / given.length;
   return {
     measure,

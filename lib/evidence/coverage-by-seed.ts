@@ -45,14 +45,14 @@ export async function studiesBySeed<Case, Given>(
   return all;
 }
 
-interface Ends {
+interface Bounds {
   readonly low: number;
   readonly high: number;
 }
 
 /** Counts all intervals, those that contain the true value, and those entirely below it. */
 export function countCovered(
-  given: readonly Ends[],
+  given: readonly Bounds[],
   truth: number,
 ): { readonly intervals: number; readonly covered: number; readonly tooLow: number } {
   return {

@@ -45,7 +45,7 @@ function truthOf(load: number, statistic: Statistic): number {
   return (p === null ? 1 : -Math.log(1 - p)) / (1 - load);
 }
 
-interface Given {
+interface Bounds {
   readonly low: number;
   readonly high: number;
 }
@@ -55,7 +55,7 @@ async function intervalsOf(
   load: number,
   seed: number,
   { executor, signal }: CoverageOptions,
-): Promise<Record<Statistic, Given> | null> {
+): Promise<Record<Statistic, Bounds> | null> {
   const system = station({ network: network.lan({ nodes: 1, rtt: 0 }), serviceTime: 1 });
   const { rows } = await study({ name: "coverage", system, workload: workload.poisson(load) }).runWith(
     { seed, signal, progress: false, quantiles: [0.5, 0.95, 0.99] },
@@ -70,7 +70,7 @@ async function intervalsOf(
 function summary(
   load: number,
   statistic: Statistic,
-  studies: readonly (Record<Statistic, Given> | null)[],
+  studies: readonly (Record<Statistic, Bounds> | null)[],
 ): Coverage {
   const truth = truthOf(load, statistic);
   const given = studies.flatMap((one) => (one === null ? [] : [one[statistic]]));

@@ -9,7 +9,7 @@ export interface CellFailure {
 }
 
 /** Matches the source line and caret that Node prints first for an error in the bundled program. */
-const PLACE_IN_PROGRAM = /^.*[\\/]program[-\w]*\.cjs:\d+\n.*\n *\^+\n\s*/;
+const BUNDLE_SOURCE_EXCERPT = /^.*[\\/]program[-\w]*\.cjs:\d+\n.*\n *\^+\n\s*/;
 
 /** Describes any thrown value. Errors from another realm, such as a worker, fail `instanceof Error`. */
 export function describeThrown(thrown: unknown): CellFailure {
@@ -26,12 +26,12 @@ export function describeThrown(thrown: unknown): CellFailure {
  * Positions within a cell are dropped, because they refer to the compiled code rather than the source.
  */
 export function readableStack(thrown: unknown): string[] {
-  const foreign =
+  const kernelFrame =
     /^\s+at .*(?:[\\/]tslab[\\/]dist[\\/]|node:(?:internal|vm)|[\\/]notebook[\\/]kernel|[\\/]program[-\w]*\.cjs:)/;
   return stripVTControlCharacters(inspect(thrown))
-    .replace(PLACE_IN_PROGRAM, "")
+    .replace(BUNDLE_SOURCE_EXCERPT, "")
     .split("\n")
-    .filter((line) => !foreign.test(line))
+    .filter((line) => !kernelFrame.test(line))
     .map((line) => line.replace(/evalmachine\.<anonymous>(?::\d+)*/, "cell"))
     .filter((line, i, all) => !(/^\s*(?:at cell)?$/.test(line) && line === all[i - 1]));
 }

@@ -4,7 +4,7 @@ import type { MimeBundle } from "./mime.ts";
 import { type ErrorOutput, joined, type Metadata, type Output } from "./notebook-file.ts";
 
 /** Matches the line that the kernel writes to stderr when an error is thrown after its cell has finished. */
-const LATE = /^(UncaughtException|Unhandled(?:Promise)?Rejection):? ?(.*)$/m;
+const LATE_ERROR = /^(UncaughtException|Unhandled(?:Promise)?Rejection):? ?(.*)$/m;
 
 /** The outputs of one cell, including any that arrive after the cell finishes. */
 export class CellOutputs {
@@ -44,7 +44,7 @@ export class CellOutputs {
       if (output.output_type === "error") return output;
       if (output.output_type !== "stream" || output.name !== "stderr") continue;
       const text = joined(output.text);
-      const late = LATE.exec(text);
+      const late = LATE_ERROR.exec(text);
       if (late === null) continue;
       const traceback = text.slice(late.index).trimEnd().split("\n");
       return { output_type: "error", ename: late[1]!, evalue: late[2]!, traceback };

@@ -32,8 +32,8 @@ export function prepareCell(text: string): PreparedCell {
   const ts = loadKernelTypeScript();
   const insertions: Insertion[] = [];
   const disposables: string[] = [];
-  const written = withoutUsing(ts, withoutExports(ts, withoutAttributes(ts, text)), insertions, disposables);
-  const source = ts.createSourceFile("cell.ts", written, ts.ScriptTarget.ES2022, false);
+  const original = withoutUsing(ts, withoutExports(ts, withoutAttributes(ts, text)), insertions, disposables);
+  const source = ts.createSourceFile("cell.ts", original, ts.ScriptTarget.ES2022, false);
   let awaitsInLoop = false;
   let functions = 0;
   const visit = (node: import("typescript").Node): void => {
@@ -51,10 +51,10 @@ export function prepareCell(text: string): PreparedCell {
   let code = "";
   let from = 0;
   for (const { at, text } of insertions) {
-    code += written.slice(from, at) + text;
+    code += original.slice(from, at) + text;
     from = at;
   }
-  code += written.slice(from);
+  code += original.slice(from);
 
   const last = source.statements.at(-1);
   const expression = last !== undefined && ts.isExpressionStatement(last) ? last.expression : undefined;
@@ -66,7 +66,7 @@ export function prepareCell(text: string): PreparedCell {
     awaitsInLoop,
     disposables,
     endsInAssignment: operator !== undefined && operator >= FirstAssignment && operator <= LastAssignment,
-    column: (line, column) => writtenColumn(written, insertions, line, column),
+    column: (line, column) => originalColumn(original, insertions, line, column),
   };
 }
 
@@ -142,17 +142,17 @@ function withoutUsing(
   return changed;
 }
 
-function writtenColumn(
-  written: string,
+function originalColumn(
+  original: string,
   insertions: readonly Insertion[],
   line: number,
   column: number,
 ): number {
-  const start = written
+  const start = original
     .split("\n")
     .slice(0, line - 1)
     .reduce((sum, text) => sum + text.length + 1, 0);
-  const end = written.indexOf("\n", start);
+  const end = original.indexOf("\n", start);
   let shift = 0;
   for (const { at, text } of insertions) {
     if (at < start || (end >= 0 && at > end)) continue;

@@ -8,7 +8,7 @@ export interface CellContext {
 }
 
 /** Batching interval. It limits a cell that prints in a tight loop to about 50 messages per second. */
-const STREAM_PAUSE_MS = 20;
+const FLUSH_INTERVAL_MS = 20;
 
 /** Batches a cell's printed output into a small number of messages. */
 export class CellStreams {
@@ -49,7 +49,7 @@ export class CellStreams {
     this.#text += text;
     // Check the clock as well as setting a timer, because timers do not fire while a loop blocks the event
     // loop.
-    if (performance.now() - this.#sent > STREAM_PAUSE_MS) this.flush();
-    else this.#timer ??= setTimeout(() => this.flush(), STREAM_PAUSE_MS);
+    if (performance.now() - this.#sent > FLUSH_INTERVAL_MS) this.flush();
+    else this.#timer ??= setTimeout(() => this.flush(), FLUSH_INTERVAL_MS);
   }
 }

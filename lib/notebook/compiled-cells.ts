@@ -22,7 +22,7 @@ export interface CompiledCell {
 }
 
 /** The contents of a cache file. */
-interface Kept extends CompiledCell {
+interface CacheEntry extends CompiledCell {
   /** File name of the manifest that lists the entry's type dependencies. */
   readonly sources: string;
 }
@@ -35,9 +35,9 @@ const FOLDER = fileURLToPath(new URL("../../.protolab/cells", import.meta.url));
 /**
  * A file modified this recently before startup may have been read in either version, so nothing is cached.
  */
-const JUST_CHANGED = 2000;
+const RECENT_CHANGE_MS = 2000;
 /** Cache files that have not been rewritten for this long are deleted. */
-const MONTH = 30 * 86_400_000;
+const MAX_AGE_MS = 30 * 86_400_000;
 
 const hashOf = (...texts: readonly string[]): string =>
   createHash("sha256").update(JSON.stringify(texts)).digest("hex").slice(0, 32);
@@ -64,16 +64,16 @@ export class CompiledCells {
    * @param cacheFolder the cache directory
    * @param sources returns the files that the types of the last compiled cell came from
    */
-  constructor(folder: string, keptIn = FOLDER, sources = sourcesOfCell) {
+  constructor(folder: string, cacheFolder = FOLDER, sources = sourcesOfCell) {
     this.#folder = folder;
-    this.#cacheFolder = keptIn;
+    this.#cacheFolder = cacheFolder;
     this.#sources = sources;
   }
 
   /** Returns the cached compilation of a cell, or undefined if it is missing or stale. */
   find(declarations: string, text: string): CompiledCell | undefined {
-    const kept = this.#read<Kept>(this.#nameOf(declarations, text));
-    return kept !== undefined && this.#isManifestValid(kept.sources) ? kept : undefined;
+    const entry = this.#read<CacheEntry>(this.#nameOf(declarations, text));
+    return entry !== undefined && this.#isManifestValid(entry.sources) ? entry : undefined;
   }
 
   /** Caches a compiled cell, unless it has compile errors or imports the user's own files. */
@@ -113,7 +113,8 @@ export class CompiledCells {
     const paths = [...types, ...own, join(this.#folder, "node_modules", ".package-lock.json")];
     if (
       paths.some(
-        (path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > this.#startedAt - JUST_CHANGED,
+        (path) =>
+          (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > this.#startedAt - RECENT_CHANGE_MS,
       )
     )
       return;
@@ -124,7 +125,7 @@ export class CompiledCells {
       this.#prune();
       if (!this.#isValid.get(sources)) this.#writeAtomic(sources, states);
       this.#isValid.set(sources, true);
-      this.#writeAtomic(name, JSON.stringify({ sources, ...cell } satisfies Kept));
+      this.#writeAtomic(name, JSON.stringify({ sources, ...cell } satisfies CacheEntry));
     } catch {
       // The cache is not writable, so the next kernel will compile the cell again.
     }
@@ -132,9 +133,9 @@ export class CompiledCells {
 
   /** Writes a file atomically, because another kernel may be reading it. */
   #writeAtomic(name: string, text: string): void {
-    const half = join(this.#cacheFolder, `${name}.${process.pid}`);
-    writeFileSync(half, text);
-    renameSync(half, join(this.#cacheFolder, name));
+    const tempPath = join(this.#cacheFolder, `${name}.${process.pid}`);
+    writeFileSync(tempPath, text);
+    renameSync(tempPath, join(this.#cacheFolder, name));
   }
 
   #prune(): void {
@@ -142,7 +143,7 @@ export class CompiledCells {
     this.#pruned = true;
     for (const name of readdirSync(this.#cacheFolder)) {
       const path = join(this.#cacheFolder, name);
-      if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - MONTH)
+      if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - MAX_AGE_MS)
         rmSync(path, { force: true });
     }
   }

@@ -6,7 +6,7 @@
  */
 
 /** A JSON syntax error. `line` is 1-based. */
-export interface JsonMistake {
+export interface JsonSyntaxError {
   readonly line: number;
   readonly message: string;
 }
@@ -15,7 +15,7 @@ export type JsonPath = readonly (string | number)[];
 
 /** The line numbers of the values in JSON text, up to its first syntax error. */
 export interface JsonLines {
-  readonly mistake?: JsonMistake;
+  readonly mistake?: JsonSyntaxError;
   /** Returns the line of the value at `path`, or of its nearest existing ancestor. */
   lineOf(path: JsonPath): number;
 }
@@ -30,7 +30,7 @@ class Scanner {
     this.#text = text;
   }
 
-  run(): JsonMistake | undefined {
+  run(): JsonSyntaxError | undefined {
     try {
       this.#value([]);
       this.#space();

@@ -7,17 +7,17 @@
  */
 
 /** Key of a map from property name to original text, for numbers that JavaScript would format differently. */
-const TEXTS = Symbol("texts of numbers");
+const NUMBER_TEXTS = Symbol("texts of numbers");
 
-interface Remembering {
-  [TEXTS]?: Map<string, string>;
+interface WithNumberTexts {
+  [NUMBER_TEXTS]?: Map<string, string>;
   [key: string]: unknown;
 }
 
 /** Prefix of the placeholder string that replaces such a number during parsing and serialization. */
-const MARK = "\0number ";
+const PLACEHOLDER_PREFIX = "\0number ";
 const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
-const MARKED = /"\\u0000number ([-+.\deE]+)"/g;
+const PLACEHOLDER = /"\\u0000number ([-+.\deE]+)"/g;
 
 /** Like `JSON.parse`, but records the original text of numbers for `sortedJson`. */
 export function parseJson(text: string): unknown {
@@ -28,23 +28,23 @@ export function parseJson(text: string): unknown {
   const marked = text.replace(TOKEN, (token) => {
     if (token.startsWith('"') || String(Number(token)) === token) return token;
     isUnusual = true;
-    return JSON.stringify(`${MARK}${token}`);
+    return JSON.stringify(`${PLACEHOLDER_PREFIX}${token}`);
   });
-  return isUnusual ? restored({ "": JSON.parse(marked) as unknown }, "") : value;
+  return isUnusual ? restoreNumbers({ "": JSON.parse(marked) as unknown }, "") : value;
 }
 
 /** Recursively converts placeholders back to numbers and records their original text. */
-function restored(parent: Remembering, key: string): unknown {
+function restoreNumbers(parent: WithNumberTexts, key: string): unknown {
   const value = parent[key];
-  if (typeof value === "string" && value.startsWith(MARK)) {
-    const text = value.slice(MARK.length);
-    parent[TEXTS] = (parent[TEXTS] ?? new Map<string, string>()).set(key, text);
+  if (typeof value === "string" && value.startsWith(PLACEHOLDER_PREFIX)) {
+    const text = value.slice(PLACEHOLDER_PREFIX.length);
+    parent[NUMBER_TEXTS] = (parent[NUMBER_TEXTS] ?? new Map<string, string>()).set(key, text);
     return Number(text);
   }
   if (value !== null && typeof value === "object")
     for (const inner of Object.keys(value))
       Object.defineProperty(value, inner, {
-        value: restored(value as Remembering, inner),
+        value: restoreNumbers(value as WithNumberTexts, inner),
         enumerable: true,
         configurable: true,
         writable: true,
@@ -54,15 +54,15 @@ function restored(parent: Remembering, key: string): unknown {
 
 /** Serializes JSON with sorted keys and one-space indentation. Unchanged numbers keep their original text. */
 export function sortedJson(value: unknown): string {
-  return JSON.stringify(sorted(value), null, 1).replace(MARKED, "$1");
+  return JSON.stringify(sorted(value), null, 1).replace(PLACEHOLDER, "$1");
 }
 
 function sorted(value: unknown): unknown {
   if (value === null || typeof value !== "object") return value;
-  const texts = (value as Remembering)[TEXTS];
+  const texts = (value as WithNumberTexts)[NUMBER_TEXTS];
   const inner = (key: string, one: unknown): unknown => {
     const text = texts?.get(key);
-    return text !== undefined && Object.is(Number(text), one) ? `${MARK}${text}` : sorted(one);
+    return text !== undefined && Object.is(Number(text), one) ? `${PLACEHOLDER_PREFIX}${text}` : sorted(one);
   };
   if (Array.isArray(value)) return value.map((one, i) => inner(String(i), one));
   const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));

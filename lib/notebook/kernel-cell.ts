@@ -7,7 +7,7 @@ import { type CellContext, CellStreams } from "./cell-streams.ts";
 import { CompiledCells } from "./compiled-cells.ts";
 import type { WireContent } from "./jupyter-wire.ts";
 import { SHARED } from "./kernel-control.ts";
-import { type BegunCell, Interrupted, stopControl, stopFunctions } from "./kernel-stop.ts";
+import { Interrupted, interruptHelpers, type OwningCell, stopControl } from "./kernel-stop.ts";
 import { shareVariables } from "./kernel-variables.ts";
 import { asMimeBundle, type MimeBundle } from "./mime.ts";
 import { charactersBefore, unitsBefore } from "./positions.ts";
@@ -19,7 +19,7 @@ type ConvertResult = import("tslab/dist/converter.js").ConvertResult;
 type Executor = import("tslab/dist/executor.js").Executor;
 
 /** Per-cell state that async callbacks can still reach after the cell has finished. */
-interface StartedCell extends BegunCell {
+interface StartedCell extends OwningCell {
   readonly context: CellContext;
   /** Paths of the files that the cell has read. */
   readonly files: Set<string>;
@@ -78,7 +78,7 @@ export class CellRunner {
       error: (...values: unknown[]) => this.#problems.push(readProblem(values)),
     });
     shareVariables();
-    Object.assign(cellScope(), stopFunctions(this.#owningCell, shared));
+    Object.assign(cellScope(), interruptHelpers(this.#owningCell, shared));
     watchReads((path) => this.#owningCell.getStore()?.files.add(path));
   }
 
@@ -96,7 +96,7 @@ export class CellRunner {
    * Starts the compiler now if any upcoming cell misses the cache, so that its startup is not counted in a
    * cell's time.
    */
-  expect(cells: readonly string[]): void {
+  warmUp(cells: readonly string[]): void {
     let declarations: string | undefined = this.#declarations;
     for (const cell of cells) {
       declarations = this.#cache.find(declarations, cell)?.result.declOutput;
@@ -182,7 +182,7 @@ export class CellRunner {
     if (module === undefined && mode !== "browser") {
       const { output = "" } = this.#compile(this.#declarations, code);
       for (const name of importedPackages(output)) {
-        await signalsHeard();
+        await drainSignals();
         signal.throwIfAborted();
         try {
           cellScope().require(name);
@@ -191,7 +191,7 @@ export class CellRunner {
         }
       }
     }
-    await signalsHeard();
+    await drainSignals();
     signal.throwIfAborted();
     Atomics.store(this.#shared, SHARED.inCell, 1);
     const ok = await this.#executor.execute(code);
@@ -219,9 +219,9 @@ export class CellRunner {
 
   /** Rewrites a cell for tslab, or loads the rewritten and compiled code from the cache. */
   #prepare(text: string): PreparedCell {
-    const kept = this.#cache.find(this.#declarations, text);
-    if (kept === undefined) return prepareCell(text);
-    const { prepared, result } = kept;
+    const cached = this.#cache.find(this.#declarations, text);
+    if (cached === undefined) return prepareCell(text);
+    const { prepared, result } = cached;
     this.#compiled = { declarations: this.#declarations, code: prepared.code, result };
     return { ...prepared, column: (line, column) => prepareCell(text).column(line, column) };
   }
@@ -246,7 +246,7 @@ export class CellRunner {
    * Reports an exception that was thrown after its cell finished, on the stderr of the cell that started the
    * failing task. The notebook runner recognizes it by the `kind` prefix.
    */
-  late(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
+  reportLateError(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
     if (thrown instanceof Interrupted) return;
     const text = `${kind}: ${readableStack(thrown).join("\n")}\n`;
     const cell = this.#owningCell.getStore()?.context;
@@ -332,7 +332,7 @@ export class CellRunner {
   }
 
   #failure(): CellFailure {
-    if (this.#interrupted || this.#problems.some(isBrokenBySignal))
+    if (this.#interrupted || this.#problems.some(isSignalInterrupt))
       return { ename: "Interrupted", evalue: "the cell was interrupted", traceback: ["Interrupted"] };
     const thrown = this.#problems.find((problem) => "thrown" in problem);
     if (thrown !== undefined && "thrown" in thrown) return describeThrown(thrown.thrown);
@@ -366,7 +366,7 @@ function importedPackages(javascript: string): string[] {
 /**
  * Waits two event loop iterations, so that any signal received while the thread was busy has been handled.
  */
-async function signalsHeard(): Promise<void> {
+async function drainSignals(): Promise<void> {
   for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
@@ -389,7 +389,7 @@ function readProblem(values: readonly unknown[]): Problem {
   return { file: String(file).trim(), line: Number(line), column: Number(column), message: String(message) };
 }
 
-function isBrokenBySignal(problem: Problem): boolean {
+function isSignalInterrupt(problem: Problem): boolean {
   const code = "thrown" in problem ? (problem.thrown as NodeJS.ErrnoException | null)?.code : undefined;
   return code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
 }
@@ -397,22 +397,26 @@ function isBrokenBySignal(problem: Problem): boolean {
 /**
  * Formats diagnostics by position: `cell:3:5 message`, any further messages, the source line, and a caret.
  */
-function describeDiagnostics(messages: readonly Diagnostic[], written: string, cell: PreparedCell): string[] {
-  const places = new Map<string, { readonly diagnostic: Diagnostic; readonly texts: Set<string> }>();
+function describeDiagnostics(
+  messages: readonly Diagnostic[],
+  original: string,
+  cell: PreparedCell,
+): string[] {
+  const byPosition = new Map<string, { readonly diagnostic: Diagnostic; readonly texts: Set<string> }>();
   for (const diagnostic of messages) {
     const { file, line, column, message } = diagnostic;
-    const place = `${file}:${line}:${column}`;
-    const known = places.get(place);
-    if (known === undefined) places.set(place, { diagnostic, texts: new Set([message]) });
+    const position = `${file}:${line}:${column}`;
+    const known = byPosition.get(position);
+    if (known === undefined) byPosition.set(position, { diagnostic, texts: new Set([message]) });
     else known.texts.add(message);
   }
-  return [...places.values()].flatMap(({ diagnostic, texts }) => {
+  return [...byPosition.values()].flatMap(({ diagnostic, texts }) => {
     const { file, line } = diagnostic;
     const inCell = file === "";
     const column = inCell ? cell.column(line, diagnostic.column) : diagnostic.column;
     const [first, ...more] = texts;
     const head = [`${inCell ? "cell" : file}:${line}:${column} ${first}`, ...more.map((text) => `  ${text}`)];
-    const source = inCell ? written.split("\n")[line - 1] : undefined;
+    const source = inCell ? original.split("\n")[line - 1] : undefined;
     return source === undefined ? head : [...head, `    ${source}`, `    ${" ".repeat(column - 1)}^`];
   });
 }

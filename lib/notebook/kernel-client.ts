@@ -57,7 +57,7 @@ export interface KernelOptions {
 export const PORT_TAKEN = 98;
 const START_ATTEMPTS = 3;
 /** Number of trailing characters of the kernel's own output to include in a `KernelDied` error. */
-const KEPT_STDERR = 2000;
+const STDERR_TAIL_LENGTH = 2000;
 
 /** A running kernel process and the sockets connected to it. */
 export class KernelClient {
@@ -101,7 +101,7 @@ export class KernelClient {
       detached: process.platform !== "win32",
     });
     const keep = (chunk: Buffer): void => {
-      this.#kernelStderr = (this.#kernelStderr + chunk.toString("utf8")).slice(-KEPT_STDERR);
+      this.#kernelStderr = (this.#kernelStderr + chunk.toString("utf8")).slice(-STDERR_TAIL_LENGTH);
     };
     this.#child.stdout?.on("data", keep);
     this.#child.stderr?.on("data", keep);
@@ -143,8 +143,9 @@ export class KernelClient {
         return kernel;
       } catch (error) {
         kernel.kill();
-        const again = error instanceof KernelDied && error.how === PORT_TAKEN && attempt < START_ATTEMPTS;
-        if (!again) throw error;
+        const shouldRetry =
+          error instanceof KernelDied && error.how === PORT_TAKEN && attempt < START_ATTEMPTS;
+        if (!shouldRetry) throw error;
       }
     }
   }
@@ -260,8 +261,8 @@ export class KernelClient {
     const reply = new Promise<WireContent>((resolve) => this.#replies.set(id, resolve));
     const idle = new Promise<void>((resolve) => this.#idles.set(id, resolve));
     try {
-      const [answer] = await Promise.race([Promise.all([reply, idle]), this.#rejectOnExit()]);
-      return answer;
+      const [replyContent] = await Promise.race([Promise.all([reply, idle]), this.#rejectOnExit()]);
+      return replyContent;
     } finally {
       this.#replies.delete(id);
       this.#idles.delete(id);

@@ -29,14 +29,14 @@ interface ControlData {
 }
 
 /** A message from the control thread to the main thread. */
-type FromThread =
+type ControlEvent =
   | { readonly kind: "request"; readonly frames: readonly Uint8Array[] }
   | { readonly kind: "interrupt" }
   | { readonly kind: "listening" }
   | { readonly kind: "failed"; readonly message: string; readonly code: string | undefined };
 
 /** Time that an interrupted cell has to stop on its own before the process gets SIGINT. */
-const SIGNAL_MS = 200;
+const INTERRUPT_GRACE_MS = 200;
 /** Time that the kernel has to exit after a shutdown request before it is killed. */
 const SHUTDOWN_MS = 3000;
 /**
@@ -60,14 +60,14 @@ export class ControlThread {
     this.#worker = new Worker(KERNEL_LAUNCHER, { workerData: data, execArgv: [] });
     this.listening = new Promise<void>((resolve, reject) => {
       this.#worker.on("error", reject);
-      this.#worker.on("message", (told: FromThread) => {
-        if (told.kind === "request")
+      this.#worker.on("message", (event: ControlEvent) => {
+        if (event.kind === "request")
           onRequest(
-            told.frames.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length)),
+            event.frames.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length)),
           );
-        else if (told.kind === "interrupt") onInterrupt();
-        else if (told.kind === "listening") resolve();
-        else reject(Object.assign(new Error(told.message), { code: told.code }));
+        else if (event.kind === "interrupt") onInterrupt();
+        else if (event.kind === "listening") resolve();
+        else reject(Object.assign(new Error(event.message), { code: event.code }));
       });
     });
     // Avoid an unhandled rejection before the caller awaits this promise.
@@ -94,18 +94,18 @@ export async function runControlThread(): Promise<void> {
   const close = (): void => {
     for (const socket of sockets) socket.close();
   };
-  const tell = (told: FromThread): void => parentPort?.postMessage(told);
+  const post = (event: ControlEvent): void => parentPort?.postMessage(event);
   const interrupt = (): void => {
     Atomics.store(shared, SHARED.stopped, 1);
-    tell({ kind: "interrupt" });
+    post({ kind: "interrupt" });
     // SIGINT stops code that blocks outside the cell's own source. Repeat it until the main thread clears the
     // flag.
     const signal = (): void => {
       if (Atomics.load(shared, SHARED.stopped) === 0 || Atomics.load(shared, SHARED.inCell) === 0) return;
       process.kill(process.pid, "SIGINT");
-      setTimeout(signal, SIGNAL_MS);
+      setTimeout(signal, INTERRUPT_GRACE_MS);
     };
-    if (process.platform !== "win32") setTimeout(signal, SIGNAL_MS);
+    if (process.platform !== "win32") setTimeout(signal, INTERRUPT_GRACE_MS);
   };
   if (parent !== undefined) watchParent(parent, interrupt);
   try {
@@ -120,7 +120,7 @@ export async function runControlThread(): Promise<void> {
       if (frames === null) void sender.drained().then(close);
       else sender.send(frames.map((frame) => (typeof frame === "string" ? frame : Buffer.from(frame))));
     });
-    tell({ kind: "listening" });
+    post({ kind: "listening" });
     const echoed = (async () => {
       for await (const frames of heartbeat) await heartbeat.send(frames);
     })();
@@ -133,13 +133,13 @@ export async function runControlThread(): Promise<void> {
       } catch {
         // The main thread parses the message again and logs why it is ignored.
       }
-      tell({ kind: "request", frames });
+      post({ kind: "request", frames });
     }
     await echoed;
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     close();
-    tell({ kind: "failed", message, code });
+    post({ kind: "failed", message, code });
   }
   // The receive loops call ZeroMQ once more after their sockets close, and exiting during such a call aborts
   // the process.

@@ -4,7 +4,7 @@
  */
 
 /** Returns declarations for the ECMAScript 2023 and 2024 built-ins that this Node version supports. */
-export function currentLibrary(): string {
+export function modernBuiltinTypes(): string {
   const typed = ["Int8", "Uint8", "Uint8Clamped", "Int16", "Uint16", "Int32", "Uint32", "Float32", "Float64"];
   return [
     "interface ReadonlyArray<T> { toReversed(): T[]; toSorted(compare?: (a: T, b: T) => number): T[]; toSpliced(start: number, count?: number, ...items: T[]): T[]; with(index: number, value: T): T[]; }",
@@ -30,7 +30,7 @@ export function currentLibrary(): string {
 }
 
 /** Polyfills `Object.groupBy` and `Map.groupBy`, which Node 20 lacks. */
-export function completeLibrary(): void {
+export function installPolyfills(): void {
   const groups = <T>(items: Iterable<T>, key: (item: T, index: number) => unknown): Map<unknown, T[]> => {
     const found = new Map<unknown, T[]>();
     let index = 0;
@@ -42,12 +42,12 @@ export function completeLibrary(): void {
     }
     return found;
   };
-  const offer = (owner: object, groupBy: unknown): void => {
+  const polyfill = (owner: object, groupBy: unknown): void => {
     if (!("groupBy" in owner))
       Object.defineProperty(owner, "groupBy", { value: groupBy, configurable: true, writable: true });
   };
-  offer(Map, groups);
-  offer(Object, <T>(items: Iterable<T>, key: (item: T, index: number) => PropertyKey) => {
+  polyfill(Map, groups);
+  polyfill(Object, <T>(items: Iterable<T>, key: (item: T, index: number) => PropertyKey) => {
     const named = (item: T, index: number): PropertyKey => {
       const name = key(item, index);
       return typeof name === "symbol" ? name : String(name);

@@ -24,7 +24,7 @@ export interface KernelSpec {
 }
 
 /** The environment that determines the kernelspec's location. Tests override it. */
-export interface KernelPlace {
+export interface KernelEnvironment {
   readonly platform?: NodeJS.Platform;
   readonly home?: string;
   readonly environment?: Readonly<Record<string, string | undefined>>;
@@ -57,12 +57,12 @@ export function lastingPath(program: string, path = process.env["PATH"] ?? ""): 
     const state = lstatSync(candidate, { throwIfNoEntry: false });
     return state?.isSymbolicLink() === true && existsSync(candidate) && realpathSync(candidate) === program;
   };
-  const places = path.split(delimiter).filter((folder) => isAbsolute(folder));
-  return places.map((folder) => join(folder, basename(program))).find(isLink) ?? program;
+  const folders = path.split(delimiter).filter((folder) => isAbsolute(folder));
+  return folders.map((folder) => join(folder, basename(program))).find(isLink) ?? program;
 }
 
 /** Returns the kernelspec's folder within the user's Jupyter data folder. */
-export function kernelFolder(place: KernelPlace = {}): string {
+export function kernelFolder(place: KernelEnvironment = {}): string {
   const { platform = process.platform, home = homedir(), environment = process.env } = place;
   return join(dataFolder(platform, home, environment), "kernels", KERNEL_NAME);
 }
@@ -70,7 +70,7 @@ export function kernelFolder(place: KernelPlace = {}): string {
 function dataFolder(
   platform: NodeJS.Platform,
   home: string,
-  environment: NonNullable<KernelPlace["environment"]>,
+  environment: NonNullable<KernelEnvironment["environment"]>,
 ): string {
   const chosen = environment["JUPYTER_DATA_DIR"];
   if (chosen !== undefined && chosen !== "") return chosen;
@@ -99,7 +99,7 @@ const isSet = (value: string | undefined): boolean =>
  */
 export function installKernel(options: { readonly folder?: string } = {}): string {
   const path = join(options.folder ?? kernelFolder(), "kernel.json");
-  refuseForeign(path, "overwritten");
+  rejectForeignSpec(path, "overwritten");
   publishFile(path, `${JSON.stringify(kernelSpec(), null, 2)}\n`);
   return path;
 }
@@ -114,7 +114,7 @@ export function uninstallKernel(options: { readonly folder?: string } = {}): str
   const folder = options.folder ?? kernelFolder();
   const path = join(folder, "kernel.json");
   if (!existsSync(path)) return undefined;
-  refuseForeign(path, "removed");
+  rejectForeignSpec(path, "removed");
   rmSync(path);
   try {
     rmdirSync(folder);
@@ -124,7 +124,7 @@ export function uninstallKernel(options: { readonly folder?: string } = {}): str
   return path;
 }
 
-function refuseForeign(path: string, done: string): void {
+function rejectForeignSpec(path: string, done: string): void {
   if (!existsSync(path) || readFileSync(path, "utf8").includes("kernel-launcher.cjs")) return;
   throw new DataError(`${path}:1: this kernelspec belongs to another kernel, so it was not ${done}`);
 }

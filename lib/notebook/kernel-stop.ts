@@ -19,7 +19,7 @@ export class Interrupted extends Error {
 }
 
 /** The cell that started the current async task. It propagates through timers and promises. */
-export interface BegunCell {
+export interface OwningCell {
   readonly signal: AbortSignal;
 }
 
@@ -39,9 +39,9 @@ export function stopControl(): AbortController {
  * @param stopped element 0 is nonzero after an interrupt; the control thread sets it even while this thread
  *   is in a loop
  */
-export function stopFunctions(begunBy: AsyncLocalStorage<BegunCell>, stopped: Int32Array): object {
+export function interruptHelpers(owningCell: AsyncLocalStorage<OwningCell>, stopped: Int32Array): object {
   const wait = (value: unknown): unknown => {
-    const signal = begunBy.getStore()?.signal;
+    const signal = owningCell.getStore()?.signal;
     if (signal === undefined) return value;
     // If the cell caught the interrupt and awaits again, never resume it. This also stops catch-all retry
     // loops.
@@ -60,7 +60,7 @@ export function stopFunctions(begunBy: AsyncLocalStorage<BegunCell>, stopped: In
   };
   return {
     stopped,
-    signal: () => begunBy.getStore()?.signal,
+    signal: () => owningCell.getStore()?.signal,
     wait,
     async *each(items: AsyncIterable<unknown> | Iterable<unknown>) {
       const iterator =
@@ -81,7 +81,7 @@ export function stopFunctions(begunBy: AsyncLocalStorage<BegunCell>, stopped: In
       throw new Interrupted();
     },
     timer(name: string, callback: (...values: unknown[]) => void, ...rest: unknown[]): unknown {
-      const signal = begunBy.getStore()?.signal;
+      const signal = owningCell.getStore()?.signal;
       if (typeof callback !== "function" || signal === undefined)
         return Reflect.apply(TIMERS[name]!, undefined, [callback, ...rest]);
       const run = (...values: unknown[]): void => {
@@ -104,7 +104,7 @@ const STOPPED = "__stopped__";
 export const LOOP_PREFIX = `const ${STOPPED} = __tslab__.stopped; `;
 
 /** Returns a TypeScript transformer that inserts interrupt checks into a cell. */
-export function stoppable(compiler: typeof ts): ts.TransformerFactory<ts.SourceFile> {
+export function insertInterruptChecks(compiler: typeof ts): ts.TransformerFactory<ts.SourceFile> {
   return (context) => (source) => {
     const { factory } = context;
     const own = (name: string): ts.Expression =>
@@ -114,14 +114,17 @@ export function stoppable(compiler: typeof ts): ts.TransformerFactory<ts.SourceF
     const declared = declaredNames(compiler, source);
     // Put the check in the loop's incrementor where possible. In the body, it makes the loop five times
     // slower.
-    const ask = (): ts.Expression => {
+    const interruptCheck = (): ts.Expression => {
       const flag = factory.createElementAccessExpression(factory.createIdentifier(STOPPED), 0);
       const runs = factory.createStrictEquality(flag, factory.createNumericLiteral(0));
       return factory.createLogicalOr(runs, call("end"));
     };
-    const asking = (body: ts.Statement): ts.Statement =>
+    const withCheck = (body: ts.Statement): ts.Statement =>
       factory.createBlock(
-        [factory.createExpressionStatement(ask()), ...(compiler.isBlock(body) ? body.statements : [body])],
+        [
+          factory.createExpressionStatement(interruptCheck()),
+          ...(compiler.isBlock(body) ? body.statements : [body]),
+        ],
         true,
       );
     const visit = (node: ts.Node): ts.Node => {
@@ -135,25 +138,26 @@ export function stoppable(compiler: typeof ts): ts.TransformerFactory<ts.SourceF
       }
       if (compiler.isForStatement(inner)) {
         const { initializer, condition, incrementor, statement } = inner;
-        const next = incrementor === undefined ? ask() : factory.createComma(incrementor, ask());
+        const next =
+          incrementor === undefined ? interruptCheck() : factory.createComma(incrementor, interruptCheck());
         return factory.updateForStatement(inner, initializer, condition, next, statement);
       }
       if (compiler.isForOfStatement(inner)) {
         const { awaitModifier, initializer, expression, statement } = inner;
         const items = awaitModifier === undefined ? expression : call("each", expression);
-        return factory.updateForOfStatement(inner, awaitModifier, initializer, items, asking(statement));
+        return factory.updateForOfStatement(inner, awaitModifier, initializer, items, withCheck(statement));
       }
       if (compiler.isForInStatement(inner))
         return factory.updateForInStatement(
           inner,
           inner.initializer,
           inner.expression,
-          asking(inner.statement),
+          withCheck(inner.statement),
         );
       if (compiler.isWhileStatement(inner))
-        return factory.createForStatement(undefined, inner.expression, ask(), inner.statement);
+        return factory.createForStatement(undefined, inner.expression, interruptCheck(), inner.statement);
       if (compiler.isDoStatement(inner)) {
-        const condition = factory.createComma(ask(), inner.expression);
+        const condition = factory.createComma(interruptCheck(), inner.expression);
         return factory.updateDoStatement(inner, inner.statement, condition);
       }
       return inner;

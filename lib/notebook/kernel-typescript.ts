@@ -15,8 +15,8 @@ import { delimiter, dirname, join } from "node:path";
 import type ts from "typescript";
 import { loadCompiler, tslabRequire } from "../runs/code/compiler.ts";
 import { KERNEL_LAUNCHER } from "./kernel-client.ts";
-import { completeLibrary, currentLibrary } from "./kernel-library.ts";
-import { LOOP_PREFIX, stoppable } from "./kernel-stop.ts";
+import { installPolyfills, modernBuiltinTypes } from "./kernel-library.ts";
+import { insertInterruptChecks, LOOP_PREFIX } from "./kernel-stop.ts";
 import { sharingVariables } from "./kernel-variables.ts";
 import { typesOfLibrary } from "./library-types.ts";
 
@@ -34,7 +34,7 @@ interface WatchHost {
 }
 
 /** The parts of the TypeScript API that are patched, with the signatures that tslab uses. */
-interface Changed {
+interface PatchedApi {
   createWatchCompilerHost(...settings: readonly unknown[]): WatchHost;
   getDefaultTypeRoots(folder: string, host: object): string[] | undefined;
   sys: ts.System;
@@ -48,31 +48,31 @@ interface Changed {
  */
 export function prepareKernelTypeScript(folder: string): void {
   const packages = packageFolder();
-  offerAtRunTime(packages);
-  completeLibrary();
-  offerCompiler((original) => changedCompiler(original, folder, packages));
+  addToNodePath(packages);
+  installPolyfills();
+  installLazyCompiler((original) => patchCompiler(original, folder, packages));
 }
 
 /**
  * Replaces tslab's compiler module with a proxy that loads and patches it on first use. Cached cells never
  * need it.
  */
-function offerCompiler(change: (original: Changed) => Changed): void {
+function installLazyCompiler(change: (original: PatchedApi) => PatchedApi): void {
   const require = tslabRequire();
   const path = require.resolve("@tslab/typescript-for-tslab");
   const { version } = require("@tslab/typescript-for-tslab/package.json") as { readonly version: string };
-  let changed: Changed | undefined;
+  let changed: PatchedApi | undefined;
   // tslab writes a property of `sys` while it loads. Buffer such writes until the compiler is loaded.
-  const set = {};
-  const load = (): Changed => {
+  const pendingSysWrites = {};
+  const load = (): PatchedApi => {
     if (changed !== undefined) return changed;
     delete require.cache[path];
-    changed = change(require(path) as Changed);
-    Object.assign(changed.sys, set);
+    changed = change(require(path) as PatchedApi);
+    Object.assign(changed.sys, pendingSysWrites);
     (require.cache[path] as NodeJS.Module).exports = changed;
     return changed;
   };
-  const sys = new Proxy(set, { get: (_, name) => Reflect.get(load().sys, name) });
+  const sys = new Proxy(pendingSysWrites, { get: (_, name) => Reflect.get(load().sys, name) });
   // With `__esModule` set, `import *` uses the proxy directly instead of copying its properties.
   const known: Readonly<Record<PropertyKey, unknown>> = { __esModule: true, version, sys };
   const module = new Module(path);
@@ -83,16 +83,16 @@ function offerCompiler(change: (original: Changed) => Changed): void {
   require.cache[path] = Object.assign(module, { loaded: true });
 }
 
-function changedCompiler(original: Changed, folder: string, packages: string): Changed {
+function patchCompiler(original: PatchedApi, folder: string, packages: string): PatchedApi {
   const require = tslabRequire();
-  const changes: Changed = {
+  const changes: PatchedApi = {
     createWatchCompilerHost: (...settings) => withoutLibraries(original.createWatchCompilerHost(...settings)),
     getDefaultTypeRoots: (from, host) => [
       ...(original.getDefaultTypeRoots(from, host) ?? []),
       dirname(dirname(require.resolve("@types/node/package.json"))),
     ],
     sys: systemWithPackages(
-      withCurrentLibrary(withoutWatching(original.sys)),
+      withLibraryTypes(withoutWatching(original.sys)),
       slashes(join(folder, "node_modules")),
       slashes(packages),
     ),
@@ -101,7 +101,7 @@ function changedCompiler(original: Changed, folder: string, packages: string): C
       const compiler = loadKernelTypeScript();
       const output = original.transpileModule(input, {
         ...options,
-        transformers: { before: [stoppable(compiler)] },
+        transformers: { before: [insertInterruptChecks(compiler)] },
       });
       return { ...output, outputText: LOOP_PREFIX + sharingVariables(compiler, input, output.outputText) };
     },
@@ -115,17 +115,17 @@ function changedCompiler(original: Changed, folder: string, packages: string): C
         Object.entries(changes).map(([name, value]) => [name, { value, enumerable: true, writable: true }]),
       ),
     },
-  ) as Changed;
+  ) as PatchedApi;
 }
 
 /** Extends the standard library with newer built-ins, and reduces Protolab's sources to their types. */
-function withCurrentLibrary(system: ts.System): ts.System {
+function withLibraryTypes(system: ts.System): ts.System {
   const current = Object.create(system) as ts.System;
   const typesOf = typesOfLibrary(loadKernelTypeScript);
   current.readFile = (path, encoding) => {
     const text = typesOf(path, () => system.readFile(path, encoding));
     return path.endsWith("/lib.es2022.d.ts")
-      ? `/// <reference lib="es2023.array" />\n${text}\n${currentLibrary()}`
+      ? `/// <reference lib="es2023.array" />\n${text}\n${modernBuiltinTypes()}`
       : text;
   };
   return current;
@@ -190,7 +190,7 @@ function packageFolder(): string {
 }
 
 /** Appends `packages` to NODE_PATH, which Node searches after the notebook's ancestor folders. */
-function offerAtRunTime(packages: string): void {
+function addToNodePath(packages: string): void {
   const own = process.env["NODE_PATH"];
   process.env["NODE_PATH"] = own === undefined || own === "" ? packages : `${own}${delimiter}${packages}`;
   // Node reads NODE_PATH at startup. This internal function makes it read the variable again.

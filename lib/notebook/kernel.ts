@@ -25,7 +25,7 @@ import { KernelHistory } from "./kernel-history.ts";
 import { PARENT_VARIABLE, parentProcess } from "./kernel-parent.ts";
 import { prepareKernelTypeScript } from "./kernel-typescript.ts";
 import type { MimeBundle } from "./mime.ts";
-import { OldCells, OldNote } from "./old-cells.ts";
+import { StaleCellTracker, StaleNotice } from "./old-cells.ts";
 import { projectRoot } from "./project-root.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket } from "./zeromq.ts";
 
@@ -48,8 +48,8 @@ class KernelServer {
   readonly #queue: Request[] = [];
   readonly #control: ControlThread;
   readonly #history = new KernelHistory();
-  readonly #staleTracker = new OldCells();
-  readonly #staleNotice = new OldNote();
+  readonly #staleTracker = new StaleCellTracker();
+  readonly #staleNotice = new StaleNotice();
   #running: WireMessage | undefined;
   #count = 0;
   /** The resources that keep the event loop alive before any cell has run. */
@@ -89,8 +89,8 @@ class KernelServer {
     this.#cells.interrupt();
   }
 
-  late(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
-    this.#cells.late(kind, thrown);
+  reportLateError(kind: "UncaughtException" | "UnhandledRejection", thrown: unknown): void {
+    this.#cells.reportLateError(kind, thrown);
   }
 
   async #listen(socket: ZmqSocket): Promise<void> {
@@ -119,8 +119,8 @@ class KernelServer {
       this.#settle(request);
       return;
     }
-    const answer = this.#handleImmediate(request.message);
-    if (answer !== undefined) this.#finish(request, answer);
+    const replyContent = this.#handleImmediate(request.message);
+    if (replyContent !== undefined) this.#finish(request, replyContent);
     else this.#idle(request.message);
     if (request.message.header.msg_type === "shutdown_request") void this.#stop();
   }
@@ -153,7 +153,7 @@ class KernelServer {
       // The next two requests are Protolab extensions. They let the runner warm up the compiler and the
       // browser.
       case "expect_request":
-        this.#cells.expect(content["cells"] as readonly string[]);
+        this.#cells.warmUp(content["cells"] as readonly string[]);
         return { status: "ok" };
       case "draw_request":
         startDrawingBrowser();
@@ -204,8 +204,8 @@ class KernelServer {
   async #execute(message: WireMessage): Promise<WireContent> {
     const code = String(message.content["code"] ?? "");
     const silent = message.content["silent"] === true;
-    const kept = !silent && message.content["store_history"] !== false;
-    if (kept) this.#count++;
+    const storesHistory = !silent && message.content["store_history"] !== false;
+    if (storesHistory) this.#count++;
     const count = this.#count;
     let shown: string | null = null;
     const context: CellContext = {
@@ -219,11 +219,11 @@ class KernelServer {
     const failure = await this.#cells.run(code, context);
     // `files` is a Protolab extension. Clients use it to flag outputs as stale when a file changes.
     const files = this.#cells.filesRead();
-    if (kept) this.#history.add(count, code, shown);
+    if (storesHistory) this.#history.add(count, code, shown);
     const { cellId } = message.metadata ?? {};
     if (failure === undefined && typeof cellId === "string" && !silent) {
-      this.#staleTracker.ran(cellId, count, this.#cells.javascript, files);
-      this.#staleNotice.tell(this.#staleTracker.old(), context);
+      this.#staleTracker.recordRun(cellId, count, this.#cells.javascript, files);
+      this.#staleNotice.update(this.#staleTracker.old(), context);
     }
     if (failure === undefined) {
       const user_expressions = await this.#evaluate(message.content["user_expressions"], context);
@@ -299,8 +299,8 @@ export function startKernel(connectionFile: string | undefined): void {
   prepareKernelTypeScript(process.cwd());
   const server = new KernelServer(connection);
   process.on("SIGINT", () => server.interrupt());
-  process.on("uncaughtException", (thrown) => server.late("UncaughtException", thrown));
-  process.on("unhandledRejection", (thrown) => server.late("UnhandledRejection", thrown));
+  process.on("uncaughtException", (thrown) => server.reportLateError("UncaughtException", thrown));
+  process.on("unhandledRejection", (thrown) => server.reportLateError("UnhandledRejection", thrown));
   server.start().catch((error: NodeJS.ErrnoException) => {
     process.stderr.write(`kernel: ${error.message}\n`);
     process.exit(error.code === "EADDRINUSE" ? PORT_TAKEN : 1);

@@ -13,7 +13,7 @@ const LIBRARY = fileURLToPath(new URL("../", import.meta.url)).replaceAll("\\", 
 const FILE = fileURLToPath(new URL("../../.protolab/types.json", import.meta.url));
 
 /** Type-only source text, keyed by the hash of the original source. */
-type Kept = Record<string, string>;
+type TypeCache = Record<string, string>;
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("base64url");
 
@@ -27,22 +27,22 @@ export function typesOfLibrary(
   compiler: () => typeof ts,
   file = FILE,
 ): (path: string, read: () => string | undefined) => string | undefined {
-  let kept: Kept | undefined;
-  const used: Kept = {};
+  let cache: TypeCache | undefined;
+  const used: TypeCache = {};
   let saving = false;
   const save = (): void => {
     saving = false;
     // Save only the entries that this kernel used, which evicts stale ones.
-    keep(file, used);
+    writeCache(file, used);
   };
   return (path, read) => {
     const text = read();
     if (text === undefined || !path.startsWith(LIBRARY) || !/(?<!\.d)\.ts$/.test(path)) return text;
     const hash = hashOf(text);
-    kept ??= readKept(file);
-    const types = kept[hash] ?? moduleTypes(compiler(), path, text);
+    cache ??= readCache(file);
+    const types = cache[hash] ?? moduleTypes(compiler(), path, text);
     used[hash] = types;
-    if (!(hash in kept) && !saving) {
+    if (!(hash in cache) && !saving) {
       saving = true;
       setImmediate(save);
     }
@@ -50,21 +50,21 @@ export function typesOfLibrary(
   };
 }
 
-function readKept(file: string): Kept {
+function readCache(file: string): TypeCache {
   try {
-    return JSON.parse(readFileSync(file, "utf8")) as Kept;
+    return JSON.parse(readFileSync(file, "utf8")) as TypeCache;
   } catch {
     return {}; // The cache is missing or corrupt.
   }
 }
 
-function keep(file: string, types: Kept): void {
+function writeCache(file: string, types: TypeCache): void {
   try {
     mkdirSync(dirname(file), { recursive: true });
     // Write atomically, because another kernel may be reading the file.
-    const half = join(dirname(file), `types.${process.pid}.json`);
-    writeFileSync(half, JSON.stringify(types));
-    renameSync(half, file);
+    const tempPath = join(dirname(file), `types.${process.pid}.json`);
+    writeFileSync(tempPath, JSON.stringify(types));
+    renameSync(tempPath, file);
   } catch {
     // The cache is not writable, so the next kernel will regenerate the types.
   }

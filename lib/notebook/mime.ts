@@ -67,7 +67,7 @@ function isBuilderFigure({ layout }: PlotlyFigure): boolean {
 }
 
 /** Returns a bundle with a static image, or an empty bundle if the static renderer cannot draw the figure. */
-function drawn(figure: PlotlyFigure): MimeBundle {
+function staticBundle(figure: PlotlyFigure): MimeBundle {
   if (!isBuilderFigure(figure)) return {};
   try {
     return chartBundle(figure as Figure);
@@ -85,7 +85,7 @@ export function figureBundle(
   const { data, layout = {}, config } = figure;
   return {
     "text/plain": figureText(figure),
-    ...drawn(figure),
+    ...staticBundle(figure),
     [PLOTLY_MIME]: config === undefined ? { data, layout } : { data, layout, config },
     ...(pictures.html === undefined ? {} : { "text/html": pictures.html }),
     ...(pictures.svg === undefined ? {} : { "image/svg+xml": pictures.svg }),

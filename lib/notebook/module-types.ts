@@ -17,7 +17,7 @@ interface Edit {
 }
 
 /** A stripped statement and the names that it still references. */
-interface Slim {
+interface StrippedStatement {
   readonly text: string;
   readonly uses: ReadonlySet<string>;
 }
@@ -25,32 +25,32 @@ interface Slim {
 /** Returns the type-only version of a module's source. `name` is the file name to give to the parser. */
 export function moduleTypes(compiler: Compiler, name: string, text: string): string {
   const source = compiler.createSourceFile(name, text, compiler.ScriptTarget.ES2022, false);
-  const kept = new Map<ts.Statement, Slim>();
+  const kept = new Map<ts.Statement, StrippedStatement>();
   const declaring = new Map<string, ts.Statement>();
   for (const statement of source.statements)
     for (const declared of namesOf(compiler, statement)) declaring.set(declared, statement);
   const keep = (statement: ts.Statement): void => {
     if (kept.has(statement)) return;
-    const slim = slimmed(compiler, source, statement);
+    const slim = stripStatement(compiler, source, statement);
     kept.set(statement, slim);
     for (const used of slim.uses) {
       const needed = declaring.get(used);
       if (needed !== undefined) keep(needed);
     }
   };
-  for (const statement of source.statements) if (isSeen(compiler, statement)) keep(statement);
+  for (const statement of source.statements) if (isExported(compiler, statement)) keep(statement);
   // `declaring` holds only the last declaration of each name, so also keep its overloads.
   const isKept = (statement: ts.Statement): boolean =>
     kept.has(statement) ||
     namesOf(compiler, statement).some((declared) => kept.has(declaring.get(declared) as ts.Statement));
   const parts = source.statements
     .filter(isKept)
-    .map((statement) => (kept.get(statement) ?? slimmed(compiler, source, statement)).text);
+    .map((statement) => (kept.get(statement) ?? stripStatement(compiler, source, statement)).text);
   return `${parts.join("")}\nexport {};\n`;
 }
 
 /** Returns true if a statement is visible to other modules: an export or a module declaration. */
-function isSeen(compiler: Compiler, statement: ts.Statement): boolean {
+function isExported(compiler: Compiler, statement: ts.Statement): boolean {
   return (
     compiler.isExportDeclaration(statement) ||
     compiler.isExportAssignment(statement) ||
@@ -85,15 +85,19 @@ function boundNames(compiler: Compiler, name: ts.BindingName): string[] {
   );
 }
 
-function slimmed(compiler: Compiler, source: ts.SourceFile, statement: ts.Statement): Slim {
+function stripStatement(
+  compiler: Compiler,
+  source: ts.SourceFile,
+  statement: ts.Statement,
+): StrippedStatement {
   const uses = new Set<string>();
   const edits: Edit[] = [];
   const visit = (node: ts.Node, parent: ts.Node): void => {
     if (compiler.isIdentifier(node)) {
-      if (isUse(compiler, node, parent)) uses.add(node.text);
+      if (isReference(compiler, node, parent)) uses.add(node.text);
       return;
     }
-    const edit = hiddenPart(compiler, source, node);
+    const edit = removableCode(compiler, source, node);
     if (edit !== undefined) edits.push(edit);
     edits.push(...tableAsType(compiler, source, node));
     compiler.forEachChild(node, (child) => {
@@ -110,7 +114,7 @@ function slimmed(compiler: Compiler, source: ts.SourceFile, statement: ts.Statem
 }
 
 /** Returns true if an identifier is a reference, rather than the name of a member or declaration. */
-function isUse(compiler: Compiler, node: ts.Identifier, parent: ts.Node): boolean {
+function isReference(compiler: Compiler, node: ts.Identifier, parent: ts.Node): boolean {
   if (compiler.isShorthandPropertyAssignment(parent)) return true;
   if (compiler.isExportSpecifier(parent)) return (parent.propertyName ?? parent.name) === node;
   if (compiler.isQualifiedName(parent)) return parent.left === node;
@@ -121,7 +125,7 @@ function isUse(compiler: Compiler, node: ts.Identifier, parent: ts.Node): boolea
  * Returns an edit that removes code that no type depends on: the body or initializer of an explicitly typed
  * declaration, or all but the name of a private member.
  */
-function hiddenPart(compiler: Compiler, source: ts.SourceFile, node: ts.Node): Edit | undefined {
+function removableCode(compiler: Compiler, source: ts.SourceFile, node: ts.Node): Edit | undefined {
   if (
     compiler.isClassElement(node) &&
     !compiler.isConstructorDeclaration(node) &&

@@ -250,12 +250,12 @@ class Reader {
     cell: { source: string; index: number },
     ids: Set<string>,
   ): string {
-    const made = (salt: string): string =>
+    const deriveId = (salt: string): string =>
       createHash("sha256").update(`${cell.index}\n${cell.source}${salt}`).digest("hex").slice(0, 8);
-    let id = given ?? made("");
+    let id = given ?? deriveId("");
     if (typeof id !== "string" || !/^[a-zA-Z0-9_-]{1,64}$/.test(id))
       this.#reject([...at, "id"], `${name} must be 1 to 64 letters, digits, - or _, got ${show(id)}`);
-    for (let salt = ""; ids.has(id as string); salt += "\n") id = made(salt);
+    for (let salt = ""; ids.has(id as string); salt += "\n") id = deriveId(salt);
     ids.add(id as string);
     return id as string;
   }

@@ -251,11 +251,13 @@ export function injectParameters(
 export function withoutInjected(notebook: Notebook): Notebook {
   const at = notebook.cells.findIndex((cell) => tagged(cell, INJECTED_TAG));
   if (at < 0) return notebook;
-  const cells = notebook.cells.flatMap((cell, i) => (i === at ? [] : i < at ? [cell] : [countedDown(cell)]));
+  const cells = notebook.cells.flatMap((cell, i) =>
+    i === at ? [] : i < at ? [cell] : [decrementCount(cell)],
+  );
   return { ...notebook, cells };
 }
 
-function countedDown(cell: Cell): Cell {
+function decrementCount(cell: Cell): Cell {
   if (cell.cell_type !== "code" || cell.execution_count === null) return cell;
   const execution_count = cell.execution_count - 1;
   const outputs = cell.outputs.map((output) =>
@@ -287,33 +289,33 @@ function assignable(name: string, value: ParameterValue, type: ParameterKind): s
 
 /** Parses and validates a value according to the parameter's declared type. */
 function readValue(where: string, value: ParameterValue, type: ParameterKind): ParameterValue {
-  const refuse = (rule: string): never => {
+  const reject = (rule: string): never => {
     throw new DomainError(`${where} must be ${rule}, got ${show(value)}`);
   };
   switch (type.kind) {
     case "number": {
       const number = typeof value === "string" ? readNumber(value) : value;
-      return typeof number === "number" && Number.isFinite(number) ? number : refuse("a finite number");
+      return typeof number === "number" && Number.isFinite(number) ? number : reject("a finite number");
     }
     case "boolean": {
       const flag = value === "true" ? true : value === "false" ? false : value;
-      return typeof flag === "boolean" ? flag : refuse("true or false");
+      return typeof flag === "boolean" ? flag : reject("true or false");
     }
     case "text":
-      return typeof value === "string" ? value : refuse("a string");
+      return typeof value === "string" ? value : reject("a string");
     case "choice":
       return typeof value === "string" && type.choices.includes(value)
         ? value
-        : refuse(`one of ${type.choices.join(", ")}`);
+        : reject(`one of ${type.choices.join(", ")}`);
     case "quantity":
       if (typeof value !== "string" && typeof value !== "number")
-        return refuse(`a number in ${SI_UNIT[type.dimension]} or a string with a unit`);
+        return reject(`a number in ${SI_UNIT[type.dimension]} or a string with a unit`);
       return parseQuantity(where, value, type.dimension);
     case "list": {
       const list = typeof value === "string" ? readJson(value) : value;
       return Array.isArray(list)
         ? list.map((item: ParameterValue, i) => readValue(`${where}[${i}]`, item, type.of))
-        : refuse("a JSON list");
+        : reject("a JSON list");
     }
     case "any":
       return typeof value === "string" ? readAny(value) : value;

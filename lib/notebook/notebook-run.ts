@@ -120,7 +120,7 @@ const DEFAULT_CELL_SECONDS = 600;
 /** Node's timers overflow after 24.8 days and then fire immediately. */
 const MAX_SECONDS = 2_000_000;
 /** Matches calls that export images: `result.export(…)`, `figure.save(…)`, and `exportFigures(…)`. */
-const DRAWS = /\.(?:export|save)\(|\bexportFigures\(/;
+const EXPORT_CALL = /\.(?:export|save)\(|\bexportFigures\(/;
 /**
  * A cell that runs this long is probably waiting on worker threads, so the kernel is free to start a browser.
  */
@@ -209,8 +209,8 @@ class Run {
   readonly #started = new Date();
   readonly #clock = performance.now();
 
-  constructor(notebook: Notebook, folder: string, options: RunOptions, asked: readonly string[]) {
-    this.#resultVariables = asked;
+  constructor(notebook: Notebook, folder: string, options: RunOptions, resultVariables: readonly string[]) {
+    this.#resultVariables = resultVariables;
     this.#notebook = notebook;
     this.#folder = folder;
     this.#options = options;
@@ -236,7 +236,7 @@ class Run {
         // A browser takes seconds to start, so start it while an earlier cell is still running.
         const startBrowser = (): void => void kernel.request("draw_request", {}).catch(() => {});
         const draws = (until: number): boolean =>
-          todo.slice(i, until).some(({ source }) => DRAWS.test(joined(source)));
+          todo.slice(i, until).some(({ source }) => EXPORT_CALL.test(joined(source)));
         if (draws(i + 2)) startBrowser();
         const early = draws(todo.length) ? setTimeout(startBrowser, LONG_CELL_MS) : undefined;
         const failed = await this.#cell(kernel, cell, i + 1, todo.length);
@@ -295,14 +295,14 @@ class Run {
     index: number,
     total: number,
   ): Promise<FailedCell | undefined> {
-    const tell = (state: NotebookProgress["state"], text?: string): void => {
+    const report = (state: NotebookProgress["state"], text?: string): void => {
       const progress = { index, total, id: cell.id, state, elapsed: this.#elapsed() };
       this.#options.onProgress?.(text === undefined ? progress : { ...progress, text });
     };
     const begin = performance.now();
     const limits = new CellLimits(kernel, this.#options);
-    tell("started");
-    this.#collector.onText = (text) => tell("printed", text);
+    report("started");
+    this.#collector.onText = (text) => report("printed", text);
     let outputs: CellOutputs | undefined;
     let died: KernelDied | undefined;
     try {
@@ -329,7 +329,7 @@ class Run {
       ok: failed === undefined,
       seconds: Number(((performance.now() - begin) / 1000).toFixed(3)),
     });
-    tell("finished", outputs === undefined ? "" : printedBy(outputs.outputs));
+    report("finished", outputs === undefined ? "" : printedBy(outputs.outputs));
     return failed;
   }
 

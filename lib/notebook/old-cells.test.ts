@@ -1,39 +1,39 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { OldCells } from "./old-cells.ts";
+import { StaleCellTracker } from "./old-cells.ts";
 
 const parameters = (nodes: number): string =>
   `let nodes = ${nodes};\nexports.nodes = nodes;\nlet seed = 1;\nexports.seed = seed;`;
 const NONE = {};
-const counts = (cells: OldCells): number[] => cells.old().map(({ count }) => count);
+const counts = (cells: StaleCellTracker): number[] => cells.old().map(({ count }) => count);
 
 test("a cell that runs with another text makes what has read its names out of date, and what rests on that", () => {
-  const old = new OldCells();
-  old.ran("a", 1, parameters(5), NONE);
-  old.ran("b", 2, "const r = exports.run(exports.nodes);\nexports.r = r;", NONE);
-  old.ran("c", 3, "exports.tsLastExpr = exports.r.plot();", NONE);
-  old.ran("d", 4, "exports.tsLastExpr = 1 + 1;", NONE);
+  const old = new StaleCellTracker();
+  old.recordRun("a", 1, parameters(5), NONE);
+  old.recordRun("b", 2, "const r = exports.run(exports.nodes);\nexports.r = r;", NONE);
+  old.recordRun("c", 3, "exports.tsLastExpr = exports.r.plot();", NONE);
+  old.recordRun("d", 4, "exports.tsLastExpr = 1 + 1;", NONE);
   assert.deepEqual(counts(old), []);
-  old.ran("a", 5, parameters(5), NONE);
+  old.recordRun("a", 5, parameters(5), NONE);
   assert.deepEqual(counts(old), [], "the same text again changes nothing");
-  old.ran("a", 6, parameters(7), NONE);
+  old.recordRun("a", 6, parameters(7), NONE);
   assert.deepEqual(counts(old), [2, 3]);
-  old.ran("c", 7, "exports.tsLastExpr = exports.r.plot();", NONE);
+  old.recordRun("c", 7, "exports.tsLastExpr = exports.r.plot();", NONE);
   assert.deepEqual(counts(old), [2, 7], "what it shows was computed before");
-  old.ran("b", 8, "const r = exports.run(exports.nodes);\nexports.r = r;", NONE);
+  old.recordRun("b", 8, "const r = exports.run(exports.nodes);\nexports.r = r;", NONE);
   assert.deepEqual(counts(old), [7]);
-  old.ran("c", 9, "exports.tsLastExpr = exports.r.plot();", NONE);
+  old.recordRun("c", 9, "exports.tsLastExpr = exports.r.plot();", NONE);
   assert.deepEqual(counts(old), []);
 });
 
 test("a cell further down that defines a name anew, or has read another file, leaves the others alone", () => {
-  const old = new OldCells();
-  old.ran("a", 1, "const r = 1;\nexports.r = r;", NONE);
-  old.ran("b", 2, "exports.tsLastExpr = exports.r;", NONE);
-  old.ran("c", 3, "const r = 2;\nexports.r = r;", NONE);
+  const old = new StaleCellTracker();
+  old.recordRun("a", 1, "const r = 1;\nexports.r = r;", NONE);
+  old.recordRun("b", 2, "exports.tsLastExpr = exports.r;", NONE);
+  old.recordRun("c", 3, "const r = 2;\nexports.r = r;", NONE);
   assert.deepEqual(counts(old), []);
-  old.ran("d", 4, "const rows = exports.read();\nexports.rows = rows;", { "rows.csv": "1" });
-  old.ran("e", 5, "exports.tsLastExpr = exports.rows.length;", NONE);
-  old.ran("d", 6, "const rows = exports.read();\nexports.rows = rows;", { "rows.csv": "2" });
+  old.recordRun("d", 4, "const rows = exports.read();\nexports.rows = rows;", { "rows.csv": "1" });
+  old.recordRun("e", 5, "exports.tsLastExpr = exports.rows.length;", NONE);
+  old.recordRun("d", 6, "const rows = exports.read();\nexports.rows = rows;", { "rows.csv": "2" });
   assert.deepEqual(counts(old), [5]);
 });

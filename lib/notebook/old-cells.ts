@@ -14,16 +14,16 @@ interface RanCell {
   readonly count: number;
   readonly version: string;
   /** For each name that the cell read, the cell that defined it and that cell's version at the time. */
-  readonly reads: ReadonlyMap<string, Maker>;
+  readonly reads: ReadonlyMap<string, Definition>;
 }
 
 /** A stale cell's ID and execution count. */
-export interface OldCell {
+export interface StaleCell {
   readonly cell: string;
   readonly count: number;
 }
 
-interface Maker {
+interface Definition {
   readonly cell: string;
   readonly version: string;
 }
@@ -46,9 +46,9 @@ function namesIn(javascript: string): {
   return { makes, reads };
 }
 
-export class OldCells {
+export class StaleCellTracker {
   readonly #cells = new Map<string, RanCell>();
-  readonly #definitions = new Map<string, Maker>();
+  readonly #definitions = new Map<string, Definition>();
 
   /**
    * Records that a cell has run.
@@ -57,11 +57,11 @@ export class OldCells {
    * @param javascript the compiled code
    * @param files the fingerprint of each file that the cell read
    */
-  ran(cell: string, count: number, javascript: string, files: Readonly<Record<string, string>>): void {
+  recordRun(cell: string, count: number, javascript: string, files: Readonly<Record<string, string>>): void {
     const { reads, makes } = namesIn(javascript);
     const made = [...reads].flatMap((name) => {
-      const maker = this.#definitions.get(name);
-      return maker === undefined || maker.cell === cell ? [] : [[name, maker] as const];
+      const definition = this.#definitions.get(name);
+      return definition === undefined || definition.cell === cell ? [] : [[name, definition] as const];
     });
     const key = JSON.stringify([javascript, made, files]);
     const version = createHash("sha256").update(key).digest("hex").slice(0, 16);
@@ -70,22 +70,23 @@ export class OldCells {
   }
 
   /** Returns the stale cells in execution order. */
-  old(): OldCell[] {
+  old(): StaleCell[] {
     const known = new Map<string, boolean>();
-    const isOld = (cell: string): boolean => {
-      const answer = known.get(cell);
-      if (answer !== undefined) return answer;
+    const isStale = (cell: string): boolean => {
+      const cached = known.get(cell);
+      if (cached !== undefined) return cached;
       // Guard against cycles, which occur when two cells modify the same name.
       known.set(cell, false);
       const reads = [...(this.#cells.get(cell)?.reads.values() ?? [])];
-      const old = reads.some(
-        (maker) => this.#cells.get(maker.cell)?.version !== maker.version || isOld(maker.cell),
+      const staleCells = reads.some(
+        (definition) =>
+          this.#cells.get(definition.cell)?.version !== definition.version || isStale(definition.cell),
       );
-      known.set(cell, old);
-      return old;
+      known.set(cell, staleCells);
+      return staleCells;
     };
     return [...this.#cells]
-      .filter(([cell]) => isOld(cell))
+      .filter(([cell]) => isStale(cell))
       .map(([cell, { count }]) => ({ cell, count }))
       .sort((a, b) => a.count - b.count);
   }
@@ -95,18 +96,18 @@ export class OldCells {
  * An "Out of date" line under the cell that made other cells stale. It is updated as they are rerun, and
  * cleared when none remain.
  */
-export class OldNote {
+export class StaleNotice {
   #id: string | undefined;
-  #known: readonly OldCell[] = [];
+  #known: readonly StaleCell[] = [];
 
-  tell(old: readonly OldCell[], { publish }: CellContext): void {
+  update(old: readonly StaleCell[], { publish }: CellContext): void {
     const text = old.length === 0 ? "" : `Out of date: ${old.map(({ count }) => `[${count}]`).join(", ")}`;
-    const show = (type: "display_data" | "update_display_data", said: string): void =>
-      publish(type, { data: { "text/plain": said }, metadata: {}, transient: { display_id: this.#id } });
+    const show = (type: "display_data" | "update_display_data", message: string): void =>
+      publish(type, { data: { "text/plain": message }, metadata: {}, transient: { display_id: this.#id } });
     // If the cell that just ran made more cells stale, move the line under it.
-    const isMore = old.some(({ cell }) => !this.#known.some((known) => known.cell === cell));
-    if (this.#known.length > 0) show("update_display_data", isMore ? "" : text);
-    if (isMore) {
+    const hasNewStaleCells = old.some(({ cell }) => !this.#known.some((known) => known.cell === cell));
+    if (this.#known.length > 0) show("update_display_data", hasNewStaleCells ? "" : text);
+    if (hasNewStaleCells) {
       this.#id = randomUUID();
       show("display_data", text);
     }

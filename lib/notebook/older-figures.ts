@@ -12,37 +12,40 @@ const isFields = (value: unknown): value is Fields =>
   value !== null && typeof value === "object" && !Array.isArray(value) && !ArrayBuffer.isView(value);
 
 /** Old title attributes and their new names inside the `title` object. */
-const BESIDE = {
+const TITLE_ATTRIBUTES = {
   titlefont: "font",
   titleside: "side",
   titleposition: "position",
   titleoffset: "offset",
 } as const;
 /** Attributes that hold user data, which must not be rewritten. */
-const OWN_DATA = new Set(["meta", "customdata", "geojson", "ids", "text"]);
+const USER_DATA = new Set(["meta", "customdata", "geojson", "ids", "text"]);
 /** Removed trace types and their replacements. */
 const TRACES: Readonly<Record<string, string>> = { heatmapgl: "heatmap", pointcloud: "scattergl" };
 /** Renamed color range attributes of surface traces. */
 const COLOURS = { zauto: "cauto", zmin: "cmin", zmax: "cmax" } as const;
 
 /** Attributes that were removed with no replacement, and the effect on the chart. */
-const LOST = {
+const UNSUPPORTED = {
   transforms: "transforms, so the data is not filtered or grouped",
   cameraposition: "cameraposition, so the default view is shown",
   "error bars' opacity": "error bar opacity, so error bars are opaque",
 } as const;
 
 /** Returns a figure's data and layout in Plotly 3 form. */
-export function updated({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layout">): {
+export function upgradeFigure({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layout">): {
   readonly data: readonly object[];
   readonly layout: object;
 } {
-  return { data: data.map((trace) => current(ofTrace(trace as Fields))), layout: current(layout) };
+  return {
+    data: data.map((trace) => upgradeAttributes(upgradeTrace(trace as Fields))),
+    layout: upgradeAttributes(layout),
+  };
 }
 
 /** Describes the attributes of a figure that Plotly 3 ignores. */
-export function ignored({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layout">): string[] {
-  const found = new Set<keyof typeof LOST>();
+export function ignoredAttributes({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layout">): string[] {
+  const found = new Set<keyof typeof UNSUPPORTED>();
   const has = (fields: unknown, name: string): boolean =>
     isFields(fields) && fields[name] !== undefined && fields[name] !== null;
   for (const trace of data as readonly Fields[]) {
@@ -51,10 +54,10 @@ export function ignored({ data, layout = {} }: Pick<PlotlyFigure, "data" | "layo
       found.add("error bars' opacity");
   }
   if (Object.values(layout).some((scene) => has(scene, "cameraposition"))) found.add("cameraposition");
-  return [...found].map((name) => LOST[name]);
+  return [...found].map((name) => UNSUPPORTED[name]);
 }
 
-function ofTrace(trace: Fields): Fields {
+function upgradeTrace(trace: Fields): Fields {
   const type = String(trace["type"] ?? "scatter");
   const renamed = Object.hasOwn(TRACES, type) ? { ...trace, type: TRACES[type] } : trace;
   if (type === "surface") return withNames(renamed, COLOURS);
@@ -73,21 +76,22 @@ function withNames(fields: Fields, names: Readonly<Record<string, string>>): Fie
 }
 
 /** Recursively upgrades old attributes. `within` is the key of the enclosing array or object. */
-function current<T>(part: T, within = ""): T {
+function upgradeAttributes<T>(part: T, within = ""): T {
   if (Array.isArray(part))
-    return part.some(isFields) ? (part.map((one) => current(one as unknown, within)) as T) : part;
+    return part.some(isFields) ? (part.map((one) => upgradeAttributes(one as unknown, within)) as T) : part;
   if (!isFields(part)) return part;
   const fields: Record<string, unknown> = {};
   const title: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(part)) {
-    if (Object.hasOwn(BESIDE, name)) title[BESIDE[name as keyof typeof BESIDE]] = value;
+    if (Object.hasOwn(TITLE_ATTRIBUTES, name))
+      title[TITLE_ATTRIBUTES[name as keyof typeof TITLE_ATTRIBUTES]] = value;
     else if (name === "title" && !isFields(value) && value !== null) title["text"] = String(value);
     else if (name === "bardir") fields["orientation"] ??= value;
     else if (name === "autotick") fields["tickmode"] ??= value === false ? "linear" : "auto";
     else if (name === "ref" && within === "annotations") {
       fields["xref"] ??= value;
       fields["yref"] ??= value;
-    } else fields[name] = OWN_DATA.has(name) ? value : current(value, name);
+    } else fields[name] = USER_DATA.has(name) ? value : upgradeAttributes(value, name);
   }
   if (Object.keys(title).length === 0) return fields as T;
   const given = isFields(fields["title"]) ? fields["title"] : {};

@@ -18,41 +18,42 @@ const shownBy = ({ execution_count, outputs }: CodeCell): unknown => [
 /** Hashes the outputs as they are stored in the file, with sorted keys and the original number formatting. */
 const markOf = (cell: CodeCell): string => hashOf(sortedJson(shownBy(cell)));
 /** The legacy hash, which older notebooks may contain. */
-const earlierMarkOf = (cell: CodeCell): string => hashOf(JSON.stringify(shownBy(cell)));
+const legacyMarkOf = (cell: CodeCell): string => hashOf(JSON.stringify(shownBy(cell)));
 
-interface Own {
+interface ProtolabMetadata {
   readonly outOfDate?: unknown;
   /** The fingerprint of each file that the cell read, keyed by path. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
-const ownOf = ({ metadata }: CodeCell): Own => metadata["protolab"] ?? {};
+const protolabMetadata = ({ metadata }: CodeCell): ProtolabMetadata => metadata["protolab"] ?? {};
 
 export const isOutOfDate = (cell: CodeCell): boolean =>
-  ownOf(cell).outOfDate !== undefined &&
-  [markOf(cell), earlierMarkOf(cell)].some((mark) => mark === ownOf(cell).outOfDate);
+  protolabMetadata(cell).outOfDate !== undefined &&
+  [markOf(cell), legacyMarkOf(cell)].some((mark) => mark === protolabMetadata(cell).outOfDate);
 
 /** Sets or clears a cell's out-of-date marker. */
 export function withMark(cell: CodeCell, outOfDate: boolean): CodeCell {
-  const { outOfDate: old, ...own } = ownOf(cell);
+  const { outOfDate: old, ...own } = protolabMetadata(cell);
   if (!outOfDate && old === undefined) return cell;
-  return withOwn(cell, outOfDate ? { ...own, outOfDate: markOf(cell) } : own);
+  return withProtolabMetadata(cell, outOfDate ? { ...own, outOfDate: markOf(cell) } : own);
 }
 
-function withOwn(cell: CodeCell, own: Own): CodeCell {
+function withProtolabMetadata(cell: CodeCell, own: ProtolabMetadata): CodeCell {
   const { protolab: _, ...metadata } = cell.metadata;
   return { ...cell, metadata: Object.keys(own).length === 0 ? metadata : { ...metadata, protolab: own } };
 }
 
 /** Returns the fingerprints of the files that a cell's outputs were computed from. */
-export const filesOf = (cell: CodeCell): Readonly<Record<string, string>> => ownOf(cell).files ?? {};
+export const filesOf = (cell: CodeCell): Readonly<Record<string, string>> =>
+  protolabMetadata(cell).files ?? {};
 
 /** Records the files that a cell read in its last run. */
 export function withFiles(cell: CodeCell, files: Readonly<Record<string, string>>): CodeCell {
-  const { files: old, ...own } = ownOf(cell);
+  const { files: old, ...own } = protolabMetadata(cell);
   const isNone = Object.keys(files).length === 0;
   if (isNone && old === undefined) return cell;
-  return withOwn(cell, isNone ? own : { ...own, files });
+  return withProtolabMetadata(cell, isNone ? own : { ...own, files });
 }
 
 /**

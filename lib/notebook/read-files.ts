@@ -10,10 +10,10 @@ import { syncBuiltinESMExports } from "node:module";
 import { isAbsolute, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const NO_INPUT =
+const IGNORED_PATHS =
   /[\\/](?:node_modules|\.protolab|\.git|tsx-[^\\/]*)[\\/]|\.(?:[cm]?[jt]sx?|node|wasm|map|ipynb)$|[\\/](?:package(?:-lock)?|tsconfig)\.json$|^\/(?:proc|sys|dev|etc)\//;
 /** Files larger than this are fingerprinted by size and modification time instead of by hash. */
-const MOST_HASHED = 64e6;
+const MAX_HASHED_BYTES = 64e6;
 
 type Open = (path: unknown, ...rest: unknown[]) => unknown;
 
@@ -21,11 +21,11 @@ type Open = (path: unknown, ...rest: unknown[]) => unknown;
 const onlyWrites = (flags: unknown): boolean => typeof flags === "string" && /^[wa]x?$/.test(flags);
 
 /** Calls `onRead` with the absolute path of each input file that is read from now on. */
-export function watchReads(told: (path: string) => void): void {
+export function watchReads(onRead: (path: string) => void): void {
   const note = (path: unknown): void => {
     if (typeof path !== "string" && !(path instanceof URL)) return;
     const file = resolve(path instanceof URL ? fileURLToPath(path) : path);
-    if (!NO_INPUT.test(file)) told(file);
+    if (!IGNORED_PATHS.test(file)) onRead(file);
   };
   const watch = (owner: object, ...names: readonly string[]): void => {
     const functions = owner as Record<string, Open>;
@@ -49,7 +49,7 @@ export function fileState(path: string): string {
     const { size, mtimeMs } = found;
     // Reading a pipe or device might never finish.
     if (!found.isFile()) return "none";
-    if (size > MOST_HASHED) return `${size} ${Math.round(mtimeMs)}`;
+    if (size > MAX_HASHED_BYTES) return `${size} ${Math.round(mtimeMs)}`;
     return createHash("sha256").update(fs.readFileSync(path)).digest("hex").slice(0, 12);
   } catch {
     return "none";

@@ -1,28 +1,29 @@
 import { runInNewContext } from "node:vm";
 import { plotlyFile } from "../charts/plotly-file.ts";
 import type { PlotlyFigure } from "./mime.ts";
-import { updated } from "./older-figures.ts";
+import { upgradeFigure } from "./older-figures.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Offline replacements for tile map traces, which need the network: outline maps that accept the same data.
  */
-const OUTLINED: Readonly<Record<string, string>> = {
+const OFFLINE_MAP_TYPES: Readonly<Record<string, string>> = {
   scattermap: "scattergeo",
   scattermapbox: "scattergeo",
   choroplethmap: "choropleth",
   choroplethmapbox: "choropleth",
 };
-const GEO = new Set(Object.values(OUTLINED));
+const GEO = new Set(Object.values(OFFLINE_MAP_TYPES));
 const typeOf = (trace: object): string => String((trace as { type?: unknown }).type ?? "scatter");
 
 /** Adapts a figure for an offline report: upgrades it to Plotly 3 and replaces tile maps. */
 export function pageFigure(figure: PlotlyFigure): PlotlyFigure {
-  const { data, layout } = updated(figure);
-  if (!data.some((trace) => Object.hasOwn(OUTLINED, typeOf(trace)))) return { ...figure, data, layout };
+  const { data, layout } = upgradeFigure(figure);
+  if (!data.some((trace) => Object.hasOwn(OFFLINE_MAP_TYPES, typeOf(trace))))
+    return { ...figure, data, layout };
   const traces = data.map((trace) => {
-    const type = OUTLINED[typeOf(trace)];
+    const type = OFFLINE_MAP_TYPES[typeOf(trace)];
     if (type === undefined) return trace;
     const { subplot: _, below: __, ...kept } = trace as Fields;
     return { ...kept, type };

@@ -37,7 +37,7 @@ export function typeset(
 /**
  * Fonts that are always embedded. `BY_CLASS` lists those that are embedded only if a KaTeX class needs them.
  */
-const ALWAYS = [
+const BASE_FONTS = [
   "Main-Regular",
   "Math-Italic",
   "Size1-Regular",
@@ -63,7 +63,7 @@ const BY_CLASS: readonly (readonly [RegExp, string])[] = [
 export function formulaStyle(html: string): string {
   if (!html.includes('class="katex"')) return "";
   const folder = dirname(createRequire(import.meta.url).resolve("katex/dist/katex.min.css"));
-  const fonts = [...ALWAYS, ...BY_CLASS.filter(([used]) => used.test(html)).map(([, font]) => font)];
+  const fonts = [...BASE_FONTS, ...BY_CLASS.filter(([used]) => used.test(html)).map(([, font]) => font)];
   return readFileSync(join(folder, "katex.min.css"), "utf8").replace(/@font-face\{[^}]*\}/g, (face) => {
     const file = /url\(fonts\/KaTeX_([\w-]+)\.woff2\)/.exec(face)?.[1];
     if (file === undefined || !fonts.includes(file)) return "";

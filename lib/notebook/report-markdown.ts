@@ -21,13 +21,13 @@ const OPEN = "\ue000";
 const CLOSE = "\ue001";
 
 /** Replaces `|` inside a formula during parsing, where it would otherwise end a table cell. */
-const BAR = "\ue002";
+const PIPE_PLACEHOLDER = "\ue002";
 /** Matches a formula. It also matches escapes and code spans, so that a `$` inside them is skipped. */
 const FORMULAS =
   /\\[\s\S]|(`+)[^\n]*?\1|\$\$(?:[^$\\`]|\\[\s\S])+\$\$|\$(?![\s$])(?:[^$\\`\n]|\\[^\n])*?(?:[^\s\\$`]|\\\S)\$(?!\d)/g;
 
 /** Magic bytes of image formats. They take precedence over the file extension. */
-const PICTURES: readonly (readonly [RegExp, string])[] = [
+const IMAGE_SIGNATURES: readonly (readonly [RegExp, string])[] = [
   [/^\x89PNG/, "image/png"],
   [/^\xff\xd8\xff/, "image/jpeg"],
   [/^GIF8/, "image/gif"],
@@ -35,7 +35,7 @@ const PICTURES: readonly (readonly [RegExp, string])[] = [
   [/^(?:\xef\xbb\xbf)?\s*<[\s\S]*?<?svg\b/, "image/svg+xml"],
 ];
 /** Fallback MIME types by file extension. */
-const ENDINGS: Readonly<Record<string, string>> = {
+const IMAGE_EXTENSIONS: Readonly<Record<string, string>> = {
   ".png": "image/png",
   ".jpg": "image/jpeg",
   ".jpeg": "image/jpeg",
@@ -46,7 +46,9 @@ const ENDINGS: Readonly<Record<string, string>> = {
 
 function pictureType(path: string, bytes: Buffer): string | undefined {
   const begin = bytes.toString("latin1", 0, 1000);
-  return PICTURES.find(([mark]) => mark.test(begin))?.[1] ?? ENDINGS[extname(path).toLowerCase()];
+  return (
+    IMAGE_SIGNATURES.find(([mark]) => mark.test(begin))?.[1] ?? IMAGE_EXTENSIONS[extname(path).toLowerCase()]
+  );
 }
 
 /**
@@ -107,7 +109,9 @@ export class MarkdownRenderer {
   renderText(markdown: string): string {
     const source = markdown
       .replace(/[\ue000-\ue002]/g, "")
-      .replace(FORMULAS, (found) => (found.startsWith("$") ? found.replace(/(?<!\\)\|/g, BAR) : found));
+      .replace(FORMULAS, (found) =>
+        found.startsWith("$") ? found.replace(/(?<!\\)\|/g, PIPE_PLACEHOLDER) : found,
+      );
     return this.#withFormulas(sanitizeHtml(this.#marked.parse(source, { async: false })));
   }
 
@@ -128,9 +132,11 @@ export class MarkdownRenderer {
   }
 
   #withFormulas(html: string, output?: "mathml"): string {
-    return html.replaceAll(BAR, "|").replace(/\ue000(\d+)\ue001/g, (_, index: string) => {
+    return html.replaceAll(PIPE_PLACEHOLDER, "|").replace(/\ue000(\d+)\ue001/g, (_, index: string) => {
       const formula = this.#formulas[Number(index)];
-      return formula === undefined ? "" : typeset(formula.tex.replaceAll(BAR, "|"), formula.display, output);
+      return formula === undefined
+        ? ""
+        : typeset(formula.tex.replaceAll(PIPE_PLACEHOLDER, "|"), formula.display, output);
     });
   }
 

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "./mime.ts";
 import { joined, type MultilineText, type Output } from "./notebook-file.ts";
-import { ignored } from "./older-figures.ts";
+import { ignoredAttributes } from "./older-figures.ts";
 import { pageFigure } from "./report-figures.ts";
 import { typeset } from "./report-formulas.ts";
 import type { MarkdownRenderer } from "./report-markdown.ts";
@@ -74,9 +74,9 @@ export class OutputRenderer {
     const size = fixed ? `width:${width}px;height:${pixels}px;--width:${width}` : `height:${pixels}px`;
     const label = escapeHtml(titleOf(figure) ?? `Figure ${this.figures.length}`);
     const still = imageOf(data);
-    const lost = ignored(figure).map(
-      (what) =>
-        `<p class="old-note">This chart is drawn by Plotly 3, which does not support ${escapeHtml(what)}.</p>`,
+    const lost = ignoredAttributes(figure).map(
+      (attribute) =>
+        `<p class="old-note">This chart is drawn by Plotly 3, which does not support ${escapeHtml(attribute)}.</p>`,
     );
     const fallback = still ?? `<p>${label}: enable JavaScript to see this interactive chart.</p>`;
     return (

@@ -55,7 +55,7 @@ export function notebookReport(given: Notebook, options: ReportOptions = {}): st
     contents(markdown.headings, options.provenance !== undefined),
     "<main>",
     failureNote(notebook),
-    hasOldOutputs(notebook) ? OLD_PAGE : "",
+    hasOldOutputs(notebook) ? STALE_PAGE_NOTICE : "",
     ...parts,
     options.provenance === undefined ? "" : provenanceSection(options.provenance),
     "</main>",
@@ -72,19 +72,20 @@ interface Renderer {
   readonly changed: readonly ChangedParameter[];
 }
 
-const OLD_PAGE =
+const STALE_PAGE_NOTICE =
   '<p class="failed"><strong>Parts of this page are out of date.</strong> The marked outputs were computed before their code or input files changed. Run all cells again.</p>';
-const OLD_CELL =
+const STALE_CELL_NOTICE =
   '<p class="old-note">Out of date: this cell, a cell above it, or a file that it reads has changed since this output was computed.</p>';
 
 function renderCell(cell: Cell, { markdown, outputs, code, changed }: Renderer): string {
   if (cell.cell_type !== "code") {
     if (cell.cell_type === "raw") return "";
-    const text = textWrittenFor(markdown.render(cell), changed, statesNumbers(cell));
+    const text = withParameterWarning(markdown.render(cell), changed, statesNumbers(cell));
     return `<section class="cell">\n${text}</section>`;
   }
   const found = foldedEquations(cell, outputs);
-  const shown = found !== "" && isOutOfDate(cell) ? `<div class="old">${OLD_CELL}${found}</div>` : found;
+  const shown =
+    found !== "" && isOutOfDate(cell) ? `<div class="old">${STALE_CELL_NOTICE}${found}</div>` : found;
   const source = code === "hidden" ? "" : codeBlock(cell, code === "open");
   return source === "" && shown === "" ? "" : `<section class="cell">\n${source}${shown}</section>`;
 }
@@ -92,7 +93,11 @@ function renderCell(cell: Cell, { markdown, outputs, code, changed }: Renderer):
 /**
  * If a text cell quotes numbers and the run overrides parameters, adds a warning below the cell's heading.
  */
-function textWrittenFor(html: string, changed: readonly ChangedParameter[], hasNumbers: boolean): string {
+function withParameterWarning(
+  html: string,
+  changed: readonly ChangedParameter[],
+  hasNumbers: boolean,
+): string {
   if (changed.length === 0 || !hasNumbers) return html;
   const [heading = ""] = /^<h\d[\s\S]*?<\/h\d>\n/.exec(html) ?? [];
   const [before, now] = (["before", "now"] as const).map((which) =>
@@ -194,7 +199,7 @@ export function provenanceSection(from: Provenance): string {
   return `<section class="cell provenance">\n<h2 id="provenance">Provenance</h2>\n<table><tbody>\n${cells.join("\n")}\n</tbody></table>\n</section>`;
 }
 
-const DRAW = `
+const DRAW_SCRIPT = `
 (function () {
   var plots = Array.prototype.slice.call(document.querySelectorAll("div.plot"));
   function fit() {
@@ -237,7 +242,9 @@ const DRAW = `
 function page(title: string, language: string, body: string, figures: readonly PlotlyFigure[]): string {
   const outlines = mapOutlines(figures);
   const scripts =
-    figures.length === 0 ? [] : [plotlySource(figures), ...(outlines === undefined ? [] : [outlines]), DRAW];
+    figures.length === 0
+      ? []
+      : [plotlySource(figures), ...(outlines === undefined ? [] : [outlines]), DRAW_SCRIPT];
   const hashes = scripts.map((script) => `'sha256-${createHash("sha256").update(script).digest("base64")}'`);
   const policy = [
     "default-src 'none'",

@@ -52,7 +52,7 @@ export interface PolicyCase {
 
 const KEYS = 1_000_000;
 /** How often each server reports its queue length under `least-loaded`, in mean service times. */
-const REPORTS = 1;
+const REPORT_INTERVAL = 1;
 /**
  * The controller's interval is CONTROL / (1 − ρ) mean service times. With its smoothing weight of 0.3, the
  * measured rates have a variance of 0.3/1.7 divided by the interval. That noise raises latency by the
@@ -81,7 +81,7 @@ const shortest = (servers: number, rho: number): Theory =>
 
 const one = (rho: number): number => models.mm1({ arrivalRate: rho, serviceTime: 1 }).responseTime;
 
-const inTurn = (servers: number, rho: number): Theory =>
+const roundRobinTheory = (servers: number, rho: number): Theory =>
   formula("E_n/M/1", models.ekM1({ arrivalRate: rho, serviceTime: 1, stages: servers }).responseTime);
 
 const split = (servers: number, rho: number): Theory =>
@@ -92,7 +92,7 @@ const split = (servers: number, rho: number): Theory =>
   );
 
 /** Hashing spreads keys unevenly, so this models each server as an M/M/1 queue with its own load. */
-function byKeys(servers: number, rho: number): Theory {
+function hashAffinityTheory(servers: number, rho: number): Theory {
   const nodes = Array.from({ length: servers }, (_, i) => i);
   const placement = placements.jump({ nodes });
   const keys = new Int32Array(servers);
@@ -104,7 +104,7 @@ function byKeys(servers: number, rho: number): Theory {
 const MANY_DISPATCHERS =
   "the formula assumes many dispatchers; with only one, an arrival is routed at random only when no server is idle, so it always finds a busy server";
 
-const choices = (servers: number, rho: number): Theory =>
+const twoChoicesTheory = (servers: number, rho: number): Theory =>
   servers === 2
     ? formula("Markov chain", twoQueueTime("shortest", rho))
     : formula(
@@ -116,7 +116,7 @@ const choices = (servers: number, rho: number): Theory =>
  * Returns the theory for join-idle-queue. The formula of Lu et al. needs many idle servers, so below five on
  * average, only the orderings apply.
  */
-function idle(servers: number, rho: number): Theory {
+function idleQueueTheory(servers: number, rho: number): Theory {
   if (servers === 2) return formula("closed form for two servers", idleQueueTime(rho));
   if (servers * (1 - rho) < 5) return { kind: "orders" };
   const { responseTime } = models.joinIdleQueue({
@@ -133,16 +133,16 @@ const onlyOrders = (): Theory => ({ kind: "orders" });
 /** All load balancing policies. */
 export const POLICIES: readonly PolicyCase[] = [
   { policy: "random", independent: true, theory: (_servers, rho) => formula("M/M/1", one(rho)) },
-  { policy: "round-robin", independent: true, theory: inTurn },
-  { policy: "weighted-round-robin", independent: true, theory: inTurn },
-  { policy: "hash-affinity", keys: KEYS, independent: true, theory: byKeys },
+  { policy: "round-robin", independent: true, theory: roundRobinTheory },
+  { policy: "weighted-round-robin", independent: true, theory: roundRobinTheory },
+  { policy: "hash-affinity", keys: KEYS, independent: true, theory: hashAffinityTheory },
   { policy: "least-connections", independent: false, theory: shortest },
   { policy: "shortest-queue", independent: false, theory: shortest },
-  { policy: "d-choices", independent: false, theory: choices },
-  { policy: "idle-queue", independent: false, theory: idle },
+  { policy: "d-choices", independent: false, theory: twoChoicesTheory },
+  { policy: "idle-queue", independent: false, theory: idleQueueTheory },
   {
     policy: "least-loaded",
-    settings: () => ({ reportInterval: REPORTS }),
+    settings: () => ({ reportInterval: REPORT_INTERVAL }),
     independent: false,
     theory: onlyOrders,
   },

@@ -10,13 +10,13 @@ import { policyRuns, type Replicated, type Replication } from "./replicate.ts";
 
 /** Runs per point. Load-sharing and adaptive policies use `FEWER_REPLICATIONS` with ten or more servers. */
 const REPLICATIONS = 16;
-const FEWER = 6;
+const FEWER_REPLICATIONS = 6;
 /** Warm-up length, in M/M/1 relaxation times of (1 − √ρ)^−2 mean service times each. */
-const FORGETS = 3;
-const LEAST_WARM_UP = 1000;
+const WARM_UP_RELAXATIONS = 3;
+const MIN_WARM_UP = 1000;
 /** Minimum numbers of control intervals that an adaptive policy spends in warm-up and in measurement. */
-const LEARNS = 4;
-const MEASURES = 6;
+const WARM_UP_PERIODS = 4;
+const MEASURED_PERIODS = 6;
 
 /** The simulated and theoretical latency of one policy at one utilization and server count. */
 export interface GridRow {
@@ -82,11 +82,11 @@ export function tasksOf(
 ): Replication[] {
   const { rho, operations } = load;
   const period = servers * rho * (one.period?.(rho) ?? 0);
-  const count = (one.independent && period === 0) || servers < 10 ? REPLICATIONS : FEWER;
+  const count = (one.independent && period === 0) || servers < 10 ? REPLICATIONS : FEWER_REPLICATIONS;
   const relaxation = servers / (1 - Math.sqrt(rho)) ** 2;
   const windows = {
-    warmUp: Math.ceil(Math.max(LEAST_WARM_UP + FORGETS * relaxation, LEARNS * period)),
-    operations: Math.ceil(effort * Math.max(operations / REPLICATIONS, MEASURES * period)),
+    warmUp: Math.ceil(Math.max(MIN_WARM_UP + WARM_UP_RELAXATIONS * relaxation, WARM_UP_PERIODS * period)),
+    operations: Math.ceil(effort * Math.max(operations / REPLICATIONS, MEASURED_PERIODS * period)),
   };
   return Array.from({ length: count }, (_, seed) => ({
     policy: one.policy,
@@ -109,10 +109,14 @@ export function rowOf(
   const simulated = controlledInterval(runs);
   const theory = one.theory(servers, load.rho);
   const base = { policy: one.policy, servers, load: load.rho, simulated, theory, operations };
-  return { ...base, tolerance: load.tolerance, verdict: judged(simulated, theory, load.tolerance) };
+  return {
+    ...base,
+    tolerance: load.tolerance,
+    verdict: verdictAgainstTheory(simulated, theory, load.tolerance),
+  };
 }
 
-function judged(simulated: Interval, theory: Theory, tolerance: number): Verdict | null {
+function verdictAgainstTheory(simulated: Interval, theory: Theory, tolerance: number): Verdict | null {
   if (theory.kind === "orders") return null;
   if (theory.kind === "formula") return verdict(simulated, theory.time, tolerance);
   const { low, high } = theory;
@@ -145,7 +149,7 @@ export async function runGrid(options: GridOptions): Promise<Grid> {
   const plans = points.map(({ servers, load }) =>
     policies.map((one) => tasksOf(one, servers, load, options)),
   );
-  return judgedGrid(options, points, plans, await runPlans(plans, options));
+  return evaluateGrid(options, points, plans, await runPlans(plans, options));
 }
 
 /**
@@ -178,7 +182,7 @@ async function runPlans(
   return results;
 }
 
-function judgedGrid(
+function evaluateGrid(
   { policies }: GridOptions,
   points: readonly { readonly servers: number; readonly load: Load }[],
   plans: readonly (readonly Replication[][])[],
@@ -187,10 +191,10 @@ function judgedGrid(
   const rows: GridRow[] = [];
   const orders: OrderRow[] = [];
   // A run that did not finish leaves a hole in the array, which `flat` skips.
-  const whole = (i: number, j: number): boolean => results[i][j].flat().length === plans[i][j].length;
+  const isComplete = (i: number, j: number): boolean => results[i][j].flat().length === plans[i][j].length;
   for (const [i, { servers, load }] of points.entries()) {
     for (const [j, one] of policies.entries()) {
-      if (!whole(i, j)) continue;
+      if (!isComplete(i, j)) continue;
       const operations = plans[i][j].reduce((sum, task) => sum + task.operations, 0);
       rows.push(rowOf(one, servers, load, results[i][j], operations));
     }
@@ -199,7 +203,7 @@ function judgedGrid(
         policies.findIndex(({ policy }) => policy === name),
       );
       if (better < 0 || worse < 0 || servers <= (order.above ?? 0)) continue;
-      if (!whole(i, better) || !whole(i, worse)) continue;
+      if (!isComplete(i, better) || !isComplete(i, worse)) continue;
       orders.push(orderOf(order, servers, load.rho, results[i][better], results[i][worse]));
     }
   }

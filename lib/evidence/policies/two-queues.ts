@@ -34,7 +34,7 @@ function joinsShorter(policy: TwoQueuePolicy, shorter: number): number {
  * Returns the queue length at which to truncate the chain. Join-idle-queue has a heavier tail, because it
  * sends half of the arrivals to a queue that is already long.
  */
-function cut(policy: TwoQueuePolicy, rho: number): number {
+function truncationLength(policy: TwoQueuePolicy, rho: number): number {
   const decay = policy === "shortest" ? 2 * Math.log(rho) : Math.log(rho);
   return Math.max(8, Math.ceil(Math.log(TAIL) / decay));
 }
@@ -58,19 +58,20 @@ export function idleQueueTime(rho: number): number {
  */
 export function twoQueueTime(policy: TwoQueuePolicy, rho: number): number {
   if (!(rho > 0 && rho < 1)) throw new DomainError(`twoQueueTime: rho must be > 0 and < 1, got ${rho}`);
-  const most = cut(policy, rho);
-  const width = most + 2;
+  const maxLength = truncationLength(policy, rho);
+  const width = maxLength + 2;
   const p = new Float64Array(width * width);
-  for (let total = 0; total <= 2 * most; total++)
-    for (let a = widest(policy, total, most); 2 * a >= total; a--) p[a * width + total - a] = rho ** total;
+  for (let total = 0; total <= 2 * maxLength; total++)
+    for (let a = maxLongerQueue(policy, total, maxLength); 2 * a >= total; a--)
+      p[a * width + total - a] = rho ** total;
   const arrivals = 2 * rho;
   for (let sweep = 0; sweep < SWEEPS; sweep++) {
-    const change = swept(p, policy, arrivals, most);
-    balance(p, policy, arrivals, most);
+    const change = gaussSeidelSweep(p, policy, arrivals, maxLength);
+    balance(p, policy, arrivals, maxLength);
     if (change < ACCURACY) break;
   }
   let [mass, present] = [0, 0];
-  for (let a = 0; a <= most; a++)
+  for (let a = 0; a <= maxLength; a++)
     for (let b = 0; b <= a; b++) {
       mass += p[a * width + b];
       present += (a + b) * p[a * width + b];
@@ -79,21 +80,27 @@ export function twoQueueTime(policy: TwoQueuePolicy, rho: number): number {
 }
 
 /** Returns the maximum length of the longer queue among the states with the given total. */
-function widest(policy: TwoQueuePolicy, total: number, most: number): number {
-  return Math.min(total, most, policy === "shortest" ? Math.ceil(total / 2) + BAND / 2 : total);
+function maxLongerQueue(policy: TwoQueuePolicy, total: number, maxLength: number): number {
+  return Math.min(total, maxLength, policy === "shortest" ? Math.ceil(total / 2) + BAND / 2 : total);
 }
 
 /**
  * Performs one Gauss-Seidel sweep. Returns the largest relative change among states with non-negligible mass.
  */
-function swept(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most: number): number {
-  const width = most + 2;
+function gaussSeidelSweep(
+  p: Float64Array,
+  policy: TwoQueuePolicy,
+  arrivals: number,
+  maxLength: number,
+): number {
+  const width = maxLength + 2;
   let change = 0;
-  for (let total = 0; total <= 2 * most; total++)
-    for (let a = widest(policy, total, most); 2 * a >= total; a--) {
+  for (let total = 0; total <= 2 * maxLength; total++)
+    for (let a = maxLongerQueue(policy, total, maxLength); 2 * a >= total; a--) {
       const b = total - a;
       const before = p[a * width + b];
-      const value = flowInto(p, policy, arrivals, most, a, b) / flowOut(arrivals, most, policy, a, b);
+      const value =
+        flowInto(p, policy, arrivals, maxLength, a, b) / flowOut(arrivals, maxLength, policy, a, b);
       p[a * width + b] = value;
       if (value > TAIL) change = Math.max(change, Math.abs(value - before) / value);
     }
@@ -101,12 +108,12 @@ function swept(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most: 
 }
 
 /** Rescales the states of each total, from 0 up, so that the flows between adjacent totals balance. */
-function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most: number): void {
-  const width = most + 2;
+function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, maxLength: number): void {
+  const width = maxLength + 2;
   let scale = 1;
   let up = 0;
-  for (let total = 0; total <= 2 * most; total++) {
-    const [from, to] = [Math.ceil(total / 2), widest(policy, total, most)];
+  for (let total = 0; total <= 2 * maxLength; total++) {
+    const [from, to] = [Math.ceil(total / 2), maxLongerQueue(policy, total, maxLength)];
     let down = 0;
     for (let a = from; a <= to; a++) down += p[a * width + total - a] * (total === a ? 1 : 2);
     if (total > 0) scale = down > 0 ? up / down : 0;
@@ -114,7 +121,8 @@ function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most
     for (let a = from; a <= to; a++) {
       const at = a * width + total - a;
       p[at] *= scale;
-      up += p[at] * (flowOut(arrivals, most, policy, a, total - a) - (a > 0 ? 1 : 0) - (total > a ? 1 : 0));
+      up +=
+        p[at] * (flowOut(arrivals, maxLength, policy, a, total - a) - (a > 0 ? 1 : 0) - (total > a ? 1 : 0));
     }
   }
 }
@@ -122,8 +130,8 @@ function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, most
 /**
  * Returns the total rate out of state (a, b). Arrivals that would exceed the truncation length are dropped.
  */
-function flowOut(arrivals: number, most: number, policy: TwoQueuePolicy, a: number, b: number): number {
-  const lost = a === most ? (b === most ? 1 : 1 - joinsShorter(policy, b)) : 0;
+function flowOut(arrivals: number, maxLength: number, policy: TwoQueuePolicy, a: number, b: number): number {
+  const lost = a === maxLength ? (b === maxLength ? 1 : 1 - joinsShorter(policy, b)) : 0;
   return arrivals * (1 - lost) + (a > 0 ? 1 : 0) + (b > 0 ? 1 : 0);
 }
 
@@ -131,11 +139,11 @@ function flowInto(
   p: Float64Array,
   policy: TwoQueuePolicy,
   arrivals: number,
-  most: number,
+  maxLength: number,
   a: number,
   b: number,
 ): number {
-  const width = most + 2;
+  const width = maxLength + 2;
   const at = (longer: number, shorter: number): number => p[longer * width + shorter];
   let flow = 0;
   // An arrival joins the shorter queue: (a, b − 1) → (a, b).
@@ -144,7 +152,7 @@ function flowInto(
   if (a > b) flow += arrivals * (a - 1 === b ? 1 : 1 - joinsShorter(policy, b)) * at(a - 1, b);
   // A departure from the longer queue of (a + 1, b) or the shorter queue of (a, b + 1). Equal queues count
   // twice.
-  if (a < most) flow += at(a + 1, b);
+  if (a < maxLength) flow += at(a + 1, b);
   if (b < a) flow += (b + 1 === a ? 2 : 1) * at(a, b + 1);
   return flow;
 }

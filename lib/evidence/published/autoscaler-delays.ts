@@ -7,7 +7,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(balancer);
 /** Number of runs. The load rises at a different phase of the autoscaler's interval in each. */
@@ -55,13 +55,13 @@ export const autoscalerDelays: Reproduction = {
     const scaleDelay =
       row("cluster autoscaler scan") + row("cluster autoscaler under 100 nodes") + row("new node on GCE");
     const total = "total load rise to new pods";
-    const law = models.scalingDelay({ metricAge, scaleDelay, arrivalRate: 2, capacity: 1 });
-    cases.formula(total, "delay, formula [s]", row(total), law.scalingDelay, tolerance);
+    const model = models.scalingDelay({ metricAge, scaleDelay, arrivalRate: 2, capacity: 1 });
+    cases.formula(total, "delay, formula [s]", row(total), model.scalingDelay, tolerance);
     const found: number[] = [];
     for (let run = 0; run < RUNS; run++) {
       found.push(secondsAbove(300 + run, scaleDelay, seed + run));
       progress((run + 1) / RUNS);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
     }
     cases.simulated(total, "delay, simulated [s]", row(total), replicationInterval(found), tolerance);
     return cases.list;

@@ -14,7 +14,7 @@ const LEVELS = [0, 1, 2, 3];
  * Throws as many balls as there are bins, each into the emptiest of `d` random bins. Returns the fractions of
  * bins with 0, 1, 2, and 3 balls.
  */
-export function thrown(bins: number, d: number, seed: number, replication: number): number[] {
+export function throwBalls(bins: number, d: number, seed: number, replication: number): number[] {
   const stream = randomStreams(seed).child(`d ${d}`).child(replication).stream("bins");
   const loads = new Uint8Array(bins);
   for (let ball = 0; ball < bins; ball++) {
@@ -30,10 +30,10 @@ export function thrown(bins: number, d: number, seed: number, replication: numbe
   return counts.map((count) => count / bins);
 }
 
-async function allThrown(d: number, { seed, effort, signal }: ReproduceContext): Promise<number[][]> {
+async function runThrows(d: number, { seed, effort, signal }: ReproduceContext): Promise<number[][]> {
   const shares: number[][] = [];
   for (let i = 0; i < REPLICATIONS * effort; i++) {
-    shares.push(thrown(BINS, d, seed, i));
+    shares.push(throwBalls(BINS, d, seed, i));
     // Yield to the event loop, so that an abort can take effect.
     await new Promise((resolve) => setImmediate(resolve));
     signal.throwIfAborted();
@@ -51,7 +51,7 @@ export const ballsBinsFluid: Reproduction = {
       const choices = Number(row.d);
       const name = `d ${choices}`;
       const at = (level: number) => models.dChoicesFluid({ choices, ballsPerBin: 1, bins: BINS, level });
-      const throws = await allThrown(choices, context);
+      const throws = await runThrows(choices, context);
       for (const load of LEVELS) {
         const published = Number(row[`frac_load${load}`]);
         const share = load === 0 ? at(1).emptyShare : at(load).exactly;

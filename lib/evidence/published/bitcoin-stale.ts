@@ -9,7 +9,7 @@ import { proofOfWork } from "../../protocols/ledger/proof-of-work/proof-of-work.
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type ReproduceContext, type Reproduction, shifted } from "./case.ts";
+import { Cases, type ReproduceContext, type Reproduction, shifted, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(proofOfWork);
 
@@ -38,12 +38,12 @@ const RUNS = 10;
 const OTHERS = { "asia-pacific": 7, "north-america": 36, europe: 49 } as const;
 
 function networkOf(withOthers: boolean) {
-  const places = REGIONS.map((region, i): [string, number] => [region, MINERS[i].length]);
+  const minerSites = REGIONS.map((region, i): [string, number] => [region, MINERS[i].length]);
   const others = REGIONS.map((region): [string, number] => [
     `${region}, others`,
     OTHERS[region as keyof typeof OTHERS],
   ]);
-  const place = Object.fromEntries(withOthers ? [...places, ...others] : places);
+  const place = Object.fromEntries(withOthers ? [...minerSites, ...others] : minerSites);
   const sites = Object.keys(place);
   const rtt = sites.map((_, i) => sites.map((__, j) => (2 * DELAYS[i % 3][j % 3]) / 1000));
   return networks.fromMatrix({ sites, rtt, place, bandwidth: withOthers ? 12.5e6 : 100e6 });
@@ -77,7 +77,7 @@ async function staleBlocks(
   for (let run = 0; run < RUNS; run++) {
     const options = { seed: seed + run, maxSeconds: (interval * blocks * effort) / RUNS };
     shares.push(simulateRun(protocolNamed("proof-of-work"), system, null, options).own.staleBlockShare);
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return shifted(replicationInterval(shares), 0, 100);
 }
@@ -90,7 +90,7 @@ const RELAYS: Readonly<Record<string, Chain["betweenMiners"]>> = {
 /**
  * Above this block interval, in seconds, a miner's uploads to non-miners delay its blocks to other miners.
  */
-const LONG = 10;
+const LONG_INTERVAL = 10;
 const LONG_SIMULATED = [60, 600];
 const MEASURE = "stale blocks, simulated [%]";
 
@@ -104,7 +104,7 @@ export const bitcoinStaleInterval: Reproduction = {
     for (const row of cases.table.rows) {
       const [interval, published] = [Number(row.interval_s), Number(row.stale_percent)];
       const betweenMiners = RELAYS[String(row.relay)];
-      const withOthers = interval > LONG;
+      const withOthers = interval > LONG_INTERVAL;
       if (betweenMiners === undefined || published < 1 || (withOthers && !LONG_SIMULATED.includes(interval)))
         continue;
       const blocks = withOthers ? 12_000 : 80_000 / published;

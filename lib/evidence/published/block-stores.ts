@@ -13,10 +13,10 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, overRuns, type Reproduction, shifted } from "./case.ts";
 
 const build = systemBuilder(blockStore);
-type Given = Omit<Parameters<typeof build>[0], "network">;
+type StoreSettings = Omit<Parameters<typeof build>[0], "network">;
 
 /** Returns the seconds from a crash until all blocks are fully replicated again. */
-function recovery(servers: number, bandwidth: number, given: Given, seed: number): number {
+function recovery(servers: number, bandwidth: number, given: StoreSettings, seed: number): number {
   const network = networks.lan({ nodes: servers + 1, rtt: 0.0005, bandwidth });
   const system = build({ network, ...given, faults: [fault.crash({ node: 9, at: 10 })] });
   const options = { seed, maxSeconds: 4000, moments: ["allCopiedAfterCrash"] };
@@ -104,12 +104,12 @@ export const gfsPipelineBandwidth: Reproduction = {
             cases.table.rows.find((row) => row.operation === operation && row.clients === count)?.MB_per_s,
           );
         const given = { clientNodes: 16, blocks: 200, racks: 2, clientRate: rateOf(1) * 8e6 };
-        const places = Array.from({ length: clients }, (_, i) => ({
+        const clientSites = Array.from({ length: clients }, (_, i) => ({
           at: `node ${17 + i}`,
           share: 1 / clients,
         }));
         const load = workload.closed(clients, {
-          clients: places,
+          clients: clientSites,
           payload,
           keys: 1000,
           reads: operation === "read" ? 1 : 0,
@@ -123,11 +123,11 @@ export const gfsPipelineBandwidth: Reproduction = {
         const name = `${operation}, ${clients} client${clients === 1 ? "" : "s"}`;
         const measure = "bandwidth of all clients, simulated [MB/s]";
         if (clients === 1) cases.calibrated(name, measure, rateOf(1), rate, tolerance);
-        else cases.simulated(name, measure, rateOf(clients), rate, tolerance, CLIENTS);
+        else cases.simulated(name, measure, rateOf(clients), rate, tolerance, COLLISION_NOTE);
       }
     return cases.list;
   },
 };
 
-const CLIENTS =
+const COLLISION_NOTE =
   "the GFS paper attributes its lost throughput to clients colliding at one server; collisions cost less here, because links share bandwidth perfectly";

@@ -61,7 +61,7 @@ export interface Reproduction {
 /**
  * The meaning of each tolerance phrase in the data files. Percentages are relative to the published value.
  */
-const WORDS: Readonly<Record<string, Tolerance>> = {
+const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   exact: { absolute: 0 },
   "exact for sawtooth": { absolute: 0 },
   "1e-3 abs": { absolute: 1e-3 },
@@ -145,7 +145,7 @@ const WORDS: Readonly<Record<string, Tolerance>> = {
  *
  * @throws the signal's reason if it has aborted
  */
-export async function giveWay(signal: AbortSignal): Promise<void> {
+export async function yieldOrAbort(signal: AbortSignal): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
   signal.throwIfAborted();
 }
@@ -160,7 +160,7 @@ export async function eachOverRuns(
   const runs: (readonly number[])[] = [];
   for (let i = 0; i < RUNS; i++) {
     runs.push(run(seed + i));
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return runs[0].map((_, k) => replicationInterval(runs.map((values) => values[k])));
 }
@@ -186,7 +186,7 @@ export class Cases {
    * @throws DataError if the phrase is unknown or the table's file does not state it
    */
   tolerance(words: string): Tolerance {
-    const meaning = WORDS[words];
+    const meaning = TOLERANCE_PHRASES[words];
     if (meaning === undefined || !this.table.tolerance.includes(words))
       throw new DataError(
         `${this.table.name}: tolerance must be stated as "${words}", got "${this.table.tolerance}"`,
@@ -203,7 +203,7 @@ export class Cases {
     tolerance: Tolerance,
     note?: string,
   ): void {
-    this.judge(name, measure, published, { mean: ours, low: ours, high: ours }, tolerance, note);
+    this.record(name, measure, published, { mean: ours, low: ours, high: ours }, tolerance, note);
   }
 
   /** Records a simulated value with its confidence interval. */
@@ -215,7 +215,7 @@ export class Cases {
     tolerance: Tolerance,
     note?: string,
   ): void {
-    this.judge(name, measure, published, interval, tolerance, note);
+    this.record(name, measure, published, interval, tolerance, note);
   }
 
   /** Records a value that was fitted to the published one. It is shown but does not count as agreement. */
@@ -227,10 +227,10 @@ export class Cases {
     tolerance: Tolerance,
   ): void {
     const interval = typeof ours === "number" ? { mean: ours, low: ours, high: ours } : ours;
-    this.judge(name, measure, published, interval, tolerance, undefined, "calibration");
+    this.record(name, measure, published, interval, tolerance, undefined, "calibration");
   }
 
-  private judge(
+  private record(
     name: string,
     measure: string,
     published: number,

@@ -9,7 +9,7 @@ import { proofOfWork } from "../../protocols/ledger/proof-of-work/proof-of-work.
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 export const nakamotoDoubleSpend: Reproduction = {
   table: "nakamoto_double_spend",
@@ -78,7 +78,7 @@ const build = systemBuilder(proofOfWork);
  * The attacker's hash power in the simulated rows. Selfish mining pays off above it if half of the honest
  * miners follow.
  */
-const SIMULATED = 0.25;
+const SIMULATED_ATTACKER_SHARE = 0.25;
 const RUNS = 10;
 const BLOCKS = 250_000;
 
@@ -93,14 +93,14 @@ export const selfishMiningRevenue: Reproduction = {
       const name = `attacker ${attackerShare}, followers ${followers}`;
       const { attackerRevenue } = models.selfishMining({ attackerShare, followers });
       cases.formula(name, "attacker's share of the chain, formula", published, attackerRevenue, formula);
-      if (attackerShare !== SIMULATED) continue;
+      if (attackerShare !== SIMULATED_ATTACKER_SHARE) continue;
       const network = networks.lan({ nodes: 2, rtt: 0.002 });
       const system = build({ network, attackerShare, tieSwitch: followers, checkTime: 0 });
       const shares: number[] = [];
       for (let run = 0; run < RUNS; run++) {
         const options = { seed: seed + run, maxSeconds: 600 * BLOCKS * effort };
         shares.push(simulateRun(protocolNamed("proof-of-work"), system, null, options).own.attackerRevenue);
-        await giveWay(signal);
+        await yieldOrAbort(signal);
       }
       const measure = "attacker's share of the chain, simulated";
       cases.simulated(name, measure, published, replicationInterval(shares), simulation);

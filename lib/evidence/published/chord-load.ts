@@ -3,10 +3,11 @@ import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { sampleQuantile } from "../../statistics/quantiles.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const REPLICATIONS = 200;
-const SINGLE = "the paper's maximum comes from a single run, whereas ours is the mean maximum over many runs";
+const SINGLE_RUN_NOTE =
+  "the paper's maximum comes from a single run, whereas ours is the mean maximum over many runs";
 
 export const chordLoad: Reproduction = {
   table: "chord_load",
@@ -19,14 +20,21 @@ export const chordLoad: Reproduction = {
       const name = `${nodes} nodes, ${keys} keys`;
       const model = models.keyShares({ nodes, points, keysPerNode: keys / nodes });
       const [max, p99] = [Number(row.max_over_mean), Number(row.p99_over_mean)];
-      cases.formula(name, "fullest node over mean, formula", max, model.maxOverMean, largest, SINGLE);
+      cases.formula(
+        name,
+        "fullest node over mean, formula",
+        max,
+        model.maxOverMean,
+        largest,
+        SINGLE_RUN_NOTE,
+      );
       cases.formula(name, "99th percentile over mean, formula", p99, model.quantileOverMean, percentile);
       const [maxima, percentiles]: [number[], number[]] = [[], []];
       for (let r = 0; r < REPLICATIONS * effort; r++) {
         const loads = ringLoads(nodes, keys, points, (seed * 1009 + r) >>> 0);
         maxima.push((loads[nodes - 1] * nodes) / keys);
         percentiles.push((sampleQuantile(loads, 0.99) * nodes) / keys);
-        await giveWay(signal);
+        await yieldOrAbort(signal);
         progress((r + 1) / (REPLICATIONS * effort));
       }
       cases.simulated(
@@ -35,7 +43,7 @@ export const chordLoad: Reproduction = {
         max,
         replicationInterval(maxima),
         largest,
-        SINGLE,
+        SINGLE_RUN_NOTE,
       );
       cases.simulated(
         name,

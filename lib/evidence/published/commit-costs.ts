@@ -38,7 +38,7 @@ const EXPRESSIONS: Readonly<Record<string, number>> = {
 };
 
 /** Seconds between transactions. It is long enough that only the first one is recorded. */
-const APART = 100;
+const TRANSACTION_GAP = 100;
 
 /**
  * Counts the messages and message delays until every participant knows the outcome. Links take 1 s and disks
@@ -56,11 +56,14 @@ function simulated(protocol: Protocol, colocated: boolean): { messages: number; 
     colocated,
     coordinator: "one",
   });
-  const load = workload.deterministic(1 / APART, { clients: "node 0", timeout: APART / 2 });
+  const load = workload.deterministic(1 / TRANSACTION_GAP, {
+    clients: "node 0",
+    timeout: TRANSACTION_GAP / 2,
+  });
   const { trace } = simulateRun(protocolNamed("atomic-commit"), system, load, {
     seed: 1,
     operations: 2,
-    record: { from: 0, to: 2 * APART - 1 },
+    record: { from: 0, to: 2 * TRANSACTION_GAP - 1 },
   });
   // The paper counts neither client messages nor the acks that let the coordinator forget the transaction.
   const messages = (trace?.messages ?? []).filter(

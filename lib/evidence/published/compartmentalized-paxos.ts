@@ -10,11 +10,11 @@ import { DataError } from "../../core/errors.ts";
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-const COUNTED =
+const COUNTING_NOTE =
   "message counts alone predict a speedup of 3.5 (3f + 4 = 7 messages vs. 2) if all messages cost the same. But 150,000 commands/s at 2 messages each is 3.3 us per message, and 25,000 at 7 is 5.7 us. The MultiPaxos leader spends 1.7 times as long per message, because it also broadcasts, collects votes, executes, and replies, and 3.5 times 1.7 gives the measured 6";
-const ROLES =
+const ROLES_NOTE =
   "with per-role message times, a broadcast costs more than a client message, which explains part of the gap. The rest arises because the MultiPaxos leader does every kind of work and spends 5.7 us per message, while no single role spends more than 4.9 us";
-const UNREPLICATED =
+const UNREPLICATED_NOTE =
   "an unreplicated server handles the same two messages as the decoupled leader, one of them a reply to the client. It is faster, presumably because it does less bookkeeping, which message counts do not capture";
 
 const SETTINGS = {
@@ -59,19 +59,19 @@ export const compartmentalizedPaxos: Reproduction = {
     const [plain, whole] = ["MultiPaxos", "Compartmentalized MultiPaxos"];
     const best = at(10, 3, fitted);
     cases.calibrated(whole, throughput, measured(whole), best.maxThroughput, tolerance);
-    cases.formula(plain, throughput, measured(plain), best.directThroughput, tolerance, ROLES);
+    cases.formula(plain, throughput, measured(plain), best.directThroughput, tolerance, ROLES_NOTE);
     const ratio = measured(whole) / measured(plain);
     const counted = at(10, 3, { leaderTime: unit, proxyTime: unit, acceptorTime: 0, replicaTime: unit });
     const name = `${whole} over ${plain}`;
-    cases.formula(name, "ratio, counting messages", ratio, counted.speedUp, tolerance, COUNTED);
-    cases.formula(name, "ratio, times per role", ratio, best.speedUp, tolerance, ROLES);
+    cases.formula(name, "ratio, counting messages", ratio, counted.speedUp, tolerance, COUNTING_NOTE);
+    cases.formula(name, "ratio, times per role", ratio, best.speedUp, tolerance, ROLES_NOTE);
     cases.formula(
       "Unreplicated",
       "throughput, as the decoupled leader [1/s]",
       measured("Unreplicated"),
       best.leaderRate,
       tolerance,
-      UNREPLICATED,
+      UNREPLICATED_NOTE,
     );
     return cases.list;
   },

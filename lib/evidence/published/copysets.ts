@@ -3,7 +3,7 @@ import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { models } from "../../models/index.ts";
 import { copysetsOf, orderSets, sharedSets } from "../../protocols/replication/copyset-placement.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 /** Parses a printed number or percentage. `half` is its rounding error: half a unit in the last digit. */
 function printed(cell: string | number): { readonly value: number; readonly half: number } {
@@ -15,7 +15,7 @@ function printed(cell: string | number): { readonly value: number; readonly half
 
 const COUNT_NOTE =
   "the paper contradicts itself: its formula N·C(S, R − 1) gives 225,000 for S = 10, and 275,000 for S = 11. The loss probability was computed with 275,000";
-const CUT_NOTE =
+const TRUNCATION_NOTE =
   "the formula gives 0.157%, which the paper seems to have truncated to two digits rather than rounded";
 
 export const copysetsProbability: Reproduction = {
@@ -37,7 +37,7 @@ export const copysetsProbability: Reproduction = {
       const { value, half } = printed(row.p_loss_published);
       const { lossProbability } = models.copysetLoss({ nodes, replicas, failedNodes, copysets });
       const band = { ...(tolerance as object), absolute: half };
-      const cut = name.includes("P=1") ? CUT_NOTE : undefined;
+      const cut = name.includes("P=1") ? TRUNCATION_NOTE : undefined;
       cases.formula(name, "chance of data loss, formula", value, lossProbability, band, cut);
       if (chunks > 0) continue;
       const isCopyset = /copyset|minimal/.test(name);
@@ -81,7 +81,7 @@ export const copysetsLoad: Reproduction = {
       const scatterWidth = Number(row.scatter);
       const drawn: Record<string, number>[] = [];
       for (let draw = 0; draw < draws(scatterWidth) * effort; draw++) {
-        await giveWay(signal);
+        await yieldOrAbort(signal);
         const streams = randomStreams(seed).child(scatterWidth).child(draw);
         drawn.push(recoveryShares(5000, scatterWidth, streams.stream("copysets")));
       }

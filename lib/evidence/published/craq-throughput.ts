@@ -4,7 +4,7 @@
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-const LONGER =
+const CHAIN_LENGTH_NOTE =
   "not explained: the model says that a chain of any length writes as fast as its bottleneck server, but measured throughput drops by a tenth for every two added servers";
 
 export const craqThroughput: Reproduction = {
@@ -37,7 +37,7 @@ export const craqThroughput: Reproduction = {
       if (row === plain) continue;
       const updates = "updates, formula [1/s]";
       if (row === shortest) cases.calibrated(name, updates, Number(row.writes_per_s), writes, tolerance);
-      else cases.formula(name, updates, Number(row.writes_per_s), writes, tolerance, LONGER);
+      else cases.formula(name, updates, Number(row.writes_per_s), writes, tolerance, CHAIN_LENGTH_NOTE);
     }
     return cases.list;
   },

@@ -9,10 +9,10 @@ import { timeUntil } from "../../simulation/own-measures.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const RUNS = 100;
-const FITTED_BY = 20;
+const FITTING_RUNS = 20;
 /**
  * Evenly spaced fractions of the sites. Averaging the times to reach them approximates the mean delivery
  * time.
@@ -71,9 +71,9 @@ export const demersAntiEntropyCin: Reproduction = {
     const [row] = cases.table.rows;
     // Convergence slows with more sites, so find the first site count that reaches the published time.
     let nodes = 100;
-    while (rounds(nodes, FITTED_BY, seed).last.mean < Number(row.t_last)) {
+    while (rounds(nodes, FITTING_RUNS, seed).last.mean < Number(row.t_last)) {
       nodes = Math.round(1.3 * nodes);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
     }
     const { last, mean } = rounds(nodes, RUNS * effort, seed);
     const name = `uniform, no limit, ${nodes} sites`;

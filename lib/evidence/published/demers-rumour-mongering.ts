@@ -8,7 +8,7 @@ import { rumourMongering } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const SITES = 1000;
 const RUNS = 300;
@@ -20,7 +20,7 @@ const VARIANTS = {
 } as const;
 
 /** A residue is compared only if at least this many uninformed sites are expected across all runs. */
-const FEWEST = 30;
+const MIN_UNINFORMED = 30;
 
 const MEASURES = [
   ["residue", "residue", "residue, simulation"],
@@ -29,10 +29,10 @@ const MEASURES = [
   ["t_ave", "timeToHear", "rounds until a site has heard, on average, simulation"],
 ] as const;
 
-const MEAN =
+const MEAN_DELAY_NOTE =
   "where it differs: not explained. With push, the last site is informed at the published time, but the average site is informed up to three rounds earlier. With pull, both agree. Averaging over all messages, or over the messages that each site receives, comes no closer";
 
-const FEW =
+const RESIDUE_NOTE =
   "where it differs: the paper has 8 uninformed sites per 1000, and both the model and the simulation have 7";
 
 export const demersRumourMongering: Reproduction = {
@@ -53,17 +53,17 @@ export const demersRumourMongering: Reproduction = {
       );
       const name = `${row.variant}, k = ${interest}`;
       for (const [column, measure, text] of MEASURES) {
-        if (Number(row[column]) * SITES * runs.length < FEWEST) continue;
+        if (Number(row[column]) * SITES * runs.length < MIN_UNINFORMED) continue;
         const ours = replicationInterval(runs.map((own) => own[measure]));
-        const note = column === "t_ave" ? MEAN : undefined;
+        const note = column === "t_ave" ? MEAN_DELAY_NOTE : undefined;
         cases.simulated(name, text, Number(row[column]), ours, tolerance, note);
       }
       if (!variant.feedback) {
         const { residue } = models.rumourResidue({ interest, feedback: "no" });
-        cases.formula(name, "residue, formula", Number(row.residue), residue, tolerance, FEW);
+        cases.formula(name, "residue, formula", Number(row.residue), residue, tolerance, RESIDUE_NOTE);
       }
       progress((done + 1) / rows.length);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
     }
     return cases.list;
   },

@@ -16,18 +16,18 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 
-const TOLERANCE =
+const TOLERANCE_NOTE =
   "the file states no tolerance, so the 15% of the similar table zookeeper_throughput is used";
 const SERVERS = 75;
-const CROWDED = `not explained: with more participants than the ${SERVERS} servers, some servers lead several groups of one transaction, but a simulation that includes this gives 46 ms for 100 participants`;
-const EVENED =
+const SHARED_SERVERS_NOTE = `not explained: with more participants than the ${SERVERS} servers, some servers lead several groups of one transaction, but a simulation that includes this gives 46 ms for 100 participants`;
+const VARIANCE_NOTE =
   "the model assumes that a group's log write varies as much as a whole single-participant commit. It varies less, because two of three disks suffice. Simulated with those disks, 10 and 25 participants take 30 and 34 ms";
 /** The round-trip time within a datacenter, for both the model and the simulation. */
 const ROUND_TRIP = ms(1);
-const likeCase = () => new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");
+const borrowedTolerance = () => new Cases("zookeeper_throughput").tolerance("calibrate-then-predict 15%");
 
 /** A lognormal distribution, given by its median and p99. */
-interface Law {
+interface Lognormal {
   readonly p50: number;
   readonly p99: number;
 }
@@ -35,12 +35,12 @@ interface Law {
 const Z99 = normalQuantile(0.99);
 
 /** Returns the lognormal distribution with the given mean and p99. */
-function lawOf(mean: number, p99: number): Law {
+function fitLognormal(mean: number, p99: number): Lognormal {
   const sigma = Z99 - Math.sqrt(Z99 * Z99 - 2 * Math.log(p99 / mean));
   return { p50: mean * Math.exp((-sigma * sigma) / 2), p99 };
 }
 
-const quantileOf = ({ p50, p99 }: Law, level: number): number =>
+const quantileOf = ({ p50, p99 }: Lognormal, level: number): number =>
   p50 * (p99 / p50) ** (normalQuantile(level) / Z99);
 
 /**
@@ -62,7 +62,7 @@ function writeOf(commitLatency: number): number {
 }
 
 /** Returns the p99 of `one` plus the maximum of `n` samples of `other`, using 1000 quantiles of each. */
-function p99OfSum(one: Law, other: Law, n: number): number {
+function p99OfSum(one: Lognormal, other: Lognormal, n: number): number {
   if (n === 0) return one.p99;
   const levels = Array.from({ length: 1000 }, (_, i) => (i + 0.5) / 1000);
   const slowest = levels.map((level) => quantileOf(other, level ** (1 / n)));
@@ -70,10 +70,10 @@ function p99OfSum(one: Law, other: Law, n: number): number {
   return Float64Array.from(sums).sort((a, b) => a - b)[Math.floor(0.99 * sums.length)];
 }
 
-const SIMULATED =
+const SIMULATION_NOTE =
   "as in spanner_microbench, the tablet's log is written after the commit wait; disk write times were fitted to the single-participant row";
 /** Maximum number of participants to simulate. Larger cases take minutes and add no information. */
-const MOST_SIMULATED = 100;
+const MAX_SIMULATED = 100;
 const build = systemBuilder(spanner);
 
 /**
@@ -85,7 +85,7 @@ const build = systemBuilder(spanner);
  */
 function simulatedCommits(
   participants: number,
-  law: Law,
+  logWrite: Lognormal,
   tablet: number,
   context: ReproduceContext,
 ): Interval {
@@ -93,7 +93,7 @@ function simulatedCommits(
     network: networks.lan({ nodes: SERVERS + 2, rtt: ROUND_TRIP }),
     servers: SERVERS,
     groups: participants,
-    disk: disk.fsync(law),
+    disk: disk.fsync(logWrite),
     // Use long timeouts, so that a slow disk never triggers an election.
     heartbeatInterval: 1,
     electionTimeoutMin: 5,
@@ -116,55 +116,55 @@ export const spanner2pcScaling: Reproduction = {
     "by model, as the single-participant latency plus the slowest prepare of the other participants; up to 100 participants also by simulation",
   async run(context) {
     const cases = new Cases(this.table);
-    const tolerance = likeCase();
+    const tolerance = borrowedTolerance();
     const rows = cases.table.rows.map((row) => ({
       participants: Number(row.participants),
       mean: Number(row.mean_ms),
       p99: Number(row.p99_ms),
     }));
     const [one] = rows;
-    const law = lawOf(ms(one.mean), ms(one.p99));
+    const commitTime = fitLognormal(ms(one.mean), ms(one.p99));
     const share = writeOf(ms(one.mean)) / ms(one.mean);
-    const write = { p50: share * law.p50, p99: share * law.p99 };
+    const write = { p50: share * commitTime.p50, p99: share * commitTime.p99 };
     for (const { participants, mean, p99 } of rows) {
       const others = participants - 1;
       const name = `participants ${participants}`;
-      const judge = (what: string, published: number, seconds: number): void => {
-        const measure = `${what} commit latency, formula [ms]`;
+      const compare = (statistic: string, published: number, seconds: number): void => {
+        const measure = `${statistic} commit latency, formula [ms]`;
         const ours = 1000 * seconds;
         if (others === 0) cases.calibrated(name, measure, published, ours, tolerance);
         else {
-          const note = participants > SERVERS ? CROWDED : `where it differs: ${EVENED}`;
-          cases.formula(name, measure, published, ours, tolerance, `${TOLERANCE}; ${note}`);
+          const note = participants > SERVERS ? SHARED_SERVERS_NOTE : `where it differs: ${VARIANCE_NOTE}`;
+          cases.formula(name, measure, published, ours, tolerance, `${TOLERANCE_NOTE}; ${note}`);
         }
       };
       // The other participants prepare before the coordinator decides, and their votes take one message
       // delay.
-      const told = others === 0 ? 0 : ROUND_TRIP / 2;
-      const promises =
+      const voteDelay = others === 0 ? 0 : ROUND_TRIP / 2;
+      const slowestPrepare =
         others === 0 ? 0 : models.fanOutLatency({ response: lognormal(write), servers: others }).responseTime;
-      judge("mean", mean, ms(one.mean) + told + promises);
-      judge("p99", p99, told + p99OfSum(law, write, others));
+      compare("mean", mean, ms(one.mean) + voteDelay + slowestPrepare);
+      compare("p99", p99, voteDelay + p99OfSum(commitTime, write, others));
     }
     let scale = 0.5;
     const simulated = (participants: number): Interval =>
       simulatedCommits(
         participants,
-        { p50: scale * law.p50, p99: scale * law.p99 },
+        { p50: scale * commitTime.p50, p99: scale * commitTime.p99 },
         scale * ms(one.mean),
         context,
       );
     for (let i = 0; i < 4; i++) scale *= one.mean / simulated(1).mean;
     for (const { participants, mean } of rows) {
-      if (participants > MOST_SIMULATED) continue;
+      if (participants > MAX_SIMULATED) continue;
       const ours = simulated(participants);
       const [name, measure] = [`participants ${participants}`, "mean commit latency, spanner simulated [ms]"];
       if (participants === one.participants) cases.calibrated(name, measure, mean, ours, tolerance);
       else {
-        const note = participants > SERVERS ? CROWDED : SIMULATED;
-        cases.simulated(name, measure, mean, ours, tolerance, `${TOLERANCE}; ${note}`);
+        const note = participants > SERVERS ? SHARED_SERVERS_NOTE : SIMULATION_NOTE;
+        cases.simulated(name, measure, mean, ours, tolerance, `${TOLERANCE_NOTE}; ${note}`);
       }
-      context.progress(participants / MOST_SIMULATED);
+      context.progress(participants / MAX_SIMULATED);
     }
     return cases.list;
   },
@@ -188,8 +188,8 @@ export const percolatorOverhead: Reproduction = {
       "transactions, formula [1/s]",
       Number(rowOf("write")?.percolator_per_s),
       1 / (storageReads / reads + storageWrites / writes),
-      likeCase(),
-      TOLERANCE,
+      borrowedTolerance(),
+      TOLERANCE_NOTE,
     );
     return cases.list;
   },

@@ -9,9 +9,10 @@
  */
 import { Cases, type Reproduction } from "./case.ts";
 
-const ROBOTS =
+const CORRELATION_NOTE =
   "conflicting writes are not independent: the authors attribute them to many concurrent writers, mostly robots, rather than to failures";
-const MISSING = "the published fractions sum to 0.99941, so six requests in ten thousand are unaccounted for";
+const MISSING_NOTE =
+  "the published fractions sum to 0.99941, so six requests in ten thousand are unaccounted for";
 
 export const dynamoDivergence: Reproduction = {
   table: "dynamo_divergence",
@@ -24,13 +25,13 @@ export const dynamoDivergence: Reproduction = {
     // For events this rare, the Poisson mean is almost exactly the fraction of requests with two versions.
     const mean = shares[1];
     let poisson = Math.exp(-mean);
-    for (const [further, share] of shares.entries()) {
-      if (further > 0) poisson *= mean / further;
-      const name = `${further + 1} version${further === 0 ? "" : "s"}`;
+    for (const [extraVersions, share] of shares.entries()) {
+      if (extraVersions > 0) poisson *= mean / extraVersions;
+      const name = `${extraVersions + 1} version${extraVersions === 0 ? "" : "s"}`;
       const measure = "share of requests, formula";
-      if (further === 1) cases.calibrated(name, measure, share, poisson, other);
-      else if (further === 0) cases.formula(name, measure, share, poisson, whole, MISSING);
-      else cases.formula(name, measure, share, poisson, other, ROBOTS);
+      if (extraVersions === 1) cases.calibrated(name, measure, share, poisson, other);
+      else if (extraVersions === 0) cases.formula(name, measure, share, poisson, whole, MISSING_NOTE);
+      else cases.formula(name, measure, share, poisson, other, CORRELATION_NOTE);
     }
     return cases.list;
   },

@@ -14,14 +14,14 @@ import { Cases, overRuns, type Reproduction } from "./case.ts";
  * Assumed values, because Amazon publishes none. There are a third more servers than `restartHerd` allows,
  * and they normally use 14% of the metadata service's capacity.
  */
-const [SERVERS, TIMEOUT, CAPACITY, BETWEEN] = [65, 10, 5, 90];
+const [SERVERS, TIMEOUT, CAPACITY, THINK_TIME] = [65, 10, 5, 90];
 const METADATA = 2;
 
 /**
  * Returns the fraction of storage servers whose metadata request has been pending for longer than the
  * timeout, at each of the given minutes after the fault.
  */
-function withoutLists(minutes: readonly number[], paused: number, seed: number): number[] {
+function stalledFraction(minutes: readonly number[], paused: number, seed: number): number[] {
   const at = (minute: number): number => 60 * (30 + minute);
   const description = {
     storage: { workers: SERVERS, steps: [{ call: "metadata", timeout: TIMEOUT, retries: 1e5 }] },
@@ -33,7 +33,7 @@ function withoutLists(minutes: readonly number[], paused: number, seed: number):
     fault.isolation({ node: METADATA, at: at(paused), lasts: 600 }),
     fault.slowNode({ node: METADATA, factor: 2, at: 0, lasts: at(paused + 5) }),
   ];
-  const load = workload.closed(SERVERS, { think: exponential(BETWEEN), timeout: "1 d" });
+  const load = workload.closed(SERVERS, { think: exponential(THINK_TIME), timeout: "1 d" });
   const { history } = simulateRun(
     protocolNamed("services"),
     services(description, { rtt: 0, faults }),
@@ -62,7 +62,7 @@ export const dynamodbOutage2015: Reproduction = {
       Number(rows.find((row) => event.test(String(row.event)))?.minutes_after_trigger);
     const [plateau, paused, normal] = [/plateau/, /paused/, /normal/].map(minuteOf);
     const stays = await overRuns(context, (seed) => {
-      const [first, last] = withoutLists([plateau, paused - 1], paused, seed);
+      const [first, last] = stalledFraction([plateau, paused - 1], paused, seed);
       return last / first;
     });
     context.progress(0.5);
@@ -74,7 +74,7 @@ export const dynamodbOutage2015: Reproduction = {
       stays,
       cases.tolerance("5% on the error rate before the pause"),
     );
-    const end = await overRuns(context, (seed) => 100 * withoutLists([normal], paused, seed)[0]);
+    const end = await overRuns(context, (seed) => 100 * stalledFraction([normal], paused, seed)[0]);
     cases.calibrated("normal again", "error rate, simulated [%]", 0, end, cases.tolerance("none at the end"));
     return cases.list;
   },

@@ -1,9 +1,9 @@
 /** When a distant shared pool responds faster than one edge server per site, by model and by simulation. */
 import { models } from "../../models/index.ts";
 import { simulateQueues } from "../../study/special/queues.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
-const DIGITS = "where it differs: the table is rounded to four digits";
+const ROUNDING_NOTE = "where it differs: the table is rounded to four digits";
 
 export const edgeInversion: Reproduction = {
   table: "edge_inversion",
@@ -18,15 +18,29 @@ export const edgeInversion: Reproduction = {
       const edge = models.mm1({ arrivalRate: load, serviceTime: 1 }).responseTime;
       const pool = models.mmc({ arrivalRate: load * sites, serviceTime: 1, servers: sites }).responseTime;
       const name = `${sites} sites, load ${load}`;
-      cases.formula(name, "near server, formula [services]", Number(row.edge_response), edge, exact, DIGITS);
-      cases.formula(name, "far pool, formula [services]", Number(row.pooled_response), pool, exact, DIGITS);
+      cases.formula(
+        name,
+        "near server, formula [services]",
+        Number(row.edge_response),
+        edge,
+        exact,
+        ROUNDING_NOTE,
+      );
+      cases.formula(
+        name,
+        "far pool, formula [services]",
+        Number(row.pooled_response),
+        pool,
+        exact,
+        ROUNDING_NOTE,
+      );
       cases.formula(
         name,
         "break-even, formula [services]",
         Number(row.break_even_rtt),
         edge - pool,
         exact,
-        DIGITS,
+        ROUNDING_NOTE,
       );
       if (sites <= 10 && load >= 0.5 && load <= 0.8) {
         const options = { seed, customers: 400_000 * effort, replications: 20 };
@@ -37,7 +51,7 @@ export const edgeInversion: Reproduction = {
         cases.simulated(name, "far pool, simulated [services]", Number(row.pooled_response), together, near);
       }
       progress((i + 1) / cases.table.rows.length);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
     }
     return cases.list;
   },

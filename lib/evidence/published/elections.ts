@@ -33,7 +33,7 @@ export interface ElectionTask {
  * twice.
  */
 const RANGE = 1;
-const LEAST_TIMEOUT = 10;
+const MIN_TIMEOUT = 10;
 
 const build = systemBuilder(raft);
 const protocol = erased(raft);
@@ -44,12 +44,12 @@ export function splitVotes({ servers, available, latency, seed, first, count }: 
     network: networks.lan({ nodes: available, oneWay: latency * RANGE }),
     quorum: majority(servers),
     initialLeader: -1,
-    electionTimeoutMin: LEAST_TIMEOUT,
-    electionTimeoutMax: LEAST_TIMEOUT + RANGE,
-    heartbeatInterval: LEAST_TIMEOUT / 2,
+    electionTimeoutMin: MIN_TIMEOUT,
+    electionTimeoutMax: MIN_TIMEOUT + RANGE,
+    heartbeatInterval: MIN_TIMEOUT / 2,
   });
   // The term is decided one round trip after the longest timeout, when the last candidate gets its replies.
-  const maxSeconds = LEAST_TIMEOUT + RANGE * (1 + 2.5 * latency);
+  const maxSeconds = MIN_TIMEOUT + RANGE * (1 + 2.5 * latency);
   const key = `${servers} ${available} ${latency}`;
   let split = 0;
   for (let i = first; i < first + count; i++) {

@@ -34,8 +34,8 @@ const SETTING = "3 sites";
 const RATE = 10;
 /** Enough keys that concurrent operations almost never conflict. */
 const KEYS = 10_000;
-const led = { "multi-paxos": systemBuilder(multiPaxos), raft: systemBuilder(raft) } as const;
-const everyoneLeads = { epaxos: systemBuilder(epaxos), mencius: systemBuilder(mencius) } as const;
+const leaderBased = { "multi-paxos": systemBuilder(multiPaxos), raft: systemBuilder(raft) } as const;
+const multiLeader = { epaxos: systemBuilder(epaxos), mencius: systemBuilder(mencius) } as const;
 const MS = 1000;
 const RULE = "the reference value is the file's rule applied to its RTTs";
 const LEADER_RULE = `${RULE} (client to leader, plus leader to its nearest peer); the file has no measured median for Multi-Paxos`;
@@ -53,7 +53,7 @@ const READINGS = [
  * link.
  */
 const JITTER = 0.05;
-const INTERFERING =
+const INTERFERENCE_NOTE =
   "published: execution latency on EC2, with ten clients per site that send requests 'simultaneously'. Ours: closed-loop clients on one key, with replies after execution and an assumed 5% jitter. A command waits until it learns that its dependencies are committed. Their number depends on whether a site's clients stay in lockstep, which the paper does not state";
 
 export const epaxosWanRtts: Reproduction = {
@@ -79,13 +79,13 @@ export const epaxosWanRtts: Reproduction = {
         const name = `leader ${leader}, client ${client}`;
         const load = workload.poisson(RATE, { clients: client });
         const inputs = models.leaderCommitLatency.fromSystem?.(
-          led["multi-paxos"]({ network: net, leaderIn: leader }),
+          leaderBased["multi-paxos"]({ network: net, leaderIn: leader }),
           load,
         );
         const predicted =
           inputs === undefined ? Number.NaN : models.leaderCommitLatency(inputs).clientLatency;
         cases.formula(name, "client latency, model [ms]", rule, predicted * MS, tolerance, LEADER_RULE);
-        for (const [protocol, builder] of Object.entries(led)) {
+        for (const [protocol, builder] of Object.entries(leaderBased)) {
           const median = await medianOf(builder({ network: net, leaderIn: leader }), load, context);
           simulated(name, protocol, rule, median, LEADER_RULE);
         }
@@ -103,7 +103,7 @@ export const epaxosWanRtts: Reproduction = {
         const measure = `client latency, ${protocol} model [ms]`;
         cases.formula(name, measure, rule[protocol], predicted[protocol] * MS, tolerance, note);
         const load = workload.poisson(RATE, { clients: client, keys: KEYS });
-        const median = await medianOf(everyoneLeads[protocol]({ network: net }), load, context);
+        const median = await medianOf(multiLeader[protocol]({ network: net }), load, context);
         simulated(name, protocol, rule[protocol], median, note);
       }
       context.progress(++done / parts);
@@ -119,7 +119,7 @@ export const epaxosWanRtts: Reproduction = {
         const published = numberOf(cases, setting, `EPaxos execution latency median ${which}`) ?? Number.NaN;
         const measure = `${site} median of a site, epaxos simulated [ms]`;
         const name = `${setting}, clients ${clients}`;
-        cases.simulated(name, measure, published, shifted(bySite, 0, MS), tolerance, INTERFERING);
+        cases.simulated(name, measure, published, shifted(bySite, 0, MS), tolerance, INTERFERENCE_NOTE);
       }
     }
     context.progress(1);
@@ -186,7 +186,7 @@ function interfering(
   users: number,
   context: ReproduceContext,
 ): { least: Median; largest: Median } {
-  const system = everyoneLeads.epaxos({ network: net, cpu: cpu({ receive: us(50) }), fastVotes: "named" });
+  const system = multiLeader.epaxos({ network: net, cpu: cpu({ receive: us(50) }), fastVotes: "named" });
   const load = workload.closed(users * SITES.length, { clients: SITES });
   const least: number[] = [];
   const largest: number[] = [];

@@ -37,7 +37,7 @@ export const chenTouegExample: Reproduction = {
   },
 };
 
-const BURSTS =
+const BURST_NOTE =
   "the model assumes independent losses, but they came in bursts. The longest burst, 1093 heartbeats, alone causes a standard deviation of 47 ms. The file does not give the lengths of the others";
 
 export const phiAccrualExperiment: Reproduction = {
@@ -66,7 +66,7 @@ export const phiAccrualExperiment: Reproduction = {
       spread,
       1e3 * arrivalDeviation,
       tolerance,
-      BURSTS,
+      BURST_NOTE,
     );
     return cases.list;
   },

@@ -11,9 +11,9 @@ import { atEachNode, FIVE_REGIONS, inRegions, latenciesOf, MS, TRANSACTION } fro
 import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from "./case.ts";
 
 const BLOCK_TIME = "time to commit a block, simulated [ms]";
-const WITH_LOAD =
+const STORAGE_NOTE =
   "measured times rise with load, probably because each batch is stored and read back before a vote. No storage rate is published, so storage is not simulated. It would not explain the erratic times with 50 nodes";
-const SCATTER =
+const SCATTER_NOTE =
   "not explained: measured times at adjacent rates differ by up to a quarter, while simulated times barely differ";
 
 /** Size of a full batch in bytes, and the number of bursts that each client sends per second. */
@@ -65,7 +65,7 @@ function latencies(
  * Selects rows below saturation, based on their measured results. The header of `bft_wan_hotstuff` counts the
  * excluded rows.
  */
-const isCalm = (row: Readonly<Record<string, string | number>>): boolean =>
+const isBelowSaturation = (row: Readonly<Record<string, string | number>>): boolean =>
   Number(row.consensus_tx_s) > 0.75 * Number(row.offered_tx_s) && Number(row.end_to_end_ms) < 2100;
 
 export const bftWanHotstuff: Reproduction = {
@@ -75,12 +75,12 @@ export const bftWanHotstuff: Reproduction = {
   async run(context) {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% below the knee");
-    const rows = cases.table.rows.filter(isCalm);
+    const rows = cases.table.rows.filter(isBelowSaturation);
     for (const [i, row] of rows.entries()) {
       const kind = KINDS[row.protocol];
       const [block, client] = await latencies(kind, Number(row.nodes), Number(row.offered_tx_s), context);
       const name = `${row.protocol}, ${row.nodes} nodes, ${row.offered_tx_s}/s`;
-      const note = kind === "leader" ? SCATTER : WITH_LOAD;
+      const note = kind === "leader" ? SCATTER_NOTE : STORAGE_NOTE;
       cases.simulated(name, BLOCK_TIME, Number(row.consensus_ms), block, tolerance, note);
       if (kind !== "full batches")
         cases.simulated(
@@ -105,7 +105,7 @@ export const bftHotstuffRuns: Reproduction = {
     const cases = new Cases(this.table);
     const { relative } = cases.tolerance("20% below the knee") as { readonly relative: number };
     const runs = new Map<string, number[]>();
-    for (const row of cases.table.rows.filter(isCalm)) {
+    for (const row of cases.table.rows.filter(isBelowSaturation)) {
       const key = `${row.protocol},${row.nodes},${row.offered_tx_s}`;
       runs.set(key, [...(runs.get(key) ?? []), Number(row.consensus_ms)]);
     }
@@ -116,7 +116,7 @@ export const bftHotstuffRuns: Reproduction = {
       const [block] = await latencies(KINDS[protocol], Number(nodes), Number(offered), context);
       const name = `${protocol}, ${nodes} nodes, ${offered}/s, measured ${least} to ${most} ms`;
       const tolerance = { relative, absolute: (most - least) / 2 };
-      cases.simulated(name, BLOCK_TIME, (least + most) / 2, block, tolerance, WITH_LOAD);
+      cases.simulated(name, BLOCK_TIME, (least + most) / 2, block, tolerance, STORAGE_NOTE);
       context.progress(++done / runs.size);
     }
     return cases.list;

@@ -13,16 +13,22 @@ export const sparrowZeroWait: Reproduction = {
     const tolerance = cases.tolerance("1e-4");
     for (const row of cases.table.rows) {
       const [tasks, utilisation] = [Number(row.tasks), Number(row.utilisation)];
-      const law = models.freeSlots({ tasks, utilisation });
+      const model = models.freeSlots({ tasks, utilisation });
       const name = `${tasks} tasks, ${utilisation} of the slots taken`;
-      const compare = (what: string, published: unknown, ours: number): void => {
+      const compare = (strategy: string, published: unknown, ours: number): void => {
         // Skip values below the tolerance, which any result near 0 would match.
         if (Number(published) > 1e-4)
-          cases.formula(name, `no task waits, ${what}, formula`, Number(published), printed(ours), tolerance);
+          cases.formula(
+            name,
+            `no task waits, ${strategy}, formula`,
+            Number(published),
+            printed(ours),
+            tolerance,
+          );
       };
-      compare("random workers", row.random, law.randomStart);
-      compare("two probes per task", row.per_task_sampling, law.sampledStart);
-      compare("probes for the whole job", row.batch_sampling, law.batchStart);
+      compare("random workers", row.random, model.randomStart);
+      compare("two probes per task", row.per_task_sampling, model.sampledStart);
+      compare("probes for the whole job", row.batch_sampling, model.batchStart);
     }
     return cases.list;
   },

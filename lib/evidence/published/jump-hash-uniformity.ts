@@ -4,7 +4,7 @@
 import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 /** Number of buckets in the paper's figure, inferred from its standard errors. */
 const BUCKETS = 1000;
@@ -15,7 +15,7 @@ const RINGS = new Map([
   [100, 80],
   [1000, 60],
 ]);
-const PRINTED = "the published value is rounded to two decimals";
+const ROUNDING_NOTE = "the published value is rounded to two decimals";
 const JUMP_NOTE =
   "the paper does not state the number of buckets. The exact 31-bit Markov chain matches its value at about 40 buckets, and gives 32 times as much at the 1000 buckets that fit its ring results. Both are far too small to observe with any number of keys";
 
@@ -97,7 +97,7 @@ export const jumpHashUniformity: Reproduction = {
         low,
         model(0.005).quantileOverMean,
         ends,
-        PRINTED,
+        ROUNDING_NOTE,
       );
       cases.formula(
         name,
@@ -105,7 +105,7 @@ export const jumpHashUniformity: Reproduction = {
         high,
         model(0.995).quantileOverMean,
         ends,
-        PRINTED,
+        ROUNDING_NOTE,
       );
       const spreads: number[] = [];
       for (let r = 0; r < (RINGS.get(points) ?? 20) * effort; r++) {
@@ -113,7 +113,7 @@ export const jumpHashUniformity: Reproduction = {
         spreads.push(
           relativeSpread(placements.ring({ nodes, points, seed: (seed * 1009 + r) >>> 0 }).shares()),
         );
-        if (r % 10 === 0) await giveWay(signal);
+        if (r % 10 === 0) await yieldOrAbort(signal);
       }
       const drawn = replicationInterval(spreads);
       cases.simulated(name, "standard error of a share, drawn rings", published, drawn, deviation);

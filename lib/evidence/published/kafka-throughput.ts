@@ -12,7 +12,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(log);
 /** Overhead per record in bytes, from the table's header comment. */
@@ -20,10 +20,10 @@ const OVERHEAD = 22;
 /** Batch size in bytes, in both benchmarks. */
 const BATCH = 8196;
 /** Number of outstanding records, enough to saturate the producer. */
-const WAITING = 4000;
+const OUTSTANDING = 4000;
 const MEASURE = "records per second of one producer, simulated [1/s]";
 
-const ONE_BATCH =
+const REQUEST_BATCHING_NOTE =
   "Kafka combines the batches for several partitions of a broker into one request, whereas the simulated producer sends each separately and so has fewer batches in flight";
 
 interface SetUp {
@@ -53,12 +53,12 @@ async function rateOf(given: SetUp, seed: number, signal: AbortSignal) {
     consumers: 0,
   });
   const payload = recordBytes + OVERHEAD;
-  const load = workload.closed(WAITING, { payload, keys: partitions, clients: "node 3" });
+  const load = workload.closed(OUTSTANDING, { payload, keys: partitions, clients: "node 3" });
   const rates: number[] = [];
   for (const run of [0, 1, 2, 3, 4]) {
     const options = { seed: seed + run, operations: 100_000, warmUp: 20_000, history: "off" } as const;
     rates.push(simulateRun(protocolNamed("log"), system, load, options).throughput);
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return replicationInterval(rates, 0.95);
 }
@@ -85,7 +85,14 @@ export const kafkaLinkedinThroughput: Reproduction = {
       const [name, published] = [String(row.case), Number(row.records_per_s)];
       if (i === 0) cases.calibrated(name, MEASURE, published, found, tolerance);
       else
-        cases.simulated(name, MEASURE, published, found, tolerance, acks === "all" ? ONE_BATCH : undefined);
+        cases.simulated(
+          name,
+          MEASURE,
+          published,
+          found,
+          tolerance,
+          acks === "all" ? REQUEST_BATCHING_NOTE : undefined,
+        );
       progress((i + 1) / rows.length);
     }
     return cases.list;

@@ -11,7 +11,7 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { quantileInterval } from "../../statistics/quantiles.ts";
 import { verdict } from "../../statistics/verdict.ts";
-import { Cases, giveWay, type ReproduceContext, type Reproduction } from "./case.ts";
+import { Cases, type ReproduceContext, type Reproduction, yieldOrAbort } from "./case.ts";
 import { type FalsePositives, withSlowMembers } from "./slow-members.ts";
 
 const probe = { localHealthMax: 8 };
@@ -38,7 +38,7 @@ const groupOf = (configuration: string, more: object = {}) =>
 
 const CRASHES = 100;
 /** Minimum number of crashes for a confidence interval on the p99. */
-const FOR_P99 = 368;
+const MIN_CRASHES_FOR_P99 = 368;
 const MOMENTS = { first: "failureDetectedAfterCrash", full: "failureKnownAfterCrash" } as const;
 const SHARES = { p50: 0.5, p99: 0.99 } as const;
 
@@ -59,12 +59,12 @@ export const lifeguardLatency: Reproduction = {
         const options = { seed: seed + crash, maxSeconds: 200, moments: Object.values(MOMENTS) };
         const { own } = simulateRun(protocolNamed("swim"), groupOf(name, { faults }), null, options);
         for (const which of ["first", "full"] as const) times[which].push(own[MOMENTS[which]]);
-        if (crash % 10 === 0) await giveWay(signal);
+        if (crash % 10 === 0) await yieldOrAbort(signal);
         progress((i + crash / CRASHES / effort) / cases.table.rows.length);
       }
       for (const which of ["first", "full"] as const)
         for (const [label, share] of Object.entries(SHARES)) {
-          if (label === "p99" && times[which].length < FOR_P99) continue;
+          if (label === "p99" && times[which].length < MIN_CRASHES_FOR_P99) continue;
           const sorted = Float64Array.from(times[which]).sort((a, b) => a - b);
           const interval = quantileInterval(sorted, share);
           const column = which === "first" && label === "p50" ? "first_p50_s" : `${which}_${label}`;
@@ -83,9 +83,10 @@ export const lifeguardLatency: Reproduction = {
 const GRID = [4, 16, 32].flatMap((members) =>
   [8.192, 32.768].flatMap((blocked) => [0.001, 0.064].map((free) => ({ members, blocked, free, from: 15 }))),
 );
-const STANDING =
+const BLOCKING_MODEL_NOTE =
   "not explained. A blocked member is modeled by blocking specific protocol loops. That model was chosen after a first run, which delayed all of the member's messages instead and produced false positives mostly at healthy members";
-const TOO_FEW = "60 runs produce too few false positives for a reliable percentage; --effort 4 produces more";
+const TOO_FEW_NOTE =
+  "60 runs produce too few false positives for a reliable percentage; --effort 4 produces more";
 const REPLICATIONS = 5;
 const SECONDS = 120;
 
@@ -102,7 +103,7 @@ async function falsePositives(
       sum.byHealthy += byHealthy;
     });
     simulateRun(protocol, groupOf(configuration), null, { seed, maxSeconds: 15 + SECONDS });
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return sum;
 }
@@ -126,16 +127,21 @@ export const lifeguardFalsePositives: Reproduction = {
     }
     for (const row of cases.table.rows.filter(({ configuration }) => configuration !== "SWIM")) {
       const name = String(row.configuration);
-      for (const [which, column, said] of [
+      for (const [which, column, label] of [
         ["all", "fp_pct", "false positives"],
         ["byHealthy", "fp_healthy_pct", "false positives at healthy members"],
       ] as const) {
         const shares = found[name].map((one, r) => (100 * one[which]) / Math.max(1, found.SWIM[r][which]));
         const interval = replicationInterval(shares);
         const published = Number(row[column]);
-        const judged = verdict(interval, published, tolerance);
-        const note = judged === "differs" ? STANDING : judged === "undecided" ? TOO_FEW : undefined;
-        cases.simulated(name, `${said}, share of SWIM's [%]`, published, interval, tolerance, note);
+        const caseVerdict = verdict(interval, published, tolerance);
+        const note =
+          caseVerdict === "differs"
+            ? BLOCKING_MODEL_NOTE
+            : caseVerdict === "undecided"
+              ? TOO_FEW_NOTE
+              : undefined;
+        cases.simulated(name, `${label}, share of SWIM's [%]`, published, interval, tolerance, note);
       }
     }
     return cases.list;

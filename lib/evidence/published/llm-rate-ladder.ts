@@ -12,7 +12,7 @@ import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { sampleMean } from "../../statistics/descriptive.ts";
 import { sampleQuantile } from "../../statistics/quantiles.ts";
-import { Cases, giveWay, overRuns, type Reproduction } from "./case.ts";
+import { Cases, overRuns, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(llmServing);
 const SERVERS = 8;
@@ -41,9 +41,9 @@ const ROUTINGS = { "round robin": "random", "by prefix and load": "prefix" } as 
  * Start time of the measured stage, in seconds. All 750 warm-up requests have finished by then, as in the
  * benchmark.
  */
-const GAP = 1000;
+const STAGE_START = 1000;
 /** The p90 TTFT, in seconds, above which the system counts as saturated. */
-const LATE = 2;
+const TTFT_LIMIT = 2;
 
 interface Stage {
   readonly mean: number;
@@ -58,17 +58,17 @@ function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, 
     const gap = exponential(1 / perSecond);
     return Array.from({ length: count }, () => (now += gap.sample(random)));
   };
-  const [first, asked] = [poisson(0, 15, 750), poisson(GAP, rate, rate * seconds)];
+  const [first, measured] = [poisson(0, 15, 750), poisson(STAGE_START, rate, rate * seconds)];
   const system = build({
     network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }),
     ...QWEN,
     routing: ROUTINGS[routing],
   });
   const times: number[] = [];
-  simulateRun(protocolNamed("llm-serving"), system, workload.replay([...first, ...asked]), {
+  simulateRun(protocolNamed("llm-serving"), system, workload.replay([...first, ...measured]), {
     seed,
     warmUp: first.length,
-    operations: asked.length,
+    operations: measured.length,
     history: "off",
     observation: (name, value) => name === "firstToken" && times.push(value),
   });
@@ -77,14 +77,14 @@ function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, 
 }
 
 /** Returns the rate at which the TTFT exceeds `TTFT_LIMIT`, interpolated between stages. */
-function kneeOf(rates: readonly number[], times: readonly number[]): number {
-  const above = times.findIndex((time) => time > LATE);
+function saturationRate(rates: readonly number[], times: readonly number[]): number {
+  const above = times.findIndex((time) => time > TTFT_LIMIT);
   if (above < 1) return above === 0 ? rates[0] : (rates.at(-1) as number);
-  const share = Math.log(LATE / times[above - 1]) / Math.log(times[above] / times[above - 1]);
+  const share = Math.log(TTFT_LIMIT / times[above - 1]) / Math.log(times[above] / times[above - 1]);
   return rates[above - 1] + share * (rates[above] - rates[above - 1]);
 }
 
-const ON_THE_WAY =
+const OVERHEAD_NOTE =
   "where it differs: parsing the 7,200-token prompt and the network path to the client are not simulated, and they take about as long as everything else";
 
 export const llmRateLadder: Reproduction = {
@@ -102,10 +102,16 @@ export const llmRateLadder: Reproduction = {
     const near = rates.slice(0, 5);
     const ours = await overRuns(context, (seed) => {
       const p90 = near.map((rate, i) => stageOf("round robin", rate, Number(ladder[i].seconds), seed).p90);
-      return kneeOf(near, p90);
+      return saturationRate(near, p90);
     });
     const knee = "rate from which first tokens are late, simulated [1/s]";
-    cases.simulated("round robin", knee, kneeOf(rates, times), ours, cases.tolerance("15% on the knee"));
+    cases.simulated(
+      "round robin",
+      knee,
+      saturationRate(rates, times),
+      ours,
+      cases.tolerance("15% on the knee"),
+    );
     const tried = rows.filter(({ offered_s }) => [3, 15, 30, 60].includes(Number(offered_s)));
     for (const [i, row] of tried.entries()) {
       const routing = String(row.routing) as keyof typeof ROUTINGS;
@@ -117,10 +123,10 @@ export const llmRateLadder: Reproduction = {
         Number(row.ttft_mean_s),
         mean,
         cases.tolerance("50% on times to the first token"),
-        routing === "round robin" ? undefined : ON_THE_WAY,
+        routing === "round robin" ? undefined : OVERHEAD_NOTE,
       );
       context.progress((i + 2) / (tried.length + 1));
-      await giveWay(context.signal);
+      await yieldOrAbort(context.signal);
     }
     return cases.list;
   },

@@ -9,7 +9,7 @@ import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { sampleMean } from "../../statistics/descriptive.ts";
 import { sampleQuantile } from "../../statistics/quantiles.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(llmServing);
 
@@ -79,22 +79,22 @@ export const llmVllmRequests: Reproduction = {
     for (const [name, run] of Object.entries(RUNS)) {
       const rows = cases.table.rows.filter((row) => row.run === name);
       const ours = simulated(rows, run);
-      const isJudged = (_: unknown, i: number): boolean => i % run.judged === 0;
+      const isCompared = (_: unknown, i: number): boolean => i % run.judged === 0;
       for (const [measure, of, words] of MEASURES) {
         const tolerance = cases.tolerance(words);
         const first = of(rows.map((row) => Number(row.first_token_ms)));
         cases.formula(`run ${name}`, `first token, ${measure} [ms]`, first, of(ours.first), tolerance);
-        const done = of(rows.map((row) => Number(row.done_ms)).filter(isJudged));
+        const done = of(rows.map((row) => Number(row.done_ms)).filter(isCompared));
         cases.formula(
           `run ${name}`,
           `whole answer, ${measure} [ms]`,
           done,
-          of(ours.done.filter(isJudged)),
+          of(ours.done.filter(isCompared)),
           tolerance,
         );
       }
       progress(name === "a" ? 0.5 : 1);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
     }
     return cases.list;
   },

@@ -26,7 +26,7 @@ type Row = Readonly<Record<string, string | number>>;
 function measuredSystem(row: Row) {
   const mean = Number(row["service_drawn_mean_ms"]) / 1000;
   const slots = Number(row["slots"]);
-  const law =
+  const serviceTime =
     row["service_law"] === "exp"
       ? exponential(mean)
       : mixture([
@@ -37,12 +37,12 @@ function measuredSystem(row: Row) {
   const more = { network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }), workers: slots };
   const system =
     row["proxy"] === "haproxy"
-      ? products.haproxy({ ...more, balance: policy, serviceTime: law })
-      : products.nginx({ ...more, upstream: policy, serviceTime: law });
+      ? products.haproxy({ ...more, balance: policy, serviceTime: serviceTime })
+      : products.nginx({ ...more, upstream: policy, serviceTime: serviceTime });
   return { system, load: workload.poisson((SERVERS * slots * Number(row["load_drawn"])) / mean) };
 }
 
-const ONE_RUN =
+const SINGLE_RUN_NOTE =
   "where it differs: each row is a single run of about a minute. Of 100 simulated runs as long as the one at load 0.84, 90 have a p99 between 527 and 931 ms, and 17 have a p99 below the measured 567 ms";
 
 export const loadBalancersMeasured: Reproduction = {
@@ -69,7 +69,7 @@ export const loadBalancersMeasured: Reproduction = {
           Number(row[column]),
           latency[measure],
           tolerance,
-          column === "p99_ms" ? ONE_RUN : undefined,
+          column === "p99_ms" ? SINGLE_RUN_NOTE : undefined,
         );
       }
       context.progress((i + 1) / rows.length);

@@ -6,7 +6,7 @@ import { models } from "../../models/index.ts";
 import { asPrinted, Cases, type Reproduction } from "./case.ts";
 
 /** Returns the exponent with which `f` grows, from its values at 1 and 2. */
-const powerOf = (f: (times: number) => number): number => Math.log2(f(2) / f(1));
+const exponentOf = (f: (times: number) => number): number => Math.log2(f(2) / f(1));
 
 /** Returns lock waits and deadlocks per second for transactions that access their keys sequentially. */
 function conflictsOf(arrivalRate: number, transactionSize: number, actionTime: number, keys: number) {
@@ -15,10 +15,10 @@ function conflictsOf(arrivalRate: number, transactionSize: number, actionTime: n
   return { waits: arrivalRate * waits, deadlocks: arrivalRate * deadlocks };
 }
 
-const LONGER =
+const HOLD_TIME_NOTE =
   "a waiting transaction holds its locks longer, which makes others wait more; the two-phase locking model includes this effect and matches all of the rates above";
 
-const UNCONFIRMED =
+const UNCONFIRMED_NOTE =
   "the published exponent is unconfirmed: according to secondary sources, the proceedings print 4 and a corrected copy prints 5";
 
 /**
@@ -51,7 +51,7 @@ export const grayDangersScaling: Reproduction = {
           "power of the nodes, two-phase locking",
           nodes,
           asPrinted(
-            powerOf((times) => rate(times, 1)),
+            exponentOf((times) => rate(times, 1)),
             2,
           ),
           exact,
@@ -61,11 +61,11 @@ export const grayDangersScaling: Reproduction = {
         "power of the actions, two-phase locking",
         actions,
         asPrinted(
-          powerOf((times) => rate(1, times)),
+          exponentOf((times) => rate(1, times)),
           2,
         ),
         exact,
-        name === "lazy master deadlock" ? UNCONFIRMED : undefined,
+        name === "lazy master deadlock" ? UNCONFIRMED_NOTE : undefined,
       );
     }
     return cases.list;
@@ -102,14 +102,14 @@ export const graySingleNodeSim: Reproduction = {
       ["twice the transactions", more],
     ] as const) {
       const [from, to] = [first, row].map(({ load }) => models.replicationConflicts({ nodes: 1, ...load }));
-      const compare = (what: string, measured: number, ours: number): void =>
+      const compare = (metric: string, measured: number, ours: number): void =>
         cases.formula(
           name,
-          `power of the ${what}, Gray's formula`,
+          `power of the ${metric}, Gray's formula`,
           Math.log2(measured),
           Math.log2(ours),
           tolerance,
-          LONGER,
+          HOLD_TIME_NOTE,
         );
       compare("lock waits", row.waits / first.waits, to.conflictRate / from.conflictRate);
       compare("deadlocks", row.deadlocks / first.deadlocks, to.deadlockRate / from.deadlockRate);

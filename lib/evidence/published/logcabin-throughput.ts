@@ -25,14 +25,14 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, type ReproduceContext, type Reproduction } from "./case.ts";
 import { saturate } from "./saturation.ts";
 
-const TOLERANCE =
+const TOLERANCE_NOTE =
   "the file states no tolerance, so the 15% of the similar table zookeeper_throughput is used";
 const SATURATED = 100;
 const SERVERS = { first: 1, last: 5 } as const;
 /** Junqueira, Reed, and Serafini, DSN 2011: 0.1 ms ping on 1 Gbit/s Ethernet (`zab_latency`). */
 const RTT = "0.1 ms";
 /** The thesis's latency of a single write on one server, minus the disk write. */
-const HANDING_OVER = "0.45 ms";
+const HANDOFF_DELAY = "0.45 ms";
 
 const build = systemBuilder(raft);
 const protocol = erased(raft);
@@ -68,24 +68,24 @@ export const logcabinThroughput: Reproduction = {
         secondNodes: SERVERS.last,
         secondThroughput: last,
       });
-      const what = "throughput, leader model [1/s]";
-      if (isFitted(row)) cases.calibrated(nameOf(row), what, row.rate, throughput, tolerance);
-      else cases.formula(nameOf(row), what, row.rate, throughput, tolerance, TOLERANCE);
+      const measure = "throughput, leader model [1/s]";
+      if (isFitted(row)) cases.calibrated(nameOf(row), measure, row.rate, throughput, tolerance);
+      else cases.formula(nameOf(row), measure, row.rate, throughput, tolerance, TOLERANCE_NOTE);
     }
     const costs = await fit(first, last, context);
     for (const [i, row] of rows.entries()) {
       const load = workload.closed(row.threads, { payload: 1024, clients: "LAN" });
       const throughput = await saturate(systemOf(row.servers, costs), load, 4000, context);
-      const what = "throughput, Raft simulated [1/s]";
-      if (isFitted(row)) cases.calibrated(nameOf(row), what, row.rate, throughput, tolerance);
+      const measure = "throughput, Raft simulated [1/s]";
+      if (isFitted(row)) cases.calibrated(nameOf(row), measure, row.rate, throughput, tolerance);
       else
         cases.simulated(
           nameOf(row),
-          what,
+          measure,
           row.rate,
           throughput,
           tolerance,
-          `${TOLERANCE}; where it differs: not explained`,
+          `${TOLERANCE_NOTE}; where it differs: not explained`,
         );
       context.progress(0.5 + (0.5 * (i + 1)) / rows.length);
     }
@@ -99,7 +99,7 @@ const nameOf = ({ threads, servers }: { readonly threads: number; readonly serve
 function systemOf(nodes: number, { message, byte }: Costs): SystemSpec {
   return build({
     network: network.lan({ nodes, rtt: RTT, bandwidth: "1 Gbit/s" }),
-    cpu: cpu({ receive: message, send: message, perByte: byte, requestDelay: HANDING_OVER }),
+    cpu: cpu({ receive: message, send: message, perByte: byte, requestDelay: HANDOFF_DELAY }),
     disk: disk.fsync("0.25 ms"),
     pipeline: 1,
     batchMax: 1000,

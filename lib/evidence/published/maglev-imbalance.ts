@@ -2,7 +2,7 @@
 import { models } from "../../models/index.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 /**
  * Number of tables to sample. Small tables vary more, and large ones are slow to build with rendezvous
@@ -13,7 +13,7 @@ const tablesFor = (method: string, size: number): number =>
 const TWO_32 = 2 ** 32;
 const RING_NOTE =
   "the paper reports a single run and does not say how slots are looked up; here, slot i of M is at position i/M on the ring. The file's own 5% to 95% range of repeated single runs does not contain the published value either";
-const SINGLE =
+const SINGLE_RUN_NOTE =
   "the paper reports a single run, and ours is the mean of many; the tolerance is half of the file's 5% to 95% range of single runs";
 
 type Owner = (slot: number) => number;
@@ -71,10 +71,10 @@ export const maglevImbalance: Reproduction = {
             tableOf(method, size, nodes, Number(row.views), (seed * 1009 + r) >>> 0),
           ),
         );
-        await giveWay(signal);
+        await yieldOrAbort(signal);
         progress((i + (r + 1) / tables) / cases.table.rows.length);
       }
-      const note = method === "karger" && size === 65537 ? RING_NOTE : SINGLE;
+      const note = method === "karger" && size === 65537 ? RING_NOTE : SINGLE_RUN_NOTE;
       const measure = "most entries of a node over the mean, less 1";
       cases.simulated(name, `${measure}, tables`, published, replicationInterval(drawn), tolerance, note);
       if (method === "rendezvous") {

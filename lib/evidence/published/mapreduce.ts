@@ -8,7 +8,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type ReproduceContext, type Reproduction, shifted } from "./case.ts";
+import { Cases, type ReproduceContext, type Reproduction, shifted, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(jobScheduler);
 
@@ -22,7 +22,7 @@ const KILLED_AT = 300;
  * Fitted values. The mean map and reduce task times match the published 200 s and 891 s, and the straggler
  * slowdown matches 1283 s.
  */
-const [MAP, REDUCE, SLOWNESS] = [14.5, 217, 4.5];
+const [MAP, REDUCE, SLOWDOWN] = [14.5, 217, 4.5];
 const RUNS = 4;
 
 interface Sort {
@@ -48,7 +48,7 @@ async function sort(
       { tasks: 4000, duration: around(REDUCE), after: [1] },
     ],
     faults: [
-      ...(slow > 0 ? [fault.slowNode({ node: range(1, slow), factor: SLOWNESS, at: 0 })] : []),
+      ...(slow > 0 ? [fault.slowNode({ node: range(1, slow), factor: SLOWDOWN, at: 0 })] : []),
       ...(killed > 0 ? [fault.crash({ node: range(SLOW + 1, killed), at: KILLED_AT, lasts: 1 })] : []),
     ],
   });
@@ -62,7 +62,7 @@ async function sort(
     });
     maps.push(60 + result.own.firstStageTime);
     totals.push(1 / result.throughput);
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return { maps: replicationInterval(maps), total: replicationInterval(totals) };
 }

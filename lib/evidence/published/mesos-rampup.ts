@@ -11,12 +11,12 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type ReproduceContext, type Reproduction } from "./case.ts";
+import { Cases, type ReproduceContext, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(jobScheduler);
 const RUNS = 10;
 /** Task length for elastic jobs. It is short enough that the work is almost infinitely divisible. */
-const PIECE = 0.02;
+const TASK_LENGTH = 0.02;
 
 /**
  * Returns the mean time to run `work` on slots that are initially held by exponential tasks. If `work` is 0,
@@ -31,19 +31,19 @@ async function meanTime(
     network: networks.lan({ nodes: slots + 1, rtt: 0 }),
     secondAttempts: false,
     heartbeat: 10,
-    stages: work === 0 ? [held] : [held, { tasks: Math.round(work / PIECE), duration: PIECE }],
+    stages: work === 0 ? [held] : [held, { tasks: Math.round(work / TASK_LENGTH), duration: TASK_LENGTH }],
   });
   const load = workload.closed(1, { clients: "node 0" });
   const means: number[] = [];
   for (let run = 0; run < RUNS; run++) {
     const options = { seed: seed + run, operations: jobs / RUNS };
     means.push(simulateRun(protocolNamed("job-scheduler"), system, load, options).own.lastStageTime);
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return replicationInterval(means);
 }
 
-const ALL_SLOTS = "the paper assumes that the job acquires all of its slots before it finishes";
+const ALL_SLOTS_NOTE = "the paper assumes that the job acquires all of its slots before it finishes";
 
 export const mesosRampup: Reproduction = {
   table: "mesos_rampup",
@@ -56,8 +56,8 @@ export const mesosRampup: Reproduction = {
       const [slots, beta, exact] = [Number(row.k), Number(row.beta), Number(row.rampup_exp_exact)];
       const name = `${slots} slots`;
       if (beta === 1) {
-        const law = models.fanOutLatency({ response: exponential(1), servers: slots });
-        cases.formula(name, "ramp-up, formula [task lengths]", exact, law.responseTime, tolerance);
+        const model = models.fanOutLatency({ response: exponential(1), servers: slots });
+        cases.formula(name, "ramp-up, formula [task lengths]", exact, model.responseTime, tolerance);
       }
       if (beta === 1 && slots <= 100) {
         const ours = await meanTime({ slots, work: 0, jobs: slots === 10 ? 8000 : 5000 }, context);
@@ -65,7 +65,7 @@ export const mesosRampup: Reproduction = {
       }
       if (slots === 10) {
         const ours = await meanTime({ slots, work: beta * slots, jobs: beta === 1 ? 300 : 200 }, context);
-        const note = beta === 1 ? ALL_SLOTS : undefined;
+        const note = beta === 1 ? ALL_SLOTS_NOTE : undefined;
         const measure = "elastic job, simulated [task lengths]";
         cases.simulated(`${name}, work ${beta}`, measure, Number(row.elastic_exp), ours, tolerance, note);
       }

@@ -19,15 +19,15 @@ import { mutex } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { asPrinted, Cases, giveWay, type ReproduceContext, type Reproduction } from "./case.ts";
+import { asPrinted, Cases, type ReproduceContext, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const NODES = 31;
 const QUORUM = 6;
 const ONE_WAY = 1e-3;
 const HOLD = NODES * ONE_WAY;
 /** A node that is neither the coordinator nor the initial token holder. */
-const SOMEBODY = ["node 17"];
-const EVERYBODY = Array.from({ length: NODES }, (_, node) => `node ${node}`);
+const ONE_REQUESTER = ["node 17"];
+const ALL_NODES = Array.from({ length: NODES }, (_, node) => `node ${node}`);
 const VISITS = 1000;
 /** Number of runs for randomized experiments. */
 const RUNS = 10;
@@ -88,25 +88,25 @@ function simulated(row: Row, load: WorkloadSpec, operations: number, warmUp = 0,
 /**
  * Simulates low load: a single request, or many non-overlapping ones if the requester or the timing matters.
  */
-function alone(row: Row, context: ReproduceContext): readonly RunResult[] {
+function atLowLoad(row: Row, context: ReproduceContext): readonly RunResult[] {
   if (row === "Raymond tree")
     return Array.from({ length: RUNS }, (_, run) =>
-      simulated(row, workload.deterministic(1, { clients: EVERYBODY }), VISITS, 0, context.seed + run),
+      simulated(row, workload.deterministic(1, { clients: ALL_NODES }), VISITS, 0, context.seed + run),
     );
   // For the token ring, advance the token's phase by a thousandth of a circulation between requests, to
   // sample it evenly.
   const period = row === "token ring" ? HOLD * (33 + 1 / VISITS) : 1;
   const visits = row === "token ring" ? VISITS : 1;
-  return [simulated(row, workload.deterministic(1 / period, { clients: SOMEBODY }), visits)];
+  return [simulated(row, workload.deterministic(1 / period, { clients: ONE_REQUESTER }), visits)];
 }
 
 /** Simulates heavy load in which about half of the nodes are waiting and the order of entry is random. */
 function inRandomOrder(row: Row, { seed }: ReproduceContext): readonly RunResult[] {
-  const load = workload.closed(NODES, { clients: EVERYBODY, think: exponential((NODES / 2) * HOLD) });
+  const load = workload.closed(NODES, { clients: ALL_NODES, think: exponential((NODES / 2) * HOLD) });
   return Array.from({ length: RUNS }, (_, run) => simulated(row, load, VISITS, 10 * NODES, seed + run));
 }
 
-const inWays = ({ own }: RunResult, measure: string): number => own[measure] / ONE_WAY;
+const inMessageDelays = ({ own }: RunResult, measure: string): number => own[measure] / ONE_WAY;
 
 export const mutexCosts: Reproduction = {
   table: "mutex_costs",
@@ -131,8 +131,8 @@ export const mutexCosts: Reproduction = {
     };
     for (const [done, cells] of cases.table.rows.entries()) {
       const row = String(cells.algorithm) as Row;
-      const low = alone(row, context);
-      const clients = row === "centralised coordinator" ? EVERYBODY.slice(1) : EVERYBODY;
+      const low = atLowLoad(row, context);
+      const clients = row === "centralised coordinator" ? ALL_NODES.slice(1) : ALL_NODES;
       const high = simulated(row, workload.closed(clients.length, { clients }), VISITS, 10 * NODES);
       const perEntry = ({ own }: RunResult): number => own.messagesPerEntry;
       add(
@@ -149,15 +149,15 @@ export const mutexCosts: Reproduction = {
         [perEntry(high)],
         "messages, heavy",
       );
-      const between = [inWays(high, "synchronisationDelay")];
+      const between = [inMessageDelays(high, "synchronisationDelay")];
       add(row, "synchronisation delay, simulation [T]", cells.sync_delay_T, between, "delay");
-      const toEnter = low.map((run) => inWays(run, "timeToEnter"));
+      const toEnter = low.map((run) => inMessageDelays(run, "timeToEnter"));
       add(row, "time to enter, low load, simulation [T]", cells.response_low_load, toEnter, "response");
       if (row === "Maekawa (K=sqrt N)") {
         const runs = inRandomOrder(row, context);
         const [messages, delay] = [
           runs.map(perEntry),
-          runs.map((run) => inWays(run, "synchronisationDelay")),
+          runs.map((run) => inMessageDelays(run, "synchronisationDelay")),
         ];
         add(
           row,
@@ -175,7 +175,7 @@ export const mutexCosts: Reproduction = {
         );
       }
       context.progress((done + 1) / cases.table.rows.length);
-      await giveWay(context.signal);
+      await yieldOrAbort(context.signal);
     }
     return cases.list;
   },

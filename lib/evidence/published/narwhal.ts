@@ -55,9 +55,13 @@ const UNEXPLAINED = "not explained: measured times rise at the highest rates, wh
  * Compares the Tusk rows whose measured latency is below saturation. The tables' headers count the excluded
  * rows.
  */
-async function ofTusk(table: string, words: string, context: ReproduceContext): Promise<Cases> {
+async function compareTusk(
+  table: string,
+  tolerancePhrase: string,
+  context: ReproduceContext,
+): Promise<Cases> {
   const cases = new Cases(table);
-  const tolerance = cases.tolerance(words);
+  const tolerance = cases.tolerance(tolerancePhrase);
   const rows = cases.table.rows.filter(
     ({ protocol, end_to_end_ms }) => protocol === "Tusk" && Number(end_to_end_ms) < 3300,
   );
@@ -77,12 +81,12 @@ export const bftWanNarwhal: Reproduction = {
   table: "bft_wan_narwhal",
   tried:
     "Tusk's batch ordering time and client latency below saturation, simulated with the RTTs of wan_rtt_aws14; Narwhal with HotStuff is a different protocol, and predicting saturation would need the cost of storing batches",
-  run: async (context) => (await ofTusk("bft_wan_narwhal", "15% latency below the knee", context)).list,
+  run: async (context) => (await compareTusk("bft_wan_narwhal", "15% latency below the knee", context)).list,
 };
 
 export const bftWanWorkers: Reproduction = {
   table: "bft_wan_workers",
   tried:
     "Tusk's batch ordering time and client latency with 4 validators; each validator's workers are simulated as one worker with their combined bandwidth and batch size",
-  run: async (context) => (await ofTusk("bft_wan_workers", "15%", context)).list,
+  run: async (context) => (await compareTusk("bft_wan_workers", "15%", context)).list,
 };

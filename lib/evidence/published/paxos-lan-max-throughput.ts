@@ -16,7 +16,7 @@ const PRINTED_TIME =
   "rounded to the table's 4 decimals; the published column is a Monte Carlo estimate and ours uses quadrature, so the last digit is sampling noise";
 /** The file's tolerance is "exact", but it rounds to whole rounds per second. */
 const ROUNDING = { absolute: 0.5 };
-const SIMULATED =
+const SIMULATION_NOTE =
   "the file says exact and prints whole rounds, so a simulated value agrees if its interval is within half a round; the simulator charges for every copy of a message, so the paper's two serializations are spread over the round's sends";
 
 const build = systemBuilder(multiPaxos);
@@ -74,7 +74,7 @@ export const paxosLanMaxThroughput: Reproduction = {
       const clients = Math.ceil((rtt + roundTime) / roundTime) + 2;
       const throughput = await saturate(system, workload.closed(clients), 100_000, context);
       const measure = "maximum throughput, Multi-Paxos simulated [1/s]";
-      cases.simulated(name, measure, published, throughput, ROUNDING, SIMULATED);
+      cases.simulated(name, measure, published, throughput, ROUNDING, SIMULATION_NOTE);
       const round = models.quorumLatency({ nodes, roundTrip }).latency * 1000;
       const time = Number(row.DQ_majority_ms);
       cases.formula(

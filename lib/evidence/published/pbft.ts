@@ -14,7 +14,7 @@ import { Cases, overRuns, type Reproduction } from "./case.ts";
  * Returns the mean latency of one closed-loop client on the authors' LAN, in ms. `handling` is the CPU time
  * per message.
  */
-function inLaboratory(handling: number, payload: number, seed: number): number {
+function meanLatency(handling: number, payload: number, seed: number): number {
   const lan = networks.lan({ nodes: 4, rtt: 0.0002, bandwidth: 10e6 });
   const system = systemBuilder(pbft)({
     network: lan,
@@ -39,13 +39,13 @@ export const pbftMicrobenchmark: Reproduction = {
     let [low, high] = [0, 0.001];
     for (let i = 0; i < 30; i++) {
       const middle = (low + high) / 2;
-      if (inLaboratory(middle, 0, context.seed) < Number(empty.read_write_ms)) low = middle;
+      if (meanLatency(middle, 0, context.seed) < Number(empty.read_write_ms)) low = middle;
       else high = middle;
     }
     const measure = "latency, simulated [ms]";
-    const fitted = await overRuns(context, (seed) => inLaboratory(low, 0, seed));
+    const fitted = await overRuns(context, (seed) => meanLatency(low, 0, seed));
     cases.calibrated("request 0 kB", measure, Number(empty.read_write_ms), fitted, tolerance);
-    const predicted = await overRuns(context, (seed) => inLaboratory(low, 4096, seed));
+    const predicted = await overRuns(context, (seed) => meanLatency(low, 4096, seed));
     cases.simulated("request 4 kB", measure, Number(large.read_write_ms), predicted, tolerance);
     return cases.list;
   },

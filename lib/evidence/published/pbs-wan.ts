@@ -8,22 +8,22 @@
  * exact model (`quorumStaleness`) does not apply, because it assumes identical replicas.
  */
 import { RandomStream } from "../../core/random.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 import { TRACES } from "./pbs.ts";
 
 const REPLICAS = 3;
-const FURTHER = 0.075;
+const WAN_DELAY = 0.075;
 /** Number of samples between checks of the abort signal. */
-const PORTION = 50_000;
-const DRAWS = 40 * PORTION;
+const BATCH_SIZE = 50_000;
+const DRAWS = 40 * BATCH_SIZE;
 /** The z-score for a 95% confidence interval. */
 const Z = 1.96;
 
-const DRAWN =
+const SAMPLING_NOTE =
   "the authors' numbers are also Monte Carlo estimates: for this one distribution, they report 55.12, 56.36, and 55.19 ms";
 
 /** Collects samples and computes their quantiles. */
-class Drawn {
+class Samples {
   private readonly values: Float64Array;
   private count = 0;
 
@@ -39,26 +39,26 @@ class Drawn {
   quantile(p: number): { readonly mean: number; readonly low: number; readonly high: number } {
     const sorted = this.values.sort((a, b) => a - b);
     const spread = Z * Math.sqrt(sorted.length * p * (1 - p));
-    const at = (place: number): number =>
-      1000 * sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(place) - 1))];
+    const at = (rank: number): number =>
+      1000 * sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(rank) - 1))];
     const middle = sorted.length * p;
     return { mean: at(middle), low: at(middle - spread), high: at(middle + spread) };
   }
 }
 
-interface Lots {
-  readonly reads: readonly Drawn[];
-  readonly writes: readonly Drawn[];
+interface SampleSets {
+  readonly reads: readonly Samples[];
+  readonly writes: readonly Samples[];
   /** Time after a write commits until reads are fresh, indexed by R − 1 and W − 1. */
-  readonly fresh: readonly (readonly Drawn[])[];
+  readonly fresh: readonly (readonly Samples[])[];
 }
 
 /** Samples one write and a subsequent read, for all values of R and W at once. */
-function draw(random: RandomStream, { reads, writes, fresh }: Lots): void {
+function draw(random: RandomStream, { reads, writes, fresh }: SampleSets): void {
   const [send, other] = TRACES["LNKD-DISK"];
   const [writer, reader] = [random.integer(REPLICAS), random.integer(REPLICAS)];
   const replicas = Array.from({ length: REPLICAS }, (_, replica) => {
-    const [toWrite, toRead] = [writer, reader].map((asked) => (asked === replica ? 0 : FURTHER));
+    const [toWrite, toRead] = [writer, reader].map((asked) => (asked === replica ? 0 : WAN_DELAY));
     const reached = toWrite + send.sample(random);
     const asked = toRead + other.sample(random);
     return {
@@ -85,15 +85,15 @@ export const pbsTVisibilityWan: Reproduction = {
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     const [latency, time] = [cases.tolerance("latencies 3%"), cases.tolerance("t 10%")];
-    const draws = Math.ceil((effort * DRAWS) / PORTION) * PORTION;
-    const each = (): Drawn[] => Array.from({ length: REPLICAS }, () => new Drawn(draws));
-    const lots: Lots = { reads: each(), writes: each(), fresh: each().map(each) };
+    const draws = Math.ceil((effort * DRAWS) / BATCH_SIZE) * BATCH_SIZE;
+    const each = (): Samples[] => Array.from({ length: REPLICAS }, () => new Samples(draws));
+    const samples: SampleSets = { reads: each(), writes: each(), fresh: each().map(each) };
     const random = new RandomStream(1, 2, 3, 4);
     random.restart(seed);
-    for (let done = 0; done < draws; done += PORTION) {
-      for (let i = 0; i < PORTION; i++) draw(random, lots);
-      progress((done + PORTION) / draws);
-      await giveWay(signal);
+    for (let done = 0; done < draws; done += BATCH_SIZE) {
+      for (let i = 0; i < BATCH_SIZE; i++) draw(random, samples);
+      progress((done + BATCH_SIZE) / draws);
+      await yieldOrAbort(signal);
     }
     for (const row of cases.table.rows) {
       const [r, w] = [Number(row.R), Number(row.W)];
@@ -101,15 +101,21 @@ export const pbsTVisibilityWan: Reproduction = {
       const compare = (
         measure: string,
         published: unknown,
-        ours: Drawn,
+        ours: Samples,
         tolerance: typeof latency,
         note?: string,
       ): void => cases.simulated(name, measure, Number(published), ours.quantile(0.999), tolerance, note);
-      compare("99.9 % of reads, lots drawn [ms]", row.Lr_p999_recalled, lots.reads[r - 1], latency);
-      const note = w === 1 ? DRAWN : undefined;
-      compare("99.9 % of writes, lots drawn [ms]", row.Lw_p999_recalled, lots.writes[w - 1], latency, note);
+      compare("99.9 % of reads, lots drawn [ms]", row.Lr_p999_recalled, samples.reads[r - 1], latency);
+      const note = w === 1 ? SAMPLING_NOTE : undefined;
+      compare(
+        "99.9 % of writes, lots drawn [ms]",
+        row.Lw_p999_recalled,
+        samples.writes[w - 1],
+        latency,
+        note,
+      );
       const freshAfter = "until 99.9 % of reads are fresh, lots drawn [ms]";
-      compare(freshAfter, row.t_p999_recalled, lots.fresh[r - 1][w - 1], time);
+      compare(freshAfter, row.t_p999_recalled, samples.fresh[r - 1][w - 1], time);
     }
     return cases.list;
   },

@@ -25,9 +25,9 @@ export const TRACES: Readonly<Record<string, readonly [send: typeof SSD, other: 
   "LNKD-DISK": [fitted(0.62, 0.183, 1.05, 1.51), SSD],
   YMMR: [fitted(0.061, 0.0028, 3, 3.5), fitted(0.018, 0.0217, 1.5, 3.8)],
 };
-const DRAWN =
+const SAMPLING_NOTE =
   "the authors' numbers are Monte Carlo quantiles: for one distribution (YMMR reads with R 2), they report both 32.6 and 33.18 ms";
-const EARLY =
+const EARLY_CROSSING_NOTE =
   "the authors took the first time at which a noisy estimate from 50,000 samples reached 99.9%, which is too early";
 
 export const pbsTVisibility: Reproduction = {
@@ -40,28 +40,28 @@ export const pbsTVisibility: Reproduction = {
     for (const row of cases.table.rows) {
       const [read, write] = [Number(row.R), Number(row.W)];
       const [send, other] = TRACES[String(row.trace)];
-      const ways = { send, acknowledge: other, ask: other, answer: other };
-      const law = models.quorumStaleness({ replicas: 3, read, write, ...ways, probability: 0.999 });
+      const delays = { send, acknowledge: other, ask: other, answer: other };
+      const model = models.quorumStaleness({ replicas: 3, read, write, ...delays, probability: 0.999 });
       const name = `${row.trace}, R ${read}, W ${write}`;
       const ms = (value: number): number => 1000 * value;
       cases.formula(
         name,
         "99.9 % of reads, formula [ms]",
         Number(row.Lr_p999_ms),
-        ms(law.readLatencyQuantile),
+        ms(model.readLatencyQuantile),
         latency,
-        DRAWN,
+        SAMPLING_NOTE,
       );
       cases.formula(
         name,
         "99.9 % of writes, formula [ms]",
         Number(row.Lw_p999_ms),
-        ms(law.writeLatencyQuantile),
+        ms(model.writeLatencyQuantile),
         latency,
-        DRAWN,
+        SAMPLING_NOTE,
       );
-      const [published, ours] = [Number(row.t_p999_ms), ms(law.visibleAfter)];
-      const late = published > 0 && ours > published ? EARLY : undefined;
+      const [published, ours] = [Number(row.t_p999_ms), ms(model.visibleAfter)];
+      const late = published > 0 && ours > published ? EARLY_CROSSING_NOTE : undefined;
       cases.formula(name, "until 99.9 % of reads are fresh, formula [ms]", published, ours, time, late);
     }
     return cases.list;

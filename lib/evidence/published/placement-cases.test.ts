@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { thrown } from "./balls-bins-fluid.ts";
+import { throwBalls } from "./balls-bins-fluid.ts";
 import type { ReproduceContext } from "./case.ts";
 import { ringLoads } from "./chord-load.ts";
 import { drawnCopysets } from "./copysets.ts";
@@ -80,9 +80,9 @@ test("supermarket: one choice is M/M/1, and the known number of busy servers hal
 });
 
 test("balls are thrown as often as there are bins; loads on a ring add up; entries over the mean", () => {
-  const shares = thrown(100_000, 4, 1, 0);
+  const shares = throwBalls(100_000, 4, 1, 0);
   assert.ok(Math.abs(shares.reduce((sum, share, load) => sum + load * share, 0) - 1) < 1e-3);
-  assert.ok(shares[0] < thrown(100_000, 1, 1, 0)[0] / 2);
+  assert.ok(shares[0] < throwBalls(100_000, 1, 1, 0)[0] / 2);
   const loads = ringLoads(100, 5000, 1, 3);
   assert.equal(
     loads.reduce((a, b) => a + b, 0),

@@ -7,10 +7,10 @@ import { monitoring } from "../../protocols/services/monitoring/monitoring.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(monitoring);
-type Given = Omit<Parameters<typeof build>[0], "network">;
+type MonitoringSettings = Omit<Parameters<typeof build>[0], "network">;
 
 /** Targets per run, each with one incident, and the number of runs. */
 const [TARGETS, RUNS] = [900, 12];
@@ -18,7 +18,7 @@ const [TARGETS, RUNS] = [900, 12];
 /** Returns a metric's mean over runs in which every target has one incident. */
 async function meanOf(
   measure: "alertDelay" | "endDelay",
-  given: Given,
+  given: MonitoringSettings,
   { seed, signal }: { readonly seed: number; readonly signal: AbortSignal },
 ): Promise<Interval> {
   const network = networks.lan({ nodes: TARGETS + 3, rtt: 0.0002 });
@@ -32,7 +32,7 @@ async function meanOf(
       observation: (name, value) => name === measure && values.push(value),
     });
     means.push(values.reduce((sum, value) => sum + value, 0) / values.length);
-    await giveWay(signal);
+    await yieldOrAbort(signal);
   }
   return replicationInterval(means);
 }
@@ -51,10 +51,10 @@ export const prometheusAlertDelay: Reproduction = {
         hold: Number(row.for_s),
         groupWait: Number(row.group_wait_s),
       };
-      const law = models.alertDelay(given);
-      cases.formula(name, "mean delay, formula [s]", Number(row.mean_s), law.alertDelay, tolerance);
-      cases.formula(name, "shortest delay, formula [s]", Number(row.min_s), law.alertDelayMin, tolerance);
-      cases.formula(name, "longest delay, formula [s]", Number(row.max_s), law.alertDelayMax, tolerance);
+      const model = models.alertDelay(given);
+      cases.formula(name, "mean delay, formula [s]", Number(row.mean_s), model.alertDelay, tolerance);
+      cases.formula(name, "shortest delay, formula [s]", Number(row.min_s), model.alertDelayMin, tolerance);
+      cases.formula(name, "longest delay, formula [s]", Number(row.max_s), model.alertDelayMax, tolerance);
       // A scrape must time out before the next one starts.
       const scrapeTimeout = Math.min(10, given.scrapeInterval);
       const problem = { ...given, scrapeTimeout, problemLength: 2000 };
@@ -66,7 +66,7 @@ export const prometheusAlertDelay: Reproduction = {
   },
 };
 
-const SHARED =
+const SHARED_TARGET_NOTE =
   "all 80 rules read the same target, so their correlated phases cause more sampling noise than this tolerance allows. With the measured phases, 159 of the 160 resolutions arrive in the same notification as in the simulation";
 
 export const prometheusMeasured: Reproduction = {
@@ -92,14 +92,14 @@ export const prometheusMeasured: Reproduction = {
       const delay = await meanOf("alertDelay", given, { seed, signal });
       cases.simulated(name, "mean delay, simulated [s]", Number(row.mean_s), delay, tolerance);
       const end = await meanOf("endDelay", given, { seed, signal });
-      const chance = { absolute: (1.96 * Number(row.resolved_sd_s)) / Math.sqrt(Number(row.n)) };
+      const samplingTolerance = { absolute: (1.96 * Number(row.resolved_sd_s)) / Math.sqrt(Number(row.n)) };
       cases.simulated(
         name,
         "mean delay of the all-clear, simulated [s]",
         Number(row.resolved_mean_s),
         end,
-        chance,
-        SHARED,
+        samplingTolerance,
+        SHARED_TARGET_NOTE,
       );
       progress((i + 1) / cases.table.rows.length);
     }

@@ -7,7 +7,7 @@ import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { erlangBCapacity } from "../../models/queueing/erlang-b-planning.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 /** Service time distributions with mean 1: the published one, a constant, and one with an SCV of 4. */
 const SERVICE: Readonly<Record<string, Distribution>> = {
@@ -65,17 +65,17 @@ export const queueErlangBCapacity: Reproduction = {
     );
     let done = 0;
     for (const { servers, blocking, offered_erlang } of chosen) {
-      for (const [law, service] of Object.entries(SERVICE)) {
+      for (const [distributionName, service] of Object.entries(SERVICE)) {
         const shares: number[] = [];
         for (let i = 0; i < REPLICATIONS; i++) {
-          await giveWay(signal);
-          const streams = randomStreams(replicationSeed(seed, `erlang b ${servers} ${law}`, i));
+          await yieldOrAbort(signal);
+          const streams = randomStreams(replicationSeed(seed, `erlang b ${servers} ${distributionName}`, i));
           const [load, arrivals] = [Number(offered_erlang), Math.ceil(5e5 * effort)];
           shares.push(lostShare(Number(servers), load, service, arrivals, streams.stream("queue")));
         }
         progress(++done / (chosen.length * Object.keys(SERVICE).length));
         cases.simulated(
-          `c ${servers}, loss ${blocking}, ${law} service`,
+          `c ${servers}, loss ${blocking}, ${distributionName} service`,
           "share lost, simulated",
           Number(blocking),
           replicationInterval(shares),

@@ -11,7 +11,7 @@ import { forkJoin } from "../../models/queueing/fork-join.ts";
 import { replicationSeed } from "../../runs/seeds.ts";
 import { fitLine } from "../../statistics/descriptive.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const QUEUES = 32;
 export const WIDTHS = [2, 4, 8, 16, 32] as const;
@@ -97,7 +97,7 @@ export const queueForkjoinNelsonTantawi: Reproduction = {
       const runs: ReturnType<typeof forkJoinRun>[] = [];
       for (let k = 0; k < REPLICATIONS; k++) {
         progress((i + k / REPLICATIONS) / loads.length);
-        await giveWay(signal);
+        await yieldOrAbort(signal);
         const stream = randomStreams(replicationSeed(seed, `fork-join ${rho}`, k)).stream("queues");
         runs.push(forkJoinRun(rho, Math.ceil(JOBS * effort), stream));
       }

@@ -52,9 +52,9 @@ export async function simulateQueues(
   );
   let done = 0;
   const finished = (): void => progress(++done / tasks.length);
-  const place = await openPlace({ work: replications, on, workers, isShort: false, journal: null });
-  const outcomes = await runAll(place.executor, replications, tasks, { signal, finished }).finally(() =>
-    place.close(),
+  const backend = await openPlace({ work: replications, on, workers, isShort: false, journal: null });
+  const outcomes = await runAll(backend.executor, replications, tasks, { signal, finished }).finally(() =>
+    backend.close(),
   );
   signal.throwIfAborted();
   const runs = (outcomes as Outcomes<Replication>[]).map(([outcome], i) => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { publishedTable } from "../../input/published-table.ts";
-import { lawOf, ONE_WAY, QUANTILES, WRITE } from "./raft-lan-elections.ts";
+import { electionModel, ONE_WAY, QUANTILES, WRITE } from "./raft-lan-elections.ts";
 
 /** Quantiles off by more than the 15 % that the files state. */
 function missed(write?: number): Map<string, number> {
@@ -13,7 +13,7 @@ function missed(write?: number): Map<string, number> {
       const [min, max] = String(row.timeout_ms)
         .split("-")
         .map((ms) => Number(ms) / 1e3);
-      const { law } = lawOf(min, max, write);
+      const { law } = electionModel(min, max, write);
       const off = QUANTILES.filter((p) => {
         const published = Number(row[`p${String(Math.round(100 * p)).padStart(2, "0")}`]);
         return Math.abs(1e3 * (law.quantile(p) + ONE_WAY) - published) > 0.15 * published;

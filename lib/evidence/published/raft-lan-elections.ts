@@ -53,12 +53,12 @@ function simulate(min: number, max: number, context: ReproduceContext): Promise<
   // Crash the leader late enough that the cluster has settled, because slow writes disrupt it when timeouts
   // are short.
   const after = Math.max(2 * min, 0.5);
-  const asked = { system, protocol: erased(benchmarkedRaft), elections: ELECTIONS * effort, seed, after };
-  return electionsOn(benchmarkedElections, { ...asked, workers, on, signal, progress: false });
+  const request = { system, protocol: erased(benchmarkedRaft), elections: ELECTIONS * effort, seed, after };
+  return electionsOn(benchmarkedElections, { ...request, workers, on, signal, progress: false });
 }
 
 /** Returns the model's election time distribution and mean for this benchmark, with constant write times. */
-export function lawOf(min: number, max: number, write = WRITE) {
+export function electionModel(min: number, max: number, write = WRITE) {
   const inputs = {
     nodes: 5,
     available: 4,
@@ -73,26 +73,30 @@ export function lawOf(min: number, max: number, write = WRITE) {
   return { law: electionTimeLaw(inputs), mean: () => models.electionTime(inputs).electionTime };
 }
 
-const EQUAL_WRITES =
+const EQUAL_WRITES_NOTE =
   "the model assumes that every write takes 4.8 ms. When write times vary, the faster candidate gets ahead and fewer votes split; see the corresponding simulated value";
 /** The value shown for an election that never ends: one day, in ms. */
 const NEVER = 8.64e7;
-const ALL_SPLIT =
+const ALL_SPLIT_NOTE =
   "the model assumes that every write takes 4.8 ms, which exceeds the timeout range, so every vote splits and no election ends (shown as one day). Real write times vary, as in the corresponding simulated value";
 const NOT_EXPLAINED = "not explained";
-const TOO_FEW =
+const TOO_FEW_NOTE =
   "with 2,000 elections, the confidence interval is wider than the tolerance; --effort 4 gives a verdict";
 
 /** Compares every quantile of every timeout range in one table, by model and by simulation. */
-async function run(cases: Cases, words: string, context: ReproduceContext): Promise<ReproducedCase[]> {
-  const tolerance = cases.tolerance(words);
+async function run(
+  cases: Cases,
+  tolerancePhrase: string,
+  context: ReproduceContext,
+): Promise<ReproducedCase[]> {
+  const tolerance = cases.tolerance(tolerancePhrase);
   const rows = cases.table.rows.filter(({ timeout_ms: range }) => range !== "150-150");
   for (const [i, row] of rows.entries()) {
     const name = `${row.timeout_ms} ms`;
     const [min, max] = String(row.timeout_ms)
       .split("-")
       .map((ms) => Number(ms) / 1e3);
-    const { law, mean } = lawOf(min, max);
+    const { law, mean } = electionModel(min, max);
     // If timeouts are shorter than a broadcast, the simulated cluster almost never has a leader to crash.
     const simulated = min < BROADCAST ? null : (await simulate(min, max, context)).electionTime;
     const add = (column: string, formula: number, interval: Interval | undefined): void => {
@@ -102,14 +106,19 @@ async function run(cases: Cases, words: string, context: ReproduceContext): Prom
       const isOff = ({ low, high }: Pick<Interval, "low" | "high">): boolean =>
         verdict({ low, high }, published, tolerance) === "differs";
       const cause =
-        ours === NEVER ? ALL_SPLIT : measured === undefined || isOff(measured) ? NOT_EXPLAINED : EQUAL_WRITES;
+        ours === NEVER
+          ? ALL_SPLIT_NOTE
+          : measured === undefined || isOff(measured)
+            ? NOT_EXPLAINED
+            : EQUAL_WRITES_NOTE;
       const why = isOff({ low: ours, high: ours }) ? cause : undefined;
       cases.formula(name, `${column}, formula [ms]`, published, ours, tolerance, why);
       if (measured === undefined) return;
-      const what = `${column}, Raft simulated [ms]`;
-      const judged = verdict(measured, published, tolerance);
-      const said = judged === "differs" ? NOT_EXPLAINED : judged === "undecided" ? TOO_FEW : undefined;
-      cases.simulated(name, what, published, measured, tolerance, said);
+      const measure = `${column}, Raft simulated [ms]`;
+      const caseVerdict = verdict(measured, published, tolerance);
+      const note =
+        caseVerdict === "differs" ? NOT_EXPLAINED : caseVerdict === "undecided" ? TOO_FEW_NOTE : undefined;
+      cases.simulated(name, measure, published, measured, tolerance, note);
     };
     if (row.mean !== undefined) add("mean", mean(), simulated?.mean());
     for (const p of QUANTILES)

@@ -9,7 +9,7 @@ import { splitVoteCounts } from "./elections.ts";
 const ELECTIONS = 100_000;
 /** Elections per task: enough to keep a thread busy, but few enough that an abort takes effect quickly. */
 const BATCH = 2500;
-const WIDE =
+const WIDE_INTERVAL_NOTE =
   "with the 1e5 elections that the file specifies, the confidence interval alone is about as wide as the tolerance; --effort 4 gives a verdict";
 
 export const raftSplitVote: Reproduction = {
@@ -51,7 +51,7 @@ export const raftSplitVote: Reproduction = {
         );
       }
       const interval = proportionInterval(split[i], ELECTIONS * context.effort);
-      const wide = interval.high - interval.low > 0.75 * 2 * 0.003 ? WIDE : undefined;
+      const wide = interval.high - interval.low > 0.75 * 2 * 0.003 ? WIDE_INTERVAL_NOTE : undefined;
       cases.simulated(name, "chance of a split vote, Raft simulated", closedForm, interval, simulation, wide);
     }
     return cases.list;

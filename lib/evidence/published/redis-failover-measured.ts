@@ -10,22 +10,22 @@ import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction, shifted } from "./case.ts";
+import { Cases, type Reproduction, shifted, yieldOrAbort } from "./case.ts";
 
 const RUNS = 100;
 /**
  * Earliest failure time, in seconds. Failures are spread over the next second, which is the longest ping
  * interval.
  */
-const FROM = 3;
+const FIRST_FAILURE = 3;
 /** Interval between the measuring client's writes, in seconds. */
-const EVERY = 0.01;
+const WRITE_INTERVAL = 0.01;
 
 /** Returns the seconds until a new primary accepts writes. */
-function outage(isCut: boolean, downAfter: string, rtt: number, run: number): number {
-  const at = FROM + run / RUNS;
+function outage(isPartition: boolean, downAfter: string, rtt: number, run: number): number {
+  const at = FIRST_FAILURE + run / RUNS;
   // Nodes 0 to 2 are servers, and nodes 3 to 5 are their colocated sentinels.
-  const failure: FaultSpec = isCut
+  const failure: FaultSpec = isPartition
     ? fault.partition({ groups: [[0, 3]], at })
     : fault.crash({ node: 0, at, killed: true });
   const system = products.redisSentinel({
@@ -34,9 +34,9 @@ function outage(isCut: boolean, downAfter: string, rtt: number, run: number): nu
     "failover-timeout": "6000",
     faults: [failure],
   });
-  const moment = isCut ? "leaderStandsAfterPartition" : "leaderStandsAfterCrash";
-  const options = { seed: run, maxSeconds: 60, moments: [moment] };
-  return simulateRun(protocolNamed("sentinel"), system, null, options).own[moment];
+  const recoveryCondition = isPartition ? "leaderStandsAfterPartition" : "leaderStandsAfterCrash";
+  const options = { seed: run, maxSeconds: 60, moments: [recoveryCondition] };
+  return simulateRun(protocolNamed("sentinel"), system, null, options).own[recoveryCondition];
 }
 
 export const redisFailoverMeasured: Reproduction = {
@@ -57,10 +57,10 @@ export const redisFailoverMeasured: Reproduction = {
         "time without writes [s]",
         Number(row.outage_mean_s),
         // The client sees the recovery after half a write interval plus a one-way delay, on average.
-        shifted(replicationInterval(times), (rtt + EVERY) / 2),
+        shifted(replicationInterval(times), (rtt + WRITE_INTERVAL) / 2),
         tolerance,
       );
-      await giveWay(signal);
+      await yieldOrAbort(signal);
       progress((i + 1) / rows.length);
     }
     return cases.list;

@@ -12,14 +12,14 @@ import { clientLatency } from "./client-latency.ts";
 
 /** Largest value, in bytes, that fits in one TCP packet. */
 const PACKET = 1400;
-const LARGE =
+const MULTI_PACKET_NOTE =
   "not explained: measured writes that span several packets took 1 to 2 ms longer than single-packet writes, although they fit in TCP's initial congestion window";
 
-const TAIL =
+const TAIL_NOTE =
   "where it differs: tail latency depends on software pauses, and a single cost cannot capture how they vary with load; the pauses in ZooKeeper's writes are not simulated";
 
 const noteOn = (row: Readonly<Record<string, string | number>>, column: string): string | undefined =>
-  Number(row.size_B) > PACKET ? LARGE : column === "p99_ms" ? TAIL : undefined;
+  Number(row.size_B) > PACKET ? MULTI_PACKET_NOTE : column === "p99_ms" ? TAIL_NOTE : undefined;
 
 export const replicatedWritesMeasured: Reproduction = {
   table: "replicated_writes_measured",

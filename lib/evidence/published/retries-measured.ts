@@ -7,12 +7,12 @@ import { workload } from "../../core/workloads.ts";
 import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const [SERVERS, RUNS] = [8, 20];
 /** Total server capacity, in requests per second. */
 const CAPACITY = SERVERS / 0.04;
-const moment = "recoveredAfterPause";
+const recoveryCondition = "recoveredAfterPause";
 
 /** Returns true if service returns to normal within a minute after the pause. */
 function recovers(retries: number, load: number, abortonclose: string, seed: number): boolean {
@@ -27,9 +27,14 @@ function recovers(retries: number, load: number, abortonclose: string, seed: num
     checkInterval: "0 s",
     faults: Array.from({ length: SERVERS }, (_, i) => fault.pause({ node: i + 1, at: 15, lasts: 2 })),
   });
-  const options = { seed, operations: Math.round(77 * rate), history: "off", moments: [moment] } as const;
+  const options = {
+    seed,
+    operations: Math.round(77 * rate),
+    history: "off",
+    moments: [recoveryCondition],
+  } as const;
   const { own } = simulateRun(protocolNamed("balancer"), system, workload.poisson(rate), options);
-  return Number.isFinite(own[moment]);
+  return Number.isFinite(own[recoveryCondition]);
 }
 
 export const retriesMeasured: Reproduction = {
@@ -54,7 +59,7 @@ export const retriesMeasured: Reproduction = {
         tolerance,
       );
       progress((i + 1) / cases.table.rows.length);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
     }
     return cases.list;
   },

@@ -10,7 +10,7 @@ import { balancer } from "../../protocols/balancing/balancer.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { systemBuilder } from "../../protocols/system.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(balancer);
 const [SERVERS, SERVICE] = [4, 0.01];
@@ -58,13 +58,13 @@ export const retryMetastability: Reproduction = {
         // Find the highest load, in steps of one percentage point, at which at least three of five runs
         // recover.
         const given = { retries, ...(budget === undefined ? {} : { retryBudget: Number(budget) / 100 }) };
-        const isBack = (load: number): boolean =>
+        const usuallyRecovers = (load: number): boolean =>
           [0, 1, 2, 3, 4].filter((run) => recovers(load, given, seed + run)).length >= 3;
         const middle = Math.round(100 * published);
         let percent = middle - 5;
-        while (percent < middle + 5 && isBack((percent + 1) / 100)) {
+        while (percent < middle + 5 && usuallyRecovers((percent + 1) / 100)) {
           percent++;
-          await giveWay(signal);
+          await yieldOrAbort(signal);
         }
         const found = { mean: (percent + 0.5) / 100, low: percent / 100, high: (percent + 1) / 100 };
         cases.simulated(name, "load from which an overload stays, simulated", published, found, tolerance);

@@ -4,7 +4,7 @@ import { dM1, ekM1 } from "../../models/queueing/gi-m1.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
 /** The table's round-robin columns, each with its number of servers. */
-const IN_TURN = [
+const ROUND_ROBIN_COLUMNS = [
   ["Wq_RR_2_servers_E2M1", 2],
   ["Wq_RR_5_E5M1", 5],
   ["Wq_RR_10_E10M1", 10],
@@ -21,7 +21,7 @@ export const rrVsRandom: Reproduction = {
       const name = `rho ${row.rho}`;
       const waits: [column: string, measure: string, ours: number][] = [
         ["Wq_random_MM1", "random (M/M/1)", models.mm1(load).waitingTime],
-        ...IN_TURN.map(([column, stages]): [string, string, number] => [
+        ...ROUND_ROBIN_COLUMNS.map(([column, stages]): [string, string, number] => [
           column,
           `round robin over ${stages} (E${stages}/M/1)`,
           ekM1({ ...load, stages }).waitingTime,

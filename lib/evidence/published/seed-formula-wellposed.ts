@@ -18,14 +18,14 @@ export const seedFormulaWellposed: Reproduction = {
       const nodes = Number(row.n);
       const [messageSize, bandwidth] = [Number(row.msg_bytes), Number(row.bandwidth_bit_s)];
       const messageTime = Number(row.t_cpu_per_msg_us) / MICRO;
-      const port = models.nicBound({ nodes, messageSize, bandwidth }).delay * MICRO;
-      const processor = models.cpuBound({ nodes, messageTime }).delay * MICRO;
+      const nicTime = models.nicBound({ nodes, messageSize, bandwidth }).delay * MICRO;
+      const cpuTime = models.cpuBound({ nodes, messageTime }).delay * MICRO;
       const name = `n ${nodes}, ${messageSize} B, ${bandwidth / 1e9} Gbit/s`;
       const compare = (measure: string, column: string, ours: number): void =>
         cases.formula(name, `${measure} [us]`, Number(row[column]), asPrinted(ours, 2), exact, ROUNDED);
-      compare("time of the port, formula", "nic_us=(n-1)s/b", port);
-      compare("time of the processor, formula", "cpu_us=(n-1)t", processor);
-      compare("both, formula", "sum_us", port + processor);
+      compare("time of the port, formula", "nic_us=(n-1)s/b", nicTime);
+      compare("time of the processor, formula", "cpu_us=(n-1)t", cpuTime);
+      compare("both, formula", "sum_us", nicTime + cpuTime);
     }
     return cases.list;
   },

@@ -6,11 +6,11 @@ import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const [SERVERS, RATE, RUNS] = [8, 100, 200];
 
-const FEW =
+const SMALL_COUNT_NOTE =
   "only the requests already on the server are lost: 3 were measured over eight failures, where the simulation expects 5.3. Sampling noise alone gives 3 or fewer in one of five such experiments";
 
 type Row = Readonly<Record<string, string | number>>;
@@ -53,9 +53,9 @@ export const serverFailureMeasured: Reproduction = {
         Number(row.failed_mean),
         ours,
         tolerance,
-        row.redispatch === "on" ? FEW : undefined,
+        row.redispatch === "on" ? SMALL_COUNT_NOTE : undefined,
       );
-      await giveWay(signal);
+      await yieldOrAbort(signal);
       progress((i + 1) / rows.length);
     }
     return cases.list;

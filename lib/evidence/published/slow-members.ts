@@ -38,11 +38,11 @@ export interface FalsePositives {
 type Handler = (node: SwimNode, message: SwimMessage, from: NodeId, ctx: Ctx) => void;
 
 /** Returns `swim` with slow members. `onResult` receives the false positives at the end of a run. */
-export function withSlowMembers(slow: Slowness, told: (found: FalsePositives) => void): AnyProtocol {
+export function withSlowMembers(slow: Slowness, onResult: (found: FalsePositives) => void): AnyProtocol {
   const { members, blocked, free, from: begin } = slow;
   const waiting = new WeakMap<SwimNode, Waiting>();
   /** Returns the seconds until this member unblocks, or 0 if it is not blocked. */
-  const waits = (ctx: Ctx): number => {
+  const blockedFor = (ctx: Ctx): number => {
     const at = ctx.localTime() - begin;
     const since = at % (blocked + free);
     return ctx.self >= members || at < 0 || since >= blocked ? 0 : blocked - since;
@@ -51,7 +51,7 @@ export function withSlowMembers(slow: Slowness, told: (found: FalsePositives) =>
   const timers = Object.entries(swim.timers).map(([name, fire]) => [
     name,
     (node: SwimNode, ctx: Ctx) => {
-      if (name !== "suspicion" && waits(ctx) > 1e-9) waiting.get(node)?.due.add(name);
+      if (name !== "suspicion" && blockedFor(ctx) > 1e-9) waiting.get(node)?.due.add(name);
       else fire(node, ctx);
     },
   ]);
@@ -79,7 +79,7 @@ export function withSlowMembers(slow: Slowness, told: (found: FalsePositives) =>
         kind,
         (node: SwimNode, message: SwimMessage, from: NodeId, ctx: Ctx) => {
           // The threshold ignores rounding error.
-          if (waits(ctx) > 1e-9) waiting.get(node)?.received.push([from, message]);
+          if (blockedFor(ctx) > 1e-9) waiting.get(node)?.received.push([from, message]);
           else handlers[kind](node, message, from, ctx);
         },
       ]),
@@ -87,7 +87,7 @@ export function withSlowMembers(slow: Slowness, told: (found: FalsePositives) =>
     outcome(nodes) {
       const wrong = nodes.map(({ witness }) => (witness ?? []).filter((member) => member >= members).length);
       const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
-      told({ all: sum(wrong), byHealthy: sum(wrong.slice(members)) });
+      onResult({ all: sum(wrong), byHealthy: sum(wrong.slice(members)) });
       return {};
     },
   });

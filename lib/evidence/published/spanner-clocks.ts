@@ -51,7 +51,7 @@ export const spannerTruetime: Reproduction = {
  * One-way network delay, from the paper. A round trip is subtracted from the latency to get the write time.
  */
 const ONE_WAY = ms(1);
-const LOGS =
+const TWO_LOGS_NOTE =
   "the tolerance is the paper's standard deviation. Every write goes to two logs (§2.1). The Paxos log is assumed to be written during the commit wait, and the tablet log to take equally long and to be written after it, when the commit is applied (§4.2.1). This interpretation was adopted after a miss: with both written during the wait, one replica would take 11.4 ms";
 const build = systemBuilder(spanner);
 const REPLICATIONS = 5;
@@ -103,7 +103,7 @@ export const spannerMicrobench: Reproduction = {
       Number(withWait?.write_ms),
       inMs(commitLatency),
       { absolute: Number(withWait?.write_sd) },
-      LOGS,
+      TWO_LOGS_NOTE,
     );
     const measure = "commit latency, spanner simulated [ms]";
     const spread = (row: typeof without) => ({ absolute: Number(row?.write_sd) });
@@ -113,7 +113,7 @@ export const spannerMicrobench: Reproduction = {
       const row = cases.table.rows.find((one) => String(one.replicas) === String(replicas));
       const ours = simulatedWrites(replicas, true, write, context);
       const name = `${replicas} replica${replicas === 1 ? "" : "s"}`;
-      cases.simulated(name, measure, Number(row?.write_ms), ours, spread(row), LOGS);
+      cases.simulated(name, measure, Number(row?.write_ms), ours, spread(row), TWO_LOGS_NOTE);
       context.progress(replicas / 5);
     }
     return cases.list;

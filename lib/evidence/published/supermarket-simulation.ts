@@ -53,13 +53,13 @@ function shortest(lengths: Int32Array, drawn: Int32Array, distinct: boolean, str
 }
 
 /** Swaps `server` with the server at position `to` in `order`, and updates the inverse mapping. */
-function swap(order: Int32Array, place: Int32Array, server: number, to: number): void {
-  const from = place[server];
+function swap(order: Int32Array, position: Int32Array, server: number, to: number): void {
+  const from = position[server];
   const other = order[to];
   order[from] = other;
-  place[other] = from;
+  position[other] = from;
   order[to] = server;
-  place[server] = to;
+  position[server] = to;
 }
 
 /** Simulates one run. */
@@ -72,7 +72,7 @@ export function simulateChoices(task: ChoicesTask): ChoicesRun {
   // `order` lists the busy servers first. A server that changes state is swapped with the one at the
   // boundary.
   const order = Int32Array.from({ length: n }, (_, i) => i);
-  const place = Int32Array.from(order);
+  const position = Int32Array.from(order);
   const arrivals = n * lambda;
   let [busy, present, area, busyArea, time] = [0, 0, 0, 0, 0];
   for (let event = -Math.floor(events / 10); event < events; event++) {
@@ -84,11 +84,11 @@ export function simulateChoices(task: ChoicesTask): ChoicesRun {
     }
     if (stream.uniform() * rate < arrivals) {
       const server = shortest(lengths, drawn, distinct, stream);
-      if (lengths[server]++ === 0) swap(order, place, server, busy++);
+      if (lengths[server]++ === 0) swap(order, position, server, busy++);
       present++;
     } else {
       const server = order[stream.integer(busy)];
-      if (--lengths[server] === 0) swap(order, place, server, --busy);
+      if (--lengths[server] === 0) swap(order, position, server, --busy);
       present--;
     }
   }

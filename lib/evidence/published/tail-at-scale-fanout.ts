@@ -35,12 +35,12 @@ export const tailAtScaleFanout: Reproduction = {
     }
     const hedge = cases.table.rows.find((row) => String(row.case).startsWith("hedge at p95"));
     // Hedging at the p95 adds 5% load for any latency distribution, so check two of them.
-    for (const [law, response] of [
+    for (const [distributionName, response] of [
       ["exponential", exponential(0.01)],
       ["lognormal", lognormal({ p50: 0.005, p99: 0.02 })],
     ] as const) {
       const { extraRequests } = models.hedgedLatency({ response, hedgeDelay: response.quantile(0.95) });
-      const measure = `added requests, ${law} answers, formula`;
+      const measure = `added requests, ${distributionName} answers, formula`;
       cases.formula(
         String(hedge?.case),
         measure,

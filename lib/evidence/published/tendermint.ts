@@ -14,9 +14,9 @@ import type { Interval } from "../../statistics/interval.ts";
 import { latenciesOf } from "./byzantine-runs.ts";
 import { Cases, eachOverRuns, type Reproduction } from "./case.ts";
 
-const LATE =
+const LATER_BLOCK_NOTE =
   "not explained: the spread of the measured latencies suggests that at some of these rates, a few transactions waited for a later block";
-const KNEE =
+const SATURATION_NOTE =
   "the fitted time per transaction does not determine the saturation point. The real system also rejects transactions when its mempool is full, and loses rounds. Neither is simulated";
 
 /**
@@ -28,7 +28,7 @@ const [BUNDLE, MEMPOOL, SECONDS] = [5, 5000, 89];
 const SUSTAINED = 400;
 
 /** Simulates one run and returns the mean latency in seconds and the committed transactions per second. */
-function measured(delay: number, checkTime: number, offered: number, seed: number): number[] {
+function simulate(delay: number, checkTime: number, offered: number, seed: number): number[] {
   const system = systemBuilder(tendermint)({
     network: networks.lan({ nodes: 10, rtt: 2 * delay }),
     checkTime: BUNDLE * checkTime,
@@ -73,7 +73,7 @@ export const tendermintSaturation: Reproduction = {
     let [delay, checkTime] = [0, 0];
     const fit = (row: typeof idle, at: (value: number) => [number, number], most: number): number =>
       solve(
-        (value) => measured(...at(value), Number(row.offered_tx_s), context.seed)[0],
+        (value) => simulate(...at(value), Number(row.offered_tx_s), context.seed)[0],
         Number(row.mean_s),
         most,
       );
@@ -88,13 +88,14 @@ export const tendermintSaturation: Reproduction = {
       const simulated = Math.min(offered, 2 * SUSTAINED);
       const [time, committed] =
         results.get(simulated) ??
-        (await eachOverRuns(context, (seed) => measured(delay, checkTime, simulated, seed)));
+        (await eachOverRuns(context, (seed) => simulate(delay, checkTime, simulated, seed)));
       results.set(simulated, [time, committed]);
       const name = `${row.version}, ${row.connections} connections, ${offered}/s`;
       const measure = "mean latency, simulated [s]";
       if ([idle, busy].some((fitted) => fitted.offered_tx_s === offered))
         cases.calibrated(name, measure, Number(row.mean_s), time, latency);
-      else if (offered <= SUSTAINED) cases.simulated(name, measure, Number(row.mean_s), time, latency, LATE);
+      else if (offered <= SUSTAINED)
+        cases.simulated(name, measure, Number(row.mean_s), time, latency, LATER_BLOCK_NOTE);
       else
         cases.simulated(
           name,
@@ -102,7 +103,7 @@ export const tendermintSaturation: Reproduction = {
           Number(row.processed_tx_s),
           committed,
           throughput,
-          KNEE,
+          SATURATION_NOTE,
         );
       context.progress((i + 1) / rows.length);
     }

@@ -37,7 +37,7 @@ export const zabLatency: Reproduction = {
         const predicted = level + (here.predicted - first.predicted) * MS;
         const simulated = shifted(here.simulated, level - first.simulated.mean * MS, MS);
         const uncached = column === "net_disk_nocache_ms";
-        const note = uncached ? UNCACHED : undefined;
+        const note = uncached ? UNCACHED_NOTE : undefined;
         cases.formula(name, "latency, model [ms]", published, predicted, tolerance, note);
         if (!uncached) cases.simulated(name, "latency, Zab simulated [ms]", published, simulated, tolerance);
       }
@@ -47,7 +47,7 @@ export const zabLatency: Reproduction = {
   },
 };
 
-const UNCACHED =
+const UNCACHED_NOTE =
   "the measurements show no trend either. Without a write cache, they vary with disk seeks (44 to 67 ms), for which no distribution is published. The 1 ms tolerance is the timer's resolution and does not cover that variation";
 
 /**

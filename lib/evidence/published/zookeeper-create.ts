@@ -10,9 +10,9 @@
 import { models } from "../../models/index.ts";
 import { Cases, type Reproduction } from "./case.ts";
 
-const AFTERWARDS =
+const LATE_TOLERANCE_NOTE =
   "shape only: the 15% tolerance was chosen after seeing a first fit, so this verdict is descriptive and tests nothing";
-const KNEE =
+const SATURATION_NOTE =
   "not explained: a single queue with a fixed delay saturates at about 4 workers, so ten workers should match twenty, but measured throughput rises by another quarter to a third from ten to twenty";
 
 /** Finds, by bisection, the service time at which `clients` workers achieve the given throughput. */
@@ -46,9 +46,17 @@ export const zookeeperCreate: Reproduction = {
         const { throughput } = models.closedLoop({ clients, serviceTime, thinkTime });
         const fit = (servers === 3 && clients !== 10) || (servers === 9 && clients === 20);
         const [name, published] = [`${clients} workers, ${servers} servers`, measured(clients, servers)];
-        const what = "creates, mean-value analysis [1/s]";
-        if (fit) cases.calibrated(name, what, published, throughput, tolerance);
-        else cases.formula(name, what, published, throughput, tolerance, clients === 10 ? KNEE : AFTERWARDS);
+        const measure = "creates, mean-value analysis [1/s]";
+        if (fit) cases.calibrated(name, measure, published, throughput, tolerance);
+        else
+          cases.formula(
+            name,
+            measure,
+            published,
+            throughput,
+            tolerance,
+            clients === 10 ? SATURATION_NOTE : LATE_TOLERANCE_NOTE,
+          );
       }
     }
     return cases.list;

@@ -10,7 +10,7 @@ import { products } from "../../products/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { Cases, giveWay, type Reproduction } from "./case.ts";
+import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const RUNS = 40;
 
@@ -18,17 +18,19 @@ const RUNS = 40;
  * Returns the seconds until a follower's client completes a write. `run` shifts the failure within the ping
  * interval.
  */
-function outage(isCut: boolean, nodes: number, rtt: number, run: number): number {
+function outage(isPartition: boolean, nodes: number, rtt: number, run: number): number {
   const at = 3 + run / RUNS;
   const system = products.zookeeper({
     network: networks.lan({ nodes, rtt }),
     disk: disk.fsync("0.25 ms"),
-    faults: [isCut ? fault.partition({ groups: [[0]], at }) : fault.crash({ node: 0, at, killed: true })],
+    faults: [
+      isPartition ? fault.partition({ groups: [[0]], at }) : fault.crash({ node: 0, at, killed: true }),
+    ],
   });
-  const moment = isCut ? "someoneServedAfterPartition" : "someoneServedAfterCrash";
+  const recoveryCondition = isPartition ? "someoneServedAfterPartition" : "someoneServedAfterCrash";
   const probe = workload.poisson(100, { clients: "node 1", timeout: "1 s", retry: "10 ms" });
-  const options = { seed: run, operations: 2000, history: "off", moments: [moment] } as const;
-  return simulateRun(protocolNamed("zab"), system, probe, options).own[moment];
+  const options = { seed: run, operations: 2000, history: "off", moments: [recoveryCondition] } as const;
+  return simulateRun(protocolNamed("zab"), system, probe, options).own[recoveryCondition];
 }
 
 export const zookeeperFailoverMeasured: Reproduction = {
@@ -40,15 +42,15 @@ export const zookeeperFailoverMeasured: Reproduction = {
     const tolerance = cases.tolerance("10% of the mean");
     const { rows } = cases.table;
     for (const [i, row] of rows.entries()) {
-      const isCut = row.failure === "cut";
+      const isPartition = row.failure === "cut";
       const times = Array.from({ length: RUNS }, (_, run) =>
-        outage(isCut, Number(row.servers), Number(row.rtt_ms) / 1000, seed + run),
+        outage(isPartition, Number(row.servers), Number(row.rtt_ms) / 1000, seed + run),
       );
-      const name = `leader ${isCut ? "cut off" : "killed"}, ${row.servers} servers`;
+      const name = `leader ${isPartition ? "cut off" : "killed"}, ${row.servers} servers`;
       const [measure, published] = ["time without writes [s]", Number(row.outage_mean_s)];
-      if (isCut) cases.simulated(name, measure, published, replicationInterval(times), tolerance);
+      if (isPartition) cases.simulated(name, measure, published, replicationInterval(times), tolerance);
       else cases.calibrated(name, measure, published, replicationInterval(times), tolerance);
-      await giveWay(signal);
+      await yieldOrAbort(signal);
       progress((i + 1) / rows.length);
     }
     return cases.list;

@@ -24,7 +24,7 @@ export const zookeeperThroughput: Reproduction = {
     const slope = (last.reads - first.reads) / (last.nodes - first.nodes);
     for (const row of rows) {
       const name = `${row.nodes} servers`;
-      const judge = row === first || row === last ? "calibrated" : "formula";
+      const method = row === first || row === last ? "calibrated" : "formula";
       const { throughput } = models.leaderScaling({
         nodes: row.nodes,
         firstNodes: first.nodes,
@@ -32,9 +32,9 @@ export const zookeeperThroughput: Reproduction = {
         secondNodes: last.nodes,
         secondThroughput: last.writes,
       });
-      cases[judge](name, "writes, leader model [1/s]", row.writes, throughput, tolerance);
+      cases[method](name, "writes, leader model [1/s]", row.writes, throughput, tolerance);
       const reads = first.reads + slope * (row.nodes - first.nodes);
-      cases[judge](name, "reads, straight line [1/s]", row.reads, reads, tolerance);
+      cases[method](name, "reads, straight line [1/s]", row.reads, reads, tolerance);
     }
     return cases.list;
   },
