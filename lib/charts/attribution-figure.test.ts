@@ -16,7 +16,7 @@ function figureOf(groups: readonly AttributionGroup[], extra: object = {}) {
   return attributionFigure({ title: "T", y: { name: "latency", dimension: "time" }, groups, ...extra });
 }
 
-test("the parts of each bar add up to its total, simulated beside model", () => {
+test("each bar's components sum to its total, with the simulation next to the model", () => {
   const figure = componentsFigure();
   const bars = (figure.data as unknown as Bars[]).filter(
     (trace) => trace.type === "bar" && trace.x[0] !== null,
@@ -34,7 +34,7 @@ test("the parts of each bar add up to its total, simulated beside model", () => 
   assert.equal(bars[3].y[1], 0); // the model has no CPU term
 });
 
-test("the model's bars are hatched inside their parts", () => {
+test("hatching stays inside each component of the model's bar", () => {
   const figure = figureOf([{ label: "a", simulated: { p: 0.002, q: 0.001 }, model: { p: 0.001, q: 0.002 } }]);
   const hatch = (figure.data as unknown as Bars[]).filter((trace) => trace.name.endsWith("· model"));
   assert.equal(hatch.length, 2);
@@ -43,16 +43,16 @@ test("the model's bars are hatched inside their parts", () => {
   assert.ok(ends[1].every((y) => y >= 1 - 1e-9 && y <= 3 + 1e-9));
 });
 
-test("the whisker spans the interval of the simulated total", () => {
+test("the error bar spans the interval of the simulated total", () => {
   const figure = figureOf([{ label: "a", simulated: { p: 0.002 }, low: 0.0019, high: 0.0022 }]);
   const whisker = (figure.data as unknown as Bars[]).find((trace) => trace.name === "interval of the total");
   const ys = whisker?.y.filter((y): y is number => y !== null) ?? [];
   assert.ok(Math.abs(Math.min(...ys) - 1.9) < 1e-9 && Math.abs(Math.max(...ys) - 2.2) < 1e-9);
 });
 
-test("bad parts are named", () => {
+test("errors identify the invalid group or component", () => {
   const cases: readonly [() => unknown, RegExp][] = [
-    [() => figureOf([]), /attributionFigure: groups must hold at least one case/],
+    [() => figureOf([]), /attributionFigure: groups must contain at least one case/],
     [
       () => figureOf([{ label: "a", simulated: { p: -1 } }]),
       /groups\[0\]\.simulated\.p must be >= 0, got -1/,
@@ -61,10 +61,10 @@ test("bad parts are named", () => {
       () => figureOf([{ label: "a", simulated: { p: Number.NaN } }]),
       /groups\[0\]\.simulated\.p must be finite, got NaN/,
     ],
-    [() => figureOf([{ label: "", simulated: { p: 1 } }]), /groups\[0\]\.label must name the case/],
+    [() => figureOf([{ label: "", simulated: { p: 1 } }]), /groups\[0\]\.label must be a non-empty string/],
     [
       () => figureOf([{ label: "a", simulated: { p: 1 }, low: 2, high: 3 }]),
-      /groups\[0\] total interval must hold the estimate 1/,
+      /groups\[0\] total interval must contain the estimate 1/,
     ],
     [
       () => figureOf([{ label: "a", simulated: { q: 1 } }], { components: ["p"] }),

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { chooseUnit, fractionAt, makeAxis, plotlyAxis, valueText, withoutOverlaps } from "./axis.ts";
 import { linearTicks, logTicks, tickText } from "./ticks.ts";
 
-test("the unit is the one a reader would choose, and stands in the title", () => {
+test("picks a readable unit and puts it in the title", () => {
   const time = { name: "commit latency", dimension: "time" } as const;
   assert.equal(makeAxis("t", time, [0.002, 0.9]).title, "commit latency [ms]");
   assert.equal(makeAxis("t", time, [0.002, 9]).title, "commit latency [s]");
@@ -16,20 +16,20 @@ test("the unit is the one a reader would choose, and stands in the title", () =>
   assert.equal(chooseUnit([10, 20_000], "rate", "log"), "1/s");
 });
 
-test("sizes are binary only when all of them are", () => {
+test("uses binary size units only if all large values are whole KiB", () => {
   assert.equal(chooseUnit([1024, 102_400], "size"), "KiB");
   assert.equal(chooseUnit([1000, 102_400], "size"), "kB");
   assert.equal(chooseUnit([100, 1_048_576], "size"), "MiB");
 });
 
-test("SI values are scaled into the unit", () => {
+test("scales SI values to the display unit", () => {
   const axis = makeAxis("t", { name: "latency", dimension: "time" }, [0.01, 0.1]);
   assert.ok(axis.range[0] <= 10 && axis.range[1] >= 100);
   assert.equal(valueText(axis, 0.0123), "12.3 ms");
   assert.equal(valueText(axis, Number.POSITIVE_INFINITY), "∞");
 });
 
-test("log ticks: decades when there are many, 1-2-5 between, linear ones in a narrow range", () => {
+test("log ticks are decades for wide ranges, 1-2-5 for medium ones, and linear for narrow ones", () => {
   assert.deepEqual(logTicks([8, 12_000]), [10, 100, 1000, 10_000]);
   assert.deepEqual(logTicks([8, 250]), [10, 20, 50, 100, 200]);
   assert.deepEqual(logTicks([93, 180]), [100, 120, 140, 160, 180]);
@@ -49,7 +49,7 @@ test("linear ticks are round and few", () => {
   }
 });
 
-test("tick texts are short and one style on an axis", () => {
+test("tick labels are short and use one style per axis", () => {
   assert.equal(tickText(0.001), "0.001");
   assert.equal(tickText(10_000), "10,000");
   assert.equal(tickText(1000, [10, 1000, 1e6]), "1k");
@@ -60,7 +60,7 @@ test("tick texts are short and one style on an axis", () => {
   assert.equal(tickText(0), "0");
 });
 
-test("few whole numbers are ticks of their own, and values lie inside the range", () => {
+test("a few integers each get a tick, and the range covers all values", () => {
   assert.deepEqual(
     makeAxis("t", { name: "nodes" }, [3, 5, 7, 9]).ticks.map((tick) => tick.text),
     ["3", "5", "7", "9"],
@@ -73,7 +73,7 @@ test("few whole numbers are ticks of their own, and values lie inside the range"
   assert.equal(makeAxis("t", { name: "x" }, [10, 300], { fromZero: true }).range[0], 0);
 });
 
-test("an axis of a narrow chart has four numbers or more, and room for them", () => {
+test("a short axis has at least four labels, and they all fit", () => {
   const [pixels, line] = [180, 20];
   for (let top = 1; top < 10; top += 0.13) {
     const values = [top / 7, top / 3, top];
@@ -89,7 +89,7 @@ test("an axis of a narrow chart has four numbers or more, and room for them", ()
   }
 });
 
-test("a log axis gives plotly logarithms, and minor ticks without labels", () => {
+test("a log axis has a logarithmic Plotly range and unlabeled minor ticks", () => {
   const axis = plotlyAxis(makeAxis("t", { name: "x", scale: "log", range: [1, 1000] }, []));
   assert.equal(axis.type, "log");
   assert.deepEqual(axis.range, [0, 3]);
@@ -97,16 +97,13 @@ test("a log axis gives plotly logarithms, and minor ticks without labels", () =>
   assert.ok(axis.minor?.tickvals?.includes(20));
 });
 
-test("what is wrong is said", () => {
+test("rejects invalid axis options", () => {
   const log = { name: "latency", scale: "log" } as const;
   assert.throws(
     () => makeAxis("f: x", log, [1, 0]),
     /^DomainError: f: x: latency must be > 0 on a log axis, got 0$/,
   );
-  assert.throws(
-    () => makeAxis("f: x", { name: " " }, [1]),
-    /f: x: name must be the quantity in words, got " "/,
-  );
+  assert.throws(() => makeAxis("f: x", { name: " " }, [1]), /f: x: name must be a non-empty string, got " "/);
   assert.throws(
     () => makeAxis("f: x", { name: "a", range: [2, 1] }, []),
     /range must be two finite numbers, low < high/,
@@ -120,7 +117,7 @@ test("what is wrong is said", () => {
   assert.throws(() => makeAxis("f: x", wrong, [1]), /f: x: unit must be a time, got "1 MB" which is a size/);
 });
 
-test("in a narrow panel the rounder texts stay, and none run into one another", () => {
+test("a narrow panel keeps the roundest labels and has no overlaps", () => {
   const axis = makeAxis("demo", { name: "rate", scale: "log" }, [700, 17_000]);
   assert.deepEqual(
     axis.ticks.map(({ text }) => text),
@@ -130,5 +127,5 @@ test("in a narrow panel the rounder texts stay, and none run into one another", 
   assert.deepEqual(textsAt(500), ["1,000", "2,000", "5,000", "10,000"]);
   assert.deepEqual(textsAt(145), ["1,000", "", "", "10,000"]);
   assert.deepEqual(textsAt(220), ["1,000", "2,000", "", "10,000"]);
-  assert.equal(withoutOverlaps(axis, 145).ticks.length, 4, "the lines stay");
+  assert.equal(withoutOverlaps(axis, 145).ticks.length, 4, "grid lines remain");
 });

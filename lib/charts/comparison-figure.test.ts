@@ -33,7 +33,7 @@ function marks(view: "scatter" | "error", points: readonly ComparisonPoint[] = P
   return { figure, traces: figure.data as unknown as Marks[] };
 }
 
-test("points stand at predicted and simulated; verdicts differ in symbol and colour and are counted", () => {
+test("plots simulated against predicted, with a distinct symbol, color, and count per verdict", () => {
   const { figure, traces } = marks("scatter");
   const own = traces.filter((trace) => trace.mode === "markers");
   assert.deepEqual(
@@ -48,7 +48,7 @@ test("points stand at predicted and simulated; verdicts differ in symbol and col
   assert.deepEqual(figure.layout.xaxis?.range, figure.layout.yaxis?.range);
 });
 
-test("the tolerance is a band about the identity line, inside the axes", () => {
+test("the tolerance band surrounds the identity line and stays inside the axes", () => {
   for (const scale of ["linear", "log"] as const) {
     const { traces } = marks("scatter", POINTS, { quantity: { name: "latency", dimension: "time", scale } });
     const [band] = traces.filter((trace) => trace.fill === "toself");
@@ -58,7 +58,7 @@ test("the tolerance is a band about the identity line, inside the axes", () => {
     for (const [i, x] of band.x.entries()) {
       assert.ok(x >= low && x <= high && band.y[i] >= low && band.y[i] <= high);
       const ratio = band.y[i] / x;
-      // Corners are on the edges of the band or of the square.
+      // Each corner lies on an edge of the band or of the plot area.
       const onEdge = Math.abs(ratio - 1.05) < 1e-9 || Math.abs(ratio - 0.95) < 1e-9;
       assert.ok(
         onEdge || [low, high].includes(x) || [low, high].includes(band.y[i]) || x === 0,
@@ -68,7 +68,7 @@ test("the tolerance is a band about the identity line, inside the axes", () => {
   }
 });
 
-test("the error view puts every point at its relative error in a named row", () => {
+test("the error view plots each point's relative error in a labeled row", () => {
   const { figure, traces } = marks("error");
   const [differs] = traces.filter((trace) => trace.name === "differs (1)");
   assert.ok(Math.abs(differs.x[0] - 20) < 1e-9);
@@ -89,19 +89,19 @@ test("every point of a real sweep is drawn once", () => {
   }
 });
 
-test("bad points are named", () => {
+test("errors identify the invalid point", () => {
   const with0 = (change: object) => [{ ...POINTS[0], ...change }];
   const cases: readonly [() => unknown, RegExp][] = [
-    [() => marks("scatter", []), /comparisonFigure: points must hold at least one point/],
+    [() => marks("scatter", []), /comparisonFigure: points must contain at least one point/],
     [
       () => marks("scatter", with0({ predicted: Number.NaN })),
       /points\[0\]\.predicted must be finite, got NaN/,
     ],
     [
       () => marks("scatter", with0({ verdict: "maybe" })),
-      /points\[0\]\.verdict must be agrees, differs, undecided, got "maybe"/,
+      /points\[0\]\.verdict must be one of agrees, differs, undecided, got "maybe"/,
     ],
-    [() => marks("error", with0({ predicted: 0 })), /points\[0\]\.predicted must not be 0/],
+    [() => marks("error", with0({ predicted: 0 })), /points\[0\]\.predicted must be nonzero/],
     [() => marks("scatter", POINTS, { tolerance: -1 }), /tolerance must be finite and >= 0, got -1/],
     [() => marks("pie" as "error"), /view must be scatter or error, got "pie"/],
   ];

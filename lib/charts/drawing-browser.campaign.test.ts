@@ -1,4 +1,4 @@
-/** One browser a process, seen from outside: how often one starts, and that none outlives whoever started it. */
+/** Checks from outside that a process launches only one browser, and that the browser never outlives it. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,7 +15,9 @@ after(() => rmSync(folder, { recursive: true }));
 const found = findBrowser();
 const skip = found === undefined || process.platform === "win32" ? "needs a Chromium and a shell" : false;
 
-/** Starts a program that exports pictures and then does something else; each start of a browser leaves a line. */
+/**
+ * Starts a program that exports images and then runs `rest`. Each browser launch appends a line to `starts`.
+ */
 function startProgram(name: string, rest: string): { child: ReturnType<typeof spawn>; starts: string } {
   const [program, browser, starts] = ["ts", "sh", "txt"].map((ending) => join(folder, `${name}.${ending}`));
   writeFileSync(browser, `#!/bin/sh\necho started >> "${starts}"\nexec "${found?.path}" "$@"\n`);
@@ -41,13 +43,13 @@ run();
   return { child, starts };
 }
 
-test("all exports of a program share one browser, and it ends when the program has no more to do", {
+test("all exports in a program share one browser, which does not keep the program alive", {
   skip,
 }, async () => {
   const { child, starts } = startProgram("whole", 'console.log("drawn");');
   const drawn = new Promise((done) => child.stdout?.once("data", () => done(performance.now())));
   assert.equal(await endOf(child), 0);
-  // An idle browser that kept the process would do so for half a minute.
+  // An idle browser that kept the process alive would do so until its 60 s idle timeout.
   assert.ok(performance.now() - Number(await drawn) < 20_000);
   assert.equal(readFileSync(starts, "utf8"), "started\n");
   for (const name of ["first", "second", "third"]) assert.ok(existsSync(join(folder, `whole-${name}.png`)));
@@ -58,7 +60,7 @@ for (const [signal, code] of few([
   ["SIGINT", 130],
   ["SIGTERM", 143],
 ] as const))
-  test(`no browser stays behind when ${signal} ends a program that has drawn`, { skip }, async () => {
+  test(`no browser is left running after ${signal} kills a program that has exported`, { skip }, async () => {
     const { child } = startProgram(signal, 'console.log("drawn"); setTimeout(() => {}, 120_000);');
     await new Promise((drawn) => child.stdout?.once("data", drawn));
     const started = descendantsOf(child.pid as number);

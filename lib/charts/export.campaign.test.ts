@@ -31,11 +31,11 @@ const ALL: readonly FigureFormat[] = ["json", "html", "svg", "png", "pdf"];
 const found = findBrowser();
 const withoutReason = found === undefined ? `no browser here: ${NO_BROWSER_HINT}` : false;
 
-// The types of our own are a part of playwright's, or this does not compile.
+// Fails to compile unless Playwright satisfies the types in `browser-page.ts`.
 type Same = typeof import("playwright-core") extends Playwright ? true : never;
 true satisfies Same;
 
-/** Runs with one environment variable changed. */
+/** Runs `work` with one environment variable overridden. */
 async function withEnv<T>(name: string, value: string | undefined, work: () => Promise<T>): Promise<T> {
   const before = process.env[name];
   const set = (v: string | undefined) => {
@@ -50,7 +50,7 @@ async function withEnv<T>(name: string, value: string | undefined, work: () => P
   }
 }
 
-test("one figure in all formats, twice: right kind, right size, same bytes", {
+test("every format has the right type and size, and repeated exports are byte-identical", {
   skip: withoutReason,
 }, async () => {
   const figure = payloadFigure({ warning: "unsafe: R+W<=N" });
@@ -84,7 +84,7 @@ test("one figure in all formats, twice: right kind, right size, same bytes", {
   const box = /\/MediaBox\s*\[([^\]]+)\]/.exec(pdf)?.[1].trim().split(/\s+/).map(Number) ?? [];
   assert.ok(Math.abs(box[2] - 860 * 0.75) < 1 && Math.abs(box[3] - 500 * 0.75) < 1, `${box}`);
   assert.match(pdf, /\/CreationDate \(D:20000101000000/);
-  assert.match(pdf, /\/Font/); // text stays text
+  assert.match(pdf, /\/Font/); // Text is not rasterized.
   assert.doesNotMatch(pdf, /\/Subtype\s*\/Image/);
 
   const svg = readFileSync(join(folder, "one.svg"), "utf8");
@@ -108,7 +108,10 @@ interface Part {
   readonly bottom: number;
 }
 
-/** In the page: boxes of titles, words of axes, annotations, legend, colour bar and plots of a drawn figure. */
+/**
+ * Page script that returns the bounding boxes of a figure's titles, labels, annotations, legend, color bar,
+ * and plots.
+ */
 const MEASURE = `(async (figure) => {
   const div = document.body.appendChild(document.createElement("div"));
   await Plotly.newPlot(div, figure.data, figure.layout, { staticPlot: true });
@@ -132,7 +135,7 @@ const MEASURE = `(async (figure) => {
   return [...plots, ...boxes].filter((part) => part.right > part.left);
 })`;
 
-/** The first two parts of a drawn figure that touch, or a part that leaves it. */
+/** Describes the first overlap between two parts or the first part outside the figure, if any. */
 function collision(parts: readonly Part[], width: number, height: number): string | undefined {
   for (const [i, a] of parts.entries()) {
     if (a.left < 0 || a.top < 0 || a.right > width || a.bottom > height)
@@ -146,12 +149,12 @@ function collision(parts: readonly Part[], width: number, height: number): strin
   return undefined;
 }
 
-/** Letters of all kinds. */
+/** Sample text with a typical mix of characters. */
 const SAMPLE = "The model is within 5 % of the simulation: latency of 10,000 operations in ms";
 
 /**
- * In place of the machine's Helvetica a font that comes with a package, made as wide as figures make room for and as high as
- * Helvetica: else it would hang on the fonts installed whether words touch.
+ * Replaces Helvetica with a bundled font, scaled to the width that `textWidth` assumes and to Helvetica's
+ * height. Otherwise, overlaps would depend on the installed fonts.
  */
 async function useOneFont(page: Page): Promise<void> {
   const faces = [false, true].map((bold) => {
@@ -175,8 +178,7 @@ async function useOneFont(page: Page): Promise<void> {
   })()`);
 }
 
-const DRAWN =
-  "as a browser draws them, no words of any figure touch other words, the data or the edge; no network";
+const DRAWN = "in a browser with no network, no figure's text overlaps other text, the data, or the edge";
 
 test(DRAWN, { skip: withoutReason }, async () => {
   await withBrowser(async (session) => {
@@ -214,12 +216,12 @@ test(DRAWN, { skip: withoutReason }, async () => {
       );
       titleTops.push(...parts.filter((part) => part.name === "gtitle").map((part) => part.top));
     }
-    // Titles of one and of two lines start at the same height.
+    // One-line and two-line titles start at the same height.
     assert.ok(Math.max(...titleTops) - Math.min(...titleTops) < 3, `${titleTops}`);
   });
 });
 
-test("the browser is closed after an error and on abort, with the reason", {
+test("closes the browser and rethrows after an error or an abort", {
   skip: withoutReason,
 }, async () => {
   let browser: Browser | null | undefined;
@@ -247,7 +249,7 @@ test("the browser is closed after an error and on abort, with the reason", {
   assert.ok(!readdirSync(folder).some((name) => name.startsWith("never")));
 });
 
-test("without a browser html, json and the static svg are written, and one line says what to install", async () => {
+test("without a browser, writes HTML, JSON, and static SVG, and prints one installation hint", async () => {
   await withEnv("PROTOLAB_BROWSER", "none", async () => {
     const figure = payloadFigure();
     const lines: string[] = [];
@@ -277,7 +279,7 @@ test("without a browser html, json and the static svg are written, and one line 
   });
 });
 
-test("a browser that does not start counts as none, and the line says which", {
+test("treats a browser that fails to start as missing, and names it in the warning", {
   skip: process.platform === "win32",
 }, async () => {
   const broken = join(folder, "broken-browser");
@@ -300,7 +302,7 @@ test("a browser that does not start counts as none, and the line says which", {
   });
 });
 
-test("a browser is looked for in a stated order", { skip: process.platform === "win32" }, () => {
+test("searches for a browser in the documented order", { skip: process.platform === "win32" }, () => {
   const program = (name: string) => {
     const path = join(folder, name);
     writeFileSync(path, "");
@@ -323,7 +325,7 @@ test("a browser is looked for in a stated order", { skip: process.platform === "
   );
 });
 
-test("ids are renamed alike wherever they are used, and differ between figures", () => {
+test("renames SVG IDs consistently, and differently for different figures", () => {
   const svg = (id: string, text: string) =>
     `<svg><clipPath id="${id}"/><g clip-path="url(#${id})" style="clip-path: url(&quot;#${id}&quot;)"><use href="#${id}"/>${text}</g></svg>`;
   const [a, b, c] = [svg("x1y", "one"), svg("q9z", "one"), svg("x1y", "two")].map(cleanSvg);
@@ -334,7 +336,7 @@ test("ids are renamed alike wherever they are used, and differ between figures",
   assert.doesNotMatch(a, /x1y/);
 });
 
-test("files are whole or absent", async () => {
+test("writes files atomically", async () => {
   const path = join(folder, "atomic/file.txt");
   await writeAtomic(path, "first");
   await Promise.all([writeAtomic(path, "a".repeat(1e5)), writeAtomic(path, "b".repeat(1e5))]);
@@ -347,7 +349,7 @@ test("files are whole or absent", async () => {
   );
 });
 
-test("bad jobs are refused before anything is written", async () => {
+test("rejects invalid jobs before writing anything", async () => {
   const figure = payloadFigure();
   const job = (change: object): ExportJob => ({
     figure,
@@ -361,8 +363,8 @@ test("bad jobs are refused before anything is written", async () => {
       /^UsageError: exportFigures: unknown format "jpg" \(known: json, html, svg, png, pdf; did you mean svg\?\)$/,
     ],
     [[job({}), job({})], /exportFigures: each file must be written once, got ".*bad\.json" twice/],
-    [[job({ path: "" })], /exportFigures: path must name a file without extension, got ""/],
-    [[job({ width: 10 })], /exportFigures: width must be whole pixels, 200 to 8000, got 10/],
+    [[job({ path: "" })], /exportFigures: path must be a file path without an extension, got ""/],
+    [[job({ width: 10 })], /exportFigures: width must be an integer from 200 to 8000 pixels, got 10/],
     [[job({ scale: 0 })], /exportFigures: scale must be 0\.5 to 8, got 0/],
   ];
   for (const [jobs, message] of cases) await assert.rejects(exportFigures(jobs), message);

@@ -17,7 +17,7 @@ test("every figure is plain JSON", () => {
     assert.deepEqual(JSON.parse(JSON.stringify(figure)), figure, name);
 });
 
-test("every figure states its finding, names its axes, and keeps the legend off the data", () => {
+test("every figure has a title, valid axes, and a legend outside the plot", () => {
   for (const [name, { layout }] of Object.entries(allFigures())) {
     assert.ok((layout.title as { text: string }).text.length > 10, name);
     assert.ok(layout.legend?.x !== undefined && layout.legend.x > 1, name);
@@ -29,13 +29,13 @@ test("every figure states its finding, names its axes, and keeps the legend off 
   }
 });
 
-test("titles carry units", () => {
+test("axis titles include units", () => {
   const { layout } = payloadFigure();
   assert.equal(layout.yaxis?.title?.text, "commit latency [ms]");
   assert.equal(layout.xaxis?.title?.text, "message rate [1/s]");
 });
 
-test("a warning is a banner above the plot with its words, and makes its own room", () => {
+test("a warning is drawn as a banner above the plot and enlarges the top margin", () => {
   const [plain, unsafe] = [payloadFigure(), payloadFigure({ warning: "unsafe: R+W<=N" })];
   const band = unsafe.layout.shapes?.find((shape) => shape.name === "warning");
   assert.ok(band !== undefined && Number(band.y0) > 0 && Number(band.y1) > Number(band.y0));
@@ -49,13 +49,13 @@ test("a warning is a banner above the plot with its words, and makes its own roo
   assert.ok(many.layout.annotations?.some((note) => note.text === "audit failed · unsafe"));
 });
 
-test("a user's text cannot become markup", () => {
+test("escapes markup in user text", () => {
   const figure = seriesFigure({ ...small, title: "a <b>bold</b> & R+W<=N", subtitle: "<a href='x'>y</a>" });
   assert.equal((figure.layout.title as { text: string }).text, "a &lt;b&gt;bold&lt;/b&gt; &amp; R+W&lt;=N");
   assert.deepEqual(plainLines((figure.layout.title as { text: string }).text), ["a <b>bold</b> & R+W<=N"]);
 });
 
-test("labels above the plot never touch, stay inside it, and point at their place", () => {
+test("labels above the plot never overlap and stay inside the panel", () => {
   const random = generator(99);
   for (let round = 0; round < 50; round++) {
     const labels = Array.from({ length: 7 }, (_, i): TopLabel => {
@@ -80,7 +80,7 @@ test("labels above the plot never touch, stay inside it, and point at their plac
   }
 });
 
-test("text breaks into lines that fit, evenly", () => {
+test("wraps text into balanced lines that fit", () => {
   const text = "the leader's egress link and not the round trip ends the flat part of the curve";
   for (const line of wrap(text, 200, 12)) assert.ok(textWidth(line, 12) <= 200, line);
   assert.equal(wrap(text, 200, 12).join(" "), text);
@@ -90,7 +90,7 @@ test("text breaks into lines that fit, evenly", () => {
   assert.ok(Math.min(...even) > 0.6 * Math.max(...even), `${even}`);
 });
 
-test("a figure grows where its legend is longer than its plot", () => {
+test("a figure grows if its legend is taller than its plot", () => {
   const series = Array.from({ length: 8 }, (_, i) => ({
     series: `${i} at the leader in a region with a very long name indeed`,
     model: [{ x: 3, y: 0.1 }],
@@ -101,12 +101,15 @@ test("a figure grows where its legend is longer than its plot", () => {
   assert.equal(seriesFigure({ ...small, height: 300 }).layout.height, 300);
 });
 
-test("the frame refuses what it cannot draw", () => {
+test("rejects invalid text and size options", () => {
   const cases: readonly [object, RegExp][] = [
-    [{ title: 5 }, /^DomainError: seriesFigure: title must be a text, got 5$/],
-    [{ width: 100 }, /^DomainError: seriesFigure: width must be whole pixels, 240 to 8000, got 100$/],
-    [{ height: 400.5 }, /height must be whole pixels/],
-    [{ subtitle: 3 }, /subtitle must be a text, got 3/],
+    [{ title: 5 }, /^DomainError: seriesFigure: title must be a string, got 5$/],
+    [
+      { width: 100 },
+      /^DomainError: seriesFigure: width must be an integer from 240 to 8000 pixels, got 100$/,
+    ],
+    [{ height: 400.5 }, /height must be an integer from 160 to 8000 pixels/],
+    [{ subtitle: 3 }, /subtitle must be a string, got 3/],
     [{ titel: "x" }, /^UsageError: seriesFigure: unknown option "titel" .*did you mean title/],
   ];
   for (const [change, message] of cases) assert.throws(() => seriesFigure({ ...small, ...change }), message);

@@ -1,6 +1,6 @@
 /**
- * Figures with the shape of real results, for the tests of this room: a leader behind a 1 Gbit/s link, whose latency
- * is a round trip plus an M/D/1 queue (Pollaczek and Khinchine), with made-up noise from a fixed generator.
+ * Realistic sample figures for the chart tests. They model a leader on a 1 Gbit/s link, whose latency is a
+ * round trip plus an M/D/1 wait (Pollaczek–Khinchine), with deterministic synthetic noise.
  */
 import { attributionFigure } from "./attribution-figure.ts";
 import { type CdfSeries, cdfFigure } from "./cdf-figure.ts";
@@ -11,7 +11,7 @@ import { seriesFigure } from "./series-figure.ts";
 import type { EstimatePoint, ModelPoint, SeriesInput } from "./series-input.ts";
 import { smallMultiples } from "./small-multiples.ts";
 
-/** Numbers in 0 to 1 (Park and Miller), the same in every run. */
+/** Returns a deterministic generator of numbers between 0 and 1 (Park and Miller). */
 export function generator(seed: number): () => number {
   let state = seed;
   return () => {
@@ -22,7 +22,7 @@ export function generator(seed: number): () => number {
 
 const RATES = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000];
 
-/** Utilisation of the leader's link, and its latency, at a rate and a payload sent to two followers. */
+/** Returns the leader's link utilization and latency when it sends each payload to all followers. */
 function leader(rate: number, bytes: number, nodes = 3, bandwidth = 1e9) {
   const service = ((nodes - 1) * bytes * 8) / bandwidth + 20e-6;
   const utilisation = rate * service;
@@ -56,7 +56,7 @@ function estimate(x: number, y: number, spread: number, random: () => number): E
 const NOTE =
   "ibm-cloud-regions-2026.csv, Frankfurt 2, Washington DC 2, Tokyo 1; seed 7, 20 replications, MSER-5 warm-up";
 
-/** Commit latency over the rate for three payloads, with the knee and the unstable ends of the model. */
+/** Commit latency by rate for three payloads, with a knee and ranges where the model is unstable. */
 export function payloadFigure(extra: { warning?: string } = {}): Chart {
   const random = generator(7);
   return seriesFigure({
@@ -78,7 +78,7 @@ export function payloadFigure(extra: { warning?: string } = {}): Chart {
   });
 }
 
-/** Two quantiles of three payloads. */
+/** Two quantiles for each of two payloads. */
 export function quantileFigure(): Chart {
   const random = generator(11);
   const both = (name: string, bytes: number) => [
@@ -96,7 +96,7 @@ export function quantileFigure(): Chart {
   });
 }
 
-/** One series on linear axes: latency over the node count. */
+/** One series on linear axes: latency by node count. */
 export function nodesFigure(): Chart {
   const random = generator(3);
   const nodes = [3, 4, 5, 6, 7, 8, 9];
@@ -117,7 +117,7 @@ export function nodesFigure(): Chart {
   });
 }
 
-/** The same lines in a panel per payload, by node count. */
+/** Small multiples with one panel per payload and one line per node count. */
 export function gridFigure(): Chart {
   const random = generator(5);
   const panel = (title: string, bytes: number) => ({
@@ -146,7 +146,7 @@ export function gridFigure(): Chart {
   });
 }
 
-/** The error of "round trip + fsync" over payload and bandwidth. */
+/** Heatmap of the error of "round trip + fsync" by payload and bandwidth. */
 export function mapFigure(scale: "linear" | "log" = "log"): Chart {
   const random = generator(13);
   const payloads = [100, 1000, 10_000, 100_000, 1_000_000, 10_000_000];
@@ -170,7 +170,7 @@ export function mapFigure(scale: "linear" | "log" = "log"): Chart {
   });
 }
 
-/** Latency itself as amounts. */
+/** Heatmap of latency on a sequential scale. */
 export function amountFigure(): Chart {
   return heatmapFigure({
     title: "Commit latency by nodes and payload",
@@ -183,7 +183,7 @@ export function amountFigure(): Chart {
   });
 }
 
-/** Components of commit latency. */
+/** Breakdown of commit latency. */
 export function componentsFigure(): Chart {
   const group = (label: string, bytes: number) => {
     const { service, wait } = leader(50, bytes);
@@ -214,7 +214,7 @@ export function componentsFigure(): Chart {
   });
 }
 
-/** Points of a sweep against a model that is too low under load. */
+/** A sweep compared with a model that underestimates latency under load. */
 export function agreementFigure(view: "scatter" | "error", extra: { warning?: string } = {}): Chart {
   const random = generator(17);
   const points = [1024, 102_400, 1_048_576].flatMap((bytes) =>
@@ -250,7 +250,7 @@ export function agreementFigure(view: "scatter" | "error", extra: { warning?: st
   });
 }
 
-/** Latency distributions, exponential beyond the round trip, with their model. */
+/** Shifted exponential latency distributions and their model. */
 export function distributionFigure(complementary: boolean): Chart {
   const random = generator(23);
   const series = (name: string, mean: number, count: number): CdfSeries => ({
@@ -271,7 +271,7 @@ export function distributionFigure(complementary: boolean): Chart {
   });
 }
 
-/** Every builder's figure by name. */
+/** Returns all sample figures, keyed by name. */
 export function allFigures(): Readonly<Record<string, Chart>> {
   return {
     payload: payloadFigure(),

@@ -34,14 +34,14 @@ function parts(cells: readonly HeatmapCell[], extra: object = {}) {
   return { figure, map, traces };
 }
 
-test("cells lie between edges half-way to their neighbours, geometrically on a log axis", () => {
+test("cell boundaries are halfway between centers, geometrically on a log axis", () => {
   assert.deepEqual(bounds([1, 3, 5], false), [0, 2, 4, 6]);
   const log = bounds([10, 100, 1000], true).map((v) => Math.log10(v));
   for (const [i, expected] of [0.5, 1.5, 2.5, 3.5].entries()) assert.ok(Math.abs(log[i] - expected) < 1e-12);
   assert.deepEqual(bounds([5], false), [4.5, 5.5]);
 });
 
-test("values stand in rows of y, whatever the order given, with their texts and edges", () => {
+test("arranges cells in rows of y regardless of input order, with labels and boundaries", () => {
   const { map, traces } = parts([
     { x: 5, y: 20, value: 0.5 },
     { x: 3, y: 10, value: -0.1 },
@@ -57,7 +57,7 @@ test("values stand in rows of y, whatever the order given, with their texts and 
   assert.deepEqual(texts?.text, ["−10 %", "+20 %", "unstable", "+50 %"]);
 });
 
-test("zero is in the middle of an error scale; on a log scale so is equality, and factors are symmetric", () => {
+test("linear and log error scales are symmetric around zero error", () => {
   const { map } = parts([
     { x: 1, y: 1, value: -0.3 },
     { x: 2, y: 1, value: 0.1 },
@@ -80,7 +80,7 @@ test("zero is in the middle of an error scale; on a log scale so is equality, an
   assert.equal(log.colorbar.tickvals[log.colorbar.ticktext.indexOf("÷2")], -Math.log10(2));
 });
 
-test("errors read as a reader says them", () => {
+test("formats relative errors as percentages or factors", () => {
   assert.deepEqual([0.042, -0.37, 11, 0.0001, -0.999, 1.5].map(errorText), [
     "+4.2 %",
     "−37 %",
@@ -91,13 +91,13 @@ test("errors read as a reader says them", () => {
   ]);
 });
 
-test("amounts have a unit and a sequential scale", () => {
+test("the color bar of an amount shows its unit", () => {
   const { data } = amountFigure();
   const bar = (data[0] as unknown as { colorbar: { title: { text: string } } }).colorbar;
   assert.equal(bar.title.text.replace("<br>", " "), "commit latency [ms]");
 });
 
-test("cells that differ are framed as a region, undecided ones hatched inside themselves", () => {
+test("outlines regions of differing cells and hatches undecided cells", () => {
   const { traces } = parts([
     { x: 1, y: 1, value: 0.5, verdict: "differs" },
     { x: 2, y: 1, value: 0.5, verdict: "differs" },
@@ -106,23 +106,23 @@ test("cells that differ are framed as a region, undecided ones hatched inside th
   ]);
   const frame = traces.filter((trace) => trace.name === "differs");
   assert.equal(frame.length, 2); // black on white
-  // Six sides of a region of two cells, not eight: the shared side is not drawn.
+  // A two-cell region has six sides rather than eight, because the shared side is not drawn.
   assert.equal(frame[0].x.filter((x) => x === null).length, 6);
   const [strip] = traces.filter((trace) => trace.name === "undecided");
   for (const x of strip.x) assert.ok(x === null || (x >= 1.5 && x <= 2.5));
   for (const y of strip.y) assert.ok(y === null || (y >= 1.5 && y <= 1.8));
   const keys = traces.filter((trace) => trace.type === "bar").map((trace) => trace.name);
-  assert.deepEqual(keys, ["agrees: plain", "differs: framed", "undecided: hatched"]);
+  assert.deepEqual(keys, ["agrees: plain", "differs: outlined", "undecided: hatched"]);
 });
 
-test("log axes carry the centres as ticks, with units", () => {
+test("log axes have a tick at each cell center and a unit in the title", () => {
   const { layout } = mapFigure();
   assert.equal(layout.xaxis?.title?.text, "egress bandwidth [Mbit/s]");
   assert.deepEqual(layout.xaxis?.ticktext, ["10", "30", "100", "300", "1,000", "3,000", "10,000"]);
   assert.deepEqual(layout.yaxis?.ticktext, ["0.1", "1", "10", "100", "1,000", "10,000"]);
 });
 
-test("labels that would touch are thinned, texts that do not fit are left out", () => {
+test("thins overlapping tick labels and omits cell labels that do not fit", () => {
   const cells = Array.from({ length: 60 }, (_, i) => ({ x: 1000 + i, y: 1, value: 0.01 * i }));
   const { figure, traces } = parts(cells);
   const ticks = figure.layout.xaxis?.ticktext ?? [];
@@ -130,9 +130,9 @@ test("labels that would touch are thinned, texts that do not fit are left out", 
   assert.equal(traces.filter((trace) => trace.mode === "text").length, 0);
 });
 
-test("bad cells are named", () => {
+test("errors identify the invalid cell", () => {
   const cases: readonly [readonly HeatmapCell[], RegExp][] = [
-    [[], /heatmapFigure: cells must hold at least one cell/],
+    [[], /heatmapFigure: cells must contain at least one cell/],
     [[{ x: 1, y: 1, value: Number.NaN }], /cells\[0\]\.value must be finite, got NaN/],
     [
       [

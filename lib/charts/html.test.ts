@@ -8,7 +8,7 @@ import { plotlyLibrary } from "./plotly-file.ts";
 import { seriesFigure } from "./series-figure.ts";
 import { staticSvg } from "./static-svg.ts";
 
-test("a page holds one copy of plotly and every figure, and asks for nothing from elsewhere", () => {
+test("a page embeds Plotly once, contains every figure, and loads no external resources", () => {
   const html = standaloneHtml([payloadFigure(), componentsFigure()]);
   assert.equal(html.match(/plotly\.js \(cartesian - minified\)/g)?.length, 1);
   assert.equal(html.match(/Plotly\.newPlot\("figure-\d"/g)?.length, 2);
@@ -17,7 +17,7 @@ test("a page holds one copy of plotly and every figure, and asks for nothing fro
   assert.match(html, /<title>The leader&#39;s|<title>The leader's egress link, not the round trip/);
 });
 
-test("the inlined library is the same program, and cannot end its own element", () => {
+test("the inlined Plotly is valid JavaScript and cannot close its script element", () => {
   const html = standaloneHtml([payloadFigure()]);
   const start = html.indexOf("<script>") + "<script>".length;
   const inlined = html.slice(start, html.indexOf("</script>", start));
@@ -25,7 +25,7 @@ test("the inlined library is the same program, and cannot end its own element", 
   assert.doesNotThrow(() => new Function(inlined));
 });
 
-test("figures in scripts cannot end them: what the page reads is the figure", () => {
+test("figure text cannot close the script element, and the figure reaches Plotly intact", () => {
   const title = "</script><script>alert(1)</script><!-- \u2028";
   const figure = seriesFigure({
     title,
@@ -47,7 +47,7 @@ test("figures in scripts cannot end them: what the page reads is the figure", ()
   assert.deepEqual(config, { ...figure.config, responsive: true });
 });
 
-test("a fragment has an id of its content, a picture without scripts, and a name", () => {
+test("a fragment has a content-based ID and a noscript image with alt text", () => {
   const html = figureHtml(payloadFigure());
   assert.equal(html, figureHtml(payloadFigure()));
   assert.notEqual(/id="([^"]+)"/.exec(html)?.[1], /id="([^"]+)"/.exec(figureHtml(componentsFigure()))?.[1]);
@@ -56,10 +56,13 @@ test("a fragment has an id of its content, a picture without scripts, and a name
     () => figureHtml(payloadFigure(), { id: '"><script>' }),
     /figureHtml: id must be a letter followed by/,
   );
-  assert.throws(() => standaloneHtml([]), /standaloneHtml: figures must hold at least one figure, got \[\]/);
+  assert.throws(
+    () => standaloneHtml([]),
+    /standaloneHtml: figures must contain at least one figure, got \[\]/,
+  );
 });
 
-test("the bundle shows something everywhere: plotly, html without scripts, svg, text", () => {
+test("the MIME bundle has Plotly JSON, script-free HTML, SVG, and plain text", () => {
   const figure = payloadFigure();
   const bundle = figureBundle(figure);
   assert.deepEqual(bundle["application/vnd.plotly.v1+json"], { ...figure });

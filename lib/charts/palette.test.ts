@@ -5,7 +5,10 @@ import { colourAt, DIVERGING, SEQUENTIAL, SERIES_COLOURS, seriesStyles, VERDICT_
 
 type Lab = readonly [number, number, number];
 
-/** Machado, Oliveira, Fernandes 2009, supplementary table, severity 1.0; they act on linear light. */
+/**
+ * Color vision matrices for linear RGB (Machado, Oliveira, and Fernandes 2009, supplementary table, severity
+ * 1.0).
+ */
 const VISIONS: Readonly<Record<string, readonly LinearRgb[]>> = {
   normal: [
     [1, 0, 0],
@@ -37,7 +40,7 @@ function seen(hex: string, vision: string): LinearRgb {
   return [r, g, b];
 }
 
-/** CIE L*a*b* of linear sRGB under D65. */
+/** Converts linear sRGB to CIE L*a*b* under D65. */
 function cielab([r, g, b]: LinearRgb): Lab {
   const f = (t: number) => (t > 216 / 24389 ? Math.cbrt(t) : ((24389 / 27) * t + 16) / 116);
   const x = f((0.4124564 * r + 0.3575761 * g + 0.1804375 * b) / 0.95047);
@@ -46,7 +49,10 @@ function cielab([r, g, b]: LinearRgb): Lab {
   return [116 * y - 16, 500 * (x - y), 200 * (y - z)];
 }
 
-/** CIEDE2000 colour difference, in the notation of Sharma, Wu, Dalal, Color Res. Appl. 30(1), 2005. */
+/**
+ * Returns the CIEDE2000 color difference, in the notation of Sharma, Wu, and Dalal, Color Res. Appl. 30(1),
+ * 2005.
+ */
 function ciede2000(first: Lab, second: Lab): number {
   const rad = Math.PI / 180;
   const [[l1, a1, b1], [l2, a2, b2]] = [first, second];
@@ -83,8 +89,8 @@ function ciede2000(first: Lab, second: Lab): number {
   return Math.sqrt(x * x + y * y + z * z + rt * y * z);
 }
 
-test("CIEDE2000 of the test agrees with the published pairs", () => {
-  // Sharma, Wu, Dalal 2005, table 1, pairs 1, 7, 16 and 20.
+test("the test's CIEDE2000 implementation matches the published pairs", () => {
+  // Sharma, Wu, and Dalal 2005, Table 1, pairs 1, 7, 16, and 20.
   const pairs: readonly (readonly [Lab, Lab, number])[] = [
     [[50, 2.6772, -79.7751], [50, 0, -82.7485], 2.0425],
     [[50, 0, 0], [50, -1, 2], 2.3669],
@@ -95,7 +101,7 @@ test("CIEDE2000 of the test agrees with the published pairs", () => {
     assert.ok(Math.abs(ciede2000(a, b) - expected) < 1e-3, `${ciede2000(a, b)}`);
 });
 
-test("any two series colours differ by CIEDE2000 13 in normal and colour-blind vision", () => {
+test("any two series colors differ by a CIEDE2000 of at least 13, with normal or color-blind vision", () => {
   for (const vision of Object.keys(VISIONS)) {
     const labs = SERIES_COLOURS.map((hex) => cielab(seen(hex, vision)));
     for (const [i, a] of labs.entries())
@@ -103,14 +109,14 @@ test("any two series colours differ by CIEDE2000 13 in normal and colour-blind v
   }
 });
 
-test("series colours read on white and keep their order in greyscale", () => {
+test("series colors are legible on white and keep their order in grayscale", () => {
   const lightness = SERIES_COLOURS.map((hex) => 116 * Math.cbrt(luminance(hex)) - 16);
   for (const hex of SERIES_COLOURS) assert.ok(contrastRatio(hex, "#ffffff") >= 3, hex);
   for (let i = 1; i < lightness.length; i++)
     assert.ok(lightness[i] - lightness[i - 1] >= 5.5, `${lightness}`);
 });
 
-test("every number of series has its own colours, symbols and dashes, dark to light, models never solid", () => {
+test("series get distinct colors (dark to light), symbols, and non-solid dashes", () => {
   for (let count = 1; count <= 8; count++) {
     const styles = seriesStyles(count);
     for (const key of ["color", "symbol", "dash"] as const)
@@ -124,11 +130,11 @@ test("every number of series has its own colours, symbols and dashes, dark to li
   }
   assert.throws(
     () => seriesStyles(9),
-    /^DomainError: seriesStyles: series must be 1 to 8 in one panel .*, got 9$/,
+    /^DomainError: seriesStyles: a panel must have 1 to 8 series .*, got 9$/,
   );
 });
 
-test("verdicts differ in symbol, and in colour under every vision", () => {
+test("verdicts differ in symbol, and in color for every kind of color vision", () => {
   const styles = Object.values(VERDICT_STYLE);
   assert.equal(new Set(styles.map((style) => style.symbol)).size, 3);
   for (const vision of Object.keys(VISIONS)) {
@@ -139,7 +145,7 @@ test("verdicts differ in symbol, and in colour under every vision", () => {
   for (const style of styles) assert.ok(contrastRatio(style.color, "#ffffff") >= 3);
 });
 
-test("the sequential scale has even steps of lightness, also for the colour blind", () => {
+test("the sequential scale has even lightness steps and stays monotonic with color blindness", () => {
   const lightness = SEQUENTIAL.map(([, hex]) => oklab(hex)[0]);
   const steps = lightness.slice(1).map((l, i) => lightness[i] - l);
   for (const step of steps) assert.ok(Math.abs(step - 0.7 / 16) < 0.006, `${steps}`);
@@ -149,7 +155,7 @@ test("the sequential scale has even steps of lightness, also for the colour blin
   }
 });
 
-test("the diverging scale is balanced about a near-white centre and its two signs differ in every vision", () => {
+test("the diverging scale is symmetric around near-white, and its signs differ for every kind of color vision", () => {
   const last = DIVERGING.length - 1;
   assert.ok(luminance(DIVERGING[last / 2][1]) > 0.85);
   for (let i = 0; i < last / 2; i++) {
@@ -162,7 +168,7 @@ test("the diverging scale is balanced about a near-white centre and its two sign
   }
 });
 
-test("text on any cell of a map is readable", () => {
+test("text is legible on every heatmap color", () => {
   for (const scale of [SEQUENTIAL, DIVERGING])
     for (let i = 0; i <= 100; i++) {
       const cell = colourAt(scale, i / 100);
@@ -170,7 +176,7 @@ test("text on any cell of a map is readable", () => {
     }
 });
 
-test("OKLab and hex are inverses, and reference values hold", () => {
+test("color conversions round-trip and match reference values", () => {
   for (const hex of [...SERIES_COLOURS, "#000000", "#ffffff"]) {
     assert.equal(hexOf(linearRgb(hex)), hex);
     const [l, a, b] = oklab(hex);
@@ -178,6 +184,6 @@ test("OKLab and hex are inverses, and reference values hold", () => {
   }
   // Ottosson 2020: white is (1, 0, 0).
   assert.ok(Math.abs(oklab("#ffffff")[0] - 1) < 1e-6);
-  assert.ok(Math.abs(contrastRatio("#767676", "#ffffff") - 4.54) < 0.01); // the grey that just passes WCAG AA
-  assert.throws(() => linearRgb("red"), /colour: hex must be written as #rrggbb, got "red"/);
+  assert.ok(Math.abs(contrastRatio("#767676", "#ffffff") - 4.54) < 0.01); // the gray that just passes WCAG AA
+  assert.throws(() => linearRgb("red"), /color: hex must be written as #rrggbb, got "red"/);
 });

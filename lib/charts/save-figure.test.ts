@@ -30,7 +30,10 @@ interface Box {
   readonly bottom: number;
 }
 
-/** Where each line of text stands in a static picture; 1.17 is what `textWidth` allows for wide fonts. */
+/**
+ * Returns the bounding box of each line of text in an SVG. 1.17 undoes `textWidth`'s allowance for wide
+ * fonts.
+ */
 function boxesOf(svg: string): Box[] {
   return [...svg.matchAll(/<text([^>]*)>(.*?)<\/text>/gs)].flatMap(([, attributes, content]) => {
     const of = (name: string): string | undefined => new RegExp(` ${name}="([^"]*)"`).exec(attributes)?.[1];
@@ -60,7 +63,7 @@ const SIZES = [
 ] as const;
 
 for (const options of SIZES)
-  test(`no text meets another or leaves the figure: ${JSON.stringify(options)}`, async () => {
+  test(`no text overlaps other text or leaves the figure: ${JSON.stringify(options)}`, async () => {
     for (const [name, figure] of Object.entries(allFigures() as Readonly<Record<string, Chart>>)) {
       const svg = readFileSync(await figure.save(at(`${name}.svg`), options), "utf8");
       assert.equal(illFormed(svg), undefined, name);
@@ -75,13 +78,13 @@ for (const options of SIZES)
     }
   });
 
-test("a saved chart has the width of its place and legible type", async () => {
+test("a saved chart has the requested width and a legible font size", async () => {
   const figure = allFigures()["payload"] as Chart;
   const sizeOf = async (options: Parameters<Chart["save"]>[1]) => {
     const svg = readFileSync(await figure.save(at("sized.svg"), options), "utf8");
     const [, width, sheet] = (/ width="(\d+)" .*?viewBox="0 0 (\d+) /.exec(svg) ?? []).map(Number);
     const sizes = [...svg.matchAll(/font-size="([\d.]+)"/g)].map((match) => Number(match[1]));
-    // Points in print: 72 to the inch, as 96 pixels are.
+    // Convert pixels (96 per inch) to points (72 per inch).
     return { width, least: ((Math.min(...sizes) * width) / sheet) * 0.75 };
   };
   const column = await sizeOf({ width: "column" });
@@ -95,7 +98,7 @@ test("a saved chart has the width of its place and legible type", async () => {
   assert.ok((await sizeOf({ width: "column", fontSize: 10 })).least > column.least * 1.2);
 });
 
-test("words can be changed or left out, and axes called otherwise, their units kept", async () => {
+test("save can override or omit text, and relabeled axes keep their units", async () => {
   const words = async (options: Parameters<Chart["save"]>[1]): Promise<string[]> => {
     const file = await (allFigures()["payload"] as Chart).save(at("words.svg"), options);
     return boxesOf(readFileSync(file, "utf8")).map(({ text }) => text);
@@ -108,7 +111,7 @@ test("words can be changed or left out, and axes called otherwise, their units k
   assert.equal(seriesFigure({ ...small, yLabel: "t [s]" }).layout.yaxis?.title?.text, "t [s]");
 });
 
-test("what was changed in a figure's JSON is what is saved", async () => {
+test("save preserves manual edits to a figure's JSON", async () => {
   const figure = seriesFigure({ ...small, title: "T" });
   (figure.layout.title as { text: string }).text = "By hand";
   const saved = JSON.parse(readFileSync(await figure.save(at("edited.json")), "utf8")) as typeof figure;
@@ -119,17 +122,21 @@ test("what was changed in a figure's JSON is what is saved", async () => {
   );
 });
 
-test("a figure needs no title, whichever builder drew it", () => {
+test("the title is optional", () => {
   for (const title of [{}, { title: "" }, { title: false }] as const) {
     assert.equal((seriesFigure({ ...small, ...title }).layout.title as { text: string }).text, "");
     cdfFigure({ ...title, x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] });
   }
 });
 
-test("a chart prints as one line, and is plain plotly JSON to everybody else", () => {
+test("a chart prints as one line and serializes as plain Plotly JSON", () => {
   for (const [name, figure] of Object.entries(allFigures())) {
     assert.doesNotMatch(inspect(figure), /\n/, name);
-    assert.match(inspect(figure), /^Figure ".+" \(\d+ × \d+ px\): await figure\.save\("figure\.svg"\)/, name);
+    assert.match(
+      inspect(figure),
+      /^Figure ".+" \(\d+ × \d+ px\): save it with await figure\.save\("figure\.svg"\)/,
+      name,
+    );
     assert.deepEqual(Object.keys(figure), ["data", "layout", "config"]);
     assert.deepEqual(JSON.parse(JSON.stringify(figure)), figure);
   }
@@ -140,28 +147,32 @@ test("a space-time diagram prints as one line and saves itself", async () => {
   const diagram = spaceTime({ ...words, messages: [], spans: [], marks: [], cuts: [], quorumEdges: [] });
   assert.match(
     inspect(diagram),
-    /^Space-time diagram "One message": await diagram\.save\("diagram\.html"\) [^\n]*$/,
+    /^Space-time diagram "One message": save it with await diagram\.save\("diagram\.html"\), [^\n]*$/,
   );
   assert.equal(readFileSync(await diagram.save(at("diagram.svg")), "utf8"), diagram.svg());
 });
 
-test("what cannot be saved is refused in one line", async () => {
+test("save rejects invalid files and options with a one-line error", async () => {
   const figure = seriesFigure(small);
   writeFileSync(at("file"), "");
   const cases: readonly (readonly [string, object, RegExp])[] = [
-    [at("a.gif"), {}, /^figure\.save: unknown ending of a file "gif" \(known: json, html, svg, png, pdf/],
-    [at("a"), {}, /^figure\.save: unknown ending of a file ""/],
+    [at("a.gif"), {}, /^figure\.save: unknown file extension "gif" \(known: json, html, svg, png, pdf/],
+    [at("a"), {}, /^figure\.save: unknown file extension ""/],
     ["", {}, /^figure\.save: file must be a name such as "latency\.pdf", got ""$/],
     [at("a.svg"), { widht: 1 }, /did you mean width\?\)$/],
-    [at("a.svg"), { width: "wide" }, /^figure\.save: width must be pixels, "column", .* got "wide"$/],
-    [at("a.svg"), { width: "1 in" }, /^figure\.save: "1 in" is too little for type of 8 points$/],
+    [
+      at("a.svg"),
+      { width: "wide" },
+      /^figure\.save: width must be a number of pixels, "column", .* got "wide"$/,
+    ],
+    [at("a.svg"), { width: "1 in" }, /^figure\.save: "1 in" is too small for a font size of 8 points$/],
     [at("a.svg"), { fontSize: 0 }, /^figure\.save: fontSize must be 4 to 36 points, got 0$/],
     [at("file/a.svg"), {}, /^.*file\/a\.svg: cannot be written \(E/],
   ];
   for (const [file, options, message] of cases) await assert.rejects(figure.save(file, options), { message });
 });
 
-test("a png has the pixels that print needs, a missing browser is one line, and html follows its window", {
+test("saves PNG at print resolution, PDF, and HTML, and reports a missing browser in one line", {
   skip: findBrowser() === undefined,
 }, async () => {
   const figure = seriesFigure({ ...small, title: "T" });
@@ -181,7 +192,7 @@ test("a png has the pixels that print needs, a missing browser is one line, and 
   try {
     await assert.rejects(figure.save(at("b.png")), {
       name: "DataError",
-      message: /b\.png: .*; .*b\.svg needs none$/,
+      message: /b\.png: .*; .*b\.svg can be saved without a browser$/,
     });
     assert.ok(existsSync(await figure.save(at("b.svg"))));
   } finally {

@@ -120,7 +120,7 @@ function canvasLength(where: string, length: FigureWidth, scale: number): number
   const pixels = Math.round(pixelsOf(where, length) / scale);
   if (pixels >= 240 || length === undefined) return pixels;
   throw new DomainError(
-    `${where}: ${show(length)} is too small for a ${Math.round(scale * BASE_POINTS)}-point font`,
+    `${where}: ${show(length)} is too small for a font size of ${Math.round(scale * BASE_POINTS)} points`,
   );
 }
 

@@ -31,7 +31,7 @@ function figureOf(series: readonly SeriesInput[], extra: Partial<SeriesFigureInp
 
 const point = (x: number, y: number, half: number) => ({ x, y, low: y - half, high: y + half });
 
-test("simulated points are markers in SI scaled to the axis, the model is dashed, in one colour", () => {
+test("simulated points are markers in display units, and the model is a dashed line of the same color", () => {
   const figure = figureOf([
     { series: "a", simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.002)], model: [{ x: 1, y: 0.011 }] },
     { series: "b", simulated: [point(1, 0.03, 0.001)] },
@@ -48,7 +48,7 @@ test("simulated points are markers in SI scaled to the axis, the model is dashed
   assert.notEqual(traces(figure, "b · simulated")[0].marker.symbol, simulated.marker.symbol);
 });
 
-test("the interval is a closed band that holds the estimate at every point", () => {
+test("the confidence band is closed and contains the estimate at every point", () => {
   const figure = payloadFigure();
   const bands = traces(figure, "interval");
   const lines = traces(figure, "simulated");
@@ -66,7 +66,7 @@ test("the interval is a closed band that holds the estimate at every point", () 
   }
 });
 
-test("a point without interval breaks the band; a lone interval is a bar", () => {
+test("a point without an interval breaks the band, and an isolated interval is a bar", () => {
   const figure = figureOf([
     { simulated: [point(1, 0.01, 0.001), { x: 2, y: 0.02 }, point(3, 0.03, 0.003), point(4, 0.04, 0.003)] },
   ]);
@@ -77,7 +77,7 @@ test("a point without interval breaks the band; a lone interval is a bar", () =>
   assert.match(traces(figure, "simulated")[0].text[1], /no interval/);
 });
 
-test("infinite ends and ends below zero of a log axis are drawn to the edge", () => {
+test("infinite bounds, and negative ones on a log axis, are drawn to the edge", () => {
   const y = { name: "latency", dimension: "time", scale: "log" } as const;
   const wide = { x: 1, y: 0.01, low: -1, high: Number.POSITIVE_INFINITY };
   const figure = figureOf([{ simulated: [wide, { ...wide, x: 2, y: 0.02 }] }], { y });
@@ -88,7 +88,7 @@ test("infinite ends and ends below zero of a log axis are drawn to the edge", ()
   assert.deepEqual(JSON.parse(JSON.stringify(figure)), figure);
 });
 
-test("where the model is unstable its line breaks, the place is shaded and the reason stands above", () => {
+test("an unstable range breaks the model's line and is shaded and labeled with the reason", () => {
   const figure = nodesFigure();
   const [model] = traces(figure, "model");
   assert.equal(model.y[6], null);
@@ -100,7 +100,7 @@ test("where the model is unstable its line breaks, the place is shaded and the r
   assert.deepEqual(marks.x, [9]);
 });
 
-test("an unstable start is shaded from the left edge, with the reason next to the stable points", () => {
+test("an unstable start is shaded from the left edge, with the reason nearest the stable points", () => {
   const model = [
     { x: 1, unstable: "utilisation 3.00" },
     { x: 2, unstable: "utilisation 1.20" },
@@ -113,23 +113,23 @@ test("an unstable start is shaded from the left edge, with the reason next to th
   assert.ok(figure.layout.annotations?.some((note) => note.text === "model unstable: utilisation 1.20"));
 });
 
-test("a model that is unstable everywhere, alone, is still a figure", () => {
+test("draws a model that is unstable everywhere", () => {
   const figure = figureOf([{ model: [{ x: 1, unstable: "utilisation 2" }] }]);
   assert.equal(traces(figure, "unstable").length, 1);
   assert.equal(traces(figure, "model").length, 1);
 });
 
-test("knees are vertical lines with their value, a target is a line in the legend", () => {
+test("a knee is a labeled vertical line, and a target is a line with a legend entry", () => {
   const figure = payloadFigure();
   const knee = figure.layout.shapes?.find((shape) => shape.name === "knee");
   assert.deepEqual([knee?.x0, knee?.x1, knee?.type], [560, 560, "line"]);
   const label = figure.layout.annotations?.find((note) => note.text === "knee at 100 KiB: 560 1/s");
-  assert.ok(Math.abs(Number(label?.x) - Math.log10(560)) < 1e-12); // plotly takes logarithms here
+  assert.ok(Math.abs(Number(label?.x) - Math.log10(560)) < 1e-12); // Plotly expects log10 here.
   const target = (figure.data as unknown as Trace[]).find((trace) => trace.name === "target 200 ms");
   assert.deepEqual([target?.y, target?.showlegend], [[200, 200], true]);
 });
 
-test("measures of several series differ in the filling, of one series in colour", () => {
+test("metrics differ in marker fill with several series, and in color with one", () => {
   const two = quantileFigure();
   const [p50] = traces(two, "1 KiB · p50 · simulated");
   const [p99] = traces(two, "1 KiB · p99 · simulated");
@@ -142,7 +142,7 @@ test("measures of several series differ in the filling, of one series in colour"
   assert.notEqual(a.line.color, b.line.color);
 });
 
-test("the legend names every series once and says what markers, bands and dashes mean", () => {
+test("the legend lists each series once and explains markers, bands, and dashes", () => {
   const names = (payloadFigure().data as unknown as Trace[])
     .filter((trace) => trace.showlegend)
     .map((trace) => trace.name);
@@ -151,14 +151,14 @@ test("the legend names every series once and says what markers, bands and dashes
     "100 KiB",
     "1 MiB",
     "simulated",
-    "95 % interval",
+    "95% interval",
     "model",
     "model unstable",
     "target 200 ms",
   ]);
 });
 
-test("points that were measured and not simulated are called so; another word is refused", () => {
+test("points can be labeled as measured, and other labels are rejected", () => {
   const series = [{ series: "a", simulated: [point(1, 0.01, 0.001)] }];
   const names = (figureOf(series, { points: "measured" }).data as unknown as Trace[]).map((t) => t.name);
   assert.ok(names.includes("measured") && names.includes("a · measured"), names.join(", "));
@@ -169,7 +169,7 @@ test("points that were measured and not simulated are called so; another word is
   );
 });
 
-test("a second model is told from the first by its dashes, and the legend names it", () => {
+test("a second model has its own dash pattern and legend entry", () => {
   const model = [
     { x: 1, y: 0.01 },
     { x: 2, y: 0.02 },
@@ -181,7 +181,7 @@ test("a second model is told from the first by its dashes, and the legend names 
   const shown = (figureOf(lines).data as unknown as Trace[]).filter((trace) => trace.showlegend);
   assert.deepEqual(
     shown.map((trace) => trace.name),
-    ["a", "b", "simulated", "95 % interval", "model", "rule of thumb, model"],
+    ["a", "b", "simulated", "95% interval", "model", "rule of thumb, model"],
   );
   const named = lines.map((line) => (line.measure === undefined ? { ...line, modelName: "queue" } : line));
   assert.ok(figureOf(named).data.some((trace) => trace.name === "queue, model"));
@@ -189,19 +189,19 @@ test("a second model is told from the first by its dashes, and the legend names 
   assert.deepEqual(
     dashes,
     ["a", "b"].flatMap(() => shown.slice(-2).map((trace) => trace.line.dash)),
-    "each series' models as the legend has them",
+    "each series' models use the legend's dash patterns",
   );
   assert.equal(new Set(dashes).size, 2);
 });
 
-test("of series whose points coincide, the first shows under the others: its symbols are larger", () => {
+test("earlier series have larger markers, so coinciding points stay visible", () => {
   const simulated = [point(1, 0.01, 0.001)];
   const figure = figureOf(["a", "b", "c"].map((series) => ({ series, simulated })));
   const sizes = traces(figure, "simulated").map((trace) => trace.marker.size);
   assert.deepEqual(sizes, [13, 9.5, 6]);
 });
 
-test("a model's dashes lie on the line through its simulated points, which is pale for them", () => {
+test("the model is drawn over the simulated line, which is pale", () => {
   const model = [{ x: 1, y: 0.01 }];
   const series = [{ series: "a", simulated: [point(1, 0.01, 0.001)], model }];
   const names = (figureOf(series).data as unknown as Trace[]).map((trace) => trace.name);
@@ -209,18 +209,18 @@ test("a model's dashes lie on the line through its simulated points, which is pa
   assert.match(traces(figureOf(series), "simulated")[0].line.color, /^rgba/);
 });
 
-test("points are drawn in the order of x", () => {
+test("points are sorted by x", () => {
   const figure = figureOf([{ simulated: [point(3, 0.03, 0.001), point(1, 0.01, 0.001)] }]);
   assert.deepEqual(traces(figure, "simulated")[0].x, [1, 3]);
 });
 
-test("bad points are named", () => {
+test("errors identify the invalid point", () => {
   const good = point(1, 0.01, 0.001);
   const cases: readonly [readonly SeriesInput[], RegExp][] = [
-    [[], /^DomainError: seriesFigure: series must hold at least one series, got \[\]$/],
+    [[], /^DomainError: seriesFigure: series must contain at least one series, got \[\]$/],
     [
       [{ series: "a" }],
-      /^DomainError: seriesFigure: series\[0\] must hold at least one simulated or model point, got none$/,
+      /^DomainError: seriesFigure: series\[0\] must contain at least one simulated or model point, got none$/,
     ],
     [
       [{ simulated: [good, { x: 2, y: Number.NaN }] }],
@@ -232,24 +232,24 @@ test("bad points are named", () => {
     ],
     [
       [{ simulated: [{ ...good, high: 0.005 }] }],
-      /interval must hold the estimate 0\.01, got 0\.009\d* to 0\.005$/,
+      /interval must contain the estimate 0\.01, got 0\.009\d* to 0\.005$/,
     ],
-    [[{ simulated: [{ x: 1, y: 1, low: 0 }] }], /interval must have both ends/],
-    [[{ simulated: [{ ...good, low: Number.NaN }] }], /interval must have both ends/],
-    [[{ model: [{ x: 1, unstable: "" }] }], /model\[0\]\.unstable must say why, got ""/],
+    [[{ simulated: [{ x: 1, y: 1, low: 0 }] }], /interval must have both low and high/],
+    [[{ simulated: [{ ...good, low: Number.NaN }] }], /interval must have both low and high/],
+    [[{ model: [{ x: 1, unstable: "" }] }], /model\[0\]\.unstable must be a non-empty reason, got ""/],
     [
       [{ simulated: [good] }, { simulated: [good] }],
-      /each series and measure must occur once, got \["",""\] twice/,
+      /each pair of series and measure must be unique, got \["",""\] twice/,
     ],
     [
       Array.from({ length: 9 }, (_, i) => ({ series: `${i}`, simulated: [good] })),
-      /seriesFigure: series must be 1 to 8 in one panel .* got 9/,
+      /seriesFigure: a panel must have 1 to 8 series .* got 9/,
     ],
     [
       ["a", "b"].flatMap((series) =>
         ["1", "2", "3", "4"].map((measure) => ({ series, measure, simulated: [good] })),
       ),
-      /measures must be at most 3 where there are several series/,
+      /a chart with several series can show at most 3 metrics/,
     ],
   ];
   for (const [series, message] of cases) assert.throws(() => figureOf(series), message);

@@ -11,7 +11,7 @@ function axis(layout: object, name: string): Partial<LayoutAxis> {
   return (layout as Record<string, Partial<LayoutAxis>>)[name];
 }
 
-test("panels share their axes, stand apart, and only the outer ones have words", () => {
+test("panels share axes and do not overlap, and only the outer ones have axis titles", () => {
   const { layout } = gridFigure();
   const domains = [1, 2, 3, 4, 5].map((i) => {
     const suffix = i === 1 ? "" : String(i);
@@ -20,7 +20,7 @@ test("panels share their axes, stand apart, and only the outer ones have words",
     assert.deepEqual(y.range, layout.yaxis?.range);
     if (i > 1) assert.equal(x.matches, "x");
     assert.equal(y.title !== undefined, i === 1 || i === 4, `y title ${i}`);
-    assert.equal(x.title !== undefined, i >= 3, `x title ${i}`); // the third has no panel below it
+    assert.equal(x.title !== undefined, i >= 3, `x title ${i}`); // The third has no panel below it.
     return { x: x.domain ?? [], y: y.domain ?? [] };
   });
   for (const [i, a] of domains.entries()) {
@@ -29,7 +29,7 @@ test("panels share their axes, stand apart, and only the outer ones have words",
   }
 });
 
-test("every panel has its heading, the legend names each series once, colours are the same in all", () => {
+test("each panel has a heading, and each series has one legend entry and one color", () => {
   const { data, layout } = gridFigure();
   const texts = layout.annotations?.map((note) => note.text);
   for (const size of ["1 KiB", "10 KiB", "100 KiB", "300 KiB", "1 MiB"])
@@ -49,7 +49,7 @@ test("every panel has its heading, the legend names each series once, colours ar
   }
 });
 
-test("one unstable model in a panel is labelled there; of several the marks remain", () => {
+test("a panel labels one unstable model, but not several", () => {
   const unstable = (series: string) => ({
     series,
     model: [
@@ -71,7 +71,7 @@ test("errors name the panel", () => {
   const bad = { title: "T", ...axes };
   assert.throws(
     () => smallMultiples({ ...bad, panels: [] }),
-    /smallMultiples: panels must hold at least one panel/,
+    /smallMultiples: panels must contain at least one panel/,
   );
   assert.throws(
     () => smallMultiples({ ...bad, panels: [panel("a", 1), panel("b", Number.NaN)] }),
@@ -79,7 +79,7 @@ test("errors name the panel", () => {
   );
   assert.throws(
     () => smallMultiples({ ...bad, panels: [panel("", 1)] }),
-    /panels\[0\]\.title must say what the panel shows/,
+    /panels\[0\]\.title must be a non-empty string/,
   );
   assert.throws(
     () => smallMultiples({ ...bad, panels: [panel("a", 1)], columns: 0 }),

@@ -1,4 +1,7 @@
-/** The interactive diagram in a real browser: it draws, moves, filters, tells, and loads nothing. Skipped without one. */
+/**
+ * Tests the interactive diagram in a real browser: drawing, navigation, filters, and details. Skipped without
+ * a browser.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +24,7 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Opens a page from a file; what it loads and what goes wrong in it is written down. */
+/** Opens HTML from a file and records its network requests and errors in `seen`. */
 async function open(
   html: string,
   options: { javaScriptEnabled?: boolean } = {},
@@ -64,7 +67,7 @@ async function viewOf(page: Page): Promise<[number, number]> {
   return [from, to];
 }
 
-/** How many pixels of the canvas are not white. */
+/** Counts the canvas's non-transparent pixels. */
 const inkOf = async (page: Page): Promise<number> => {
   await settled(page);
   const count: unknown = await page.evaluate(`(() => {
@@ -77,7 +80,7 @@ const inkOf = async (page: Page): Promise<number> => {
   return Number(count);
 };
 
-test("100,000 messages: drawn, zoomed by key, and nothing loaded or gone wrong", {
+test("draws and zooms 100,000 messages without network requests or errors", {
   skip,
   timeout: 300_000,
 }, async (t) => {
@@ -92,19 +95,19 @@ test("100,000 messages: drawn, zoomed by key, and nothing loaded or gone wrong",
   const [from, to] = await viewOf(page);
   assert.match(
     (await page.textContent(".st-keys")) ?? "",
-    /each line stands for all messages of one kind on one link/,
+    /each line bundles the messages of one kind sent on one link/,
   );
   for (let i = 0; i < 8; i++) await page.keyboard.press("+");
   const [a, b] = await viewOf(page);
   assert.ok(Math.abs((b - a) * 256 - (to - from)) < 1e-6 * (to - from), `${b - a}`);
-  assert.doesNotMatch((await page.textContent(".st-keys")) ?? "", /each line stands/);
+  assert.doesNotMatch((await page.textContent(".st-keys")) ?? "", /each line bundles/);
   await page.keyboard.press("0");
   assert.deepEqual(await viewOf(page), [from, to]);
   assert.deepEqual(seen, []);
   await page.close();
 });
 
-test("events by key, details under the pointer, filters, drag and strip", {
+test("supports stepping by key, filters, dragging, and the overview strip", {
   skip,
   timeout: 300_000,
 }, async () => {
@@ -117,13 +120,10 @@ test("events by key, details under the pointer, filters, drag and strip", {
     await page.keyboard.press(".");
     told.push((await page.textContent(".st-details")) ?? "");
   }
-  assert.match(
-    told[0],
-    /^(client: operation asked · put x=1 · at 3\.0+ ms|request · client → node 0 · 131 kB)/,
-  );
+  assert.match(told[0], /^(client: request sent · put x=1 · at 3\.0+ ms|request · client → node 0 · 131 kB)/);
   assert.match(
     told.join("\n"),
-    /request · client → node 0 · 131 kB · sent at 3\.0+ ms · queued and sent out in 1\.05 ms · flew/,
+    /request · client → node 0 · 131 kB · sent at 3\.0+ ms · queued and transmitted in 1\.05 ms · in transit/,
   );
   await page.keyboard.press(",");
   assert.equal(await page.textContent(".st-details"), told[1]);
@@ -164,7 +164,7 @@ test("events by key, details under the pointer, filters, drag and strip", {
   await page.mouse.move(x - 50, y, { steps: 4 });
   await page.mouse.up();
   const [later] = await viewOf(page);
-  assert.ok(later > from, "dragging to the left goes on in time");
+  assert.ok(later > from, "dragging left moves forward in time");
   const strip = await page.locator(".st-strip").boundingBox();
   await page.mouse.click((strip?.x ?? 0) + 5, (strip?.y ?? 0) + 10);
   assert.equal((await viewOf(page))[0], 0);
@@ -172,7 +172,7 @@ test("events by key, details under the pointer, filters, drag and strip", {
   await page.close();
 });
 
-test("the pointer on an arrow tells of that message", { skip, timeout: 300_000 }, async () => {
+test("hovering over an arrow describes its message", { skip, timeout: 300_000 }, async () => {
   const trace = raftStory();
   const alone = {
     ...trace,
@@ -186,7 +186,7 @@ test("the pointer on an arrow tells of that message", { skip, timeout: 300_000 }
   const { page } = await open(spaceTime(alone).html());
   const box = await page.locator(".st-plot").boundingBox();
   assert.ok(box !== null);
-  // Half-way between sender and receiver, somewhere along the row: found by going along it.
+  // Scan horizontally between the sender and the receiver until the pointer hits the arrow.
   let told = "";
   for (let x = 20; x < 200 && told === ""; x += 4) {
     await page.mouse.move(box.x + x, box.y + box.height * 0.4);
@@ -196,7 +196,7 @@ test("the pointer on an arrow tells of that message", { skip, timeout: 300_000 }
   await page.close();
 });
 
-test("the same diagram twice in one page, and without scripts the picture", {
+test("a page can contain the same diagram twice, and shows the static image without scripts", {
   skip,
   timeout: 300_000,
 }, async () => {
@@ -213,7 +213,7 @@ test("the same diagram twice in one page, and without scripts the picture", {
   await still.close();
 });
 
-test("exports: picture, page, data, image and print, the same bytes twice", {
+test("exports all five formats, with identical bytes on a second export", {
   skip,
   timeout: 300_000,
 }, async () => {
@@ -238,11 +238,11 @@ test("exports: picture, page, data, image and print, the same bytes twice", {
   );
 });
 
-test("a drawing's size is its own; without a browser all but image and print is written", async () => {
+test("a drawing cannot be resized, and only PNG and PDF need a browser", async () => {
   const figure = spaceTime(raftStory());
   await assert.rejects(
     exportFigures([{ figure, path: join(folder, "x"), formats: ["svg"], width: 500 }]),
-    /^DomainError: exportFigures: width of a drawing is its own, got 500$/,
+    /^DomainError: exportFigures: width cannot be set for a drawing, which has a fixed size, got 500$/,
   );
   const before = process.env["PROTOLAB_BROWSER"];
   process.env["PROTOLAB_BROWSER"] = "none";

@@ -1,4 +1,4 @@
-/** What a space-time diagram refuses: each fault in a trace by itself, with its exact message. */
+/** Tests each kind of invalid trace separately, with its exact error message. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SpaceTime, TraceMessage } from "../core/trace.ts";
@@ -26,7 +26,7 @@ const TRACE: SpaceTime = {
   quorumEdges: [1],
 };
 
-/** Faults a caller without types can make, too. */
+/** Allows the invalid values that an untyped caller could pass. */
 type Loose = { readonly [K in keyof SpaceTime]?: unknown };
 
 function refused(change: Loose, message: string, options: SpaceTimeOptions = {}): void {
@@ -43,7 +43,7 @@ const withMessage = (change: Record<string, unknown>): Loose => ({
   messages: [MESSAGE, { ...MESSAGE, ...change }],
 });
 
-test("windows", () => {
+test("rejects invalid windows", () => {
   refused({ from: 3 }, "DomainError: spaceTime: trace from must be before to, got 3 to 2");
   refused({ from: 2 }, "DomainError: spaceTime: trace from must be before to, got 2 to 2");
   refused({ to: Number.NaN }, "DomainError: spaceTime: trace to must be finite, got NaN");
@@ -51,27 +51,27 @@ test("windows", () => {
     from: 1.8,
     to: 1.2,
   });
-  refused({}, "DomainError: spaceTime: window must lie in the trace's, 1 to 2 s, got [0.5,2]", { from: 0.5 });
+  refused({}, "DomainError: spaceTime: window must be within the trace's window, 1 to 2 s, got [0.5,2]", {
+    from: 0.5,
+  });
 });
 
-test("processes and words", () => {
-  refused({ processes: [] }, "DomainError: spaceTime: processes must hold at least one name, got []");
+test("rejects invalid processes and options", () => {
+  refused({ processes: [] }, "DomainError: spaceTime: processes must contain at least one name, got []");
   refused({ processes: ["a", " "] }, 'DomainError: spaceTime: processes[1] must be a name, got " "');
-  refused({ title: 5 as never }, "DomainError: spaceTime: title must be a text, got 5");
-  refused({}, "DomainError: spaceTime: width must be whole pixels, 240 to 8000, got 10", { width: 10 });
+  refused({ title: 5 as never }, "DomainError: spaceTime: title must be a string, got 5");
+  refused({}, "DomainError: spaceTime: width must be an integer from 240 to 8000 pixels, got 10", {
+    width: 10,
+  });
   const known = "known: title, subtitle, note, warning, width, height";
   refused({}, `UsageError: spaceTime: unknown option "colour" (${known})`, { colour: 1 } as SpaceTimeOptions);
-  refused(
-    {},
-    'UsageError: spaceTime: unknown kind of message "apend" (known: append; did you mean append?)',
-    {
-      kinds: ["apend"],
-    },
-  );
+  refused({}, 'UsageError: spaceTime: unknown message kind "apend" (known: append; did you mean append?)', {
+    kinds: ["apend"],
+  });
 });
 
-test("messages", () => {
-  const process = "must be a process, 0 to 1, got";
+test("rejects invalid messages", () => {
+  const process = "must be a process index, 0 to 1, got";
   refused(withMessage({ from: 2 }), `DomainError: spaceTime: messages[1].from ${process} 2`);
   refused(withMessage({ from: -1 }), `DomainError: spaceTime: messages[1].from ${process} -1`);
   refused(withMessage({ to: 2 }), `DomainError: spaceTime: messages[1].to ${process} 2`);
@@ -82,7 +82,10 @@ test("messages", () => {
     withMessage({ bytes: Infinity }),
     "DomainError: spaceTime: messages[1].bytes must be >= 0, got Infinity",
   );
-  refused(withMessage({ fate: "gone" }), 'DomainError: spaceTime: messages[1].fate is not known, got "gone"');
+  refused(
+    withMessage({ fate: "gone" }),
+    'DomainError: spaceTime: messages[1].fate has an unknown value, got "gone"',
+  );
   refused(
     withMessage({ sent: Number.NaN }),
     "DomainError: spaceTime: messages[1].sent must be finite, got NaN",
@@ -98,9 +101,9 @@ test("messages", () => {
   refused(withMessage({ handled: 1.25 }), `${order} [1.1,1.2,1.3,1.25]`);
   refused(
     withMessage({ arrived: null }),
-    "DomainError: spaceTime: messages[1].handled must be null for one that never arrived, got 1.4",
+    "DomainError: spaceTime: messages[1].handled must be null if the message never arrived, got 1.4",
   );
-  const touch = "DomainError: spaceTime: messages[1] must touch the window 1 to 2 s, got";
+  const touch = "DomainError: spaceTime: messages[1] must overlap the window 1 to 2 s, got";
   refused(withMessage({ sent: 0.1, left: 0.2, arrived: 0.3, handled: 0.4 }), `${touch} 0.1 to 0.4`);
   refused(withMessage({ sent: 2.1, left: 2.1, arrived: 2.3, handled: 2.4 }), `${touch} 2.1 to 2.4`);
   refused(
@@ -109,38 +112,50 @@ test("messages", () => {
   );
 });
 
-test("spans, marks, cuts and quorum edges", () => {
+test("rejects invalid spans, marks, cuts, and quorum edges", () => {
   const span = (change: object) => ({ spans: [{ ...TRACE.spans[0], ...change }] });
-  refused(span({ process: 7 }), "DomainError: spaceTime: spans[0].process must be a process, 0 to 1, got 7");
-  refused(span({ kind: "asleep" }), 'DomainError: spaceTime: spans[0].kind is not known, got "asleep"');
+  refused(
+    span({ process: 7 }),
+    "DomainError: spaceTime: spans[0].process must be a process index, 0 to 1, got 7",
+  );
+  refused(
+    span({ kind: "asleep" }),
+    'DomainError: spaceTime: spans[0].kind has an unknown value, got "asleep"',
+  );
   refused(
     span({ to: 1.1 }),
     "DomainError: spaceTime: spans[0] must not end before it begins, got 1.2 to 1.1",
   );
   refused(
     span({ from: 3, to: 4 }),
-    "DomainError: spaceTime: spans[0] must touch the window 1 to 2 s, got 3 to 4",
+    "DomainError: spaceTime: spans[0] must overlap the window 1 to 2 s, got 3 to 4",
   );
   const mark = (change: object) => ({ marks: [{ ...TRACE.marks[0], ...change }] });
   refused(
     mark({ time: 2.5 }),
-    "DomainError: spaceTime: marks[0].time must touch the window 1 to 2 s, got 2.5",
+    "DomainError: spaceTime: marks[0].time must overlap the window 1 to 2 s, got 2.5",
   );
-  refused(mark({ process: 2 }), "DomainError: spaceTime: marks[0].process must be a process, 0 to 1, got 2");
-  refused(mark({ kind: "?" }), 'DomainError: spaceTime: marks[0].kind is not known, got "?"');
+  refused(
+    mark({ process: 2 }),
+    "DomainError: spaceTime: marks[0].process must be a process index, 0 to 1, got 2",
+  );
+  refused(mark({ kind: "?" }), 'DomainError: spaceTime: marks[0].kind has an unknown value, got "?"');
   const cut = (change: object) => ({ cuts: [{ ...TRACE.cuts[0], ...change }] });
-  refused(cut({ links: [[0, 5]] }), "DomainError: spaceTime: cuts[0].links must be a process, 0 to 1, got 5");
+  refused(
+    cut({ links: [[0, 5]] }),
+    "DomainError: spaceTime: cuts[0].links must be a process index, 0 to 1, got 5",
+  );
   refused(
     cut({ from: 1.6 }),
     "DomainError: spaceTime: cuts[0] must not end before it begins, got 1.6 to 1.5",
   );
-  const edge = "DomainError: spaceTime: quorumEdges must be positions of arrived messages, got";
+  const edge = "DomainError: spaceTime: quorumEdges must be indexes of messages that arrived, got";
   refused({ quorumEdges: [2] }, `${edge} 2`);
   const lost = { ...MESSAGE, arrived: null, handled: null, fate: "lost" };
   refused({ messages: [lost], quorumEdges: [0] }, `${edge} 0`);
 });
 
-test("a narrower window keeps what touches it, and each message its position", () => {
+test("a narrower window keeps the items that overlap it, and messages keep their indexes", () => {
   const later = { ...MESSAGE, kind: "reply", sent: 1.6, left: 1.6, arrived: 1.7, handled: 1.9 };
   const trace = { ...TRACE, messages: [MESSAGE, later], quorumEdges: [1] };
   const late = viewOfTrace(trace, { from: 1.65, to: 1.8 });
@@ -151,7 +166,7 @@ test("a narrower window keeps what touches it, and each message its position", (
   assert.deepEqual([late.spans, late.marks, late.cuts], [[], [], []]);
   assert.equal(viewOfTrace(trace, { kinds: ["reply"] }).messages.length, 1);
   assert.equal(viewOfTrace(trace).messages.length, 2);
-  // Lost, it is no longer heard of after it left; under way, it is there to the end.
+  // A lost message ends when it leaves the sender. A message in flight lasts until the end of the window.
   const lost = { ...MESSAGE, arrived: null, handled: null, fate: "lost" } as const;
   const underWay = { ...MESSAGE, arrived: null, handled: null };
   const both = { ...TRACE, messages: [lost, underWay], quorumEdges: [] };
@@ -161,7 +176,7 @@ test("a narrower window keeps what touches it, and each message its position", (
   );
 });
 
-test("where a message would have arrived: the median of its link, else of all", () => {
+test("estimates a lost message's arrival from its link's median delay, or else from all links", () => {
   const took = (seconds: number) => ({
     ...MESSAGE,
     sent: 1.1,

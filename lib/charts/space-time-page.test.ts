@@ -1,4 +1,7 @@
-/** The page's modules without a browser: what is unpacked is what was packed, and both drawings agree. */
+/**
+ * Tests the interactive page's modules without a browser: packing round-trips, and the page matches the
+ * static diagram.
+ */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -14,7 +17,7 @@ import { linearTicks } from "./ticks.ts";
 
 type Point = readonly [number, number];
 
-/** The page's modules are plain JavaScript: what the tests use of them, typed here. */
+/** Types for the parts of the page's JavaScript modules that these tests use. */
 interface Columns {
   readonly count: number;
   readonly [name: string]: unknown;
@@ -67,7 +70,7 @@ const page = Object.assign(
   await load("words"),
 ) as unknown as Page;
 
-test("what is unpacked is what was packed, to a billionth of the window", () => {
+test("packing round-trips to within a billionth of the window", () => {
   const trace = raftStory();
   const view = viewOfTrace(trace);
   const packed = packTrace(view);
@@ -109,7 +112,7 @@ test("what is unpacked is what was packed, to a billionth of the window", () => 
   );
 });
 
-test("times and sizes beyond 2^32 steps survive", () => {
+test("times and sizes above 2^32 steps round-trip", () => {
   const message: TraceMessage = {
     from: 0,
     to: 1,
@@ -139,15 +142,15 @@ test("times and sizes beyond 2^32 steps survive", () => {
   );
 });
 
-test("both drawings place every stroke alike", () => {
+test("the interactive and static diagrams compute the same strokes", () => {
   const trace = raftStory();
-  // Kinds of message the story has not: to oneself, a copy.
+  // Add the cases that the story lacks: a message to self and a duplicate.
   const own = { ...trace.messages[0], to: trace.messages[0].from };
   const view = viewOfTrace({
     ...trace,
     messages: [...trace.messages, own, { ...trace.messages[1], fate: "copy" }],
   });
-  // Wide enough that the picture's edges cut nothing: the page cuts by its canvas.
+  // Make the plot wide enough that nothing is clipped, because the page leaves clipping to the canvas.
   const place = { x: (t: number) => 3000 * t, y: (p: number) => 70 * p, left: -1e6, right: 1e6 };
   const { columns } = page.unpack(packTrace(view));
   const { arrows } = page.arrowsIn(columns, view, () => true, 1e-3);
@@ -168,7 +171,7 @@ test("both drawings place every stroke alike", () => {
   });
 });
 
-test("a window finds exactly the messages that touch it, and drawing together loses none", () => {
+test("a window finds exactly the messages that overlap it, and bundling loses none", () => {
   const view = viewOfTrace(largeTrace(6000));
   const { columns } = page.unpack(packTrace(view));
   const touching = (from: number, to: number) =>
@@ -196,7 +199,7 @@ test("a window finds exactly the messages that touch it, and drawing together lo
   assert.equal(lost.count, view.messages.filter((message) => message.arrived === null).length);
 });
 
-test("the page names times, sizes and ticks as the picture does", () => {
+test("the page formats times, sizes, and ticks like the static diagram", () => {
   for (const seconds of [3e-9, 4.5e-6, 0.001, 0.0123, 0.9994, 1, 59, 125])
     assert.equal(page.duration(seconds), durationText(seconds));
   for (const bytes of [0, 48, 1500, 131_072, 2.5e6])
@@ -220,12 +223,12 @@ test("the page names times, sizes and ticks as the picture does", () => {
   );
 });
 
-test("100,000 messages fit in three megabytes, and every module is in the page", () => {
+test("100,000 messages fit in 3 MB, and the page includes every module", () => {
   const html = spaceTime(largeTrace(100_000)).html();
   assert.ok(html.length < 3e6, `${html.length}`);
   assert.ok(!/^(import|export) /m.test(html));
   const functions = [...html.matchAll(/^(?:async )?function\*? (\w+)/gm)].map((match) => match[1]);
-  assert.equal(new Set(functions).size, functions.length, "two modules have a function of one name");
+  assert.equal(new Set(functions).size, functions.length, "two modules define a function with the same name");
   for (const file of readdirSync(FOLDER)) {
     const [, name] = /^export function (\w+)/m.exec(readFileSync(new URL(file, FOLDER), "utf8")) ?? [];
     assert.ok(functions.includes(name), `${file}: ${name} is not in the page`);

@@ -1,4 +1,4 @@
-/** How the parts of a space-time diagram are told apart: width, colour, head, side of a cut. */
+/** Tests the visual encoding of a space-time diagram: arrow width, color, arrowhead, and partition side. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { contrastRatio, luminance } from "./colour.ts";
@@ -16,14 +16,10 @@ const MESSAGE = {
   handled: 0.7,
 };
 
-test("wider arrows are larger messages; kinds differ in colour and head; nine kinds share a grey one", () => {
+test("width grows with size, kinds differ in color and arrowhead, and rare kinds share a style beyond eight", () => {
   const width = widthScale([64, 4096, 1e6]);
   assert.ok(width(64) < width(4096) && width(4096) < width(1e6));
-  assert.equal(
-    widthScale([64, 70])(64),
-    widthScale([64, 70])(70),
-    "sizes that hardly differ are drawn alike",
-  );
+  assert.equal(widthScale([64, 70])(64), widthScale([64, 70])(70), "similar sizes have the same width");
   const of = (count: number) =>
     kindStyles(
       Array.from({ length: count * 2 - 1 }, (_, i) => ({
@@ -43,12 +39,12 @@ test("wider arrows are larger messages; kinds differ in colour and head; nine ki
   const nine = of(9);
   assert.equal(nine.styles.length, 8);
   assert.equal(nine.styles[nine.indexOf("k8")].name, "other kinds");
-  // Every colour of an arrow is told from the halo behind it in greyscale too.
+  // Every arrow color contrasts with the halo behind it, even in grayscale.
   for (const { color } of eight) assert.ok(luminance(QUORUM.halo) > luminance(color) + 0.1, color);
   assert.ok(contrastRatio(QUORUM.ring, QUORUM.halo) > 4.5);
 });
 
-test("the smaller side of a cut is the one that lost most links", () => {
+test("the minority side of a partition is the one that lost the most links", () => {
   const both = (a: readonly number[], b: readonly number[]) =>
     a.flatMap((i) =>
       b.flatMap(

@@ -1,19 +1,19 @@
 /**
- * Windows of runs for tests and for looking at: a hand-written story of a Raft group, and a large generated one.
+ * Sample traces for tests and visual checks: a handwritten Raft story and a large generated trace.
  *
- * The story: node 0 leads term 2 and commits; it crashes; node 1 is elected for term 3 with one vote lost; node 0
- * returns; a partition leaves nodes 0 and 1 alone, and node 2 is elected for term 4 while node 1 still believes to
- * lead; after healing it steps down.
+ * In the story, node 0 leads term 2, commits, and crashes. Node 1 is elected for term 3 despite one lost
+ * vote, and node 0 restarts. A partition then isolates nodes 0 and 1, and node 2 is elected for term 4 while
+ * node 1 still considers itself the leader. Node 1 steps down after the partition heals.
  */
 import type { SpaceTime, TraceCut, TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
 
 const MS = 1e-3;
-/** Bytes a second of each port: 1 Gbit/s. */
+/** Bandwidth of each NIC in bytes per second (1 Gbit/s). */
 const PORT = 125e6;
 const CPU = 0.3 * MS;
 const CLIENT = 5;
 
-/** Writes a story down message by message; ports and disks serve one after the other. */
+/** Builds a trace message by message. Each NIC transmits one message at a time. */
 class Story {
   readonly messages: TraceMessage[] = [];
   readonly spans: TraceSpan[] = [];
@@ -21,7 +21,7 @@ class Story {
   readonly quorumEdges: number[] = [];
   readonly #portFree = new Map<number, number>();
 
-  /** Sends at a time in ms; returns when it is handled, in ms. */
+  /** Sends a message at time `at` and returns the time at which it is handled, both in ms. */
   send(
     at: number,
     from: number,
@@ -33,7 +33,7 @@ class Story {
     const sent = at * MS;
     const left = Math.max(sent, this.#portFree.get(from) ?? 0) + bytes / PORT;
     this.#portFree.set(from, left);
-    // Distances of a metropolitan group: 6 to 12 ms, the same on every run.
+    // Deterministic metro-area latencies of 6 to 11 ms.
     const arrived = left + (6 + ((from * 7 + to * 5) % 4) * 1.6) * MS;
     const { fate, handledAt } = end;
     const dropped = fate === "lost" || fate === "cut";
@@ -52,12 +52,12 @@ class Story {
     return handled / MS;
   }
 
-  /** The message written last completed a quorum. */
+  /** Marks the last message as having completed a quorum. */
   quorum(): void {
     this.quorumEdges.push(this.messages.length - 1);
   }
 
-  /** When the message written last was handled, in ms. */
+  /** Returns the time at which the last message was handled, in ms. */
   lastHandled(): number {
     return (this.messages[this.messages.length - 1].handled as number) / MS;
   }
@@ -75,7 +75,7 @@ class Story {
     this.marks.push({ process, time: time * MS, kind, label });
   }
 
-  /** An entry goes out and is answered; the second answer (with the leader: three of five) commits. */
+  /** Replicates an entry. The second reply commits it, because that makes three of five with the leader. */
   replicate(at: number, leader: number, followers: readonly number[], bytes: number, label: string): number {
     this.write(leader, at, 2, label);
     const answers = followers.map((follower) => {
@@ -104,7 +104,7 @@ function normalCase(story: Story): void {
   story.send(55, CLIENT, 0, "request", 131_072, { fate: "receiver down" });
 }
 
-/** Returns when node 1 is elected. */
+/** Adds the election and returns the time at which node 1 wins, in ms. */
 function election(story: Story): number {
   story.mark(1, 98, "timer", "election timeout");
   story.write(1, 98, 2, "term 3");
@@ -135,7 +135,7 @@ function election(story: Story): number {
   return elected;
 }
 
-/** Returns for how long there were two leaders, in ms. */
+/** Adds the partition and returns how long there were two leaders, in ms. */
 function partition(story: Story, electedBefore: number): number {
   story.mark(0, 176, "restart", "restart");
   const heartbeat = (at: number, from: number, to: readonly number[], fate?: TraceMessage["fate"]) => {
@@ -170,7 +170,7 @@ function partition(story: Story, electedBefore: number): number {
   return stepsDown - elected;
 }
 
-/** Pairs of two groups, both ways. */
+/** Returns all links between two groups, in both directions. */
 function between(a: readonly number[], b: readonly number[]): [number, number][] {
   return a.flatMap((from) =>
     b.flatMap((to): [number, number][] => [
@@ -180,7 +180,7 @@ function between(a: readonly number[], b: readonly number[]): [number, number][]
   );
 }
 
-/** The story in the file's header: 295 ms. */
+/** Returns the 295 ms story described in the file header. */
 export function raftStory(): SpaceTime {
   const story = new Story();
   normalCase(story);
@@ -205,7 +205,10 @@ export function raftStory(): SpaceTime {
   };
 }
 
-/** A steady run of so many messages between five nodes: one exchange after another, some lost, a crash halfway. */
+/**
+ * Returns a steady trace of `count` messages among five nodes, with some losses and a new leader every 3000
+ * rounds.
+ */
 export function largeTrace(count: number): SpaceTime {
   const story = new Story();
   const rounds = Math.ceil(count / 8);

@@ -1,4 +1,4 @@
-/** The static picture of a space-time diagram: what stands where, measured against its own axis. */
+/** Tests the geometry of the static space-time diagram against its own axis. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SpaceTime, TraceMessage } from "../core/trace.ts";
@@ -19,7 +19,7 @@ const MESSAGE: TraceMessage = {
   handled: 0.7,
 };
 
-/** A window of one second with two processes. */
+/** Returns a one-second trace with two processes. */
 function window(messages: readonly TraceMessage[], rest: Partial<SpaceTime> = {}): SpaceTime {
   return {
     title: "A finding",
@@ -37,7 +37,7 @@ function window(messages: readonly TraceMessage[], rest: Partial<SpaceTime> = {}
 
 type Pair = readonly [number, number];
 
-/** The scales of a picture, read off its tick numbers and its process names. */
+/** Recovers a diagram's scales from the positions of its tick labels and process names. */
 function scalesOf(svg: string, names: readonly string[]): { x: (t: number) => number; y: number[] } {
   const at = (text: string): Pair => {
     const found = new RegExp(`<text x="([\\d.]+)" y="([\\d.]+)"[^>]*>${text}</text>`).exec(svg);
@@ -47,12 +47,12 @@ function scalesOf(svg: string, names: readonly string[]): { x: (t: number) => nu
   const [[x0], [x1]] = [at("0.2"), at("0.8")];
   return {
     x: (time) => x0 + ((time - 0.2) / 0.6) * (x1 - x0),
-    // A name's baseline stands 0.35 of its size below its line.
+    // A name's baseline is 0.35 of the font size below its process's line.
     y: names.map((name) => at(name)[1] - 0.35 * 12),
   };
 }
 
-/** The groups of messages with their paths, in order. */
+/** Parses each message's SVG group and paths, in order. */
 function messagesOf(svg: string): { id: string; title: string; body: string; paths: Pair[][] }[] {
   return [...svg.matchAll(/<g data-message="(\d+)"><title>([^<]*)<\/title>(.*?)<\/g>/g)].map(
     ([, id, title, body]) => ({
@@ -80,7 +80,7 @@ function near(actual: readonly Pair[], expected: readonly Pair[]): void {
   });
 }
 
-test("a message without queueing is one straight line from sending to arrival", () => {
+test("a message without queueing is a straight line from send to arrival", () => {
   const svg = spaceTime(window([MESSAGE])).svg();
   const { x, y } = scalesOf(svg, ["a", "b"]);
   const [message] = messagesOf(svg);
@@ -89,10 +89,10 @@ test("a message without queueing is one straight line from sending to arrival", 
     [x(0.7), y[1]],
   ]);
   const head = Number(/translate\(([\d.]+) /.exec(message.body)?.[1]);
-  assert.ok(Math.abs(head - x(0.7)) < 0.1, `the head stands at ${head}, the arrival at ${x(0.7)}`);
+  assert.ok(Math.abs(head - x(0.7)) < 0.1, `the arrowhead is at ${head}, but the arrival is at ${x(0.7)}`);
 });
 
-test("queueing runs beside the sender's line, waiting beside the receiver's", () => {
+test("queueing is drawn alongside the sender's line, and waiting alongside the receiver's", () => {
   const svg = spaceTime(window([{ ...MESSAGE, left: 0.3, handled: 0.9 }])).svg();
   const { x, y } = scalesOf(svg, ["a", "b"]);
   const [{ paths, title }] = messagesOf(svg);
@@ -107,10 +107,13 @@ test("queueing runs beside the sender's line, waiting beside the receiver's", ()
     [x(0.9), y[1] - 5],
     [x(0.9), y[1]],
   ]);
-  assert.equal(title, "append · a → b · 100 B · sent 100 ms · queued 200 ms · flew 400 ms · waited 200 ms");
+  assert.equal(
+    title,
+    "append · a → b · 100 B · sent 100 ms · queued 200 ms · in transit 400 ms · waited 200 ms",
+  );
 });
 
-test("an arrow upwards, one to oneself, and arrows cut at the window's edges", () => {
+test("draws upward arrows and messages to self, and clips arrows at the window's edges", () => {
   const up = { ...MESSAGE, from: 1, to: 0 };
   const before = { ...MESSAGE, sent: -0.2, left: -0.2, arrived: 0.2, handled: 0.2 };
   const after = { ...MESSAGE, sent: 0.6, left: 0.6, arrived: 1.4, handled: 1.4 };
@@ -139,7 +142,7 @@ test("an arrow upwards, one to oneself, and arrows cut at the window's edges", (
   assert.ok(Math.min(...bow.paths[0].map(([, py]) => py)) < y[0] - 10);
 });
 
-test("lost messages end in a cross: on their way, or at the receiver that was down", () => {
+test("a lost message ends in a cross, either in transit or at a receiver that is down", () => {
   const lost = { ...MESSAGE, arrived: null, handled: null, fate: "lost" } as const;
   const svg = spaceTime(
     window([
@@ -156,7 +159,7 @@ test("lost messages end in a cross: on their way, or at the receiver that was do
     return found === null ? undefined : [Number(found[1]), Number(found[2])];
   });
   assert.equal(crosses[0], undefined);
-  // As long as the one that arrived took, and 60 % of that way.
+  // The lost message is assumed to take as long as the delivered one, and it ends 60% of the way along.
   near(
     [crosses[1] as unknown as Pair, crosses[2] as unknown as Pair],
     [
@@ -169,11 +172,11 @@ test("lost messages end in a cross: on their way, or at the receiver that was do
   assert.deepEqual(
     heads,
     [true, false, false, false, false],
-    "only what arrived at a live process has a head",
+    "only a message that reaches a live process has an arrowhead",
   );
 });
 
-test("a message still under way is dashed and reaches the edge of the window", () => {
+test("a message still in flight is dashed and reaches the edge of the window", () => {
   const svg = spaceTime(
     window([MESSAGE, { ...MESSAGE, sent: 0.9, left: 0.9, arrived: null, handled: null }]),
   ).svg();
@@ -184,7 +187,7 @@ test("a message still under way is dashed and reaches the edge of the window", (
   assert.ok(!body.includes("translate"));
 });
 
-test("the story: every message once, every loss crossed, every quorum ringed, well formed, the same bytes again", () => {
+test("the Raft story renders as deterministic, well-formed SVG with every message, loss, and quorum", () => {
   const trace = raftStory();
   const svg = spaceTime(trace).svg();
   assert.equal(illFormed(svg), undefined);
@@ -213,7 +216,7 @@ test("the story: every message once, every loss crossed, every quorum ringed, we
     assert.ok(svg.includes(`>${word}</text>`), word);
 });
 
-test("the story's title says what its data say", () => {
+test("the Raft story's title matches its data", () => {
   const { title, spans, messages } = raftStory();
   const [third, fourth] = ["term 3", "term 4"].map((label) =>
     spans.find((span) => span.kind === "leads" && span.label === label),
@@ -224,7 +227,7 @@ test("the story's title says what its data say", () => {
   assert.ok(Math.abs(heard - (third?.to ?? 0)) < 1e-12, `${heard}`);
 });
 
-test("the line of a process is broken while it is down, and only then", () => {
+test("a process's line has a gap exactly while the process is down", () => {
   const down = { process: 0, kind: "down", from: 0.3, to: 0.6, label: "" } as const;
   const svg = spaceTime(window([], { spans: [down, { ...down, from: 0.4, to: 0.5 }] })).svg();
   const { x, y } = scalesOf(svg, ["a", "b"]);
@@ -233,14 +236,14 @@ test("the line of a process is broken while it is down, and only then", () => {
   );
   assert.equal(lines.length, 2);
   const close = (a: number, b: number) => assert.ok(Math.abs(a - b) < 0.02, `${a} ${b}`);
-  assert.equal(lines[0].length, 2, "being down twice at once changes nothing");
+  assert.equal(lines[0].length, 2, "overlapping down spans make one gap");
   close(lines[0][0][2], x(0.3));
   close(lines[0][1][0], x(0.6));
   close(lines[0][0][1], y[0]);
   assert.equal(lines[1].length, 1);
 });
 
-/** Rectangles behind labels. */
+/** Parses the background rectangles of the labels. */
 function tagsOf(svg: string): { left: number; right: number; top: number; bottom: number; text: string }[] {
   const tag =
     /<rect x="([\d.]+)" y="([\d.]+)" width="([\d.]+)" height="([\d.]+)"[^>]*fill-opacity="0.88"\/><text[^>]*>([^<]*)</g;
@@ -250,7 +253,7 @@ function tagsOf(svg: string): { left: number; right: number; top: number; bottom
   });
 }
 
-test("labels keep off each other, off the axis and inside the picture", () => {
+test("labels do not overlap each other or the axis, and stay inside the diagram", () => {
   const busy = Array.from(
     { length: 30 },
     (_, i) =>
@@ -283,11 +286,11 @@ test("labels keep off each other, off the axis and inside the picture", () => {
   assert.ok(
     spaceTime(window([], { marks: busy }))
       .svg()
-      .includes(`${30 - marks} labels left out for want of room`),
+      .includes(`${30 - marks} labels omitted for lack of space`),
   );
 });
 
-test("texts of a user cannot become markup", () => {
+test("escapes markup in user text", () => {
   const evil = `<script>alert("1")</script>&\u0001`;
   const trace = window([{ ...MESSAGE, kind: evil }], {
     title: evil,
@@ -307,7 +310,7 @@ test("texts of a user cannot become markup", () => {
   assert.equal(page.match(/<\/script/g)?.length, 1);
 });
 
-test("more than 400 messages are drawn together, none is lost in that, and the picture says so", () => {
+test("bundles more than 400 messages without losing any, and says so in a footnote", () => {
   const trace = largeTrace(3000);
   const svg = spaceTime(trace).svg();
   const together = [...svg.matchAll(/<g data-messages="(\d+)"/g)].map((m) => Number(m[1]));
@@ -316,13 +319,13 @@ test("more than 400 messages are drawn together, none is lost in that, and the p
   assert.equal(together.reduce((a, b) => a + b, 0) + single, trace.messages.length);
   assert.match(
     svg,
-    new RegExp(`${trace.messages.length} messages: each arrow stands for all of one kind on one link`),
+    new RegExp(`${trace.messages.length} messages: each arrow bundles those of one kind sent on one link`),
   );
   const narrow = spaceTime(trace, { from: 0.1, to: 0.12 }).svg();
   assert.ok(!narrow.includes("data-messages"));
 });
 
-test("too many links for any picture: it asks for a narrower window instead of drawing some", () => {
+test("with too many links to draw, it draws no arrows and suggests a narrower window", () => {
   const processes = Array.from({ length: 30 }, (_, i) => `n${i}`);
   const messages = processes.flatMap((_, from) =>
     processes.map((_, to) => ({ ...MESSAGE, from, to, sent: 0.1 + from / 100, left: 0.5 })),
@@ -330,12 +333,12 @@ test("too many links for any picture: it asks for a narrower window instead of d
   const svg = spaceTime(window(messages, { processes })).svg();
   assert.match(
     svg,
-    /900 messages of too many kinds and links to draw: choose a narrower window or fewer kinds/,
+    /900 messages span too many kinds and links to draw; choose a narrower window or fewer kinds/,
   );
   assert.ok(!svg.includes("data-message"));
 });
 
-test("two windows of one trace draw a kind and a leader alike; a legend names what is there", () => {
+test("windows of one trace share styles, and the legend lists only visible kinds", () => {
   const [whole, part] = [{}, { from: 0.11, to: 0.2 }].map((window) => spaceTime(raftStory(), window).svg());
   const colours = (svg: string, kind: string) =>
     new Set(
@@ -353,7 +356,7 @@ test("two windows of one trace draw a kind and a leader alike; a legend names wh
   assert.ok(votes.includes(">vote</text>") && !votes.includes(">append</text>"));
 });
 
-test("a window far into a run counts from a round moment", () => {
+test("a window late in a run counts from a round base time", () => {
   const late = window([{ ...MESSAGE, sent: 12.001, left: 12.001, arrived: 12.02, handled: 12.02 }], {
     from: 12.0005,
     to: 12.0405,
@@ -361,7 +364,7 @@ test("a window far into a run counts from a round moment", () => {
   assert.ok(spaceTime(late).svg().includes(">time after 12 s [ms]</text>"));
 });
 
-test("words, banner, size: options before the trace's own", () => {
+test("options override the trace's text and size", () => {
   const trace = window([MESSAGE], { warning: ["unsafe: x", "audit failed"], note: "seed 7" });
   const own = spaceTime(trace).svg();
   assert.ok(own.includes("unsafe: x · audit failed") && own.includes("seed 7"));
@@ -371,7 +374,7 @@ test("words, banner, size: options before the trace's own", () => {
   assert.ok(other.includes(">Another</text>") && !other.includes("seed 7"));
 });
 
-test("a notebook shows the page where scripts run and the picture elsewhere", () => {
+test("the notebook bundle has interactive HTML and a static fallback", () => {
   const diagram = spaceTime(raftStory());
   const bundle = (diagram as unknown as Record<symbol, () => Record<string, string>>)[
     Symbol.for("Jupyter.display")
@@ -380,5 +383,5 @@ test("a notebook shows the page where scripts run and the picture elsewhere", ()
   assert.equal(bundle["image/svg+xml"], diagram.svg());
   assert.match(bundle["text/html"], /<div data-still><img [^>]*src="data:image\/svg\+xml;base64,/);
   assert.match(bundle["text/plain"], /^Space-time diagram: Two leaders/);
-  assert.equal(diagram.html(), spaceTime(raftStory()).html(), "the same bytes again");
+  assert.equal(diagram.html(), spaceTime(raftStory()).html(), "the output is deterministic");
 });

@@ -7,7 +7,7 @@ import { staticSvg, svgWithTips } from "./static-svg.ts";
 import { dashArray, hatchLines, markerAt, num } from "./svg-marks.ts";
 import { illFormed } from "./xml.fixture.ts";
 
-test("the check of XML sees what is wrong", () => {
+test("the XML checker detects malformed documents", () => {
   assert.equal(illFormed('<a b="1"><c/>x &amp; y</a>'), undefined);
   for (const text of [
     "<a><b></a>",
@@ -22,7 +22,7 @@ test("the check of XML sees what is wrong", () => {
     assert.notEqual(illFormed(text), undefined, text);
 });
 
-test("every builder's figure becomes well-formed SVG, the same bytes each time", () => {
+test("every sample figure renders as deterministic, well-formed SVG", () => {
   for (const [name, figure] of Object.entries(allFigures())) {
     const svg = staticSvg(figure);
     assert.equal(illFormed(svg), undefined, name);
@@ -32,7 +32,7 @@ test("every builder's figure becomes well-formed SVG, the same bytes each time",
   }
 });
 
-test("on a page points show their values when the pointer rests on them", () => {
+test("svgWithTips adds a tooltip with each point's value", () => {
   const figure = seriesFigure({
     title: "T",
     x: { name: "rate", dimension: "rate" },
@@ -45,7 +45,7 @@ test("on a page points show their values when the pointer rests on them", () => 
   assert.equal(svg.replace(/<circle [^>]*><title>[^<]*<\/title><\/circle>/g, ""), staticSvg(figure));
 });
 
-test("nothing is used that cleaners of notebooks remove", () => {
+test("uses no SVG features that notebook sanitizers remove", () => {
   for (const [name, figure] of Object.entries(allFigures()))
     assert.doesNotMatch(
       staticSvg(figure),
@@ -54,7 +54,7 @@ test("nothing is used that cleaners of notebooks remove", () => {
     );
 });
 
-test("every word of the figure is there: title, axes, ticks, labels, legend, note", () => {
+test("renders the title, axes, ticks, labels, legend, and note", () => {
   const svg = staticSvg(payloadFigure({ warning: "unsafe: R+W<=N" }));
   const words = [
     "commit latency [ms]",
@@ -62,7 +62,7 @@ test("every word of the figure is there: title, axes, ticks, labels, legend, not
     "10,000",
     "payload",
     "100 KiB",
-    "95 % interval",
+    "95% interval",
     "model unstable",
     "target 200 ms",
     "knee at 100 KiB: 560 1/s",
@@ -73,7 +73,7 @@ test("every word of the figure is there: title, axes, ticks, labels, legend, not
   for (const word of words) assert.ok(svg.includes(word), word);
 });
 
-test("points stand where the scales say", () => {
+test("positions points according to the axis scales", () => {
   const figure = seriesFigure({
     title: "T",
     x: { name: "x", scale: "log", range: [1, 100] },
@@ -87,7 +87,7 @@ test("points stand where the scales say", () => {
   assert.ok(staticSvg(figure).includes(`<circle cx="${num(x)}" cy="${num(y)}"`));
 });
 
-test("a map has a cell for each value and a text on it", () => {
+test("a heatmap has a label for each cell", () => {
   const svg = staticSvg(mapFigure());
   const values = (mapFigure().data[0] as unknown as { z: (number | null)[][] }).z
     .flat()
@@ -96,7 +96,7 @@ test("a map has a cell for each value and a text on it", () => {
   assert.equal(svg.match(/>unstable<\/text>/g)?.length, 42 - values);
 });
 
-test("texts cannot break out of their element", () => {
+test("escapes markup in text", () => {
   const svg = staticSvg(
     seriesFigure({
       title: '</text><script>alert("x")</script>\u0000\u0007',
@@ -109,7 +109,7 @@ test("texts cannot break out of their element", () => {
   assert.doesNotMatch(svg, /<script/);
 });
 
-test("figures that are not ours are refused", () => {
+test("rejects figures that the builders never produce", () => {
   const figure = payloadFigure();
   const pie = { ...figure, data: [{ type: "pie", values: [1] }] } as Figure;
   assert.throws(
@@ -120,7 +120,7 @@ test("figures that are not ours are refused", () => {
   assert.throws(() => staticSvg(lost), /staticSvg: figure must have axes for each trace, got none for x9 y/);
 });
 
-test("marks: hatching stays in its box, dashes are in pixels, open symbols are hollow", () => {
+test("hatching stays in its box, dashes are in pixels, and open symbols are hollow", () => {
   for (const [width, height] of [
     [40, 10],
     [10, 40],

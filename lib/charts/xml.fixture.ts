@@ -1,11 +1,14 @@
-/** A small judge of XML for tests: says what is not well-formed, or `undefined`. */
+/** A minimal XML well-formedness checker for tests. */
 
 const NAME = "[A-Za-z_:][\\w:.-]*";
 const ATTRIBUTE = `\\s+${NAME}\\s*=\\s*(?:"[^"<]*"|'[^'<]*')`;
 const EACH = new RegExp(`\\s+(${NAME})\\s*=\\s*(?:"[^"<]*"|'[^'<]*')`, "g");
 const TAG = new RegExp(`^<(/?)(${NAME})((?:${ATTRIBUTE})*)\\s*(/?)>`);
 
-/** What is wrong with a document of elements, attributes and text; `undefined` when nothing is. */
+/**
+ * Describes the first error in a document of elements, attributes, and text. Returns `undefined` if it is
+ * well-formed.
+ */
 export function illFormed(document: string): string | undefined {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters that XML forbids
   const forbidden = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/.exec(document);
@@ -26,9 +29,9 @@ export function illFormed(document: string): string | undefined {
     if (tag === null) return `not a tag: ${rest.slice(0, 40)}`;
     const [whole, closing, name, attributes, empty] = tag;
     const names = [...attributes.matchAll(EACH)].map((match) => match[1]);
-    if (new Set(names).size !== names.length) return `attribute twice in <${name}>`;
+    if (new Set(names).size !== names.length) return `duplicate attribute in <${name}>`;
     if (closing === "/") {
-      if (open.pop() !== name) return `</${name}> does not close what is open`;
+      if (open.pop() !== name) return `</${name}> does not match the open element`;
     } else {
       if (open.length === 0) roots += 1;
       if (empty === "") open.push(name);

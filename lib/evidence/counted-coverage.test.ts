@@ -1,4 +1,4 @@
-/** Intervals of counted events: a few seeds of two measures. */
+/** Tests the confidence intervals of event fractions and rates, using two metrics and a few seeds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -16,19 +16,19 @@ const run = (seeds: number, signal = new AbortController().signal) =>
     progress: () => {},
   });
 
-test("from once in 20,000 to every second one, intervals hold the exact value; the same seeds give the same", async () => {
+test("intervals contain the exact value for rare and common events, and results are deterministic", async () => {
   const rows = await run(8);
   assert.deepEqual(
     rows.map(({ level }) => level),
     [...LEVELS, ...LEVELS],
   );
-  // 95 % of 64 are 61; fewer than 55 have a chance of 1 in 400.
+  // 95% of 64 is 61. The probability of fewer than 55 is 1 in 400.
   const covered = rows.reduce((sum, row) => sum + row.covered, 0);
   assert.ok(covered >= 55, `${covered} of 64`);
   assert.deepEqual(await run(1), await run(1));
 });
 
-test("the committed table: 92 to 99 % of 200 studies cover, for six measures from rare to common", () => {
+test("the committed table shows at least 92% coverage over 200 studies, for six metrics from rare to common", () => {
   const path = fileURLToPath(new URL("../../data/golden/coverage-counted.csv", import.meta.url));
   const { columns, rows } = readDataFile(path, ["measure", "level", "intervals", "covered"]);
   const cell = (cells: readonly string[], name: string): string => cells[columns.indexOf(name)];
@@ -40,6 +40,6 @@ test("the committed table: 92 to 99 % of 200 studies cover, for six measures fro
   }
 });
 
-test("stopped before the first case there is no row", async () => {
+test("returns no rows if aborted before the first case", async () => {
   assert.deepEqual(await run(1, AbortSignal.abort()), []);
 });

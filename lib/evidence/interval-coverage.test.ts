@@ -1,4 +1,6 @@
-/** Intervals of studies at default settings: a few seeds here, hundreds in the committed table. */
+/**
+ * Tests interval coverage with default study settings: a few seeds here, and hundreds in the committed table.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -7,7 +9,7 @@ import { readDataFile } from "../input/data-file.ts";
 import { inThisThread } from "../runs/executor.ts";
 import { LOADS, measureCoverage } from "./interval-coverage.ts";
 
-test("at load 0.9 the intervals of a few studies hold the truth, those of the p99 too", async () => {
+test("at load 0.9, the intervals of a few studies contain the true mean and quantiles", async () => {
   const seeds = cases(10);
   const rows = await measureCoverage({
     loads: [0.9],
@@ -24,7 +26,7 @@ test("at load 0.9 the intervals of a few studies hold the truth, those of the p9
     assert.ok(covered >= 0.9 * seeds, `${statistic}: ${covered} of ${seeds}`);
 });
 
-test("the committed table: 92 to 98 % of at least 400 studies cover, at each load", () => {
+test("the committed table shows 92% to 98% coverage over at least 400 studies at each load", () => {
   const path = fileURLToPath(new URL("../../data/golden/coverage.csv", import.meta.url));
   const { columns, rows } = readDataFile(path, ["load", "statistic", "intervals", "without", "covered"]);
   const number = (cells: readonly string[], name: string): number => Number(cells[columns.indexOf(name)]);

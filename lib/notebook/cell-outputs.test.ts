@@ -7,7 +7,7 @@ function send(collector: OutputCollector, request: string, type: string, content
   collector.take({ identities: [], header: wireHeader(type, "s"), parent: { msg_id: request }, content });
 }
 
-test("text of one stream is one output, whatever the number of messages", () => {
+test("merges consecutive messages of one stream into one output", () => {
   const collector = new OutputCollector();
   const told: string[] = [];
   collector.onText = (text) => told.push(text);
@@ -25,10 +25,10 @@ test("text of one stream is one output, whatever the number of messages", () => 
     { output_type: "stream", name: "stderr", text: "x\r50 %\r" },
     { output_type: "stream", name: "stdout", text: "\n" },
   ]);
-  assert.deepEqual(told, ["b", "c", "50 %"], "the last line that says something");
+  assert.deepEqual(told, ["b", "c", "50 %"], "the last non-blank line of each message");
 });
 
-test("a display is changed in every place where it was shown; a cleared output makes way for the next", () => {
+test("updates a display in every cell that shows it, and supports deferred clearing", () => {
   const collector = new OutputCollector();
   const [first, second] = [collector.open("1"), collector.open("2")];
   const transient = { display_id: "d" };
@@ -49,7 +49,7 @@ test("a display is changed in every place where it was shown; a cleared output m
   assert.deepEqual(first.outputs, []);
 });
 
-test("a failure is an error, or a late exception at the start of a line of standard error", () => {
+test("a failure is an error output, or a late exception at the start of a stderr line", () => {
   const failure = (name: string, text: string): string | undefined => {
     const collector = new OutputCollector();
     const cell = collector.open("r");
@@ -62,7 +62,7 @@ test("a failure is an error, or a late exception at the start of a line of stand
     "UncaughtException|Error: late|2",
   );
   assert.equal(failure("stderr", "UnhandledRejection: 'x'\n"), "UnhandledRejection|'x'|1");
-  // tslab's own kernel words it so.
+  // This is the wording of tslab's own kernel.
   assert.equal(
     failure("stderr", "UnhandledPromiseRejection: Error: p"),
     "UnhandledPromiseRejection|Error: p|1",
@@ -71,7 +71,7 @@ test("a failure is an error, or a late exception at the start of a line of stand
   assert.equal(failure("stderr", "an UncaughtException was handled"), undefined);
 });
 
-test("messages survive the wire; a changed or foreign one is refused", () => {
+test("wire messages round-trip, and tampered or wrongly signed ones are rejected", () => {
   const message = {
     identities: [Buffer.from("who")],
     header: wireHeader("stream", "s"),

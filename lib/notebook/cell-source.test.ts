@@ -2,21 +2,21 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { prepareCell } from "./cell-source.ts";
 
-test("writes shorthand properties out, and nothing else", () => {
+test("expands shorthand properties and changes nothing else", () => {
   const same = (code: string): void => assert.equal(prepareCell(code).code, code);
   assert.equal(prepareCell("f({ a, b: 1, c })").code, "f({ a: a, b: 1, c: c })");
   assert.equal(prepareCell("({ a } = { a })").code, "({ a: a } = { a: a })");
   assert.equal(prepareCell("x = [{ ñ }]; // { a }").code, "x = [{ ñ: ñ }]; // { a }");
   assert.equal(prepareCell("f(() => ({ a,\n  b }))").code, "f(() => ({ a: a,\n  b: b }))");
   same("const { a, b = 1 } = f(); function g({ c }) {} import { d } from 'e';");
-  // tslab leaves a variable with a default alone, too: the assignment would be lost.
+  // tslab also skips shorthand with a default, so the assignment would be lost.
   assert.equal(prepareCell("({ a = 1 } = f())").code, "({ a: a = 1 } = f())");
   same("const s = '{ a }'; /* { a } */ type T = { a };");
   same("const = ;;; {{{");
   same("");
 });
 
-test("attributes of imports become blanks, and no other `with` does", () => {
+test("blanks out import attributes but not `with` statements", () => {
   const blanked = prepareCell(
     'import a from "a" with { type: "json" };\nexport * from "b" with\n{ c: "d" }\nf({ g })',
   );
@@ -33,7 +33,7 @@ test("attributes of imports become blanks, and no other `with` does", () => {
   );
 });
 
-test("`using` becomes a constant whose block ends with its disposal", () => {
+test("`using` becomes a constant that is disposed of at the end of its block", () => {
   const cell = prepareCell("using a = f();\n{ using b = g(a); h({ b }); }\nusing;\nc = 1");
   assert.equal(
     cell.code,
@@ -42,7 +42,7 @@ test("`using` becomes a constant whose block ends with its disposal", () => {
   assert.deepEqual(cell.disposables, ["a"]);
 });
 
-test("leads columns back to the text as it was written", () => {
+test("maps columns back to the original source", () => {
   const cell = prepareCell("a;\nf({ ab, c }, d); e\n{ }");
   assert.equal(cell.code, "a;\nf({ ab: ab, c: c }, d); e\n{ }");
   const line = cell.code.split("\n")[1]!;
@@ -52,13 +52,13 @@ test("leads columns back to the text as it was written", () => {
     const expected = word === "e" ? written.lastIndexOf("e") : written.indexOf(word);
     assert.equal(cell.column(2, at + 1), expected + 1, word);
   }
-  // A place inside what was inserted is the end of the name it belongs to.
+  // A position inside inserted text maps to the end of the original name.
   assert.equal(cell.column(2, line.indexOf(": ab") + 3), written.indexOf("ab") + 3);
   assert.equal(cell.column(1, 1), 1);
   assert.equal(cell.column(3, 3), 3);
 });
 
-test("knows an assignment at the end", () => {
+test("detects a trailing assignment", () => {
   const ends = (code: string): boolean => prepareCell(code).endsInAssignment;
   assert.deepEqual(["a = 1", "f(); a += 1;", "[a, b] = [b, a]", "a ??= 1 // c"].map(ends), [
     true,
@@ -76,7 +76,7 @@ test("knows an assignment at the end", () => {
   ]);
 });
 
-test("takes `export` from declarations that were copied out of a file, and leaves every place where it was", () => {
+test("blanks out `export` before declarations and preserves positions", () => {
   const { code } = prepareCell("export const a = 1; const b = 2;\n/** c */ export async function c() {}\n");
   assert.equal(code, "       const a = 1; const b = 2;\n/** c */        async function c() {}\n");
   const others = 'export default 1;\nexport { d } from "e";\n"export const f";\n';

@@ -1,4 +1,4 @@
-/** A compiled cell counts for exactly its text, what came before it, and the files that its types come from. */
+/** A cached cell is valid only for the same text, earlier declarations, and type dependencies. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +23,7 @@ const compile = (text: string): CompiledCell => ({
   result: text === "wrong" ? { diagnostics: [{} as never] } : { output: `js of ${text}`, diagnostics: [] },
 });
 
-/** A kernel of its own that is asked for a cell: what it got, and whether it had to compile. */
+/** Looks a cell up as a fresh kernel would. Returns its output and whether it had to be compiled. */
 function ask(text: string, { keptIn = join(folder, "kept"), isOwn = false } = {}) {
   const cells = new CompiledCells(folder, keptIn, () => (isOwn ? undefined : [types]));
   const kept = cells.find(BEFORE, text);
@@ -31,7 +31,7 @@ function ask(text: string, { keptIn = join(folder, "kept"), isOwn = false } = {}
   return { output: (kept ?? compile(text)).result.output, compiled: kept === undefined };
 }
 
-test("a cell is compiled once, and again when a file has changed that its types come from", () => {
+test("a cell is compiled once, and again after one of its type dependencies changes", () => {
   assert.deepEqual(ask("x"), { output: "js of x", compiled: true });
   assert.deepEqual(ask("x"), { output: "js of x", compiled: false });
   assert.equal(ask("x + 1").compiled, true);
@@ -43,14 +43,14 @@ test("a cell is compiled once, and again when a file has changed that its types 
   write("declare const a: string;");
 });
 
-test("what was refused is not kept, nor what imports files of the user's own", () => {
+test("does not cache cells that fail to compile or that import the user's files", () => {
   for (const time of [1, 2]) {
     assert.equal(ask("wrong").compiled, true, `time ${time}`);
     assert.equal(ask("own", { isOwn: true }).compiled, true, `time ${time}`);
   }
 });
 
-test("half a file, several kernels at once, and a place where nobody may write do no harm", () => {
+test("tolerates truncated cache files, concurrent kernels, and an unwritable cache", () => {
   ask("half");
   for (const name of readdirSync(join(folder, "kept"))) {
     const path = join(folder, "kept", name);
@@ -67,6 +67,6 @@ test("half a file, several kernels at once, and a place where nobody may write d
     readdirSync(keptIn).filter((name) => !name.endsWith(".json")),
     [],
   );
-  // A file where the folder would be: nobody may write there, whoever runs this test.
+  // Use a file as the cache folder, so that it is unwritable even for root.
   assert.equal(ask("x", { keptIn: types }).compiled, true);
 });

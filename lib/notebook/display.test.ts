@@ -5,7 +5,7 @@ import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { displayBundle, displayFigure, inNotebook, progressDisplay } from "./display.ts";
 import { asMimeBundle, figureBundle, isPlotlyFigure, PLOTLY_MIME } from "./mime.ts";
 
-test("outside a notebook a bundle is returned and nothing is shown", () => {
+test("outside a notebook, a bundle is returned but not displayed", () => {
   assert.equal(inNotebook(), false);
   assert.deepEqual(displayBundle({ "text/plain": "x", "image/png": new Uint8Array([1, 2]) }), {
     "text/plain": "x",
@@ -24,7 +24,7 @@ test("outside a notebook a bundle is returned and nothing is shown", () => {
   });
 });
 
-test("a figure of our builders brings a static picture, one of another maker does not", () => {
+test("only figures from Protolab's builders get a static image", () => {
   const samples = [0.001, 0.002, 0.004];
   const own = cdfFigure({
     title: "T",
@@ -42,7 +42,7 @@ test("a figure of our builders brings a static picture, one of another maker doe
   );
 });
 
-test("tells figures and rich values from others", async () => {
+test("distinguishes Plotly figures and rich values from other values", async () => {
   assert.equal(isPlotlyFigure({ data: [{ x: [1] }], layout: {} }), true);
   for (const other of [
     null,
@@ -60,11 +60,11 @@ test("tells figures and rich values from others", async () => {
   assert.deepEqual(
     await asMimeBundle(rich),
     { "text/html": "<b>1</b>" },
-    "what a value says of itself comes first",
+    "a value's own display method takes precedence",
   );
 });
 
-test("progress is one line of a terminal, cut to its width, and silence elsewhere", () => {
+test("progress is one truncated line on a terminal, and silent otherwise", () => {
   const written: string[] = [];
   const { write, isTTY, columns } = process.stderr;
   const set = (terminal: boolean): void => {

@@ -1,4 +1,4 @@
-/** The kernel under Jupyter's own client, where Python has it (Debian: python3-jupyter-client). */
+/** Tests the kernel with Jupyter's own Python client, if it is installed (Debian: python3-jupyter-client). */
 import assert from "node:assert/strict";
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,14 +9,14 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { installKernel } from "./kernel-spec.ts";
 
-// The system's Python has Debian's package, also where another one comes first on the path.
+// Also try the system Python, which has Debian's package even if another Python comes first on the PATH.
 const python = ["python3", "/usr/bin/python3"].find(
   (path) => spawnSync(path, ["-c", "import jupyter_client"], { stdio: "ignore" }).status === 0,
 );
 const folder = mkdtempSync(join(tmpdir(), "protolab-jupyter-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("runs, stops, completes and restarts under Jupyter's client", {
+test("runs, interrupts, completes, and restarts under Jupyter's client", {
   skip: python === undefined ? "no jupyter_client here: apt-get install -y python3-jupyter-client" : false,
   timeout: 300_000,
 }, async () => {

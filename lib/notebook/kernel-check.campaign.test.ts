@@ -1,4 +1,4 @@
-/** The whole library under the compiler of the kernel: half a minute, which `npm test` does not have. */
+/** Compiles the whole library with the kernel's compiler. It takes 30 s, which is too slow for `npm test`. */
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,11 +12,14 @@ const library = fileURLToPath(new URL("../", import.meta.url));
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-check-")));
 after(() => rmSync(folder, { recursive: true }));
 
-/** The manual's code as files beside a package `protolab`; `scripts/docs/manual.campaign.test.ts` runs it. */
+/**
+ * Writes the manual's code blocks to files that can import `protolab`. `scripts/docs/manual.campaign.test.ts`
+ * runs them.
+ */
 function manualBlocks(): string[] {
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(library, join(folder, "node_modules", "protolab"), "junction");
-  // What `npx protolab new my-study` has written by then.
+  // The manual assumes that `npx protolab new my-study` has been run.
   cpSync(join(library, "../scripts/new-project"), join(folder, "my-study"), { recursive: true });
   return snippets()
     .filter(({ language }) => language === "ts")
@@ -27,7 +30,7 @@ function manualBlocks(): string[] {
     });
 }
 
-test("the library's door and the manual's code compile, strict, under the compiler of the kernel", () => {
+test("the public API and the manual's code compile in strict mode with the kernel's compiler", () => {
   const blocks = manualBlocks();
   assert.ok(blocks.length > 1);
   const found = checkUnderKernelCompiler([

@@ -8,7 +8,7 @@ import { checkUnderKernelCompiler } from "./kernel-check.ts";
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-check-")));
 after(() => rmSync(folder, { recursive: true }));
 
-test("finds what the kernel's compiler does not know, and what only strict finds", () => {
+test("reports features that the kernel's compiler lacks, and strict-mode errors", () => {
   const path = join(folder, "newer.ts");
   writeFileSync(
     path,

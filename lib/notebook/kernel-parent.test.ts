@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parentProcess, waitScript } from "./kernel-parent.ts";
 
-test("reads who started the kernel: a process, and on Windows the handles that Jupyter hands down", () => {
+test("reads the parent's process ID, or Jupyter's handles on Windows", () => {
   assert.deepEqual(parentProcess({ JPY_PARENT_PID: String(process.ppid) }, "linux"), {
     pid: process.ppid,
     direct: true,
@@ -18,13 +18,13 @@ test("reads who started the kernel: a process, and on Windows the handles that J
   assert.deepEqual(
     parentProcess({ ...jupyter, PROTOLAB_PARENT_PID: "99" }, "win32"),
     { pid: 99, direct: false },
-    "our own client names a process everywhere",
+    "Protolab's own client passes a process ID on every platform",
   );
   for (const given of [undefined, "", "1", "0", "x", "1; exit"])
     assert.equal(parentProcess({ JPY_PARENT_PID: given }, "win32"), undefined, given);
 });
 
-test("on Windows waits for the kernel, its parent and the event, in this order", () => {
+test("the Windows script waits on the kernel, its parent, and the interrupt event, in that order", () => {
   const script = waitScript({ handle: "1234", interruptEvent: "5678", kernel: 42 });
   assert.match(script, /GetProcessById\(42\)\.Handle/);
   assert.match(script, /@\(\$kernel, \[IntPtr\]\[long\]1234, \[IntPtr\]\[long\]5678\)/);

@@ -21,7 +21,7 @@ import { provenance } from "./provenance.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-spec-"));
 after(() => rmSync(folder, { recursive: true }));
 
-test("knows the folder of each platform, and the variables that change it", () => {
+test("finds the kernelspec folder on each platform and honors environment overrides", () => {
   const at = (platform: NodeJS.Platform, environment: Record<string, string>): string =>
     kernelFolder({ platform, home: "/home/u", environment }).replaceAll("\\", "/");
   assert.equal(at("linux", {}), "/home/u/.local/share/jupyter/kernels/protolab");
@@ -38,20 +38,20 @@ test("knows the folder of each platform, and the variables that change it", () =
     assert.equal(at(platform, { JUPYTER_DATA_DIR: "/j", APPDATA: "/a" }), "/j/kernels/protolab");
 });
 
-test("names Node by a link that outlives the version, where there is one", () => {
+test("refers to Node by a symlink that survives upgrades, if there is one", () => {
   const at = (...names: readonly string[]): string => join(folder, ...names);
   for (const name of ["node-20", "node-20/bin", "bin", "shell"]) mkdirSync(at(name));
   const program = join(realpathSync(folder), "node-20", "bin", "node");
   writeFileSync(program, "");
   symlinkSync(program, at("bin", "node"));
-  // Some managers make a link to the whole folder for one shell, which is gone with it.
+  // Some version managers create a per-shell symlink to the whole folder, which disappears with the shell.
   symlinkSync(at("node-20", "bin"), at("shell", "bin"));
   const path = (...names: readonly string[]): string => ["bin", ...names].join(delimiter);
   assert.equal(lastingPath(program, path(at("shell", "bin"), at("none"), at("bin"))), at("bin", "node"));
   assert.equal(lastingPath(program, path(at("shell", "bin"))), program);
 });
 
-test("installs absolute paths, again over itself, and writes over and removes only its own", () => {
+test("installs with absolute paths, and overwrites or removes only its own kernelspec", () => {
   const kernel = join(folder, "kernels", "protolab");
   const path = installKernel({ folder: kernel });
   assert.equal(path, join(kernel, "kernel.json"));
@@ -76,14 +76,14 @@ test("installs absolute paths, again over itself, and writes over and removes on
   writeFileSync(path, '{"argv": ["python3"]}');
   const refused = (done: string): object => ({
     name: "DataError",
-    message: `${path}:1: must be the kernelspec of Protolab to be ${done}, got that of another kernel`,
+    message: `${path}:1: this kernelspec belongs to another kernel, so it was not ${done}`,
   });
   assert.throws(() => uninstallKernel({ folder: kernel }), refused("removed"));
-  assert.throws(() => installKernel({ folder: kernel }), refused("written over"));
+  assert.throws(() => installKernel({ folder: kernel }), refused("overwritten"));
   assert.equal(readFileSync(path, "utf8"), '{"argv": ["python3"]}');
 });
 
-test("the project's root is the nearest folder with a package.json, else the folder itself", () => {
+test("the project root is the nearest folder with a package.json, or else the folder itself", () => {
   const deep = join(folder, "p", "notebooks", "topic");
   mkdirSync(deep, { recursive: true });
   assert.equal(projectRoot(deep), deep);
@@ -92,7 +92,7 @@ test("the project's root is the nearest folder with a package.json, else the fol
   assert.equal(projectRoot(join(folder, "p")), join(folder, "p"));
 });
 
-test("provenance names versions, commit and a hash that a run does not change", () => {
+test("provenance reports versions, the commit, and a hash that ignores outputs", () => {
   const cell = (output: string, source = "1"): string =>
     `{"nbformat":4,"nbformat_minor":5,"metadata":{"kernelspec":{"name":"protolab"}},"cells":[{"cell_type":"code","id":"a","metadata":{},"source":"${source}","execution_count":null,"outputs":[${output}]}]}`;
   const of = (text: string): string | undefined =>
@@ -105,7 +105,7 @@ test("provenance names versions, commit and a hash that a run does not change", 
   assert.deepEqual([from.seed, from.parameters, from.node], [7, { nodes: 5 }, process.version]);
   assert.match(`${from.tslab} ${from.typescript} ${from.protolab}`, /^1\.0\.\d+ 5\.0\.4 \d+\.\d+\.\d+$/);
   if (from.commit !== undefined) assert.match(from.commit, /^[0-9a-f]{40}$/);
-  // Outside a repository there is no commit, and no failure.
+  // Outside a repository, the commit is omitted without an error.
   assert.equal(provenance({ path: join(folder, "p", "n.ipynb") }).commit, undefined);
   assert.equal(
     provenance({ path: join(folder, "p", "notebooks", "n.ipynb") }).notebook,

@@ -1,4 +1,7 @@
-/** The kernel as a Jupyter client sees it: one real kernel for most tests, in a project that imports a package by name. */
+/**
+ * Tests the kernel through a Jupyter client. Most tests share one real kernel, in a project that imports a
+ * package by name.
+ */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import {
@@ -26,7 +29,7 @@ mkdirSync(join(project, "notebooks", "deep"), { recursive: true });
 mkdirSync(join(project, "node_modules"));
 writeFileSync(join(project, "package.json"), '{"name": "p", "private": true}');
 symlinkSync(join(fixtures, "typed-package"), join(project, "node_modules", "typed-package"), "junction");
-// As the library itself lies in its project: a workspace below the root, whose files name each other with `.ts`.
+// Mimic Protolab's own layout: a workspace package whose files import each other with `.ts` specifiers.
 mkdirSync(join(project, "lib"));
 writeFileSync(
   join(project, "lib", "package.json"),
@@ -51,7 +54,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
   let kernel: KernelClient;
   let messages: WireMessage[] = [];
   before(async () => {
-    // Started where Jupyter and VS Code start a kernel: in the folder of the notebook.
+    // Start in the notebook's folder, as Jupyter and VS Code do.
     const transport = process.platform === "win32" ? "tcp" : "ipc";
     kernel = await KernelClient.start({ folder: join(project, "notebooks", "deep"), transport });
     kernel.onMessage = (message) => messages.push(message);
@@ -76,7 +79,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
       .join("");
   const result = (): unknown => of("execute_result").map((content) => content["data"])[0];
 
-  test("imports a TypeScript package by its name, with its types, and works in the project's root", async () => {
+  test("imports a TypeScript package by name with its types, and runs in the project root", async () => {
     await run("console.log(halved(long), process.cwd())");
     assert.equal(printed(), `5 ${project}\n`);
     const reply = await run("const wrong: string = halved(long);");
@@ -86,13 +89,13 @@ describe("a kernel", { timeout: 600_000 }, () => {
     );
   });
 
-  test("imports a package whose sources lie in the project itself", async () => {
+  test("imports a package whose sources are inside the project", async () => {
     const reply = await run('import { twice } from "inside"; twice(4)');
     assert.deepEqual([reply["evalue"], result()], [undefined, { "text/plain": "8" }]);
     assert.equal((await run("const wrong: string = twice(1)"))["ename"], "TypeScriptError");
   });
 
-  test("names the files that a cell reads, each with its state, and reads a changed one again", async () => {
+  test("reports the fingerprints of the files that a cell reads, and rereads changed files", async () => {
     writeFileSync(join(project, "rates.json"), "[1]");
     writeFileSync(join(project, "times.csv"), "1\n");
     const code =
@@ -107,7 +110,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(second["times.csv"], first["times.csv"]);
   });
 
-  test("says under a cell which others it has left out of date, to programs that name their cells", async () => {
+  test("lists stale cells under the cell that changed, for frontends that send cell IDs", async () => {
     const cells = ["const size = 2;", "const double = 2 * size; double", "double + 1"];
     messages = [];
     const counts: unknown[] = [];
@@ -133,7 +136,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(lines().at(-1), "");
   });
 
-  test("counts executions and tells what it runs before it runs it", async () => {
+  test("counts executions and publishes execute_input before running a cell", async () => {
     const first = await run("1 + 1");
     const [input] = of("execute_input");
     assert.deepEqual(input, { code: "1 + 1", execution_count: first["execution_count"] });
@@ -145,7 +148,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(second["execution_count"], Number(first["execution_count"]) + 1);
   });
 
-  test("is busy with a cell when it runs, not when it arrives, and counts only what is kept", async () => {
+  test("reports busy when a cell starts rather than when it arrives, and counts only stored cells", async () => {
     messages = [];
     const ask = (code: string, more: WireContent = {}): Promise<WireContent> =>
       kernel.request("execute_request", { code, silent: false, ...more });
@@ -164,7 +167,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(new Set(parents).size, 4);
     assert.ok(
       parents.every((id, i) => i === 0 || id === parents[i - 1] || !parents.slice(0, i).includes(id)),
-      "what belongs to one cell comes together",
+      "each cell's messages are contiguous",
     );
     messages = [];
     const running = kernel.execute("await new Promise((done) => setTimeout(done, 100))");
@@ -172,17 +175,21 @@ describe("a kernel", { timeout: 600_000 }, () => {
     await kernel.request("kernel_info_request", {});
     await running;
     const states = of("status").map((content) => content["execution_state"]);
-    assert.deepEqual(states, ["busy", "busy", "idle", "busy", "idle"], "still busy after another answer");
+    assert.deepEqual(
+      states,
+      ["busy", "busy", "idle", "busy", "idle"],
+      "busy again after replying to another request",
+    );
   });
 
-  test("assigns by patterns with defaults, to variables of this cell and of earlier ones", async () => {
+  test("destructuring with defaults assigns to variables of this cell and earlier ones", async () => {
     await run("let q = 1, r = 1; ({ q = 3 } = {} as { q?: number }); console.log(q)");
     assert.equal(printed(), "3\n");
     await run("({ q = 4, r = 5 } = { r: 6 } as { q?: number; r?: number }); console.log(q, r)");
     assert.equal(printed(), "4 6\n");
   });
 
-  test("answers with the expressions that a client asks for", async () => {
+  test("evaluates user_expressions", async () => {
     messages = [];
     const user_expressions = { sum: "seen + 1", object: "{ seen }", none: "undefined", wrong: "nope" };
     const code = "const seen = 41";
@@ -200,7 +207,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(next["execution_count"], Number(reply["execution_count"]) + 1);
   });
 
-  test("a compile error is an error message with the place, in the text as written", async () => {
+  test("a compile error reports its position in the original source", async () => {
     await run("const a = 1;\nlet text: string = { fixed, nodes } && 7; nope(1)");
     const [error] = of("error");
     assert.deepEqual(error, {
@@ -224,7 +231,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(of("error")[0]!["evalue"], "Expression expected.");
   });
 
-  test("a thrown error keeps its name, message, cause and the frames of the library", async () => {
+  test("a thrown error keeps its name, message, cause, and library stack frames", async () => {
     const reply = await run("halved(metres(-1))");
     const [error] = of("error");
     assert.equal(error!["ename"], "RangeError");
@@ -241,7 +248,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(of("error")[0]!["ename"], "RangeError");
   });
 
-  test("assigns to let, refuses const, shows no result of an assignment", async () => {
+  test("assigns to let, rejects const, and shows no result for an assignment", async () => {
     await run("nodes = 7;");
     assert.equal(result(), undefined);
     await run("nodes");
@@ -250,7 +257,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(of("error")[0]!["evalue"], "Cannot assign to 'fixed' because it is a constant.");
   });
 
-  test("shorthand properties and patterns reach variables of earlier cells", async () => {
+  test("shorthand properties and destructuring work with variables of earlier cells", async () => {
     await run("nodes = 7;");
     await run("let other = 1; ({ fixed, nodes, long: { nodes } })");
     assert.deepEqual(result(), { "text/plain": "{ fixed: 3, nodes: 7, long: { nodes: 7 } }" });
@@ -258,7 +265,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(printed(), "11 3\n");
   });
 
-  test("takes JavaScript of today", async () => {
+  test("supports modern JavaScript syntax and built-ins", async () => {
     await run(
       'import words from "./words.json" with { type: "json" }; import { halved as half } from "typed-package"\nwith {}\n' +
         "const sorted = [3, 1, 2].toSorted(), odd = Object.groupBy([1, 2, 3], (n) => n % 2 ? 'odd' : 'even').odd;" +
@@ -280,10 +287,10 @@ describe("a kernel", { timeout: 600_000 }, () => {
     );
     await run("const kept = open('kept');");
     await run("using kept = open('never'); nope()");
-    assert.equal(printed(), "", "a cell that does not compile ends nothing of another");
+    assert.equal(printed(), "", "a cell that fails to compile does not dispose of another cell's value");
   });
 
-  test("functions declared before see what a later cell assigns or declares anew", async () => {
+  test("earlier functions see variables that a later cell assigns or redeclares", async () => {
     await run(
       "let members = 5, [zone] = ['a']; const quorum = () => Math.floor(members / 2) + 1;" +
         "const grow = () => { members += 2; return zone; };",
@@ -301,14 +308,14 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(result(), { "text/plain": "6" });
   });
 
-  test("prints twenty thousand lines of one loop, in order, in few messages", async () => {
+  test("batches 20,000 printed lines into few messages, in order", async () => {
     await run("for (let i = 0; i < 20_000; i++) console.log(i);");
     const expected = Array.from({ length: 20_000 }, (_, i) => `${i}\n`).join("");
     assert.ok(printed() === expected, `${printed().length} of ${expected.length} characters came`);
     assert.ok(of("stream").length < 1000, `${of("stream").length} messages`);
   });
 
-  test("calls back a writer, joins split characters, keeps the order of the two streams", async () => {
+  test("invokes write callbacks, joins split UTF-8 characters, and keeps stdout and stderr in order", async () => {
     await run(
       'await new Promise((done) => process.stdout.write("a", done)); process.stdout.write("b", "utf8");' +
         "process.stdout.write(new Uint8Array([0xc3])); process.stdout.write(new Uint8Array([0xa9]));" +
@@ -324,7 +331,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     );
   });
 
-  test("shows more outputs in one loop than the socket takes at once", async () => {
+  test("queues outputs when a loop produces more than the socket accepts at once", async () => {
     const reply = await run('for (let i = 0; i < 1500; i++) displayBundle({ "text/plain": String(i) });');
     assert.equal(reply["status"], "ok", String(reply["evalue"]));
     assert.deepEqual(
@@ -333,7 +340,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     );
   });
 
-  test("shows bundles, figures and values that know how to be shown", async () => {
+  test("displays bundles, figures, and rich values", async () => {
     const figure = '{ data: [{ type: "bar", y: [1] }], layout: { title: { text: "T" } } }';
     await run(
       `displayBundle({ "text/html": "<b>x</b>", "text/plain": "x", "image/png": new Uint8Array([1, 2]) });`,
@@ -356,7 +363,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(of("display_data")[0]!["data"], { "text/html": "<i>own</i>" });
   });
 
-  test("progress replaces itself, also over cells", async () => {
+  test("a progress line updates in place, even from a later cell", async () => {
     await run('const line = progressDisplay(); line.update("1 of 3"); line.update("too soon");');
     const shown = of("display_data")[0]!;
     await run('line.done("3 of 3")');
@@ -368,7 +375,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(changed!["transient"], shown["transient"]);
   });
 
-  test("late exceptions come on standard error by name and do not end the kernel", async () => {
+  test("late exceptions go to stderr and do not kill the kernel", async () => {
     await run(
       'setTimeout(() => { throw new Error("late"); }, 5); void Promise.reject(new RangeError("floating"));',
     );
@@ -378,7 +385,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.match(printed("stderr"), /^UncaughtException: 'a text'$/m);
   });
 
-  test("late exceptions name what was thrown", async () => {
+  test("late exceptions show the thrown error without kernel frames", async () => {
     await run(
       'setTimeout(() => { throw new Error("late"); }, 5); void Promise.reject(new RangeError("floating"));' +
         "await new Promise((done) => setTimeout(done, 60))",
@@ -388,7 +395,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.doesNotMatch(printed("stderr"), /tslab/);
   });
 
-  test("an error refuses what was queued before it, and nothing that is sent after its reply", async () => {
+  test("an error aborts the queued cells but not those sent after its reply", async () => {
     messages = [];
     const failing = kernel.execute("await new Promise((r) => setTimeout(r, 20)); throw new Error('first')");
     const queued = kernel.execute("'must not run'");
@@ -398,37 +405,37 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(result(), { "text/plain": "runs" });
   });
 
-  /** Fails with what did not come, and leaves nothing behind that would keep the tests from ending. */
+  /** Runs `work` with a 30 s timeout. On timeout, kills the kernel so that the test process can exit. */
   const inTime = async <T>(what: string, work: (late: AbortSignal) => Promise<T>): Promise<T> => {
     const late = new AbortController();
     const limit = delay(30_000, undefined, { signal: late.signal }).then(() => {
       kernel.kill();
-      throw new Error(`${what} did not come in 30 s`);
+      throw new Error(`timed out after 30 s waiting for ${what}`);
     });
     limit.catch(() => {});
     return Promise.race([work(late.signal), limit]).finally(() => late.abort());
   };
 
-  test("is interrupted in a loop that blocks it and in a wait, and goes on", async () => {
+  test("can be interrupted in a blocking loop or an await, and keeps running", async () => {
     for (const wait of ["for (;;) {}", "await new Promise(() => setInterval(() => {}, 1000))"]) {
       messages = [];
       const running = kernel.execute(`console.log("in"); ${wait}`);
-      running.catch(() => {}); // of a kernel that had to be ended
-      // Not before it runs, and more than once: Node loses a signal that comes just as the code of a cell begins to
-      // wait, while its own handler is being put back.
-      await inTime(`${wait}: what it prints`, async (late) => {
+      running.catch(() => {}); // It rejects if the kernel is killed on timeout.
+      // Interrupt only once the cell is running, and do so repeatedly. Node drops a signal that arrives just
+      // as the cell starts to await, while the signal handler is being restored.
+      await inTime(`${wait}: its output`, async (late) => {
         while (printed() === "" && !late.aborted) await delay(10);
       });
       const again = setInterval(() => kernel.interrupt(), 100);
-      const reply = await inTime(`${wait}: its answer`, () => running).finally(() => clearInterval(again));
+      const reply = await inTime(`${wait}: its reply`, () => running).finally(() => clearInterval(again));
       assert.equal(reply["ename"], "Interrupted", wait);
-      // The last interrupt may still be on its way, and would end the next cell.
+      // The last interrupt may still be in flight and would stop the next cell.
       await delay(100);
     }
     assert.equal((await run("1"))["status"], "ok");
   });
 
-  /** Runs a cell and stops it as soon as it has come so far, again and again until it answers. */
+  /** Runs a cell and, once it publishes a `begun` message, interrupts it repeatedly until it replies. */
   const stopped = async (
     code: string,
     begun: "execute_input" | "stream" = "stream",
@@ -439,12 +446,12 @@ describe("a kernel", { timeout: 600_000 }, () => {
     while (of(begun).length === 0) await delay(5);
     const again = setInterval(() => kernel.interrupt(), 50);
     const reply = await inTime(code, () => running).finally(() => clearInterval(again));
-    // The last interrupt may still be on its way, and would end the next cell.
+    // The last interrupt may still be in flight and would stop the next cell.
     await delay(100);
     return reply;
   };
 
-  test("Stop ends a cell's waits, timers, loops and studies, and what they would have done", async () => {
+  test("an interrupt cancels a cell's awaits, timers, loops, and studies", async () => {
     await run(
       "let mark = '', ticks = 0; const work = async (ms: number) => { await pause(ms); mark = 'worked'; }; function pause(ms: number) { return new Promise((done) => setTimeout(done, ms)); }",
     );
@@ -466,7 +473,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
       assert.equal((await stopped(`console.log("in"); await 0; ${loop}`))["ename"], "Interrupted", loop);
   });
 
-  test("Stop while a cell compiles or imports leaves the import whole", async () => {
+  test("an interrupt during compilation or import does not leave a module half loaded", async () => {
     assert.equal(
       (await stopped('import { loaded } from "slow-package"; for (;;) {}', "execute_input"))["ename"],
       "Interrupted",
@@ -475,7 +482,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(result(), { "text/plain": "1" });
   });
 
-  test("answers the requests of an editor", async () => {
+  test("handles info, completion, inspection, and is_complete requests", async () => {
     const info = await kernel.request("kernel_info_request", {});
     assert.deepEqual(
       [info["status"], info["implementation"], (info["language_info"] as { name: string }).name],
@@ -483,7 +490,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     );
     const { matches } = await kernel.request("complete_request", { code: "nod", cursor_pos: 3 });
     assert.ok((matches as string[]).includes("nodes"));
-    // A place is counted in characters: the emoji is one of them, and two units of a JavaScript text.
+    // Positions count code points. The emoji is one code point but two UTF-16 code units.
     const afterEmoji = await kernel.request("complete_request", { code: "'😀' + nod + 1", cursor_pos: 9 });
     assert.deepEqual([afterEmoji["cursor_start"], afterEmoji["cursor_end"]], [6, 9]);
     assert.ok((afterEmoji["matches"] as string[]).includes("nodes"));
@@ -496,7 +503,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(await kernel.request("comm_info_request", {}), { status: "ok", comms: {} });
   });
 
-  test("tells its history, and that nobody listens to a comm", async () => {
+  test("returns its history and closes unknown comms", async () => {
     const { execution_count: line } = await run("'first of two'");
     await run("'second of two'; 7");
     const ask = async (content: WireContent): Promise<unknown> =>
@@ -517,7 +524,7 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.deepEqual(of("comm_close"), [{ comm_id: "c1", data: {} }]);
   });
 
-  test("answers the heartbeat while a cell blocks it", async () => {
+  test("echoes heartbeats while a cell blocks the main thread", async () => {
     const heart = new (loadZeroMq().Dealer)({ linger: 0 });
     heart.connect(channelAddress(kernel.connection, "hb"));
     messages = [];
@@ -536,8 +543,8 @@ describe("a kernel", { timeout: 600_000 }, () => {
   });
 });
 
-describe("starting and ending", { concurrency: 2, timeout: 600_000 }, () => {
-  test("chooses other ports when one was taken in between", async () => {
+describe("startup and shutdown", { concurrency: 2, timeout: 600_000 }, () => {
+  test("retries with new ports if one is taken during startup", async () => {
     const marker = join(project, "first-attempt");
     const kernel = await KernelClient.start({
       folder: project,
@@ -545,13 +552,13 @@ describe("starting and ending", { concurrency: 2, timeout: 600_000 }, () => {
       environment: { FIRST_ATTEMPT_MARKER: marker },
     });
     assert.equal((await kernel.execute("1"))["status"], "ok");
-    // The process lives a little longer than its sockets: an interruption then has nothing to do.
+    // The process briefly outlives its sockets. An interrupt during that time must do nothing.
     kernel.kill();
     kernel.interrupt();
     await kernel.shutdown();
   });
 
-  test("a kernel that finds a port taken says so by its exit code, however late its second thread is", async () => {
+  test("exits with PORT_TAKEN if a port is in use, even if the control thread starts late", async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as { port: number };
@@ -567,20 +574,20 @@ describe("starting and ending", { concurrency: 2, timeout: 600_000 }, () => {
     const end = await new Promise((resolve) => child.on("exit", (code, signal) => resolve(signal ?? code)));
     server.close();
     assert.equal(end, PORT_TAKEN);
-    assert.ok(existsSync(marker), "the process ended before its thread had closed its sockets");
+    assert.ok(existsSync(marker), "the process exited before the control thread closed its sockets");
   });
 
-  test("a kernel that cannot start is not tried again, and says why", async () => {
+  test("reports other startup failures without retrying", async () => {
     const launcher = join(project, "broken.cjs");
     writeFileSync(launcher, 'process.stderr.write("no such thing"); process.exit(7);');
     await assert.rejects(KernelClient.start({ folder: project, launcher }), (error) => {
       assert.ok(error instanceof KernelDied);
-      assert.equal(error.message, "the kernel ended (exit code 7): no such thing");
+      assert.equal(error.message, "the kernel exited (exit code 7): no such thing");
       return true;
     });
   });
 
-  test("a blocked kernel ends when its starter is killed", {
+  test("a blocked kernel exits when its parent is killed", {
     skip: process.platform === "win32",
   }, async () => {
     const starter = spawn(process.execPath, ["--import", "tsx", join(fixtures, "orphan.ts")], {

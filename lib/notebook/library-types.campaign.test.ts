@@ -1,4 +1,4 @@
-/** The types that a cell sees of the library are those of its sources. */
+/** Checks that the stripped library that cells see has the same types as the full sources. */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ const compiler = loadCompiler();
 const folder = mkdtempSync(join(tmpdir(), "protolab-types-"));
 after(() => rmSync(folder, { recursive: true }));
 
-/** All that the library exports with its type, the types of its members and what it takes and gives. */
+/** Describes the type of each library export, including the types of its members. */
 function exportsOf(readFile: (path: string) => string | undefined): Map<string, string> {
   const entry = fileURLToPath(new URL("../index.ts", import.meta.url));
   const options: ts.CompilerOptions = {
@@ -45,7 +45,7 @@ function exportsOf(readFile: (path: string) => string | undefined): Map<string, 
     const members = checker
       .getPropertiesOfType(type)
       .map((member) => `${member.name}: ${write(checker.getTypeOfSymbolAtLocation(member, source))}`);
-    // Symbols such as that of iterators are numbered as they come.
+    // Drop the IDs of symbol keys such as `Symbol.iterator`, which depend on the order of type checking.
     return [write(type), ...members].join("\n").replace(/@\d+/g, "");
   };
   const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(source) as ts.Symbol);

@@ -1,4 +1,4 @@
-/** The types that a cell sees must be those of the sources. */
+/** Checks that stripping a module preserves its exported types. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ const compiler = loadCompiler();
 const folder = mkdtempSync(join(tmpdir(), "protolab-types-"));
 after(() => rmSync(folder, { recursive: true }));
 
-test("keeps what others see, and the code that an unwritten type is inferred from", () => {
+test("keeps exported types and the code that unannotated types are inferred from", () => {
   const types = moduleTypes(
     compiler,
     "x.ts",
@@ -68,7 +68,7 @@ export {};
   );
 });
 
-test("types are made once for each state of a source, and others are read as they are", async () => {
+test("strips each version of a library source once, and passes other files through", async () => {
   const file = join(folder, "kept", "types.json");
   const inside = fileURLToPath(new URL("./made-up.ts", import.meta.url)).replaceAll("\\", "/");
   const source = "export function f(): number { return 1; }\n";

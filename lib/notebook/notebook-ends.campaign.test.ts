@@ -1,4 +1,4 @@
-/** How runs of notebooks end: exceptions that come late, cells without an end, kernels that are gone. */
+/** Tests abnormal ends of notebook runs: late exceptions, cell timeouts, and kernel crashes. */
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -6,8 +6,8 @@ import { describe, test } from "node:test";
 import { folder, texts, topic, write } from "./notebook-run.fixture.ts";
 import { runNotebook } from "./notebook-run.ts";
 
-describe("ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
-  test("fails for an exception that comes after its cell, in the middle and at the end", async () => {
+describe("abnormal ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
+  test("fails on a late exception, both mid-run and after the last cell", async () => {
     const middle = await runNotebook(
       write(
         join(topic, "middle.ipynb"),
@@ -19,7 +19,7 @@ describe("ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
     assert.deepEqual(
       [middle.ok, middle.failedCell?.id, middle.failedCell?.ename, middle.failedCell?.evalue],
       [false, "c1", "UnhandledRejection", "RangeError: floating"],
-      "the cell that set the timer, not the one that ran when it fired",
+      "the cell that set the timer fails, not the one running when it fired",
     );
     assert.ok(!texts(middle.notebook).join().includes("never"));
     const end = await runNotebook(
@@ -32,14 +32,14 @@ describe("ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
     const busy =
       "setTimeout(() => { for (const end = Date.now() + 900; Date.now() < end; ); throw new Error('busy'); }, 50); 1";
     const slow = await runNotebook(write(join(topic, "busy.ipynb"), busy));
-    assert.equal(slow.failedCell?.evalue, "Error: busy", "the wait is on the kernel's clock");
+    assert.equal(slow.failedCell?.evalue, "Error: busy", "the grace period is measured in the kernel");
     const gone = await runNotebook(
       write(join(topic, "gone.ipynb"), "setTimeout(() => process.exit(4), 50); 1"),
     );
     assert.deepEqual([gone.failedCell?.id, gone.failedCell?.ename], ["c1", "KernelDied"]);
   });
 
-  test("waits for late exceptions only where something is left that could throw", async () => {
+  test("skips the grace period if no async work is pending", async () => {
     const run = await runNotebook(
       write(join(topic, "rest.ipynb"), "await new Promise((r) => setTimeout(r, 5))"),
       {
@@ -50,7 +50,7 @@ describe("ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
     assert.ok(run.seconds < 500, `took ${run.seconds} s`);
   });
 
-  test("ends a cell that takes too long, and with it the kernel", async () => {
+  test("kills the kernel when a cell times out", async () => {
     const path = write(
       join(topic, "slow.ipynb"),
       "console.log(process.pid)",
@@ -60,22 +60,22 @@ describe("ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
     const run = await runNotebook(path, { cellTimeout: 5 });
     assert.deepEqual(
       [run.ok, run.failedCell?.id, run.failedCell?.ename, run.failedCell?.evalue],
-      [false, "c2", "Timeout", "the cell did not end within 5 s"],
+      [false, "c2", "Timeout", "the cell timed out after 5 s"],
     );
     const [pid, printed] = texts(run.notebook);
     assert.equal(printed, "in\n|error");
     assert.throws(() => process.kill(Number(pid), 0), { code: "ESRCH" });
   });
 
-  test("reports a kernel that ends itself", async () => {
+  test("reports a kernel that exits", async () => {
     const run = await runNotebook(write(join(topic, "exit.ipynb"), "process.exit(3)", "1"));
     assert.deepEqual(
       [run.ok, run.failedCell?.ename, run.failedCell?.evalue],
-      [false, "KernelDied", "the kernel ended (exit code 3)"],
+      [false, "KernelDied", "the kernel exited (exit code 3)"],
     );
   });
 
-  test("outside any project it runs in its own folder, and still finds this installation's packages", async () => {
+  test("outside any project, runs in the notebook's folder and still finds this installation's packages", async () => {
     const elsewhere = join(folder, "elsewhere");
     const run = await runNotebook(
       write(
@@ -87,6 +87,6 @@ describe("ends of a run", { concurrency: 3, timeout: 600_000 }, () => {
     assert.equal(run.ok, true, JSON.stringify(run.failedCell));
     assert.deepEqual(texts(run.notebook), [`${elsewhere} true\n`]);
     assert.equal(run.notebook.metadata["papermill"], undefined);
-    assert.deepEqual(readdirSync(elsewhere), ["o.ipynb"], "nothing is written without an output");
+    assert.deepEqual(readdirSync(elsewhere), ["o.ipynb"], "nothing is written without the output option");
   });
 });

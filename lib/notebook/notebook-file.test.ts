@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-file-"));
 after(() => rmSync(folder, { recursive: true }));
 
 const KERNEL = '"kernelspec": {"name": "protolab", "display_name": "P", "language": "typescript"}';
-/** A notebook text with these lines of cells; the metadata stand on line 3, the first cell on line 5. */
+/** Builds a notebook's JSON text, with the metadata on line 3 and the first cell on line 5. */
 const book = (
   cells: string,
   metadata = `{${KERNEL}}`,
@@ -28,11 +28,11 @@ const book = (
 const code = (extra = "", id = "a"): string =>
   `{"cell_type": "code", "id": "${id}", "metadata": {}, "source": "1", "outputs": [], "execution_count": null${extra}}`;
 
-/** Each kind of malformed notebook with its whole message. */
+/** Each kind of malformed notebook, with its exact error message. */
 const MALFORMED: readonly (readonly [name: string, text: string, message: string])[] = [
   ["empty file", " \n", "n.ipynb:1: must be a notebook (JSON), got an empty file"],
   [
-    "cut off",
+    "truncated file",
     '{\n "cells": [\n  {"a":',
     "n.ipynb:3: must be JSON: expected a value, got the end of the file",
   ],
@@ -41,12 +41,12 @@ const MALFORMED: readonly (readonly [name: string, text: string, message: string
     '{\n "a": 1\n "b": 2\n}',
     'n.ipynb:3: must be JSON: expected a comma or }, got "\\"b\\": 2"',
   ],
-  ["trailing comma", '{\n "a": 1,\n}', 'n.ipynb:3: must be JSON: expected a name in quotes, got "}"'],
-  ["open quote", '{\n "a": "b,\n "c": 1}', 'n.ipynb:2: must be JSON: expected a text, got "\\"b,"'],
+  ["trailing comma", '{\n "a": 1,\n}', 'n.ipynb:3: must be JSON: expected a quoted property name, got "}"'],
+  ["open quote", '{\n "a": "b,\n "c": 1}', 'n.ipynb:2: must be JSON: expected a string, got "\\"b,"'],
   [
-    "merge marks",
+    "merge conflict markers",
     '{\n<<<<<<< HEAD\n "a": 1}',
-    'n.ipynb:2: must be JSON: expected a name in quotes, got "<<<<<<< HEAD"',
+    'n.ipynb:2: must be JSON: expected a quoted property name, got "<<<<<<< HEAD"',
   ],
   ["two values", '{}\n{"a": 1}', 'n.ipynb:2: must be JSON: expected the end of the file, got "{\\"a\\": 1}"'],
   ["a list", "[1]", "n.ipynb:1: the notebook must be an object, got [1]"],
@@ -97,20 +97,20 @@ const MALFORMED: readonly (readonly [name: string, text: string, message: string
     'n.ipynb:3: metadata.kernelspec.language must be "typescript", got none',
   ],
   [
-    "cells an object",
+    "cells is an object",
     `{\n "nbformat": 4,\n "nbformat_minor": 5,\n "metadata": {${KERNEL}},\n "cells": {}\n}`,
     "n.ipynb:5: cells must be a list, got {}",
   ],
-  ["cell a text", book('"x"'), 'n.ipynb:5: cell 1 must be an object, got "x"'],
+  ["cell is a string", book('"x"'), 'n.ipynb:5: cell 1 must be an object, got "x"'],
   [
     "cell type",
     book(`${code()},\n{"cell_type": "heading"}`),
-    'n.ipynb:6: cell 2: cell_type must be "code", "markdown" or "raw", got "heading"',
+    'n.ipynb:6: cell 2: cell_type must be "code", "markdown", or "raw", got "heading"',
   ],
   [
     "source",
     book(code(', "source": 3').replace('"source": "1", ', "")),
-    "n.ipynb:5: cell 1: source must be a text or a list of lines, got 3",
+    "n.ipynb:5: cell 1: source must be a string or a list of lines, got 3",
   ],
   [
     "no cell metadata",
@@ -120,7 +120,7 @@ const MALFORMED: readonly (readonly [name: string, text: string, message: string
   [
     "tags",
     book('{"cell_type": "raw", "id": "a", "source": "", "metadata": {\n "tags": "x"}}'),
-    'n.ipynb:6: cell 1: tags must be a list of texts, got "x"',
+    'n.ipynb:6: cell 1: tags must be a list of strings, got "x"',
   ],
   [
     "id",
@@ -136,12 +136,12 @@ const MALFORMED: readonly (readonly [name: string, text: string, message: string
   [
     "output type",
     book(code().replace("[]", '[\n{"output_type": "pyout"}]')),
-    'n.ipynb:6: cell 1: output_type must be "stream", "display_data", "execute_result" or "error", got "pyout"',
+    'n.ipynb:6: cell 1: output_type must be "stream", "display_data", "execute_result", or "error", got "pyout"',
   ],
   [
     "stream",
     book(code().replace("[]", '[{"output_type": "stream"}]')),
-    "n.ipynb:5: cell 1: stream text must be a text or a list of lines, got undefined",
+    "n.ipynb:5: cell 1: stream text must be a string or a list of lines, got undefined",
   ],
   [
     "data",
@@ -156,12 +156,12 @@ const MALFORMED: readonly (readonly [name: string, text: string, message: string
 ];
 
 for (const [name, text, message] of MALFORMED) {
-  test(`refuses a malformed notebook: ${name}`, () => {
+  test(`rejects a malformed notebook: ${name}`, () => {
     assert.throws(() => parseNotebook(text, "n.ipynb"), { name: "DataError", message });
   });
 }
 
-test("reads what editors write: an id twice, and a language without a kernel", () => {
+test("accepts duplicate cell IDs and a language without a kernelspec, as editors write them", () => {
   const twice = book(`${code()},\n${code()},\n${code()}`, '{"language_info": {"name": "typescript"}}');
   const ids = parseNotebook(twice, "n.ipynb").cells.map(({ id }) => id);
   assert.deepEqual([ids[0], new Set(ids).size], ["a", 3]);
@@ -174,7 +174,7 @@ test("reads what editors write: an id twice, and a language without a kernel", (
   });
 });
 
-test("names what stands in the place of a file", () => {
+test("reports a missing file or a folder", () => {
   const missing = join(folder, "none.ipynb");
   assert.throws(() => readNotebook(missing), {
     name: "DataError",
@@ -186,15 +186,19 @@ test("names what stands in the place of a file", () => {
   });
 });
 
-test("reads what other programs write: a byte order mark, old minors without ids, tslab's kernel", () => {
+test("accepts a byte order mark, older minor versions without IDs, and tslab's kernel", () => {
   const old = `\ufeff${book(code().replace('"id": "a", ', ""), '{"kernelspec": {"name": "tslab"}}').replace('minor": 5', 'minor": 2')}`;
   const read = parseNotebook(old, "n.ipynb");
   assert.equal(read.nbformat_minor, 5);
   assert.match(read.cells[0]!.id, /^[0-9a-f]{8}$/);
-  assert.equal(parseNotebook(old, "n.ipynb").cells[0]!.id, read.cells[0]!.id, "the same file, the same ids");
+  assert.equal(
+    parseNotebook(old, "n.ipynb").cells[0]!.id,
+    read.cells[0]!.id,
+    "generated IDs are deterministic",
+  );
 });
 
-test("writes keys sorted and texts as lines, and reads back the same", () => {
+test("writes sorted keys and text as lines, and round-trips", () => {
   const notebook: Notebook = {
     nbformat: 4,
     nbformat_minor: 5,
@@ -230,12 +234,12 @@ test("writes keys sorted and texts as lines, and reads back the same", () => {
     data: { "text/plain": ["a\n", "b"], "application/x+json": "a\nb" },
   });
   assert.equal(back.metadata["own"], 1);
-  assert.equal(notebookText(back), text, "a second writing changes nothing");
+  assert.equal(notebookText(back), text, "writing again changes nothing");
   assert.deepEqual(asLines("a\n\nb"), ["a\n", "\n", "b"]);
   assert.deepEqual(asLines(""), []);
 });
 
-test("numbers keep the text that another program gave them, unless they have changed", () => {
+test("unchanged numbers keep their original formatting", () => {
   const text = `{
  "cells": [
   {
@@ -286,21 +290,21 @@ test("numbers keep the text that another program gave them, unless they have cha
   assert.equal(notebookText(copy), text.replace('"height": 1.0', '"height": 2'));
 });
 
-test("a reader of the file never sees a part of it", () => {
+test("writes files atomically", () => {
   const path = join(folder, "sub", "big.ipynb");
   publishFile(path, "old");
   publishFile(path, "x".repeat(3_000_000));
   assert.equal(readFileSync(path, "utf8").length, 3_000_000);
   assert.deepEqual(readdirSync(join(folder, "sub")), ["big.ipynb"], "no temporary file is left");
   writeFileSync(join(folder, "file"), "kept");
-  const inFile = join(folder, "file", "x"); // The error names what was asked for.
+  const inFile = join(folder, "file", "x"); // The error must name the requested path.
   assert.throws(() => publishFile(inFile, "y"), { code: "EEXIST", path: inFile });
   assert.equal(readFileSync(join(folder, "file"), "utf8"), "kept");
   assert.throws(() => publishFile(join(folder, "sub"), "y"), { code: "EISDIR" });
   assert.deepEqual(
     readdirSync(folder).filter((name) => name.endsWith(".tmp")),
     [],
-    "a failed writing leaves nothing",
+    "a failed write leaves no temporary file",
   );
   writeNotebook(path, {
     nbformat: 4,
@@ -311,7 +315,7 @@ test("a reader of the file never sees a part of it", () => {
   assert.deepEqual(readNotebook(path).cells, []);
 });
 
-test("finds the line of every value of a JSON text", () => {
+test("finds the line of every value in JSON text", () => {
   const { lineOf, mistake } = jsonLines('{\n "a": [1,\n\n  {"b": "x"}],\n "c": null}');
   assert.equal(mistake, undefined);
   assert.deepEqual(

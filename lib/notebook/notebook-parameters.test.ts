@@ -47,7 +47,7 @@ const inject = (
   return { source: String(ready.cells[2]!.source), values };
 };
 
-test("reads names, kinds, defaults and comments without running anything", () => {
+test("reads names, types, defaults, and comments without running the cell", () => {
   const declared = declaredParameters(notebook(), "n.ipynb");
   const kinds = Object.fromEntries(declared.map(({ name, type }) => [name, type]));
   const time = { kind: "quantity", dimension: "time" };
@@ -78,7 +78,7 @@ test("reads names, kinds, defaults and comments without running anything", () =>
   assert.equal(declared.find((p) => p.name === "rtt")!.meaning, "round trip");
 });
 
-test("reads texts of a command line by the declared kind", () => {
+test("parses command-line strings according to the declared type", () => {
   const { values, source } = inject({
     nodes: "7",
     rate: "2.5e3",
@@ -121,7 +121,7 @@ test("reads texts of a command line by the declared kind", () => {
   );
 });
 
-test("takes values of code as they are", () => {
+test("accepts non-string values unchanged", () => {
   assert.deepEqual(inject({ nodes: 7, full: false, sizes: [1], rtt: 0.02, label: "x" }).values, {
     nodes: 7,
     full: false,
@@ -152,7 +152,7 @@ const REFUSED: readonly (readonly [given: Record<string, ParameterValue>, name: 
       "n.ipynb: parameter nodes must be a finite number, got Infinity",
     ],
     [{ nodes: true }, "DomainError", "n.ipynb: parameter nodes must be a finite number, got true"],
-    [{ label: 7 }, "DomainError", "n.ipynb: parameter label must be a text, got 7"],
+    [{ label: 7 }, "DomainError", "n.ipynb: parameter label must be a string, got 7"],
     [{ full: "yes" }, "DomainError", 'n.ipynb: parameter full must be true or false, got "yes"'],
     [{ sizes: "3" }, "DomainError", 'n.ipynb: parameter sizes must be a JSON list, got "3"'],
     [{ sizes: "[1," }, "DomainError", 'n.ipynb: parameter sizes must be a JSON list, got "[1,"'],
@@ -163,29 +163,29 @@ const REFUSED: readonly (readonly [given: Record<string, ParameterValue>, name: 
     [
       { rtt: true },
       "DomainError",
-      "n.ipynb: parameter rtt must be a number of s or a text with a unit, got true",
+      "n.ipynb: parameter rtt must be a number in s or a string with a unit, got true",
     ],
   ];
 
 for (const [given, name, message] of REFUSED) {
-  test(`refuses ${JSON.stringify(given)}`, () => {
+  test(`rejects ${JSON.stringify(given)}`, () => {
     assert.throws(() => injectParameters(notebook(), given, "n.ipynb"), { name, message });
   });
 }
 
-test("refuses every parameter of a notebook that declares none, and two cells that declare", () => {
+test("rejects parameters if no cell, or more than one, is tagged parameters", () => {
   const bare = { ...notebook(), cells: notebook().cells.slice(0, 1) };
   assert.throws(() => injectParameters(bare, { nodes: 1 }, "n.ipynb"), {
-    message: 'n.ipynb: a cell must be tagged "parameters" to set parameter nodes, got none',
+    message: 'n.ipynb: cannot set parameter nodes, because no cell is tagged "parameters"',
   });
   const second = { ...notebook().cells[1]!, id: "q" };
   assert.throws(() => injectParameters(notebook(DECLARATIONS, [second]), {}, "n.ipynb"), {
     name: "DataError",
-    message: 'n.ipynb: one cell may be tagged "parameters", got 2',
+    message: 'n.ipynb: at most one cell may be tagged "parameters", got 2',
   });
 });
 
-test("the injected cell follows the declarations, is replaced by the next and goes without parameters", () => {
+test("the injected cell follows the declarations, is replaced on reinjection, and is removed if empty", () => {
   const ids = (book: Notebook): string[] => book.cells.map((cell) => cell.id);
   const once = injectParameters(notebook(), { nodes: 7 }, "n.ipynb").notebook;
   assert.deepEqual(ids(once), ["title", "p", "injected-parameters", "use"]);

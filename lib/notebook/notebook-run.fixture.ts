@@ -1,4 +1,4 @@
-/** Small notebooks in a project of their own, for tests that run them. */
+/** Helpers that create small notebooks in a temporary project, for tests that run them. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,7 +17,10 @@ const typedPackage = fileURLToPath(new URL("./fixtures/typed-package", import.me
 symlinkSync(typedPackage, join(project, "node_modules", "typed-package"), "junction");
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Writes a notebook of code cells; a text starting with `#p` is tagged `parameters`, one with `#r` `results`. */
+/**
+ * Writes a notebook of code cells. A cell that starts with `#p` is tagged `parameters`, and one with `#r` is
+ * tagged `results`.
+ */
 export function write(path: string, ...cells: readonly string[]): string {
   const stale = { output_type: "stream", name: "stdout", text: "stale" } as const;
   const notebook: Notebook = {

@@ -1,4 +1,6 @@
-/** Whole notebooks on the real kernel; the cases run side by side, because each starts a kernel of its own. */
+/**
+ * Runs whole notebooks on the real kernel. The tests run concurrently, because each starts its own kernel.
+ */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +10,7 @@ import { folder, project, texts, topic, write } from "./notebook-run.fixture.ts"
 import { failedFile, type NotebookProgress, runNotebook } from "./notebook-run.ts";
 
 describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
-  test("runs it in the project's root with its parameters, and writes an executed copy", async () => {
+  test("runs in the project root with the given parameters, and writes an executed copy", async () => {
     const path = write(
       join(topic, "good.ipynb"),
       "",
@@ -33,7 +35,7 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
       [project, { nodes: 7, mode: "b" }, false],
     );
     assert.deepEqual(run.results, { half: 3.5, verdict: "agrees", p99_mean: 1, p99_n: 3 });
-    assert.equal(readFileSync(path, "utf8"), before, "the notebook itself is left alone");
+    assert.equal(readFileSync(path, "utf8"), before, "the input notebook is unchanged");
 
     const copy = readNotebook(output);
     assert.deepEqual(
@@ -67,7 +69,7 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     assert.deepEqual(
       shown.outputs[0].data,
       { "text/plain": ["2 of 2"] },
-      "a display changed by a later cell",
+      "a later cell updated this display",
     );
 
     assert.deepEqual(copy.metadata["protolab"], { format: 1 });
@@ -91,7 +93,7 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     ]);
   });
 
-  test("stops at an error: its outputs are kept, later cells are emptied", async () => {
+  test("stops at an error, keeps its outputs, and clears later cells", async () => {
     const path = write(
       join(topic, "error.ipynb"),
       "console.log('before')",
@@ -102,7 +104,11 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     writeFileSync(output, "a whole run");
     const run = await runNotebook(path, { output });
     assert.equal(run.ok, false);
-    assert.equal(readFileSync(output, "utf8"), "a whole run", "it keeps its place");
+    assert.equal(
+      readFileSync(output, "utf8"),
+      "a whole run",
+      "the last successful output is not overwritten",
+    );
     assert.deepEqual(
       { ...run.failedCell, traceback: [] },
       {
@@ -122,7 +128,7 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     assert.equal((copy.metadata["papermill"] as Record<string, unknown>)["exception"], true);
   });
 
-  test("stops when its signal is aborted, and keeps what is finished", async () => {
+  test("stops on abort and keeps the finished outputs", async () => {
     const stop = new AbortController();
     const path = write(
       join(topic, "stop.ipynb"),
@@ -145,13 +151,13 @@ describe("running a notebook", { concurrency: 3, timeout: 600_000 }, () => {
     assert.deepEqual(texts(readNotebook(failedFile(output))), ["done\n", "waiting\n|error", ""]);
   });
 
-  test("refuses bad files, parameters and options before a kernel starts", async () => {
+  test("rejects invalid files, parameters, and options before starting a kernel", async () => {
     const path = write(join(topic, "bad.ipynb"), "#pconst nodes = 5;");
     const output = join(folder, "bad.ipynb");
     await assert.rejects(runNotebook(path, { output, parameters: { nodes: 1 } }), { name: "UsageError" });
     await assert.rejects(runNotebook(path, { output, parameters: { node: 1 } }), {
       name: "UsageError",
-      message: `${path}: unknown parameter "node" (known: none)`, // all of its parameters are constants
+      message: `${path}: unknown parameter "node" (known: none)`, // Its only declaration is a constant.
     });
     await assert.rejects(runNotebook(join(topic, "none.ipynb"), { output }), { name: "DataError" });
     await assert.rejects(runNotebook(path, { cellTimeout: 0 }), {

@@ -7,7 +7,7 @@ const parameters = (nodes: number): string =>
 const NONE = {};
 const counts = (cells: StaleCellTracker): number[] => cells.old().map(({ count }) => count);
 
-test("a cell that runs with another text makes what has read its names out of date, and what rests on that", () => {
+test("rerunning a cell with different code makes its dependents stale, transitively", () => {
   const old = new StaleCellTracker();
   old.recordRun("a", 1, parameters(5), NONE);
   old.recordRun("b", 2, "const r = exports.run(exports.nodes);\nexports.r = r;", NONE);
@@ -15,18 +15,18 @@ test("a cell that runs with another text makes what has read its names out of da
   old.recordRun("d", 4, "exports.tsLastExpr = 1 + 1;", NONE);
   assert.deepEqual(counts(old), []);
   old.recordRun("a", 5, parameters(5), NONE);
-  assert.deepEqual(counts(old), [], "the same text again changes nothing");
+  assert.deepEqual(counts(old), [], "rerunning the same code changes nothing");
   old.recordRun("a", 6, parameters(7), NONE);
   assert.deepEqual(counts(old), [2, 3]);
   old.recordRun("c", 7, "exports.tsLastExpr = exports.r.plot();", NONE);
-  assert.deepEqual(counts(old), [2, 7], "what it shows was computed before");
+  assert.deepEqual(counts(old), [2, 7], "it is still stale, because its input is");
   old.recordRun("b", 8, "const r = exports.run(exports.nodes);\nexports.r = r;", NONE);
   assert.deepEqual(counts(old), [7]);
   old.recordRun("c", 9, "exports.tsLastExpr = exports.r.plot();", NONE);
   assert.deepEqual(counts(old), []);
 });
 
-test("a cell further down that defines a name anew, or has read another file, leaves the others alone", () => {
+test("redefining a name in another cell makes nothing stale, but a changed input file does", () => {
   const old = new StaleCellTracker();
   old.recordRun("a", 1, "const r = 1;\nexports.r = r;", NONE);
   old.recordRun("b", 2, "exports.tsLastExpr = exports.r;", NONE);

@@ -8,7 +8,7 @@ import { hasOldOutputs, withFiles, withMark } from "./out-of-date.ts";
 import { statesOf } from "./read-files.ts";
 import { notebookReport } from "./report.ts";
 
-test("a mark survives the file, whatever the order of keys and the spelling of numbers in memory", () => {
+test("the out-of-date marker survives saving, regardless of key order and number formatting", () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-marks-"));
   const path = join(folder, "a.ipynb");
   const data = { "text/plain": "1\n2", "application/json": { z: 1e-7, a: [1e21, 0.5] } };
@@ -33,7 +33,7 @@ test("a mark survives the file, whatever the order of keys and the spelling of n
   }
 });
 
-test("a report says what was computed from a file that has changed since", () => {
+test("a report flags outputs whose input file has changed", () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-inputs-"));
   const rows = join(folder, "rows.csv");
   writeFileSync(rows, "1");

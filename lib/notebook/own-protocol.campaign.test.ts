@@ -1,4 +1,4 @@
-/** A protocol that a notebook's cell defines runs on worker threads, as the cells before it have made it. */
+/** Checks that a protocol defined in a cell runs on worker threads with the values set by earlier cells. */
 import assert from "node:assert/strict";
 import {
   mkdirSync,
@@ -24,7 +24,7 @@ const STORE = readFileSync(path("../../scripts/new-project/my-store.ts"), "utf8"
 const CELLS = [
   "let copies = 2;",
   'import { disk, ms, network, study, workload } from "protolab";\nconst lan = network.lan({ nodes: 3, rtt: ms(10) });',
-  // A parameter, a table that grows, and a map: data as it is by then, and what is made anew from it.
+  // Workers must see the current value of a parameter, a mutated array, and a map derived from both.
   "const table: number[] = [];\nfor (const n of [1, 2]) table.push(n);\nconst sizes = new Map([[copies, table.length]]);",
   STORE.replace("default: 2", "default: sizes.get(3) === 2 ? copies : 1"),
   `const result = await study({ system: (p) => myStore({ network: lan, disk: disk.fsync(ms(p.fsync)) }), workload: workload.poisson(10) })
@@ -41,7 +41,7 @@ const load = { system: slip({ network: lan }), workload: workload.poisson(10) };
 await study(load).run({ seed: 7, workers: 2 }).catch((error) => console.log(error.message));`,
 ];
 
-test("a notebook defines a protocol in a cell, sweeps it on two workers and shows its chart", async () => {
+test("a notebook defines a protocol in a cell, sweeps it on two workers, and shows the chart", async () => {
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(path("../"), join(folder, "node_modules", "protolab"), "junction");
   const file = join(folder, "own.ipynb");
@@ -61,7 +61,7 @@ test("a notebook defines a protocol in a cell, sweeps it on two workers and show
   const printed = outputs.map((list) =>
     list.map((output) => (output.output_type === "stream" ? joined(output.text) : "")).join(""),
   );
-  // The run has put a cell with its parameters behind the first.
+  // The injected parameters cell shifts the later indexes by one.
   assert.equal(printed[5], "2 3\n");
   assert.ok(outputs[5].some((output) => "data" in output && "image/svg+xml" in (output.data as object)));
   assert.match(printed[6], /^cell 7:4: request must not throw, got RangeError: too many \(point /);

@@ -1,4 +1,7 @@
-/** The report in a real browser: it draws, it loads nothing, its policy stops what it should. Skipped without one. */
+/**
+ * Tests that a report renders in a real browser, loads nothing, and enforces its CSP. Skipped without a
+ * browser.
+ */
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -121,7 +124,7 @@ describe("a report in a browser", {
   });
   after(async () => browser.close());
 
-  test("draws both charts within the column and the formula, asks for nothing, logs nothing", async () => {
+  test("draws both charts within the column and typesets the formula, with no requests or console output", async () => {
     const { view, seen } = await open();
     await view.waitForSelector("#figure-2 .heatmaplayer image");
     const widths = await view.$$eval(".plot .main-svg", (all) =>
@@ -129,10 +132,7 @@ describe("a report in a browser", {
     );
     assert.ok(widths.length >= 2 && widths.every((width) => width > 300 && width <= 900), String(widths));
     const [fixed, free] = await view.$$eval(".chart", (all) => all.map((chart) => chart.clientHeight));
-    assert.ok(
-      fixed! < 80 && free! >= 320,
-      `a chart of 5000 px is shown smaller as a whole: ${fixed}, ${free}`,
-    );
+    assert.ok(fixed! < 80 && free! >= 320, `a 5000 px chart must be scaled down: ${fixed}, ${free}`);
     const formula = await view.$eval("mfrac", (fraction) => fraction.getBoundingClientRect().height);
     assert.ok(formula > 20, `a fraction ${formula} px high is not typeset`);
     assert.equal(await view.$eval("#figure-1 .gtitle", (title) => title.textContent), "T");
@@ -142,7 +142,7 @@ describe("a report in a browser", {
     );
   });
 
-  test("a chart that cannot be drawn is named, and those after it stand: a map with its land", async () => {
+  test("reports a chart that cannot be drawn and still draws the map after it", async () => {
     const { view } = await open({}, unlike);
     await view.waitForSelector("#figure-2 .layer.coastlines path");
     const outline = await view.$eval(
@@ -154,9 +154,9 @@ describe("a report in a browser", {
     assert.equal(await view.$eval("#figure-2 .gtitle", (title) => title.textContent), "Map");
   });
 
-  test("the policy refuses a script that got into the page and a picture from elsewhere", async () => {
+  test("the CSP blocks an injected script and a remote image", async () => {
     const { view, seen } = await open();
-    // As text: this project is compiled without the types of a browser.
+    // Pass the script as a string, because the project is compiled without DOM types.
     await view.evaluate(`
       const script = document.createElement("script");
       script.textContent = "window.ran = true";
@@ -172,14 +172,14 @@ describe("a report in a browser", {
     );
   });
 
-  test("without scripts the still picture stands in the place of the chart", async () => {
+  test("without scripts, the static image replaces the chart", async () => {
     const { view } = await open({ javaScriptEnabled: false });
     const images = await view.locator("figure.chart img").count();
     assert.equal(images, 1);
     assert.equal(await view.locator("#figure-1").isVisible(), false);
     assert.equal(
       await view.locator("figure.chart p").textContent(),
-      "Figure 2: an interactive chart, which needs scripts to be allowed.",
+      "Figure 2: enable JavaScript to see this interactive chart.",
     );
   });
 });

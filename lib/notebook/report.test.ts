@@ -39,14 +39,14 @@ const report = (cells: readonly Cell[], options?: ReportOptions): string => {
   const notebook: Notebook = { nbformat: 4, nbformat_minor: 5, metadata: {}, cells };
   return notebookReport(notebook, options);
 };
-/** What is inside <main>, without the plotly script. */
+/** Returns the content of <main>, which excludes the Plotly script. */
 const main = (html: string): string => /<main>([\s\S]*)<\/main>/.exec(html)?.[1]?.trim() ?? "";
 const FIGURE = {
   data: [{ type: "bar", y: [1], name: "</script><b>" }],
   layout: { title: { text: "A & <b>B</b>" }, width: 640, height: 300 },
 };
 
-test("typesets formulas, with MathML beside them; money stays money", () => {
+test("typesets formulas with MathML, and leaves dollar amounts alone", () => {
   const html = main(
     report([
       text(
@@ -68,7 +68,7 @@ test("typesets formulas, with MathML beside them; money stays money", () => {
   assert.doesNotMatch(html, /[\ue000\ue001]/);
 });
 
-test("fonts of formulas are in the page, those that are used, and none in a page without formulas", () => {
+test("embeds only the math fonts that the page uses", () => {
   const fonts = (source: string): string[] =>
     [
       ...report([text(source)]).matchAll(/font-family:KaTeX_(\w+);[^}]*src:url\(data:font\/woff2;base64,/g),
@@ -79,14 +79,14 @@ test("fonts of formulas are in the page, those that are used, and none in a page
   assert.doesNotMatch(report([text("$x$")]), /url\(fonts/);
 });
 
-test("a formula that is not TeX is shown as written and marked", () => {
+test("invalid TeX is shown verbatim and marked as an error", () => {
   assert.match(
     main(report([text("$\\frac{1}$")])),
     /<code class="formula-error" title="KaTeX parse error[^"]*">\\frac\{1\}<\/code>/,
   );
 });
 
-test("title, contents and anchors come from the headings", () => {
+test("the title, table of contents, and anchors come from the headings", () => {
   const html = report([text("# Does $n$ *matter* & why?\n\n## A\n### Ü b\n## A\n")], {
     provenance: PROVENANCE,
   });
@@ -106,7 +106,7 @@ test("title, contents and anchors come from the headings", () => {
   assert.doesNotMatch(report([text("## one")]), /<nav/);
 });
 
-test("raw HTML of a text cell is cleaned, pictures are taken in or left out", () => {
+test("sanitizes raw HTML, inlines local images, and drops other images", () => {
   writeFileSync(join(folder, "p.png"), "png");
   mkdirSync(join(folder, "inner"));
   writeFileSync(join(folder, "secret.png"), "secret");
@@ -129,7 +129,7 @@ test("raw HTML of a text cell is cleaned, pictures are taken in or left out", ()
   );
 });
 
-test("pictures are found under any name, and one that is not does not end the report", () => {
+test("finds images with unusual file names, and tolerates a missing one", () => {
   const png = Buffer.from("\x89PNG\r\n", "latin1");
   const names = ["100%.png", "50%25 of.png", "figure", "é.png", "a+b#1.PNG", "plot: 1.png"];
   for (const name of names) writeFileSync(join(folder, name), png);
@@ -145,7 +145,7 @@ test("pictures are found under any name, and one that is not does not end the re
   assert.equal(html.split(`src="data:image/png;base64,${png.toString("base64")}"`).length - 1, 8);
 });
 
-test("a bar in a formula does not end the cell of a table", () => {
+test("a pipe inside a formula does not end the table cell", () => {
   const rows = "| a | b |\n| --- | --- |\n| $P(A|B)$ | `$x|y$` |\n| $5 | $6 |\n| $\\{x|x>0\\}$ | c |";
   const html = main(report([text(`${rows}\n\n$|x|$`)]));
   const cells = [...html.matchAll(/<td>([\s\S]*?)<\/td>/g)].map(
@@ -155,7 +155,7 @@ test("a bar in a formula does not end the cell of a table", () => {
   assert.match(html, /x-tex">\|x\|</);
 });
 
-test("titles in plotly's older form are kept; maps bring their outlines", () => {
+test("upgrades old-style Plotly titles and embeds map outlines", () => {
   const mime = "application/vnd.plotly.v1+json";
   const old = {
     data: [{ type: "scattermapbox", lat: [1], lon: [2] }],
@@ -169,7 +169,7 @@ test("titles in plotly's older form are kept; maps bring their outlines", () => 
   assert.match(html, /<script>window\.PlotlyGeoAssets=\{"topojson":\{"world_110m":\{"type":"Topology"/);
 });
 
-test("attributes that plotly 3 has removed are renamed, or named below the chart", () => {
+test("attributes removed in Plotly 3 are renamed, or reported below the chart", () => {
   const old = {
     data: [
       { type: "bar", x: [3], y: ["a"], bardir: "h" },
@@ -202,10 +202,13 @@ test("attributes that plotly 3 has removed are renamed, or named below the chart
     yaxis: { tickmode: "array" },
     annotations: [{ text: "a", xref: "paper", yref: "y" }],
   });
-  assert.match(html, /has no transforms: all data is shown[^<]*<\/p><p[^>]*>[^<]*no opacity of error bars/);
+  assert.match(
+    html,
+    /does not support transforms, so the data is not filtered[^<]*<\/p><p[^>]*>[^<]*not support error bar opacity/,
+  );
 });
 
-test("code is folded, labelled and coloured; or open, or hidden", () => {
+test("code is collapsed, labeled, and highlighted by default, and can be expanded or hidden", () => {
   const cells = [
     code('let a = "<b>"; // x', [], ["parameters"]),
     code("a = 1", [], ["injected-parameters"]),
@@ -231,7 +234,7 @@ test("code is folded, labelled and coloured; or open, or hidden", () => {
   );
 });
 
-test("shows the richest type of an output that a page can show", () => {
+test("shows an output's richest supported MIME type", () => {
   const one = (data: Record<string, unknown>): string =>
     main(report([code("", [shown(data)])]))
       .replace(/<\/?section[^>]*>/g, "")
@@ -263,7 +266,7 @@ test("shows the richest type of an output that a page can show", () => {
   assert.equal(one({ "application/x-unknown": 1 }), "");
 });
 
-test("a model's equations are folded with their symbols; other formulas are not", () => {
+test("collapses a model's equations with their symbol table, but not other formulas", () => {
   const equation = shown({ "text/latex": "$x = 1$" });
   const symbols = shown({
     "text/markdown": [
@@ -281,7 +284,7 @@ test("a model's equations are folded with their symbols; other formulas are not"
   );
 });
 
-test("a run with other parameters says for which ones its texts were written", () => {
+test("a run with other parameters warns that the text was written for the defaults", () => {
   const notebook: Notebook = {
     nbformat: 4,
     nbformat_minor: 5,
@@ -298,7 +301,7 @@ test("a run with other parameters says for which ones its texts were written", (
   const page = (given: Record<string, string>): string =>
     main(notebookReport(injectParameters(notebook, given, "n").notebook));
   const marked = page({ nodes: "7", after: "20 ms", reportFolder: "x" });
-  const note = "Written for nodes = 5, after = 10 ms. This run has nodes = 7, after = 20 ms";
+  const note = "Written for nodes = 5, after = 10 ms. This run uses nodes = 7, after = 20 ms";
   assert.equal(marked.split(note).length - 1, 2, "the answer and the sentence with a result");
   assert.match(marked, /How long\?<\/h1>\n<div class="old"><p class="old-note">Written for/);
   assert.match(marked, /<div class="old"><p class="old-note">[^<]*<\/p><p>Here the formula/);
@@ -306,21 +309,21 @@ test("a run with other parameters says for which ones its texts were written", (
     assert.doesNotMatch(page(same), /Written for/, JSON.stringify(same));
 });
 
-test("outputs that are out of date are marked, and the page says so at its top", () => {
+test("marks stale outputs and adds a notice at the top of the page", () => {
   const printed: Output = { output_type: "stream", name: "stdout", text: "2.03 ms" };
   const old = withMark(code("run(nodes)", [printed]) as CodeCell, true);
   const html = main(report([text("# T"), old, code("now()", [printed])]));
   assert.match(html, /^<p class="failed"><strong>Parts of this page are out of date/);
   assert.match(html, /<div class="old"><p class="old-note">Out of date[^<]*<\/p><pre class="stdout">2.03 ms/);
   assert.equal(html.match(/class="old"/g)?.length, 1);
-  // Another program has run the cell again and left the mark.
+  // Simulate another tool rerunning the cell and leaving the marker in place.
   const again = { ...old, outputs: [{ ...printed, text: "2.44 ms" }] };
   for (const cell of [again, withMark(old, false)])
     assert.doesNotMatch(main(report([text("# T"), cell])), /out of date/i);
   assert.deepEqual(withMark(old, false).metadata, {});
 });
 
-test("shows text as a terminal leaves it, and errors with a note at the top", () => {
+test("shows text as a terminal would, and reports errors at the top of the page", () => {
   const outputs: Output[] = [
     { output_type: "stream", name: "stdout", text: "10 %\r50 %\r100 %\r\n\u001b[31mred\u001b[0m <x>\n\n" },
     { output_type: "stream", name: "stderr", text: ["w\n"] },
@@ -344,7 +347,7 @@ test("shows text as a terminal leaves it, and errors with a note at the top", ()
   assert.doesNotMatch(main(report([text("# T"), code("", outputs.slice(0, 3))])), /failed/);
 });
 
-test("draws figures from data in the page, with one copy of plotly, and a still picture without scripts", () => {
+test("embeds figure data, one copy of Plotly, and a static fallback image", () => {
   const bundle = {
     "application/vnd.plotly.v1+json": FIGURE,
     "text/html": "<b>no</b>",
@@ -373,13 +376,13 @@ test("draws figures from data in the page, with one copy of plotly, and a still 
   assert.ok(none.length < 20_000 && !none.includes("<script"), `${none.length} characters`);
 });
 
-test("a trace that the small plotly does not draw brings the whole one", () => {
+test("uses the full Plotly bundle if the cartesian bundle lacks a trace type", () => {
   const surface = { data: [{ type: "surface", z: [[1]] }], layout: {} };
   const html = report([code("f", [shown({ "application/vnd.plotly.v1+json": surface })])]);
   assert.match(html.slice(0, 60_000), /plotly\.js \(strict/);
 });
 
-test("the page's policy allows its own scripts by their hashes and nothing else", () => {
+test("the CSP allows only the page's own scripts, by hash", () => {
   const html = report([code("f", [shown({ "application/vnd.plotly.v1+json": FIGURE })])]);
   const policy = /Content-Security-Policy" content="([^"]*)"/.exec(html)?.[1] ?? "";
   const scripts = [...html.matchAll(/<script>([\s\S]*?)<\/script>/g)].map((m) => m[1]!);
@@ -389,7 +392,7 @@ test("the page's policy allows its own scripts by their hashes and nothing else"
   assert.doesNotMatch(policy, /unsafe-eval|https?:|\*/);
 });
 
-test("the page loads nothing", () => {
+test("the page loads no external resources", () => {
   const cells = [
     text(
       "# T\n\n[a link](https://raft.github.io) ![p](https://x.org/p.png)\n<link rel=stylesheet href=https://x.org/s.css>",
@@ -431,7 +434,7 @@ const PROVENANCE: Provenance = {
   seconds: 12.34,
 };
 
-test("the last section tells where the page comes from; what is not known is left out", () => {
+test("the provenance section lists the known fields and omits the rest", () => {
   const rows = (from: Provenance): string[][] =>
     [
       ...main(report([text("# T")], { provenance: from })).matchAll(

@@ -5,11 +5,11 @@ import { escapeHtml, sanitizeHtml } from "./sanitize-html.ts";
 const TABLE =
   '<table class="t"><caption>C</caption><thead><tr><th scope="col">a</th></tr></thead><tbody><tr><td colspan="2" style="color: red">1 &lt; 2 &amp; 3</td></tr></tbody></table>';
 
-test("keeps a table, its spans and its styles as they are", () => {
+test("keeps a table with its spans and styles unchanged", () => {
   assert.equal(sanitizeHtml(TABLE), TABLE);
 });
 
-/** What goes in, what comes out. */
+/** Pairs of input and expected output. */
 const CASES: readonly (readonly [html: string, clean: string])[] = [
   ["a<script>alert(1)</script>b", "ab"],
   ["a<SCRIPT type='x'>alert(1)</SCRIPT >b", "ab"],
@@ -54,15 +54,17 @@ const CASES: readonly (readonly [html: string, clean: string])[] = [
 ];
 
 for (const [html, clean] of CASES) {
-  test(`cleans ${html.slice(0, 50)}`, () => assert.equal(sanitizeHtml(html), clean));
+  test(`sanitizes ${html.slice(0, 50)}`, () => assert.equal(sanitizeHtml(html), clean));
 }
 
-test("what is clean stays as it is", () => {
+test("sanitizing is idempotent", () => {
   for (const [, clean] of CASES)
     if (!clean.includes(" rel=")) assert.equal(sanitizeHtml(clean), clean, clean);
 });
 
-/** Least processor time of some runs, in microseconds: another program on the machine does not count. */
+/**
+ * Returns the minimum CPU time over four runs, in microseconds. CPU time is unaffected by other processes.
+ */
 function leastTime(work: () => void): number {
   const times = Array.from({ length: 4 }, () => {
     const begun = process.cpuUsage();
@@ -73,14 +75,15 @@ function leastTime(work: () => void): number {
   return Math.min(...times);
 }
 
-test("takes time as the text is long, also on what makes careless patterns run for ever", () => {
+test("runs in linear time, even on inputs that cause catastrophic regex backtracking", () => {
   for (const part of ["<a ", "<", '<a b="', "<script>", "<!--"]) {
     const [short, long] = [4000, 32_000].map((times) => leastTime(() => sanitizeHtml(part.repeat(times))));
-    // 8 times the text; with its square it would be 64 times the time. What takes under a millisecond is not measured.
+    // The input is 8 times longer, so quadratic time would be 64 times slower. Times under 1 ms are too noisy
+    // to use.
     assert.ok(long < 30 * Math.max(short, 1000), `${part}: ${short} µs, then ${long} µs`);
   }
 });
 
-test("escapes what HTML reads", () => {
+test("escapes HTML special characters", () => {
   assert.equal(escapeHtml(`<a b="c">&'`), "&lt;a b=&quot;c&quot;&gt;&amp;'");
 });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import katex from "katex";
 import { modelIndex } from "../models/index.ts";
 
-test("the equations and symbols of every model are typeset", () => {
+test("KaTeX can typeset every model's equations and symbols", () => {
   for (const model of modelIndex.values())
     for (const tex of [model.latex(), ...model.symbols().map((symbol) => symbol.tex)])
       assert.doesNotThrow(

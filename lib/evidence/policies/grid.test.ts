@@ -1,4 +1,4 @@
-/** The grid of policies: its theory against other theory, and an affordable part of it through the very code. */
+/** Cross-checks the policy grid's theory, and runs a small part of the grid. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runCli } from "../../../scripts/cli.ts";
@@ -14,12 +14,12 @@ import { idleQueueTime, twoQueueTime } from "./two-queues.ts";
 const caseOf = (name: string): PolicyCase => POLICIES.find(({ policy }) => policy === name) as PolicyCase;
 const loadOf = (rho: number): Load => LOADS.find((load) => load.rho === rho) as Load;
 
-/** The replications of a policy as the grid runs them, with a share of the operations. */
+/** Simulates a policy's runs as the grid does, with the operations scaled by `effort`. */
 function runs(name: string, servers: number, rho: number, effort: number, messages = false): Replicated[] {
   return tasksOf(caseOf(name), servers, loadOf(rho), { effort, messages }).map(replicate);
 }
 
-test("two queues: the chain is the other chain's, and the closed form of the idle queue is its solution", () => {
+test("the two-queue Markov chain matches an independent solver and the join-idle-queue closed form", () => {
   for (const rho of [0.3, 0.6]) {
     const other = exactTime(2, rho, 2, true, 30);
     assert.ok(Math.abs(twoQueueTime("shortest", rho) / other - 1) < 1e-8, `${rho}: ${other}`);
@@ -28,7 +28,7 @@ test("two queues: the chain is the other chain's, and the closed form of the idl
     const chain = twoQueueTime("idle", rho);
     assert.ok(Math.abs(idleQueueTime(rho) / chain - 1) < 1e-9, `${rho}: ${chain}`);
   }
-  // Towards saturation shortest queue is one queue for both: 1/(2(1 − ρ)).
+  // Near saturation, shortest-queue behaves like one shared queue: 1/(2(1 − ρ)).
   assert.ok(Math.abs(twoQueueTime("shortest", 0.9) * 0.2 - 1) < 0.12);
   assert.throws(
     () => twoQueueTime("shortest", 1),
@@ -36,7 +36,7 @@ test("two queues: the chain is the other chain's, and the closed form of the idl
   );
 });
 
-test("every policy of the balancer stands in the grid, with a theory at every point", async () => {
+test("the grid includes every balancer policy and has a theory at every utilization", async () => {
   const { policies } = await import("../../protocols/balancing/policies/index.ts");
   assert.deepEqual(
     POLICIES.map(({ policy }) => policy),
@@ -51,7 +51,7 @@ test("every policy of the balancer stands in the grid, with a theory at every po
   for (const { better, worse } of ORDERS) assert.ok(caseOf(better) && caseOf(worse));
 });
 
-test("a part of the grid: each policy with a formula agrees at 10 and 100 servers", () => {
+test("simulated policies agree with their formulas at a sample of grid points", () => {
   for (const [name, servers, rho, effort] of few(
     [
       ["idle-queue", 2, 0.7, 1],
@@ -75,7 +75,7 @@ test("a part of the grid: each policy with a formula agrees at 10 and 100 server
   }
 });
 
-test("orders hold on the same random numbers; two choices and round robin are as far apart as their formulas say", () => {
+test("orderings hold with common random numbers, and two choices differs from round robin as predicted", () => {
   const half = new Map(
     ["shortest-queue", "d-choices", "round-robin", "random"].map((name) => [name, runs(name, 100, 0.5, 0.5)]),
   );
@@ -86,7 +86,8 @@ test("orders hold on the same random numbers; two choices and round robin are as
     const told = `${order.better} before ${order.worse}: ${row.difference.mean}`;
     if (order.note === undefined) assert.equal(row.verdict, "holds", told);
     else {
-      // Of a hundred at half load round robin waits less, by 0.4 %: the order of small groups is no theorem.
+      // With 100 servers at half load, round robin is 0.4% faster, so the ordering for small clusters does
+      // not generalize.
       const [two, turn] = [order.better, order.worse].map((name) => caseOf(name).theory(100, 0.5));
       assert.ok(two.kind === "formula" && turn.kind === "formula" && two.time > turn.time);
       assert.ok(Math.abs(row.difference.mean - two.time + turn.time) < 2 * row.difference.halfWidth, told);
@@ -94,7 +95,7 @@ test("orders hold on the same random numbers; two choices and round robin are as
   }
 });
 
-test("message by message the grid gives what the queues give", () => {
+test("message-level and queue-level simulation agree", () => {
   for (const name of ["d-choices", "idle-queue"]) {
     const [a, b] = [false, true].map(
       (messages) => rowOf(caseOf(name), 10, loadOf(0.5), runs(name, 10, 0.5, 0.15, messages), 0).simulated,
@@ -104,14 +105,14 @@ test("message by message the grid gives what the queues give", () => {
   }
 });
 
-test("the command prints the grid, and refuses what is not in it", async () => {
+test("the command prints the grid and rejects values outside it", async () => {
   const terminal = recordingTerminal();
   const words = "policies random --servers 2 --loads 0.5 --effort 0.01 --workers 1 --quiet".split(" ");
   assert.equal(await runCli(words, terminal), 0);
   assert.match(terminal.written.out, /^random +2 +0\.5 .*M\/M\/1/m);
   for (const [more, message] of [
-    ["--servers 3", "protolab: policies: servers must be of 2, 10, 100, got 3"],
-    ["--loads 1", "protolab: policies: loads must be of 0.5, 0.7, 0.9, 0.95, got 1"],
+    ["--servers 3", "protolab: policies: servers must be chosen from 2, 10, 100, got 3"],
+    ["--loads 1", "protolab: policies: loads must be chosen from 0.5, 0.7, 0.9, 0.95, got 1"],
   ]) {
     const other = recordingTerminal();
     assert.equal(await runCli(["policies", "random", ...more.split(" ")], other), 2);

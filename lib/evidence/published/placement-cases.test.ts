@@ -1,4 +1,4 @@
-/** What the reproductions of placement and dispatch are made of: chains by enumeration, dispatch against M/M/1. */
+/** Tests the building blocks of the placement and dispatch reproductions against enumeration and M/M/1. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
@@ -21,10 +21,10 @@ const context: ReproduceContext = {
   progress: () => {},
 };
 
-test("jump: the chain of shares is that of all sequences of small random numbers", () => {
+test("jump hash: exact bucket fractions match an enumeration of all small random sequences", () => {
   const [steps, buckets] = [32, 4];
   const counts = new Array<number>(buckets).fill(0);
-  // At most buckets − 1 jumps: all sequences of that length, x from 1 to steps.
+  // A key jumps at most buckets − 1 times, so four random numbers from 1 to `steps` cover every path.
   for (let a = 1; a <= steps; a++)
     for (let b = 1; b <= steps; b++)
       for (let c = 1; c <= steps; c++)
@@ -44,7 +44,7 @@ test("jump: the chain of shares is that of all sequences of small random numbers
   assert.ok(Math.abs(jumpShares(1000).reduce((sum, share) => sum + share, 0) - 1) < 1e-12);
 });
 
-test("supermarket: one choice is M/M/1, and the known number of busy servers halves the interval for two", () => {
+test("supermarket: one choice is M/M/1, and the control variate halves the interval for two choices", () => {
   const runs = (choices: number, lambda: number) =>
     Array.from({ length: 12 }, (_, replication) =>
       simulateChoices({
@@ -62,7 +62,8 @@ test("supermarket: one choice is M/M/1, and the known number of busy servers hal
   const paired = runs(2, 0.7);
   const plain = replicationInterval(paired.map(({ time }) => time));
   assert.ok(controlledInterval(paired).halfWidth < plain.halfWidth / 2);
-  // All of two servers looked at: the shortest queue; twice the same is one choice half the time.
+  // With two servers, distinct choices always find the shorter queue. With replacement, half of the arrivals
+  // see only one.
   const two = (distinct: boolean): number =>
     simulateChoices({
       servers: 2,
@@ -79,7 +80,7 @@ test("supermarket: one choice is M/M/1, and the known number of busy servers hal
   assert.ok(Math.abs(line.mean - 5) < 1e-12 && line.halfWidth < 1e-6);
 });
 
-test("balls are thrown as often as there are bins; loads on a ring add up; entries over the mean", () => {
+test("ball counts and ring loads add up, and overprovisioning matches a hand calculation", () => {
   const shares = throwBalls(100_000, 4, 1, 0);
   assert.ok(Math.abs(shares.reduce((sum, share, load) => sum + load * share, 0) - 1) < 1e-3);
   assert.ok(shares[0] < throwBalls(100_000, 1, 1, 0)[0] / 2);
@@ -104,7 +105,7 @@ test("round robin and fan-out: every row agrees with its formula", async () => {
   }
 });
 
-test("copysets: helpers are worth what the note on their recovery says", () => {
+test("copysets: the effective helper counts match the note on recovery time", () => {
   for (const [least, helpers, copysets] of [
     [2, 2, 13],
     [14, 14.9, 145],

@@ -1,4 +1,4 @@
-/** The small simulations and sums behind the reproductions of queues, against closed forms. */
+/** Tests the small simulations and sums used by the queueing reproductions against closed forms. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential } from "../../core/distributions.ts";
@@ -13,7 +13,7 @@ import { zipfShares } from "./zipf-hot-keys.ts";
 const about = (interval: { readonly mean: number; readonly halfWidth: number }, truth: number): void =>
   assert.ok(Math.abs(interval.mean - truth) < 2.5 * interval.halfWidth, `${interval.mean} for ${truth}`);
 
-test("the loss simulated is Erlang's, whatever the service law", () => {
+test("simulated blocking matches Erlang B for any service time distribution", () => {
   const { blocking } = erlangB({ arrivalRate: 3, serviceTime: 1, servers: 4 });
   for (const service of [exponential(1), deterministic(1)]) {
     const shares = Array.from({ length: 10 }, (_, i) =>
@@ -23,7 +23,7 @@ test("the loss simulated is Erlang's, whatever the service law", () => {
   }
 });
 
-test("the fork-join simulated is Flatto and Hahn's for two, and the control takes most of the error out", () => {
+test("two-way fork-join matches Flatto and Hahn, and the control variate removes most of the error", () => {
   const runs = Array.from({ length: 16 }, (_, i) =>
     forkJoinRun(0.8, 4000, randomStreams(i).stream("queues")),
   );
@@ -33,12 +33,12 @@ test("the fork-join simulated is Flatto and Hahn's for two, and the control take
   assert.ok(ours.halfWidth < plain.halfWidth / 3, `${ours.halfWidth} against ${plain.halfWidth}`);
 });
 
-test("shares of hot keys and costs of batches, by hand", () => {
+test("hot key fractions and batch costs match hand calculations", () => {
   const shares = zipfShares(1, 4, [1, 2, 4]);
   [12 / 25, 18 / 25, 1].forEach((share, i) => {
     assert.ok(Math.abs(shares[i] - share) < 1e-15, `${shares[i]} for ${share}`);
   });
   const { fixed, each } = batchCosts({ batch: 1, rate: 1 / 5 }, { batch: 3, rate: 1 / 3 });
   assert.ok(Math.abs(fixed - 3) < 1e-12 && Math.abs(each - 2) < 1e-12, `${fixed} and ${each}`);
-  assert.ok(Math.abs(batchedRate(3, fixed, each) - 1 / 3) < 1e-15, "the rate goes back");
+  assert.ok(Math.abs(batchedRate(3, fixed, each) - 1 / 3) < 1e-15, "the fitted costs reproduce the rate");
 });

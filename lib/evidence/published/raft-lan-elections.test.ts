@@ -1,10 +1,13 @@
-/** Two readings of a broadcast of 15 ms, with the candidate's own write and without: how many quantiles the formula misses. */
+/**
+ * Counts the quantiles that the model misses when the 15 ms broadcast includes or excludes the candidate's
+ * own write.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { publishedTable } from "../../input/published-table.ts";
 import { electionModel, ONE_WAY, QUANTILES, WRITE } from "./raft-lan-elections.ts";
 
-/** Quantiles off by more than the 15 % that the files state. */
+/** Counts, per timeout range, the quantiles that are off by more than the files' 15% tolerance. */
 function missed(write?: number): Map<string, number> {
   const counts = new Map<string, number>();
   for (const name of ["raft_lan_election_randomness_cdf", "raft_lan_election_scale_cdf"]) {
@@ -26,7 +29,7 @@ function missed(write?: number): Map<string, number> {
 
 const total = (counts: Map<string, number>): number => [...counts.values()].reduce((sum, n) => sum + n, 0);
 
-test("writes of 4.8 ms miss 25 of 80 quantiles, writes of 7.1 ms 37", () => {
+test("4.8 ms writes miss 25 of 80 quantiles, and 7.1 ms writes miss 37", () => {
   assert.ok(Math.abs(WRITE - 0.0048) < 1e-5);
   const own = missed();
   assert.equal(total(own), 25);

@@ -1,4 +1,4 @@
-/** What a reproduction is made of: tolerances from the files, verdicts, elections and queues against closed forms. */
+/** Tests tolerance lookup, verdicts, and the election and queue simulations that reproductions use. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -19,7 +19,7 @@ const context: ReproduceContext = {
   progress: () => {},
 };
 
-test("every reproduction has a published table, and the tables of the first study are all there", () => {
+test("every reproduction has a published table, and the core tables are all present", () => {
   const tables = REPRODUCTIONS.map(({ table }) => table);
   assert.deepEqual(
     tables.filter((table) => !publishedNames().includes(table)),
@@ -41,7 +41,7 @@ test("every reproduction has a published table, and the tables of the first stud
   for (const table of wanted) assert.ok(tables.includes(table), table);
 });
 
-test("a tolerance is the one that the file states, in its words, and no other", () => {
+test("a tolerance must be stated verbatim in the table's file", () => {
   const cases = new Cases("queue_mmc_published");
   assert.deepEqual(cases.tolerance("1e-3 abs"), { absolute: 1e-3 });
   assert.deepEqual(cases.tolerance("sim 1%"), { relative: 0.01 });
@@ -54,7 +54,7 @@ test("a tolerance is the one that the file states, in its words, and no other", 
   );
 });
 
-test("verdicts: inside, outside, or neither; a formula has no width", () => {
+test("assigns agrees, differs, undecided, and calibration, and a model's interval has zero width", () => {
   const cases = new Cases("leader_nic_bound");
   const five = cases.tolerance("5%");
   cases.formula("a", "m", 100, 104.9, five);
@@ -84,11 +84,11 @@ test("verdicts: inside, outside, or neither; a formula has no width", () => {
   assert.deepEqual(shifted(interval, 10, 2), { mean: 14, low: 12, high: 16 });
 });
 
-test("elections: no latency splits no vote, a latency as long as the range splits nearly all, between them the formula", () => {
-  // All five that are up must vote alike: a majority of five would not do.
+test("split votes never occur at zero latency, always occur at the full range, and match the model in between", () => {
+  // Only five of nine servers are up, so all five must vote for the same candidate.
   const setting = { servers: 9, available: 5, seed: 1, first: 0 };
   assert.equal(splitVotes({ ...setting, latency: 0, count: 200 }), 0);
-  // With a latency as long as the range everybody stands before hearing of anybody.
+  // If the latency equals the timeout range, every node starts an election before it hears from any other.
   assert.equal(splitVotes({ ...setting, latency: 1, count: 200 }), 200);
   const count = 3000;
   const split = splitVotes({ ...setting, latency: 0.1, count });
@@ -96,10 +96,10 @@ test("elections: no latency splits no vote, a latency as long as the range split
   const error = Math.sqrt((splitVote * (1 - splitVote)) / count);
   assert.ok(Math.abs(split / count - splitVote) < 4 * error, `${split} of ${count}, ${splitVote} expected`);
   const parts = [0, 1000, 2000].map((first) => splitVotes({ ...setting, latency: 0.1, first, count: 1000 }));
-  assert.equal(parts[0] + parts[1] + parts[2], split, "batches of any size count the same elections");
+  assert.equal(parts[0] + parts[1] + parts[2], split, "the batch size does not change the result");
 });
 
-test("queues: the wait agrees with Erlang C, without the noise of the services", async () => {
+test("the simulated wait matches Erlang C and excludes service time noise", async () => {
   const [one, twenty] = await simulateQueues(
     [
       { name: "one", service: exponential(1), arrivalRate: 0.5, servers: 1, operations: 2e5 },
@@ -112,5 +112,8 @@ test("queues: the wait agrees with Erlang C, without the noise of the services",
   near(one.wait, 1);
   near(one.timeInSystem, 2);
   near(twenty.wait, models.mmc({ arrivalRate: 10, serviceTime: 1, servers: 20 }).waitingTime);
-  assert.ok(twenty.wait.halfWidth < twenty.timeInSystem.halfWidth / 5, "the services' own noise is out");
+  assert.ok(
+    twenty.wait.halfWidth < twenty.timeInSystem.halfWidth / 5,
+    "service time noise is removed from the wait",
+  );
 });

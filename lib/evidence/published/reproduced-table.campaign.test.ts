@@ -1,4 +1,4 @@
-/** The committed table of what was reproduced is still what the formulas give. */
+/** Checks that the committed table of reproduced cases still matches the models. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -12,7 +12,7 @@ const rows = readReproducedTable(
 const isFormula = ({ measure, ours, low, high }: ReproducedCase): boolean =>
   low === ours && high === ours && !measure.includes("simulated");
 
-test("what the formulas gave when the table was written they give still", async () => {
+test("the models still give the values in the committed table", async () => {
   const { signal } = new AbortController();
   const context = { seed: 1, effort: 1, workers: 1, signal, progress: () => {} };
   const tables = REPRODUCTIONS.filter(({ table }) => rows.filter((r) => r.table === table).every(isFormula));

@@ -1,4 +1,4 @@
-/** The committed table of what was reproduced: complete, true to its own numbers, and still what the formulas give. */
+/** Checks that the committed table of reproduced cases is complete and self-consistent. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,14 +21,15 @@ test("the committed table has every reproduction, and each verdict follows from 
   for (const row of rows) {
     const { table, measure, low, high, published, tolerance } = row;
     if (row.verdict === "calibration") continue;
-    // Half a rounding more: the band was cut to a number once already.
+    // Add a little slack, because the stored tolerance has already been rounded once.
     const given = verdict({ low, high }, published, { absolute: tolerance * (1 + 1e-12) });
     assert.equal(row.verdict, given, `${table}, ${row.case}, ${measure}`);
-    if (row.verdict === "differs") assert.ok(row.note !== undefined, `${table}, ${row.case} says nothing`);
+    if (row.verdict === "differs")
+      assert.ok(row.note !== undefined, `${table}, ${row.case} differs but has no note`);
   }
 });
 
-test("a table that is no table is refused with file and line", () => {
+test("rejects a malformed table with its file and line", () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-reproduced-"));
   const path = join(folder, "r.csv");
   const one: ReproducedCase = {
