@@ -6,7 +6,7 @@
  * than a billionth of the window, so it is finer than any screen and identical on every machine.
  */
 import type { TraceMark, TraceMessage, TraceSpan } from "../core/trace.ts";
-import { rowsOfCuts, sidesOf } from "./space-time-ground.ts";
+import { rowsOfCuts, sidesOf } from "./space-time-backdrop.ts";
 import type { SpaceTimeView, ViewMessage } from "./space-time-input.ts";
 import {
   CROSS,

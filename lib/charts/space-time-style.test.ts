@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { contrastRatio, luminance } from "./colour.ts";
-import { sidesOf } from "./space-time-ground.ts";
+import { sidesOf } from "./space-time-backdrop.ts";
 import { kindStyles, QUORUM, widthScale } from "./space-time-style.ts";
 
 const MESSAGE = {

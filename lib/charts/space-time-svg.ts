@@ -6,9 +6,9 @@
  */
 import { INK } from "./palette.ts";
 import { durationText } from "./space-time-axis.ts";
+import { cutRows, drawCuts, drawMarks, drawSpans, type Labels } from "./space-time-backdrop.ts";
 import { type Arrow, type Arrows, arrowsOf } from "./space-time-bundles.ts";
 import { type ArrowStrokes, strokesOf } from "./space-time-geometry.ts";
-import { cutRows, drawCuts, drawMarks, drawSpans, type Labels } from "./space-time-ground.ts";
 import { bytesText, isLost, type SpaceTimeView } from "./space-time-input.ts";
 import { keysOf } from "./space-time-keys.ts";
 import { frame, LabelPlacer, layoutOf, type SpaceTimeLayout } from "./space-time-layout.ts";

@@ -25,8 +25,8 @@ import { KernelHistory } from "./kernel-history.ts";
 import { PARENT_VARIABLE, parentProcess } from "./kernel-parent.ts";
 import { prepareKernelTypeScript } from "./kernel-typescript.ts";
 import type { MimeBundle } from "./mime.ts";
-import { StaleCellTracker, StaleNotice } from "./old-cells.ts";
 import { projectRoot } from "./project-root.ts";
+import { StaleCellTracker, StaleNotice } from "./stale-cells.ts";
 import { loadZeroMq, OrderedSender, type ZmqSocket } from "./zeromq.ts";
 
 /** Time to wait after a cell fails, so that already-sent requests arrive and can be aborted. */

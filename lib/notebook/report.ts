@@ -8,6 +8,12 @@
 import { createHash } from "node:crypto";
 import { plotlyFile } from "../charts/plotly-file.ts";
 import { refuseMisplaced } from "../core/errors.ts";
+import {
+  type ChangedParameter,
+  changedParameters,
+  parameterText,
+  statesNumbers,
+} from "./changed-parameters.ts";
 import type { PlotlyFigure } from "./mime.ts";
 import { SYMBOL_HEAD } from "./model-display.ts";
 import { type Cell, type CodeCell, joined, type Notebook, type Output } from "./notebook-file.ts";
@@ -21,7 +27,6 @@ import { type Heading, MarkdownRenderer } from "./report-markdown.ts";
 import { OutputRenderer } from "./report-outputs.ts";
 import { REPORT_STYLE } from "./report-style.ts";
 import { escapeHtml } from "./sanitize-html.ts";
-import { type ChangedParameter, changedParameters, parameterText, statesNumbers } from "./written-for.ts";
 
 export interface ReportOptions {
   /** The page title. Defaults to the first heading. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StaleCellTracker } from "./old-cells.ts";
+import { StaleCellTracker } from "./stale-cells.ts";
 
 const parameters = (nodes: number): string =>
   `let nodes = ${nodes};\nexports.nodes = nodes;\nlet seed = 1;\nexports.seed = seed;`;
