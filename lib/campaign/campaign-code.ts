@@ -1,12 +1,12 @@
-/** The code of a campaign's part as campaigns run it: one file of plain JavaScript. */
+/** Loads the bundled JavaScript that workers use to run a fuzzing batch. */
 import { modulePath } from "../runs/thread-code.ts";
 import { bundledCode } from "../runs/worker-bundle.ts";
 import { campaignParts } from "./campaign-part.ts";
 
 /**
- * That file, loaded into this thread.
+ * Loads the worker bundle of `campaign-part.ts` into this thread.
  *
- * @throws DataError where none can be made
+ * @throws DataError if the bundle cannot be built
  */
 export const partCode = (): typeof import("./campaign-part.ts") =>
   bundledCode(campaignParts.where, modulePath(campaignParts.module));

@@ -1,4 +1,4 @@
-/** One part of a campaign, as a worker runs it: names in, counts out. */
+/** Worker entry point for one batch of a fuzzing run. The input and the result are plain data. */
 import { protocolNamed } from "../protocols/index.ts";
 import { loadProtocols } from "../protocols/load-protocol.ts";
 import { mutantNamed } from "../protocols/mutants.ts";
@@ -6,10 +6,10 @@ import { inPieces, type Piece } from "../runs/piece.ts";
 import type { Work } from "../runs/task.ts";
 import { type CampaignOptions, type CampaignResult, campaign } from "./campaign.ts";
 
-/** What to try: a protocol, or one of its mutants. */
+/** A batch of seeds to run on a protocol or on one of its mutants. */
 export interface Part {
   readonly protocol: string;
-  /** Defines it, where it is a user's own. */
+  /** The bundled source code of the protocol, if it is user-defined. */
   readonly code?: string;
   readonly mutant: string | null;
   readonly nodes: number;
@@ -17,13 +17,13 @@ export interface Part {
   readonly from: number;
   readonly walks: number;
   readonly schedules: number;
-  /** What clients ask for; absent: to read and to write. */
+  /** The kind of calls that clients make. Defaults to reads and writes. */
   readonly semantics?: CampaignOptions["semantics"];
-  /** Stop each kind at its first violation. */
+  /** Whether to stop the walks, and separately the schedules, at the first violation. */
   readonly stopAtFirst?: boolean;
 }
 
-/** Runs a part. */
+/** Runs one batch. */
 export function runPart(part: Part): CampaignResult {
   const own = part.code === undefined ? undefined : loadProtocols(part.code).get(part.protocol);
   const known = own?.mutants.find(({ id }) => id === part.mutant);
@@ -40,10 +40,10 @@ export function runPart(part: Part): CampaignResult {
   });
 }
 
-/** `runPart` for a worker. */
+/** `runPart`, wrapped as a worker task. */
 export const runPartPiece = inPieces(runPart);
 
-/** The work of campaigns. */
+/** Describes how executors run fuzzing batches. */
 export const campaignParts: Work<Piece<Part>, CampaignResult> = {
   module: "lib/campaign/campaign-part",
   name: "runPartPiece",

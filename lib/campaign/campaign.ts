@@ -1,8 +1,8 @@
 /**
- * Campaigns: thousands of untimed walks and timed fault schedules of one protocol, counted.
+ * Fuzzes a protocol with thousands of untimed random walks and timed fault schedules, and counts the results.
  *
- * For a correct protocol the counts say how hard it was tried; for a mutant, what the checks are worth: how often a run
- * shows the bug, and how many runs show it with probability 0.95.
+ * For a correct protocol, the counts show how thoroughly it was tested. For a mutant, they measure the
+ * checkers: how often a run exposes the bug, and how many runs find it with 95% probability.
  */
 import type { CalledOperation } from "../checkers/call-search.ts";
 import { linearizable } from "../checkers/linearizable.ts";
@@ -29,48 +29,54 @@ import type { WalkOperation } from "../simulation/untimed/walk-operations.ts";
 import { traceOfActions } from "../simulation/untimed/walk-trace.ts";
 import type { Violation } from "../simulation/untimed/walk-world.ts";
 
-/** Runs of one kind. */
+/** Counts for one kind of run, either random walks or fault schedules. */
 export interface Tally {
   readonly tried: number;
   readonly violations: number;
   /** Seed of the first violation, or null. */
   readonly first: number | null;
   readonly violation: Violation | null;
-  /** Runs in which nothing else went wrong, but whose calls could neither be put into an order in time nor shown to have none. */
+  /**
+   * Number of runs without a violation in which the linearizability check of the calls hit its step limit.
+   */
   readonly undecided: number;
-  /** Runs in which each event of the protocol's `sometimes` happened. */
+  /** Number of runs in which each of the protocol's `sometimes` conditions occurred. */
   readonly sometimes: Readonly<Record<string, number>>;
 }
 
-/** A campaign's counts. */
+/** The results of a fuzzing run, for random walks and for fault schedules. */
 export interface CampaignResult {
   readonly walks: Tally;
   readonly schedules: Tally & {
-    /** Schedules after which nobody was served in time, and the first of them. */
+    /** Number of schedules that made no progress after the faults healed. */
     readonly stuck: number;
+    /** Seed of the first schedule that made no progress, or null. */
     readonly firstStuck: number | null;
   };
 }
 
+/** Options for `campaign`. `walks` and `schedules` are the numbers of runs of each kind. */
 export interface CampaignOptions {
   readonly walks: number;
   readonly schedules: number;
-  /** First seed; default 0. */
+  /** The first seed. Defaults to 0. */
   readonly from?: number;
   readonly nodes?: number;
   readonly settings?: Readonly<Record<string, number | boolean | string>>;
-  /** Stop each kind at its first violation. */
+  /** Whether to stop the walks, and separately the schedules, at the first violation. */
   readonly stopAtFirst?: boolean;
-  /** What clients ask for: `counter`, `lock`, …; absent: to read and to write. */
+  /** The kind of calls that clients make, such as `counter` or `lock`. Defaults to reads and writes. */
   readonly semantics?: SemanticsSpec | undefined;
 }
 
-/** Options of a campaign, and of walks and scripts that are played alone. */
+/** Option names that `campaign` and `reportWalk` accept. */
 const KEYS = ["walks", "schedules", "from", "nodes", "settings", "stopAtFirst", "semantics"];
 
 /**
- * The group in which `campaign` checks a protocol: a LAN with a slow link or two in its tail, processors and disks
- * that take time.
+ * Builds the system on which `campaign` tests a protocol: a LAN with a 10 ms round-trip time and jitter, a 50
+ * µs CPU cost per message, and a disk with a median fsync time of 1 ms. `nodes` defaults to 3.
+ *
+ * @example campaignSystem(protocolNamed("raft"), 5).network.placement.length; // => 5
  */
 export function campaignSystem(
   protocol: AnyProtocol,
@@ -86,9 +92,9 @@ export function campaignSystem(
 }
 
 /**
- * Searches for violations of a protocol, by random walks and random fault schedules.
+ * Fuzzes a protocol with random walks and random fault schedules, and counts the violations.
  *
- * @throws DomainError on counts below 0
+ * @throws DomainError if `walks`, `schedules`, or `from` is not a non-negative integer
  * @example campaign(protocolNamed("paxos"), { walks: 50, schedules: 0 }).walks.violations; // => 0
  */
 export function campaign(protocol: AnyProtocol, options: CampaignOptions): CampaignResult {
@@ -106,7 +112,7 @@ export function campaign(protocol: AnyProtocol, options: CampaignOptions): Campa
   };
 }
 
-/** Which seeds are tried, and what with. */
+/** A range of seeds and the options with which to run them. */
 interface Seeds extends Pick<CampaignOptions, "semantics"> {
   readonly from: number;
   readonly count: number;
@@ -160,7 +166,7 @@ class Counter {
   private first: number | null = null;
   private violation: Violation | null = null;
   private undecided = 0;
-  /** Whether the history judged last was decided. */
+  /** Whether the checker reached a verdict on the last history. */
   private isDecided = true;
   private readonly happened: Map<string, number>;
 
@@ -189,7 +195,7 @@ class Counter {
   }
 }
 
-/** The counts of two parts of one campaign; `a` has the lower seeds. */
+/** Merges the results of two batches of the same fuzzing run. `a` must have the lower seeds. */
 export function joined(a: CampaignResult, b: CampaignResult): CampaignResult {
   const both = <T extends Tally>(x: T, y: T): T => ({
     ...x,
@@ -197,7 +203,7 @@ export function joined(a: CampaignResult, b: CampaignResult): CampaignResult {
     violations: x.violations + y.violations,
     first: x.first ?? y.first,
     violation: x.violation ?? y.violation,
-    // A journal that an earlier version has begun does not say.
+    // Journals written by earlier versions lack this field.
     undecided: (x.undecided ?? 0) + (y.undecided ?? 0),
     sometimes: Object.fromEntries(
       Object.entries(x.sometimes).map(([name, count]) => [name, count + (y.sometimes[name] ?? 0)]),
@@ -214,7 +220,9 @@ export function joined(a: CampaignResult, b: CampaignResult): CampaignResult {
 }
 
 /**
- * How many independent runs show a bug with probability 0.95 when a share `rate` of them shows it; Infinity for none.
+ * Returns the number of independent runs needed to find a bug with 95% probability, if a fraction `rate` of
+ * runs exposes it. Returns Infinity if `rate` is 0.
+ *
  * @example runsFor95(0.05); // => 59
  */
 export function runsFor95(rate: number): number {
@@ -222,9 +230,9 @@ export function runsFor95(rate: number): number {
   return rate <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(Math.log(0.05) / Math.log1p(-rate));
 }
 
-// ---- judging histories
+// ---- Checking histories
 
-/** Without a read that was answered there is nothing a store could have got wrong. */
+/** Checks a register history for linearizability. A history with no successful read passes trivially. */
 function judgeRows(history: readonly CheckedOperation[]): string | null {
   if (!history.some((row) => row.kind === "read" && row.outcome === "ok")) return null;
   const judged = linearizable(history);
@@ -240,10 +248,13 @@ function judgeSessions(history: readonly CheckedOperation[]): string | null {
   return monitor.finish().violation?.message ?? null;
 }
 
-/** Where many calls have no answer the search may have no end: such a history, a few in a hundred schedules at most, is told as undecided. */
+/**
+ * Step limit for the linearizability check of calls. The search can blow up if many calls have no reply. Such
+ * histories, at most a few percent of schedules, are reported as undecided.
+ */
 const CALL_STEPS = 200_000;
 
-/** Is told of every history of calls whether it could be decided in time. */
+/** Receives, for each history of calls, whether the checker reached a verdict within its step limit. */
 type Judged = (isDecided: boolean) => void;
 
 function judgeCalls(history: readonly CheckedOperation[], judged?: Judged): string | null {
@@ -255,7 +266,7 @@ function judgeCalls(history: readonly CheckedOperation[], judged?: Judged): stri
   return witness === undefined ? null : describeWitness(witness);
 }
 
-/** How the history of a run is judged; null where answers mean something else. */
+/** Returns the checker for a timed run's history, or null if the protocol's replies have no checker. */
 export function rowsJudge(
   protocol: AnyProtocol,
   settings: SystemSpec["settings"],
@@ -273,7 +284,7 @@ export function rowsJudge(
   return answers === "register" ? judgeRows : answers === "sessions" ? judgeSessions : null;
 }
 
-/** Judges the operations of a walk, whose times are numbers of actions; null where answers mean something else. */
+/** Returns the checker for a walk's operations, or null if the protocol's replies have no checker. */
 export function walkJudge(
   protocol: AnyProtocol,
   settings: SystemSpec["settings"],
@@ -293,7 +304,10 @@ export function walkJudge(
   };
 }
 
-/** Of an answer and a question of one number nobody knows which came first, so the end is put after it. */
+/**
+ * Converts an operation for the session checker. The order of a reply and a request in the same step is
+ * unknown, so the reply is moved half a step later.
+ */
 function sessionRowOf(record: WalkOperation): CheckedOperation {
   return { ...rowOf(record), client: record.operation.client, completed: record.completed + 0.5 };
 }
@@ -321,23 +335,23 @@ function rowOf(record: WalkOperation): CheckedOperation {
   };
 }
 
-// ---- reproducing
+// ---- Reproducing failures
 
-/** A failing walk told so that anybody can see it again. */
+/** A reproducible report of a failing random walk. */
 export interface FailureReport {
   readonly seed: number;
   readonly hash: string;
   readonly violation: Violation;
-  /** The shortest actions found that fail in the same way. */
+  /** The shortest sequence of actions found that causes the same failure, as script lines. */
   readonly actions: readonly string[];
-  /** Those actions as a trace: `spaceTime(report.trace)` draws them. */
+  /** A trace of those actions. Draw it with `spaceTime(report.trace)`. */
   readonly trace: SpaceTime;
 }
 
 /**
- * Repeats the walk of a seed, shortens the failure, and reports it.
+ * Reruns the failing random walk for a seed, shrinks it, and returns a report.
  *
- * @throws UsageError when nothing goes wrong in the walk of that seed
+ * @throws UsageError if that walk has no violation
  */
 export function reportWalk(
   protocol: AnyProtocol,

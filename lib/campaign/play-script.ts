@@ -1,7 +1,8 @@
 /**
- * Scripts: actions of the untimed world one a line, played on a protocol and judged like a walk.
+ * Runs a script of untimed actions on a protocol and checks it like a random walk.
  *
- * The same lines are played on a protocol and on a bug of it, so that a picture shows where the two part.
+ * Running the same script on a protocol and on one of its mutants produces diagrams that show where they
+ * diverge.
  */
 import { DataError, refuseMisplaced, unknownName } from "../core/errors.ts";
 import type { SpaceTime } from "../core/trace.ts";
@@ -12,26 +13,32 @@ import { traceOfActions } from "../simulation/untimed/walk-trace.ts";
 import { type Violation, WalkWorld } from "../simulation/untimed/walk-world.ts";
 import { type CampaignOptions, campaignSystem, walkJudge } from "./campaign.ts";
 
-/** What a script did. */
+/** The result of `playScript`. */
 export interface PlayedScript {
-  /** What went wrong first, or null. */
+  /** The first violation, or null. */
   readonly violation: Violation | null;
-  /** Lines that were not possible where they stood: messages that this protocol did not send, say. */
+  /**
+   * Actions that were skipped because they were not enabled, such as delivering a message that was never
+   * sent. Empty if there is a violation.
+   */
   readonly skipped: readonly string[];
-  /** What every node says of itself at the end. */
+  /** A description of each node's final state. */
   readonly states: readonly string[];
-  /** `spaceTime(played.trace)` draws it. */
+  /** A trace of the run. Draw it with `spaceTime(played.trace)`. */
   readonly trace: SpaceTime;
 }
 
 /**
- * Plays a script with one action per line, as failing walks print them (`deliver 0>1 append`, `fire 2 election`);
- * lines that begin with `#` are comments, and several actions may share a line with `;` between them.
+ * Runs a script of untimed actions on a protocol, stopping at the first violation.
  *
- * Writes reach the disk at once, unless the script says when (`store 1`). It ends with the first violation; histories are judged linearizable.
+ * Actions use the format in which failing walks are printed, such as `deliver 0>1 append` or `fire 2
+ * election`. Separate them with newlines or semicolons. Lines that start with `#` are comments.
  *
- * @throws DataError on a line that is no action or names a node that is not there, UsageError on commands and timers that
- * the protocol does not have
+ * Disk writes are durable immediately, unless the script completes them explicitly (`store 1`). The client
+ * history is checked against the protocol's consistency model.
+ *
+ * @throws DataError if the script is empty, an action is malformed, or a node does not exist
+ * @throws UsageError if a verb, command, or timer is unknown
  * @example playScript(protocolNamed("paxos"), "write 0; deliver 0>1 prepare; crash 0").states[1].startsWith("idle"); // => true
  */
 export function playScript(
@@ -63,7 +70,7 @@ export function playScript(
   };
 }
 
-/** Without the messages that the script leaves under way: they would cross the picture and mean nothing. */
+/** Removes the messages that are still in flight at the end, which would only clutter the diagram. */
 function settled(trace: SpaceTime): SpaceTime {
   const keep = trace.messages.map(({ arrived, fate }) => arrived !== null || fate !== undefined);
   const place = new Map<number, number>();
@@ -80,7 +87,7 @@ function sentenceOf({ kind, name, detail }: Violation): string {
   return kind === "invariant" ? `${name} ${detail}` : detail.split("\n")[0];
 }
 
-/** What can be possible at no moment is a mistake of the script. */
+/** Rejects an action that names a nonexistent node, command, or timer. */
 function checkAction(
   protocol: AnyProtocol,
   action: WalkAction,

@@ -1,4 +1,7 @@
-/** Campaigns on all cores: parts of equal size, joined in the order of their seeds, so the counts depend on nothing else. */
+/**
+ * Runs fuzzing tasks in parallel. Each is split into fixed-size batches whose results are merged in seed
+ * order, so the counts do not depend on the number of workers.
+ */
 import { setEngineFlags } from "../runs/builtin.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { inThisThread } from "../runs/executor.ts";
@@ -8,42 +11,42 @@ import { runPieces } from "../runs/run-pieces.ts";
 import { type CampaignResult, joined } from "./campaign.ts";
 import { campaignParts, type Part } from "./campaign-part.ts";
 
-/** Runs of one part: large enough to pay for itself, small enough for progress to move. */
+/** Runs per batch: enough to amortize the overhead, but few enough for smooth progress reports. */
 const WALKS = 20_000;
 const SCHEDULES = 250;
 
-/** What to try, and how often. */
+/** A protocol or mutant to fuzz, with the numbers of walks and schedules to run. */
 export interface CampaignTask extends Omit<Part, "from"> {
   readonly from?: number;
 }
 
-/** How campaigns are run. */
+/** Options for `runCampaigns`. */
 export interface CampaignRun {
-  /** Threads; default: all cores. */
+  /** Number of threads. Defaults to the number of cores. */
   readonly workers?: number | undefined;
-  /** Where they run: `threads`, the default, or the workers of a Redis, as in `study.run`. */
+  /** The backend: `threads` (the default) or a Redis URL, as in `study.run`. */
   readonly on?: string | undefined;
-  /** A file that keeps every finished part, and from which it is read when the same campaign is run again. */
+  /** Path of a journal that stores each finished batch, so that a rerun can resume from it. */
   readonly journal?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly progress?: (fraction: number, task: CampaignTask) => void;
-  /** Gets each task's counts as they are complete, in the order of the tasks. */
+  /** Receives each task's result once it is complete, in task order. */
   readonly done?: (task: CampaignTask, result: CampaignResult) => void;
 }
 
 /**
- * Runs tasks one after the other, each on all workers.
+ * Runs fuzzing tasks in order, spreading each across all workers.
  *
- * @returns the counts of each task
- * @throws the signal's reason when it aborts; what was complete by then `done` has been told
+ * @returns the result of each task
+ * @throws the signal's reason if it aborts. `done` has already received the tasks completed by then.
  * @example (await runCampaigns([{ protocol: "paxos", mutant: null, nodes: 3, settings: {}, walks: 50, schedules: 0 }], { workers: 1 }))[0].walks.violations; // => 0
  */
 export async function runCampaigns(
   tasks: readonly CampaignTask[],
   { workers, on, journal, signal, progress, done }: CampaignRun = {},
 ): Promise<CampaignResult[]> {
-  // The compiler's own budgets of inlining again, where a study has raised them: that pays in long runs of one system. In a
-  // campaign's many short ones it gains nothing, and compiling takes up to twice as long.
+  // Restore V8's default inlining budgets, which a study may have raised. Higher budgets gain nothing in many
+  // short runs, and they can double the compile time.
   setEngineFlags("--max-inlined-bytecode-size=460", "--max-inlined-bytecode-size-cumulative=920");
   const results: CampaignResult[] = [];
   const names = tasks.map(({ protocol }) => protocol);
@@ -69,7 +72,7 @@ export async function runCampaigns(
   try {
     await runPieces(campaignParts, parts, { workers, on, executor, journal, signal, finished });
   } finally {
-    // What a notebook studies next is worth more again.
+    // Raise the budget again for any study that runs next in this process.
     raiseUsualBudget();
   }
   signal?.throwIfAborted();

@@ -1,4 +1,6 @@
-/** Modules of Node for what also runs in a browser's worker: asked for when they are needed, never imported. */
+/**
+ * Loads Node built-ins on demand rather than by `import`, so that this code also runs in a browser worker.
+ */
 
 type Builtins = {
   readonly "node:events": typeof import("node:events");
@@ -6,23 +8,23 @@ type Builtins = {
   readonly "node:v8": typeof import("node:v8");
 };
 
-/** A module of Node by its name, `node:v8`; undefined in a browser. */
+/** Returns a Node built-in module, such as `node:v8`, or undefined in a browser. */
 export function builtin<Name extends keyof Builtins>(name: Name): Builtins[Name] | undefined {
   return globalThis.process?.getBuiltinModule?.(name) as Builtins[Name] | undefined;
 }
 
-/** Sets flags of the JavaScript engine, where this process has one of its own. No result depends on them. */
+/** Sets V8 flags. Does nothing in a browser. The flags affect only speed, never results. */
 export function setEngineFlags(...flags: readonly string[]): void {
   const v8 = builtin("node:v8");
   for (const flag of flags) v8?.setFlagsFromString(flag);
 }
 
-/** Lets every task under way listen to a signal: from the eleventh on Node takes them for a leak, and says so. */
+/** Lifts the listener limit on a signal. Otherwise, Node warns of a leak once more than ten tasks listen. */
 export function letManyListen(signal: AbortSignal | undefined): void {
   if (signal !== undefined) builtin("node:events")?.setMaxListeners(0, signal);
 }
 
-/** Threads that this machine runs at a time. */
+/** Returns the number of threads that this machine can run in parallel. */
 export function processors(): number {
   const page = globalThis as { readonly navigator?: { readonly hardwareConcurrency: number } };
   return builtin("node:os")?.availableParallelism() ?? page.navigator?.hardwareConcurrency ?? 1;

@@ -1,14 +1,17 @@
-/** Runs tasks: what every place where work can be done looks like from here, and this thread as the simplest of them. */
+/**
+ * The `Executor` interface that every backend implements, executors for the current thread, and helpers for
+ * running tasks.
+ */
 import { letManyListen } from "./builtin.ts";
 import { inLanes } from "./lanes.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
 import { nextTurn } from "./turns.ts";
 
-/** Runs tasks, some at a time. */
+/** A backend that runs tasks, possibly in parallel. */
 export interface Executor {
-  /** Tasks that it runs at a time; may change where workers come and go. */
+  /** Number of tasks that can run at once. It can change as remote workers join and leave. */
   readonly workers: number;
-  /** Rejects with the signal's reason when it aborts, and with any other error when a worker is lost. */
+  /** Runs a task. Rejects with the signal's reason on abort, or with another error if the worker is lost. */
   run<Given extends Task, Value>(
     work: Work<Given, Value>,
     task: Given,
@@ -16,17 +19,20 @@ export interface Executor {
   ): Promise<Outcomes<Value>>;
 }
 
-/** A worker that failed twice at the same run, or a lost connection to all workers. */
+/** Thrown when a worker fails twice on the same run, or when the connection to all workers is lost. */
 export class WorkerError extends Error {
   override readonly name = "WorkerError";
 }
 
-/** A run that nobody has done, where only what is done already is wanted. */
+/** Thrown when only stored results may be used and a run has none. */
 export class NotDoneError extends Error {
   override readonly name = "NotDoneError";
 }
 
-/** Runs in this thread: timers and signals wait for the end of all tasks that were given together. */
+/**
+ * Runs tasks on the current thread. Timers and signals are blocked while tasks that were submitted together
+ * run.
+ */
 export const inThisThread: Executor = {
   workers: 1,
   async run(work, task, signal) {
@@ -36,16 +42,20 @@ export const inThisThread: Executor = {
   },
 };
 
-/** Milliseconds that work may keep this thread busy: what is short is done by then, also where others use the machine. */
+/**
+ * Milliseconds for which tasks may block the current thread. Short jobs finish within it, even on a busy
+ * machine.
+ */
 const MOMENT = 2000;
-/** Events of one run that fit into it. */
+/** Event limit for a run on the current thread, chosen to fit within that time. */
 const EVENTS_OF_A_MOMENT = 1e6;
 
 /**
- * Runs in this thread for a moment, and whatever is left then elsewhere: for work that looks short. It may grow long all the
- * same, and this thread is to hear signals. A run that grows long is given up here and begun again there.
+ * Returns an executor for work that is expected to be short. It runs tasks on the current thread until its
+ * time budget is used up, then switches to another executor so that this thread can handle signals. A run
+ * that exceeds the event limit is abandoned and restarted there.
  *
- * @param later where to run then; asked for when it is needed
+ * @param later returns the other executor. It is called only when needed.
  */
 export function atFirstInThisThread(later: () => Executor): Executor {
   let left = MOMENT;
@@ -68,16 +78,16 @@ export function atFirstInThisThread(later: () => Executor): Executor {
   };
 }
 
-/** Whether another try would give the same: nobody may do it, or the place is lost with all its workers. */
+/** Returns whether retrying is pointless, because no stored result exists or the whole backend is lost. */
 const isFinal = (error: unknown): boolean => error instanceof NotDoneError || error instanceof WorkerError;
 
-/** What a run of a task is called in errors. */
+/** Returns the word that error messages use for one run of a task. */
 const calledIn = ({ kind }: Task): string => (kind === "measure" ? "replication" : kind);
 
 /**
- * Runs a task; when the worker is lost, once more, one run at a time.
+ * Runs a task. If its worker is lost, retries it once, one run at a time.
  *
- * @throws WorkerError naming point, run and seed when one fails again
+ * @throws WorkerError if a run fails again. The message names the point, the run, and the seed.
  */
 export async function runRetrying<Given extends Task, Value>(
   executor: Executor,
@@ -110,18 +120,19 @@ export async function runRetrying<Given extends Task, Value>(
   return outcomes;
 }
 
-/** What `runAll` is told besides its tasks. */
+/** Options for `runAll`. */
 export interface RunAllOptions<Value> {
   readonly signal?: AbortSignal | undefined;
-  /** Told of each task as it ends, in whatever order. */
+  /** Called as each task finishes, in any order. */
   readonly finished?: (index: number, outcomes: Outcomes<Value>) => void;
 }
 
 /**
- * Runs many tasks in their order, as many at a time as there are workers and one more, so that none waits at the end of its
- * own. After a signal whole things are there and not parts of many.
+ * Runs tasks in order. It keeps one more task in progress than there are workers, so that no worker sits idle
+ * between tasks. Keeping the number small means that an abort leaves complete results rather than many
+ * partial ones.
  *
- * @returns what each gave; undefined for those that a signal stopped
+ * @returns the outcomes of each task, or undefined for tasks that the signal stopped
  * @throws the first error of any task
  */
 export async function runAll<Given extends Task, Value>(

@@ -1,4 +1,4 @@
-/** The reason of a failed file operation, in the system's words: `ENOENT: no such file or directory`. */
+/** Extracts the system's reason from a file error, such as `ENOENT: no such file or directory`. */
 export function reasonOf(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return message.replace(/, \w+(?: '.*')?$/, "");

@@ -1,16 +1,18 @@
-/** A journal has one study at a time: two would simulate the same and write it down twice. */
+/** Lock files that limit a journal to one process. Two processes would repeat and record the same runs. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, resolve } from "node:path";
 import { DataError } from "../core/errors.ts";
 
-/** Studies of this process that have a journal open: they share it, since one writes after the other. */
+/**
+ * Reference counts by lock path. Studies in one process share a lock, because their writes cannot interleave.
+ */
 const open = new Map<string, number>();
 
-/** Whether a process of this machine runs. */
+/** Returns whether a process is running on this machine. */
 function runs(pid: number): boolean {
   try {
-    process.kill(pid, 0); // Asks, and sends nothing.
+    process.kill(pid, 0); // Signal 0 only tests for existence.
     return true;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "EPERM";
@@ -18,10 +20,10 @@ function runs(pid: number): boolean {
 }
 
 /**
- * Takes a journal for a study of this process; one that a process has left behind is taken over.
+ * Locks a journal for this process. Takes over a stale lock left by a dead process.
  *
- * @returns what gives it back
- * @throws DataError where another process has it
+ * @returns a function that releases the lock
+ * @throws DataError if another process holds the lock
  */
 export function lockJournal(path: string): () => void {
   const lock = `${resolve(path)}.lock`;
@@ -38,7 +40,7 @@ export function lockJournal(path: string): () => void {
   };
 }
 
-/** False where no lock can be written: then neither can the journal, which says so itself. */
+/** Creates the lock file. Returns false if it cannot be written, leaving the journal to report the error. */
 function takeLock(path: string, lock: string): boolean {
   try {
     mkdirSync(dirname(lock), { recursive: true });
@@ -63,7 +65,7 @@ function refuseUsed(path: string, lock: string): void {
   try {
     text = readFileSync(lock, "utf8");
   } catch {
-    return; // Given back in this moment.
+    return; // The lock was just released.
   }
   const [, pid, host] = /^(\d+) (.*)\n$/.exec(text) ?? [];
   if (pid === undefined || (host === hostname() && !runs(Number(pid)))) return;

@@ -1,12 +1,12 @@
 /**
- * A journal of replications: what has been simulated is on the disk at once, and a study that is started again, after a
- * kill or a power cut, reads it instead of simulating it anew. Since a replication depends on its task and seed alone, the
- * study then ends with the same bytes.
+ * An append-only journal of simulation runs. Each result is written to disk as soon as it is available, so a
+ * study that restarts after a kill or a power failure can resume. A run depends only on its task and seed, so
+ * the resumed study produces byte-identical output.
  *
- * A file has sections. Each begins with a line that names its format and the code that simulated; then a line a
- * replication: the hash of its task and seed, a checksum (since format 2), and its outcome. Other code may give other
- * numbers, so only sections of the same code are used: what is in the others is simulated again, into a section of its
- * own. Nothing that was written is ever changed.
+ * A journal consists of sections. Each starts with a header line that names the file format and the version
+ * of the simulator code. Every other line is one run: the hash of its task and seed, a checksum (since format
+ * 2), and its outcome. Different code can give different numbers, so only sections with the current code
+ * version are used. Runs from other sections are repeated and appended in a new section.
  */
 import {
   appendFileSync,
@@ -32,43 +32,45 @@ type One = Outcome<unknown>;
 
 const TITLE = "protolab journal ";
 const HEADER = /^protolab journal (\d+), code (\S+)$/;
-/** How the line of a replication begins. */
+/** Matches the start of a run's line. */
 const REPLICATION = /^[\w-]{43} [\w+/]/;
-/** Ends a line that a killed process left half written, so that the next one begins anew. */
+/** Terminates a line that a killed process left incomplete, so that the next entry starts on a new line. */
 const CUT = " cut\n";
-/** Bytes read at a time: a journal may be larger than any text can be. */
+/** Bytes to read at a time. A journal can exceed the maximum length of a string. */
 const CHUNK = 1 << 20;
 
-/** What the first line of a section says. */
+/** The contents of a section header. */
 interface Section {
   readonly format: number;
   readonly code: string;
 }
 
-/** Where a line stands in its file. */
+/** The position of a line in the file. */
 interface Place {
   readonly at: number;
   readonly length: number;
   readonly section: Section;
 }
 
-/** What a journal holds, as far as it can be told without keeping it. */
+/** An index of a journal. The outcomes themselves stay on disk. */
 interface Contents {
-  /** Replications of the code that was asked for, by the hash of their task and seed. */
+  /** Positions of the runs with the requested code version, by the hash of their task and seed. */
   readonly places: ReadonlyMap<string, Place>;
-  /** Replications of other code. */
+  /** Number of runs from other code versions. */
   readonly foreign: number;
-  /** Lines that are not what was written. */
+  /** Number of corrupt lines. */
   readonly damaged: number;
-  /** Whether the last line has no end. */
+  /** Whether the last line is incomplete. */
   readonly isCut: boolean;
-  /** The last section's first line. */
+  /** The header of the last section. */
   readonly header: string;
 }
 
 const keyOfRun = (task: Task, seed: number): string => keyOf({ ...task, seeds: [seed] });
 
-/** The code is a part of it: where the first line of a section is damaged, its lines still tell whose they are. */
+/**
+ * Computes a line's checksum. It covers the code version, so lines stay usable if their header is corrupt.
+ */
 const checksum = (code: string, key: string, data: string): string =>
   crc32(`${code} ${key} ${data}`).toString(16).padStart(8, "0");
 
@@ -77,10 +79,10 @@ function lineOf(code: string, key: string, one: One): string {
   return `${key} ${checksum(code, key, data)} ${data}\n`;
 }
 
-/** A text of its own: a part of a longer one would keep all of that in memory. */
+/** Copies a substring, which would otherwise keep its entire parent string in memory. */
 const alone = (text: string): string => Buffer.from(text, "latin1").toString("latin1");
 
-/** Reads a line by its format; undefined where it is damaged. */
+/** Parses a run's line in the given section's format. Returns undefined if the line is corrupt. */
 function readLine(
   line: string,
   { format, code }: Section,
@@ -91,14 +93,14 @@ function readLine(
   if (format >= 2)
     return rest.length === 2 && rest[0] === checksum(code, key, data) ? { key, one } : undefined;
   try {
-    // Without a checksum only what cannot be read is known to be damaged.
+    // Format 1 has no checksum, so corruption is detected only if deserialization fails.
     return rest.length === 1 && typeof one().is === "string" ? { key, one } : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** The lines of a file with their places, a part of it at a time; the last one may have no end. */
+/** Streams the lines of a file with their byte offsets. `ends` is false if the last line has no newline. */
 function* linesOf(
   path: string,
 ): Generator<{ readonly at: number; readonly text: string; readonly ends: boolean }> {
@@ -121,7 +123,10 @@ function* linesOf(
   }
 }
 
-/** Whether a file begins as a journal, of whose first two lines one may be damaged and the last one cut. */
+/**
+ * Returns whether a file starts like a journal. Tolerates a truncated header, or corruption in one of the
+ * first two lines.
+ */
 function isJournal(path: string): boolean {
   const begin = Buffer.alloc(1000);
   const file = openSync(path, "r");
@@ -133,10 +138,10 @@ function isJournal(path: string): boolean {
 }
 
 /**
- * Reads a journal through.
+ * Scans a journal and builds its index.
  *
- * @param code whose replications are wanted; null for those of any code
- * @throws DataError for a file that is no journal, or one that a later version wrote
+ * @param code the code version whose runs to index, or null for all versions
+ * @throws DataError if the file is not a journal, or a newer version of Protolab wrote it
  */
 export function readJournal(path: string, code: string | null): Contents {
   if (!isJournal(path))
@@ -164,7 +169,7 @@ export function readJournal(path: string, code: string | null): Contents {
   return { places, foreign, damaged, isCut, header };
 }
 
-/** Reads one replication of a journal. */
+/** Reads the outcome of one run from a journal. */
 export function replicationAt(path: string, { at, length, section }: Place): One {
   const bytes = Buffer.alloc(length);
   const file = openSync(path, "r");
@@ -178,12 +183,14 @@ export function replicationAt(path: string, { at, length, section }: Place): One
   return line.one();
 }
 
-/** Appends, and is back only when the disk has it. */
+/** Appends text and returns only once it is durable. */
 function append(path: string, text: string): void {
   appendFileSync(path, text, { flag: "as" });
 }
 
-/** Opens a journal for more of a code: made where there is none, with a section of its own where the last is not. */
+/**
+ * Opens a journal for appending and returns its index. Creates the file or starts a new section if needed.
+ */
 function open(path: string, code: string, warn: (line: string) => void): Contents["places"] {
   const wanted = `${TITLE}${FILE_FORMATS.journal}, code ${code}`;
   try {
@@ -210,12 +217,13 @@ function open(path: string, code: string, warn: (line: string) => void): Content
 const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
 
 /**
- * An executor that writes down what another one gives, and gives what is written down.
+ * Wraps an executor so that results are recorded in a journal, and recorded runs are not repeated.
  *
- * @param path the journal; made where there is none
- * @param code a name of the code that simulates
- * @param warn told in a line what could not be used; standard error unless given
- * @throws DataError for a file that is no journal, or one that a later version wrote
+ * @param path the journal, which is created if it does not exist
+ * @param code the version of the simulator code
+ * @param warn receives one-line warnings about unusable entries and failed writes. Defaults to standard
+ *   error.
+ * @throws DataError if the file is not a journal, or a newer version of Protolab wrote it
  */
 export function journalled(
   executor: Executor,
@@ -225,7 +233,7 @@ export function journalled(
 ): Executor {
   const places = open(path, code, warn);
   let isWhole = true;
-  /** A full disk costs the journal a few replications, and not the study. */
+  /** Appends lines. If the disk is full, the journal misses some runs, but the study continues. */
   const keep = (lines: string): void => {
     try {
       append(path, isWhole ? lines : CUT + lines);
@@ -245,10 +253,10 @@ export function journalled(
 }
 
 /**
- * An executor that takes from a journal what it has, and gives what it has not to another one.
+ * Wraps an executor so that stored outcomes are reused and only the missing runs are executed.
  *
- * @param find what is written down under the key of a run
- * @param keep told what was done anew
+ * @param find looks up a stored outcome by the run's key
+ * @param keep receives the newly computed outcomes
  */
 function recalling(
   executor: Executor,
@@ -260,7 +268,7 @@ function recalling(
       return executor.workers;
     },
     async run(work, task, signal) {
-      // What the journal holds under a task's key is what that task gave.
+      // The key hashes the task, so a stored outcome has this task's result type.
       const results: Outcome<never>[] = [];
       for (const seed of task.seeds) {
         const one = find(keyOfRun(task, seed)) as Outcome<never> | undefined;
@@ -278,20 +286,20 @@ function recalling(
   };
 }
 
-/** Journals that others have written, read as one. */
+/** The combined contents of several read-only journals. */
 export interface Recalled {
-  /** Replications of this code. */
+  /** Number of runs with the current code version. */
   readonly count: number;
-  /** Replications of other code, which are not used. */
+  /** Number of runs from other code versions, which are not used. */
   readonly foreign: number;
-  /** An executor that gives what is there, and has another one do the rest. */
+  /** Wraps an executor so that it runs only the runs that the journals lack. */
   over(executor: Executor): Executor;
 }
 
 /**
- * Reads journals to which nothing is added.
+ * Opens journals for reading only.
  *
- * @throws DataError for a file that is no journal, or one that a later version wrote
+ * @throws DataError if a file is not a journal, or a newer version of Protolab wrote it
  */
 export function recallJournals(paths: readonly string[], code: string): Recalled {
   const found = new Map<string, { readonly path: string; readonly place: Place }>();

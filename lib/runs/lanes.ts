@@ -1,14 +1,14 @@
-/** Things done in their order, some at a time. */
+/** Runs asynchronous jobs in order with limited concurrency. */
 
-/** Milliseconds between two looks at whether more may be under way: workers of other machines come and go. */
+/** Milliseconds between polls of the concurrency limit, which changes as remote workers join and leave. */
 const LOOK = 1000;
 
 /**
- * Begins the next thing whenever one has ended.
+ * Starts jobs in order, keeping up to `lanes` of them running.
  *
- * @param lanes how many are under way at a time; a function is asked again and again
- * @param next begins one; undefined where none is left
- * @throws the first error, once all that was begun has ended; nothing is begun after it
+ * @param lanes the concurrency limit. A function is polled repeatedly.
+ * @param next starts the next job, or returns undefined if there are no more
+ * @throws the first error, once all running jobs have ended. No job starts after an error.
  */
 export async function inLanes(
   lanes: number | (() => number),

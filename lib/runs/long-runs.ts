@@ -1,47 +1,54 @@
 /**
- * The compiler's budget for inlining, raised where a thread's runs are long.
+ * Raises V8's inlining budget in threads that run long simulations. This affects only speed, never results.
  *
- * An event passes some sixty small methods on its way from the queue through a handler and back. What the compiler may take in
- * at one place by default leaves half of them calls; three times that costs a run of a moment nothing. With room for all, an operation of W3 takes an eighth less, but that takes a quarter of a second to compile,
- * which a study of two seconds would never get back: so only long ones are given it. They go on in a loop of their own, which is
- * compiled then, and all that it takes in is left as it is. No result depends on it.
+ * Each event passes through about 60 small methods, and V8's default budget inlines only half of them.
+ * Tripling the budget costs almost nothing, so every run gets that. Inlining all of them makes the W3
+ * benchmark an eighth faster but takes 0.25 s to compile, which a two-second study would never recover. So
+ * only long runs get the full budget. They switch to a separate event loop, which V8 then compiles with that
+ * budget.
  */
 import { EventQueue } from "../core/event-queue.ts";
 import { type RunResult, simulateRun } from "../simulation/timed/run.ts";
 import { Halves } from "../statistics/halves.ts";
 import { setEngineFlags } from "./builtin.ts";
 
-/** Events of a thread, over all its runs, from which they are long: by then, at most twice the least possible has been lost. */
+/**
+ * Number of events, across all of a thread's runs, after which the budget is raised. By this break-even
+ * point, the time lost is at most twice the minimum possible.
+ */
 const LONG = 2e7;
-/** The same where much more is known to come: enough that what the loop takes in is compiled. */
+/**
+ * The lower threshold for when much more work is known to follow. It allows the loop's callees to be compiled
+ * first.
+ */
 const SOON = 1e6;
 
-/** For every run: bytes of code that one place takes in, and kinds of messages that it is compiled for instead of four. */
+/** V8 flags for every run: a larger inlining budget, and inline caches for 12 message shapes instead of 4. */
 const USUAL = ["--max-inlined-bytecode-size-cumulative=2500", "--max-valid-polymorphic-map-count=12"];
 
-/** For long ones: bytes of code of one function, of all that one place takes in, and the most that may ever be. */
+/** V8 flags for long runs: the bytecode limits per inlined function, per caller, and overall. */
 const BUDGET = [
   "--max-inlined-bytecode-size=800",
   "--max-inlined-bytecode-size-cumulative=20000",
   "--max-inlined-bytecode-size-absolute=30000",
 ];
 
-/** Events that a long run handles at a time at first: fewer than the compiler waits for before it replaces a loop that runs. */
+/** Events per loop call when a run first becomes long. Few enough not to trigger on-stack replacement. */
 const PIECE = 500;
-/** And later: more than nearly any run has. */
+/** Events per loop call in later runs, which is more than almost any run has. */
 const WHOLE = 1e9;
 
 let left = LONG;
 let raised = false;
 let isNoting = false;
 
-/** Whether code of this thread has met the rare ways. */
+/** Whether this thread has warmed up the rarely taken code paths. */
 let exercised = false;
 
 /**
- * Runs something whose ways are to be known when code is compiled. A function notes what it meets only once it has run for a
- * while; code compiled without having met a way is thrown away when it meets it, with all that it took in: for the loop of
- * events a third of a second to compile anew.
+ * Runs a function with eager type feedback. By default, V8 collects feedback only after a function has run
+ * for a while. If optimized code then hits a path without feedback, V8 deoptimizes it, and recompiling the
+ * event loop takes a third of a second.
  */
 export function noting<Result>(run: () => Result): Result {
   if (isNoting) return run();
@@ -55,7 +62,7 @@ export function noting<Result>(run: () => Result): Result {
   }
 }
 
-/** Takes queues through crowds and times far apart, and halves through a series longer than they keep. */
+/** Warms up rare paths: an event queue with dense and widely spaced times, and a `Halves` that overflows. */
 function exercise(): void {
   const halves = new Halves(2);
   for (let i = 0; i < 10; i++) halves.add(i);
@@ -71,7 +78,7 @@ function exercise(): void {
   exercised = true;
 }
 
-/** `simulateRun`, as one of the runs of a thread that may prove long together. */
+/** Calls `simulateRun` and counts its events toward this thread's threshold for raising the budget. */
 export function simulateOneOfMany(
   ...[protocol, system, workload, options]: Parameters<typeof simulateRun>
 ): RunResult {
@@ -79,26 +86,27 @@ export function simulateOneOfMany(
     raiseUsualBudget();
     noting(exercise);
   }
-  // What is noted ends in the loop of long runs, so that this one knows its way from the first long run on.
+  // During warm-up, use the long-run loop, so that it has type feedback before the first long run.
   const long = isNoting ? { from: 1, begins: () => PIECE } : { from: left, begins: raiseBudget };
   const run = simulateRun(protocol, system, workload, { ...options, long });
   left = Math.max(0, left - run.events);
   return run;
 }
 
-/** Gives the compiler what every run of a study is worth. */
+/** Sets the inlining budget that every run of a study uses. */
 export function raiseUsualBudget(): void {
   setEngineFlags(...USUAL);
 }
 
-/** What this thread is yet to run is long. */
+/** Lowers the threshold for raising the budget, because this thread has long runs ahead. */
 export function expectLongRuns(): void {
   left = Math.min(left, SOON);
 }
 
 /**
- * In pieces until the loop is compiled, which happens when it is called: compiled while it runs, it is once more at its next
- * call. From the second run on all at once, or the loop around it would be compiled too, with all of this one in it.
+ * Raises the budget and returns the number of events per loop call. The first run uses small batches, so that
+ * V8 compiles the loop once, on a call, instead of also by on-stack replacement. Later runs use one batch, or
+ * V8 would also compile the outer loop and inline this one into it.
  */
 function raiseBudget(): number {
   if (raised) return WHOLE;

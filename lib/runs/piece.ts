@@ -1,17 +1,17 @@
-/** Work that is one call of a function: what it takes goes to a worker, what it gives comes back. */
+/** Wraps a single function call as a task that a worker can run. */
 import { type Outcomes, outcomeOf, type Task } from "./task.ts";
 
-/** One call, as a task. */
+/** A task that consists of one function call, with `given` as its argument. */
 export interface Piece<Given> extends Task {
   readonly given: Given;
 }
 
-/** A call as a task; `seed` is the one that shows it again. */
+/** Creates the task for one call. `seed` is the seed that reproduces it, for error messages. */
 export function pieceOf<Given>(kind: string, point: string, seed: number, given: Given): Piece<Given> {
   return { kind, point, first: seed, seeds: [seed], given };
 }
 
-/** What a worker runs for each piece: the function, and its errors as outcomes. */
+/** Wraps a function as a worker entry point that returns its result or error as an outcome. */
 export const inPieces =
   <Given, Value>(run: (given: Given) => Value) =>
   ({ given }: Piece<Given>): Outcomes<Value> => [outcomeOf(() => run(given))];

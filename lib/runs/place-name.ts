@@ -1,16 +1,16 @@
-/** Names of the places where work can be done, as users give them: `on`. */
+/** Validates the `on` option, which selects the backend that runs simulations. */
 import { show, UsageError } from "../core/errors.ts";
 
-/** The threads of this machine. */
+/** The backend that uses worker threads on this machine. */
 export const THREADS = "threads";
-/** How each place is named. */
+/** The accepted forms, for error messages. */
 const KNOWN = [THREADS, "redis://HOST:PORT", "rediss://HOST:PORT"];
 
 /**
- * Checks the name of a place.
+ * Validates and returns a backend name.
  *
- * @param more places that the caller alone knows, for the error
- * @throws UsageError for any other
+ * @param more additional backends that the caller handles itself, to list in the error
+ * @throws UsageError if the name is neither `threads` nor a Redis URL
  */
 export function readPlace(where: string, given: unknown, more: readonly string[] = []): string {
   if (given === THREADS || (typeof given === "string" && isRedis(given))) return given;
@@ -20,7 +20,7 @@ export function readPlace(where: string, given: unknown, more: readonly string[]
   );
 }
 
-/** Whether a place is a queue in Redis. */
+/** Returns whether a backend name is a Redis URL. */
 export function isRedis(place: string): boolean {
   return /^rediss?:\/\/\S+$/.test(place) && URL.canParse(place);
 }

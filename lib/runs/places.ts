@@ -1,7 +1,7 @@
 /**
- * Where work is done: in this thread or on others, with a journal or without.
+ * Opens the backend that runs a job: the current thread, worker threads, or Redis, with an optional journal.
  *
- * In a browser `in-page.ts` stands for this file.
+ * In a browser, `in-page.ts` replaces this file.
  */
 import { processors } from "./builtin.ts";
 import { atFirstInThisThread, type Executor } from "./executor.ts";
@@ -12,32 +12,33 @@ import { onRedis, type RemoteExecutor } from "./redis.ts";
 import type { Work } from "./task.ts";
 import { codeOf, onThreads } from "./threads.ts";
 
-/** What is to be done, as far as it matters for the place. */
+/** The properties of a job that determine its backend. */
 export interface Need {
-  /** The work that the journal keeps. */
+  /** The work to run. Its module identifies the code version for journals and Redis queues. */
   readonly work: Pick<Work<never, unknown>, "module" | "where">;
-  /** Where it is to be done, as `readPlace` gives it: `threads`, or a Redis. */
+  /** The backend: `threads` (the default) or a Redis URL. */
   readonly on?: string | undefined;
-  /** Threads that were asked for; null leaves it to the size of the work. */
+  /** The requested number of threads, or null to choose by the size of the job. */
   readonly workers: number | null;
-  /** Whether it looks done in a moment. */
+  /** Whether the job is expected to finish within a second or two. */
   readonly isShort: boolean;
   /** Path of the journal, or null. */
   readonly journal: string | null;
-  /** Told in a line what of a journal could not be used. */
+  /** Receives one-line warnings from the journal and the backend. */
   readonly warn?: ((line: string) => void) | undefined;
 }
 
-/** A place that was opened; `close` gives back what it holds. */
+/** An open backend. `close` releases its lock and connections. */
 export interface Place {
   readonly executor: Executor;
   close(): Promise<void>;
 }
 
 /**
- * Threads by the size of the work: starting them takes as long as simulating some 10^5 operations. What only looks short moves
- * to a thread when it proves long. Long work has its thread even where one is all it may have: this one stays free for
- * signals, and in it a run takes a tenth longer where the TypeScript loader hooks on `import`.
+ * Chooses a local executor. Starting threads takes as long as simulating about 10^5 operations, so short jobs
+ * start on the current thread and move only if they turn out to be long. Long jobs always use a worker
+ * thread, even if only one is allowed. That keeps this thread free for signals and avoids the TypeScript
+ * loader's `import` hooks, which slow runs by 10%.
  */
 function executorFor({ workers, isShort }: Need): Executor {
   const count = workers ?? (isShort ? 1 : processors());
@@ -45,10 +46,10 @@ function executorFor({ workers, isShort }: Need): Executor {
 }
 
 /**
- * Opens a place for some work.
+ * Opens a backend for a job.
  *
- * @param given an executor to use instead of the one that would be chosen
- * @throws DataError for a journal that cannot be used, or a Redis that does not answer
+ * @param given an executor to use instead of the one that `need` selects
+ * @throws DataError if the journal is unusable or Redis is unreachable
  */
 export async function openPlace(need: Need, given: Executor | null = null): Promise<Place> {
   const { on = THREADS, work, journal, warn } = need;

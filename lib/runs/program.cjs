@@ -1,9 +1,10 @@
 /**
- * The command line and the library as one file of plain JavaScript, with what the engine has compiled of it.
+ * Bundles the CLI and the library into one JavaScript file, and caches V8's compiled code for it.
  *
- * Reading some hundred sources, each through a loader of TypeScript, took two thirds of a short command's time. The file is
- * made once for each state of its sources and kept, as the code of worker threads is (`worker-bundle.ts`); the built package
- * brings it. This module is JavaScript itself: it runs before anything could read TypeScript.
+ * Loading about a hundred source files through a TypeScript loader would take two thirds of a short command's
+ * time. Like the worker bundles (see `worker-bundle.ts`), this bundle is cached until its sources change, and
+ * the built package ships with it. This module is plain JavaScript because it runs before any TypeScript
+ * loader is available.
  */
 const fs = require("node:fs");
 const { createRequire } = require("node:module");
@@ -13,20 +14,20 @@ const v8 = require("node:v8");
 const vm = require("node:vm");
 const { isMainThread } = require("node:worker_threads");
 
-/** The folder that holds `lib`: the checkout, or `build` in the package. */
+/** The directory that contains `lib`: the repository root, or `build` in the package. */
 const ROOT = join(__dirname, "..", "..");
 const FOLDER = join(ROOT, ".protolab", "program");
 const MANIFEST = join(FOLDER, "program.json");
-/** What the package brings. */
+/** The prebuilt bundle that the package ships with. */
 const BUILT = join(ROOT, "program.cjs");
-/** Another installation of packages is other code too; their files all have the same date. */
+/** Changes whenever dependencies are reinstalled. The packages' own files have fixed timestamps. */
 const INSTALLED = join(ROOT, "node_modules", ".package-lock.json");
-/** What a notebook's kernel is called among commands. */
+/** The pseudo-command name for a notebook kernel. */
 const KERNEL = "cells";
-/** Milliseconds: a source changed so shortly before may have been read in either state. */
+/** A source modified within this many milliseconds before a build may have changed during it. */
 const JUST_CHANGED = 2000;
 
-/** Packages that look for files of their own, or start threads from them. */
+/** Packages that cannot be bundled, because they load their own files or start threads from them. */
 const LEFT_OUT = [
   "piscina",
   "tsx",
@@ -38,21 +39,22 @@ const LEFT_OUT = [
   "@modelcontextprotocol/server",
 ];
 
-/** What a file of code is given when it runs. */
+/** The parameters of the function that wraps a bundle. */
 const GIVEN = "exports, require, module, __address, __import";
 
 /**
- * Bundles the command and the library.
+ * Bundles the CLI and the library.
  *
- * @param {string} root the folder that holds `lib` and `scripts`
- * @param {"ts" | "js"} ending of the modules there
- * @returns {Promise<{ text: string, inputs: string[] }>} the code, a function of what it is `GIVEN`, and the paths of its sources
+ * @param {string} root the directory that contains `lib` and `scripts`
+ * @param {"ts" | "js"} ending the file extension of the modules there
+ * @returns {Promise<{ text: string, inputs: string[] }>} the source of a function that takes the `GIVEN`
+ *   parameters, and the paths of the bundled files
  */
 async function bundleProgram(root, ending) {
-  // The package has its formulas prepared.
+  // In the built package, the formulas are already compiled.
   const formulas = ending === "ts" ? await preparedFormulas(root) : { inputs: [] };
   const doors = { main: "scripts/cli", library: "lib/index", kernel: "lib/notebook/kernel-door" };
-  // A door that is opened by a call runs none of its modules before.
+  // Each entry point is a function, so its modules are not evaluated until it is called.
   const entry = Object.entries(doors)
     .filter(([, path]) => fs.existsSync(join(root, `${path}.${ending}`)))
     .map(([name, path]) => `export const ${name} = () => require("./${path}.${ending}");`);
@@ -61,11 +63,12 @@ async function bundleProgram(root, ending) {
 }
 
 /**
- * The formulas of all models as JavaScript. Their texts are read here, once for each state of the sources, and mathjs is no
- * part of what a command runs; derivatives are made when they are asked for, since all of them take twenty seconds.
+ * Compiles the formulas of all models to JavaScript at bundle time, so that commands need not run mathjs.
+ * Derivatives are compiled on demand, because compiling all of them takes 20 seconds.
  *
- * @param {string} root the folder that holds `lib`
- * @returns {Promise<{ text: string, inputs: string[] }>} what stands for `prepared-formulas.ts`, and the paths of its sources
+ * @param {string} root the directory that contains `lib`
+ * @returns {Promise<{ text: string, inputs: string[] }>} the code that replaces `prepared-formulas.ts`, and
+ *   the paths of its sources
  */
 async function preparedFormulas(root) {
   const room = join(root, "lib", "formula", "prepared-source.ts");
@@ -77,15 +80,15 @@ export { modelIndex } from "./lib/models/index.ts";`;
   return { text: preparedSource([...modelIndex.values()], "when asked"), inputs };
 }
 
-/** @param formulas what stands for `prepared-formulas.ts` */
+/** @param formulas the code that replaces `prepared-formulas.ts` */
 async function bundle(root, entry, formulas) {
   const esbuild = createRequire(require.resolve("tsx"))("esbuild");
   const { outputFiles, metafile } = await esbuild.build({
     stdin: { contents: entry, resolveDir: root, sourcefile: "program.js" },
     absWorkingDir: root,
     ...{ bundle: true, format: "cjs", platform: "node", target: "node20.19" },
-    // The less text, the sooner it is read; whoever looks for a place in the code has the sources run (PROTOLAB_DEBUG).
-    // Lines stay short, since Node prints the one in which a process fails.
+    // Less text loads faster. For readable stack traces, set PROTOLAB_DEBUG to run from the sources. Keep
+    // lines short, because Node prints the offending line when a process crashes.
     ...{ minifyWhitespace: true, lineLimit: 200 },
     ...{ metafile: true, write: false, logLevel: "silent" },
     external: LEFT_OUT.flatMap((name) => [name, `${name}/*`]),
@@ -95,16 +98,19 @@ async function bundle(root, entry, formulas) {
     ],
   });
   const inputs = Object.keys(metafile.inputs).filter((path) => /^(lib|scripts)\//.test(path));
-  // What is still imported as it runs, a user's file say; Node lets no script import that did not come from its own loader.
+  // Route the remaining dynamic imports, such as a user's file, through `__import`. Node does not allow
+  // `import()` in a script that its own loader did not load.
   const text = inAscii(outputFiles[0].text.replaceAll("await import(", "await __import("));
   return { text: `(function (${GIVEN}) {${text}\n})`, inputs: inputs.map((path) => join(root, path)) };
 }
 
-/** Text of which each letter is a byte is read, and compared with what was compiled of it, five times as fast. */
+/**
+ * Escapes non-ASCII characters. One-byte text is five times faster to read and to match to its code cache.
+ */
 const inAscii = (text) =>
   text.replace(/[^\0-\x7F]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
-/** mathjs, in the file all the same, runs when the first formula is read that nobody has prepared. */
+/** Substitutes the precompiled formulas. mathjs stays in the bundle, but loads only for other formulas. */
 function withFormulas(build, formulas) {
   const put = (name, contents) =>
     build.onLoad({ filter: new RegExp(`formula[\\\\/]${name}\\.ts$`) }, () => ({ contents, loader: "js" }));
@@ -112,7 +118,7 @@ function withFormulas(build, formulas) {
   put("mathjs", 'export const loadMathjs = () => require("mathjs/lib/browser/math.js");');
 }
 
-/** Each module goes on finding what lies beside it. */
+/** Rewrites `import.meta.url` to each module's original URL, so that it can still find neighboring files. */
 function keepAddresses(build, root) {
   build.onLoad({ filter: /[\\/](lib|scripts)[\\/].*\.[tj]s$/ }, async ({ path }) => {
     if (path.includes("node_modules")) return undefined;
@@ -131,7 +137,7 @@ const stateOf = (path) => {
   return state === undefined ? "none" : `${state.mtimeMs} ${state.size}`;
 };
 
-/** The file that is kept of these very sources; undefined where there is none. */
+/** Returns the path of the cached bundle, or undefined if there is none or its sources have changed. */
 function keptProgram() {
   if (!fs.existsSync(MANIFEST)) return undefined;
   const { file, inputs } = JSON.parse(fs.readFileSync(MANIFEST, "utf8"));
@@ -139,14 +145,15 @@ function keptProgram() {
   return isSame && fs.existsSync(join(FOLDER, file)) ? join(FOLDER, file) : undefined;
 }
 
-/** Makes the file and keeps it. */
+/** Builds and caches the bundle, and returns its path. */
 async function makeProgram() {
   const begun = Date.now();
   const { createHash } = require("node:crypto");
   const { text, inputs } = await bundleProgram(ROOT, "ts");
   const name = `program-${createHash("sha256").update(text).digest("hex").slice(0, 16)}.cjs`;
   fs.mkdirSync(FOLDER, { recursive: true });
-  // Whoever runs of them has read them whole. Another process may be about to name its manifest.
+  // Old bundles can be deleted, because running processes have already read them in full. Keep temporary
+  // manifests, which another process may be about to rename.
   const isOld = (file) => !file.startsWith(name.slice(0, -4)) && !file.startsWith("program.json");
   for (const old of fs.readdirSync(FOLDER).filter(isOld)) fs.rmSync(join(FOLDER, old), { force: true });
   writeWhole(join(FOLDER, name), text);
@@ -161,8 +168,9 @@ async function makeProgram() {
 }
 
 /**
- * Under a name of this process first: several may write the same file, and none may read half of it. On the disk before it
- * has its name: the engine ends a process whose compiled code has zeros where a failing power supply left them.
+ * Writes a file atomically by renaming a temporary file, because other processes may read or write it
+ * concurrently. It is flushed before the rename, because a power failure could otherwise leave zeros in the
+ * code cache, which crash V8.
  */
 function writeWhole(path, content) {
   const half = `${path}.${process.pid}`;
@@ -176,9 +184,9 @@ function writeWhole(path, content) {
 }
 
 /**
- * Runs the file with what was compiled of it before, and keeps that if there was nothing.
+ * Runs the bundle with its V8 code cache, and creates the cache if it is missing or stale.
  *
- * @param {string} command each compiles other functions
+ * @param {string} command selects the cache, because each command compiles different functions
  */
 function run(file, command) {
   const isCommand =
@@ -199,7 +207,7 @@ function run(file, command) {
   return runText(script.runInThisContext(), file);
 }
 
-/** Runs the function that a file of code is; packages are found from its place. */
+/** Calls a bundle's wrapper function and returns its exports. Packages are resolved relative to `file`. */
 function runText(code, file) {
   const module = { exports: {} };
   const addressOf = (place) => pathToFileURL(join(ROOT, place)).href;
@@ -208,7 +216,10 @@ function runText(code, file) {
   return module.exports;
 }
 
-/** Once, when the process ends or sets a flag of the engine: one under other flags than its next start has would refuse what it keeps. */
+/**
+ * Calls `keep` once, at exit or just before the first change to a V8 flag. V8 would reject a code cache that
+ * was created under flags other than those of the next start.
+ */
 function beforeFlagsChange(keep) {
   const { setFlagsFromString } = v8;
   const now = () => {
@@ -217,7 +228,7 @@ function beforeFlagsChange(keep) {
     try {
       keep();
     } catch {
-      // An installation that its user may not write to, or a full disk: the next start compiles again.
+      // The installation is read-only or the disk is full. The next start compiles the bundle again.
     }
   };
   process.once("exit", now);
@@ -228,18 +239,18 @@ function beforeFlagsChange(keep) {
 }
 
 /**
- * The program as one file.
+ * Loads the bundled program, building it first if necessary.
  *
- * @param {string} command the word after `protolab`; `cells` for a notebook's kernel
- * @returns {Promise<{ main(): object, library(): object, kernel(): object } | undefined>} undefined where it can neither be
- * found nor made, and where errors are to tell their places in the sources
+ * @param {string} command the word after `protolab`, or `cells` for a notebook kernel
+ * @returns {Promise<{ main(): object, library(): object, kernel(): object } | undefined>} undefined if the
+ *   bundle cannot be found or built, or if PROTOLAB_DEBUG is set so that stack traces point to the sources
  */
 async function loadProgram(command) {
   if (process.env.PROTOLAB_DEBUG) return undefined;
   try {
     const file = fs.existsSync(BUILT) ? BUILT : (keptProgram() ?? (await makeProgram()));
     const program = run(file, command);
-    // For files of the user's, which import the library: see `study/study-file.ts`.
+    // Lets user files import this copy of the library (see `lib/study/study-file.ts`).
     globalThis[Symbol.for("protolab.library")] = program.library;
     return program;
   } catch {
@@ -248,12 +259,12 @@ async function loadProgram(command) {
   }
 }
 
-/** What could not be run is made anew at the next start. */
+/** Discards a bundle that failed to load, so that the next start rebuilds it. */
 function forgetProgram() {
   try {
     fs.rmSync(MANIFEST, { force: true });
   } catch {
-    // There is no such folder, or nobody may write to it.
+    // The directory is missing or read-only.
   }
 }
 

@@ -1,24 +1,24 @@
-/** A connection to Redis, and the two packages that speak with it, which are loaded when they are first asked for. */
+/** Connects to Redis. The optional packages `bullmq` and `ioredis` are loaded on first use. */
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Redis } from "ioredis";
 import { DataError } from "../core/errors.ts";
 
-/** Milliseconds that a server may take to answer the first call. */
+/** Timeout for establishing a connection, in milliseconds. */
 const FIRST_ANSWER = 10_000;
-/** Milliseconds between tries of a connection that broke. */
+/** Milliseconds between attempts to reconnect. */
 const RETRY = 500;
 
-/** BullMQ, which keeps the queue, and the client that it needs. */
+/** BullMQ, which implements the queue, and the Redis client that it uses. */
 export interface RedisPackages {
   readonly bullmq: typeof import("bullmq");
   readonly ioredis: typeof import("ioredis");
 }
 
 /**
- * Loads both packages from where this one finds them, else from the folder where the process was started.
+ * Loads both packages, resolving them from Protolab's location or else from the working directory.
  *
- * @throws DataError with the command that installs them
+ * @throws DataError, with the install command, if either is missing
  */
 export function redisPackages(where: string): RedisPackages {
   for (const from of [import.meta.url, join(process.cwd(), "package.json")]) {
@@ -32,7 +32,7 @@ export function redisPackages(where: string): RedisPackages {
   throw new DataError(`${where}: Redis needs two packages more: npm install bullmq ioredis`);
 }
 
-/** A server's address as it may be shown: without name and password. */
+/** Returns a server's URL without the username and password, for display. */
 export function shownUrl(url: string): string {
   const shown = new URL(url);
   shown.username = "";
@@ -40,17 +40,20 @@ export function shownUrl(url: string): string {
   return shown.href;
 }
 
-/** A connection, and the copies of it on which BullMQ waits. */
+/** A Redis connection, together with the duplicates that BullMQ makes for blocking commands. */
 export interface Connection {
   readonly client: Redis;
-  /** Ends them all, also one that is being retried: it would keep the process alive. */
+  /**
+   * Closes all of the connections, including any that is reconnecting, which would keep the process alive.
+   */
   end(): void;
 }
 
 /**
- * Connects. A connection that breaks later is retried until it works; the client then emits `close` and `ready`.
+ * Connects to Redis. If the connection drops later, the client emits `close`, retries indefinitely, and emits
+ * `ready` on success.
  *
- * @throws DataError where no server answers, or where it refuses the password
+ * @throws DataError if the server is unreachable or rejects the password
  */
 export async function connectRedis(
   where: string,
@@ -63,9 +66,10 @@ export async function connectRedis(
     connectTimeout: FIRST_ANSWER,
     maxRetriesPerRequest: null,
     retryStrategy: () => (stood ? RETRY : null),
-    // It asks for INFO, which a user may lack, and prints then. `checkRedis` waits for a server that still reads its data.
+    // The ready check runs INFO and prints a warning if the user lacks permission. `checkRedis` waits for a
+    // loading server instead.
     enableReadyCheck: false,
-    // After a failover the address may lead to another server, while this connection stays at the old one.
+    // After a failover, this connection may be stuck on the old primary, so reconnect to the address.
     reconnectOnError: ({ message }) => stood && message.startsWith("READONLY"),
   });
   let reason: Error | undefined;
@@ -74,7 +78,7 @@ export async function connectRedis(
   });
   try {
     await client.connect();
-    // A database that is not there is only told of: the client would go on with the first one.
+    // ioredis only emits an error for a nonexistent database, and would then continue with database 0.
     if (/DB index/.test(reason?.message ?? "")) throw reason;
   } catch (error) {
     client.disconnect();
@@ -95,7 +99,7 @@ export async function connectRedis(
   return { client, end };
 }
 
-/** Why there is no connection, in words. */
+/** Describes why a connection attempt failed. */
 function refusal(error: Error): string {
   const { message } = error;
   if (/WRONGPASS|NOAUTH|invalid password|without any password/i.test(message))

@@ -1,57 +1,59 @@
-/** What stands in Redis: a queue for each code, results for a while, and who is there to work. */
+/**
+ * The data that Protolab keeps in Redis: a queue per code version, cached results, and worker registrations.
+ */
 import { deserialize, serialize } from "node:v8";
 import type { Redis } from "ioredis";
 
-/** Begins every key. */
+/** Prefix of every key. */
 export const PREFIX = "protolab";
-/** Seconds for which a result stays: long enough for a study that is begun again the next morning. */
+/** TTL of a result, in seconds. It is long enough to resume a study the next morning. */
 export const KEPT = 86_400;
-/** Seconds after which a worker that no longer says so is not there any more. */
+/** TTL of a worker's registration, in seconds. */
 const PRESENT = 15;
-/** Milliseconds between two times that it says so. */
+/** Milliseconds between renewals of a worker's registration. */
 export const HEARTBEAT = 5000;
 
 const WORKERS = `${PREFIX}:workers`;
 const workerKey = (id: string): string => `${PREFIX}:worker:${id}`;
 export const resultKey = (code: string, job: string): string => `${PREFIX}:result:${code}:${job}`;
 
-/** Plain data as bytes: JSON would lose NaN, −0 and what is infinite. */
+/** Serializes plain data. JSON would lose NaN, -0, and Infinity. */
 export const packed = (value: unknown): Buffer => serialize(value);
 export const unpacked = <Value>(bytes: Buffer): Value => deserialize(bytes) as Value;
 
-/** What a job asks for: a function of the module whose code gives the queue its name. */
+/** The payload of a job. `name` is an exported function of the module that the queue is for. */
 export interface JobData {
   readonly name: string;
-  /** The task, packed, in base64. */
+  /** The serialized task, in base64. */
   readonly task: string;
 }
 
-/** A process that takes jobs. */
+/** A worker process's registration. */
 export interface Presence {
-  /** Names of the codes that it runs. */
+  /** The code versions that the worker can run. */
   readonly codes: readonly string[];
-  /** Jobs that it takes at a time. */
+  /** Number of jobs that the worker accepts at once. */
   readonly jobs: number;
 }
 
-/** Says that a worker is there, for some seconds. */
+/** Registers a worker, or renews its registration. */
 export async function announce(client: Redis, id: string, presence: Presence): Promise<void> {
   await client.set(workerKey(id), JSON.stringify(presence), "EX", PRESENT);
   await client.sadd(WORKERS, id);
 }
 
-/** Says that it leaves. */
+/** Removes a worker's registration. */
 export async function takeLeave(client: Redis, id: string): Promise<void> {
   await client.del(workerKey(id));
   await client.srem(WORKERS, id);
 }
 
-/** Writes something small, which shows whether Redis accepts writes. */
+/** Writes a small key to test whether Redis accepts writes. */
 export async function tryWriting(client: Redis): Promise<void> {
   await client.set(`${PREFIX}:written`, "", "EX", PRESENT);
 }
 
-/** The workers that are there. */
+/** Returns the live workers and removes the IDs of expired ones. */
 export async function present(client: Redis): Promise<Presence[]> {
   const ids = await client.smembers(WORKERS);
   if (ids.length === 0) return [];

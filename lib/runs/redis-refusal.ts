@@ -1,6 +1,7 @@
 /**
- * Errors that Redis answers with: memory full, a replica, missing permissions. The connection is fine, and the same call fails
- * again until somebody changes the server. So they are reported in Redis' own words, with what helps.
+ * Handles error replies from Redis, such as out of memory, read-only replica, or missing permissions. The
+ * connection is healthy, but the command keeps failing until an administrator fixes the server. Each error is
+ * therefore reported verbatim, with a suggested fix.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
@@ -9,7 +10,7 @@ import { DataError } from "../core/errors.ts";
 import type { RedisPackages } from "./redis-client.ts";
 import { PREFIX } from "./redis-keys.ts";
 
-/** What helps, by the word with which Redis begins its error. */
+/** Suggested fixes, by Redis error pattern. */
 const HELP: readonly (readonly [RegExp, string])[] = [
   [/^OOM/, "free memory there, or raise maxmemory"],
   [/^READONLY/, "this is a replica: give the address of the primary"],
@@ -22,11 +23,11 @@ const HELP: readonly (readonly [RegExp, string])[] = [
   [/unknown command/i, "use Redis 6.2 or newer, with all its commands"],
 ];
 
-/** Whether an error is an answer of Redis, and no broken connection. */
+/** Returns whether an error is a reply from Redis, as opposed to a connection failure. */
 export const isRefusal = (error: unknown): error is Error =>
   error instanceof Error && error.name === "ReplyError";
 
-/** The command with which an administrator allows what a user lacks. */
+/** Suggests the ACL command that grants a missing permission. Returns undefined for other errors. */
 function permission(message: string, user: string): string | undefined {
   if (!message.startsWith("NOPERM")) return undefined;
   const command = /run the '([^']+)' command/.exec(message)?.[1];
@@ -34,7 +35,11 @@ function permission(message: string, user: string): string | undefined {
   return `allow ${command === undefined ? "them" : "it"}: ACL SETUSER ${user} ${right}`;
 }
 
-/** Redis' own words, without the script that it was at, and what helps. @param user the name under which Redis knows this connection */
+/**
+ * Formats a Redis error without its Lua script details, and appends a suggested fix.
+ *
+ * @param user the Redis username of this connection
+ */
 export function refusalText({ message }: Error, user = "default"): string {
   const words = message
     .split("\n")[0]
@@ -44,10 +49,10 @@ export function refusalText({ message }: Error, user = "default"): string {
   return help === undefined ? words : `${words}; ${help}`;
 }
 
-/** Milliseconds that the check may take: a server that has just started reads its data first. */
+/** Timeout for the startup check, in milliseconds. A server that just started must load its data first. */
 const PATIENCE = 60_000;
 
-/** Waits until a server has read its data. */
+/** Waits until the server has loaded its data, and returns its INFO output. */
 async function loaded(client: Redis): Promise<string> {
   for (;;) {
     const info = await client.info();
@@ -57,11 +62,12 @@ async function loaded(client: Redis): Promise<string> {
 }
 
 /**
- * Does once what a study and its workers will do: puts a job into a queue, writes and reads a result, and removes both.
+ * Checks that Redis supports the operations that studies and workers need. It writes and reads a key,
+ * enqueues a job, and removes both.
  *
- * @param at the server's address, for errors
- * @returns what a user should know all the same
- * @throws DataError with Redis' own words where it refuses, or where it stops answering
+ * @param at the server's address, for error messages
+ * @returns warnings about the server's configuration
+ * @throws DataError if Redis rejects a command or stops responding
  */
 export async function checkRedis(
   packages: RedisPackages,
@@ -111,7 +117,7 @@ async function tryRedis(
       );
     throw error;
   } finally {
-    // Where memory is full no script runs, but data may be deleted.
+    // Clean up with DEL, which still works when Redis is too full to run scripts.
     await client.del(`${PREFIX}:${name}`, `${PREFIX}:${name}:meta`).catch(() => {});
     await queue?.close().catch(() => {});
   }

@@ -1,4 +1,4 @@
-/** Takes jobs from a queue in Redis and runs them on threads of this machine: the other end of `redis.ts`. */
+/** The worker side of `redis.ts`: takes jobs from a Redis queue and runs them on this machine's threads. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Job, Worker } from "bullmq";
@@ -20,35 +20,38 @@ import { checkRedis, isRefusal, refusalText } from "./redis-refusal.ts";
 import type { Task } from "./task.ts";
 import { closeWorkers, codeOf, onThreads } from "./threads.ts";
 
-/** Milliseconds after which the job of a worker that no longer answers is another's. This thread is free, and says in time. */
+/**
+ * Milliseconds after which an unresponsive worker's job is reassigned. Jobs run on other threads, so this
+ * thread is free to renew the lock in time.
+ */
 const LOCK = 10_000;
-/** Workers that a job may lose before it counts as failed. */
+/** Number of times that a job can lose its worker before it fails. */
 const MOST_LOST = 3;
 
-/** Milliseconds that leaving may take. */
+/** Timeout for a graceful shutdown, in milliseconds. */
 const LEAVE = 5000;
 
 const WHERE = "worker";
 
-/** Options of a worker. */
+/** Options for `serveRedis`. */
 export interface ServeOptions {
-  /** Runs at a time. */
+  /** Number of jobs to run in parallel. */
   readonly threads: number;
-  /** Modules whose functions it runs, as in `Work`. */
+  /** The modules whose functions this worker runs (see `Work.module`). */
   readonly modules: readonly string[];
-  /** Ends it: unfinished jobs go back into the queue. */
+  /** Stops the worker and returns its unfinished jobs to the queue. */
   readonly signal: AbortSignal;
-  /** Receives a line when it is ready, when the connection breaks, and when Redis refuses. */
+  /** Receives status lines: when the worker is ready, loses its connection, or gets an error from Redis. */
   readonly say?: (line: string) => void;
-  /** Called after each job with their number so far. */
+  /** Called after each job with the number of jobs completed so far. */
   readonly finished?: (jobs: number) => void;
 }
 
 /**
- * Takes jobs until a signal says stop.
+ * Processes jobs from Redis until the signal aborts.
  *
- * @param url as `onRedis` takes it
- * @throws DataError where there is no such server, where it refuses what a worker needs, or where packages are missing
+ * @param url the server's URL, in the format that `onRedis` accepts
+ * @throws DataError if the server is unreachable or rejects a required command, or if packages are missing
  */
 export async function serveRedis(
   url: string,
@@ -86,7 +89,7 @@ export async function serveRedis(
     finished(++jobs);
   };
   const lock = { lockDuration: LOCK, stalledInterval: LOCK / 2, maxStalledCount: MOST_LOST };
-  // One more than there are threads: none waits for the way to Redis and back.
+  // Prefetch one extra job, so that no thread idles during a round trip to Redis.
   const options = {
     connection: client,
     prefix: PREFIX,
@@ -105,15 +108,15 @@ export async function serveRedis(
     await attendance.end();
     await Promise.all(workers.map((worker) => worker.close()));
   };
-  // Where the connection is broken the locks expire, and others take the jobs a little later.
+  // If the connection is down, stop waiting. The locks expire, and other workers take over the jobs.
   await Promise.race([leave().catch(() => {}), wait(LEAVE, undefined, { ref: false })]);
   end();
   await closeWorkers();
 }
 
 /**
- * Announces workers every few seconds. While Redis refuses, they are paused: a worker that is refused asks again at once,
- * thousands of times a second.
+ * Renews this process's registration every few seconds. It pauses the BullMQ workers while Redis rejects
+ * commands, because they would otherwise retry thousands of times per second.
  */
 class Attendance {
   private readonly id = randomUUID();
@@ -125,7 +128,7 @@ class Attendance {
   private timer: NodeJS.Timeout | undefined;
   private isBroken = false;
   private isPaused = false;
-  /** The last refusal that was reported. */
+  /** The last error reported, to avoid repeating it. */
   private reported = "";
 
   constructor(client: Redis, at: string, presence: Presence, say: (line: string) => void) {
@@ -157,7 +160,7 @@ class Attendance {
     await takeLeave(this.client, this.id);
   }
 
-  /** Repeats a write until Redis accepts it: a result may be hours of work. */
+  /** Retries a write until Redis accepts it, because a result can represent hours of work. */
   async untilAccepted(write: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
     for (;;) {
       try {
@@ -184,7 +187,9 @@ class Attendance {
     for (const worker of this.workers) void worker.resume();
   }
 
-  /** A broken connection is retried by the client, and reported there. */
+  /**
+   * Reports an error reply and pauses the workers. Connection failures are handled and reported elsewhere.
+   */
   private failed(error: unknown): void {
     if (!isRefusal(error)) return;
     const line = `${this.at} refuses: ${refusalText(error)}; trying again every ${HEARTBEAT / 1000} s`;

@@ -1,9 +1,10 @@
 /**
- * Leaves work to whoever takes it from a queue in Redis: any number of `protolab worker`, on any machines.
+ * The Redis backend: submits tasks to a queue that `protolab worker` processes consume, on any number of
+ * machines.
  *
- * BullMQ keeps the queue: a job goes to one worker, and to another one where that one dies. A queue is for one code, whose name
- * it bears, so that other versions never see its jobs. A job bears the name of what it is, and its result stands under that
- * name for a while: what one study has asked for, the next one finds, and no event that is missed is missed for long.
+ * BullMQ delivers each job to one worker and reassigns it if that worker dies. Each code version has its own
+ * queue, so other versions never see its jobs. A job's ID is the hash of its task, and its result is cached
+ * under that ID. Later studies can therefore reuse results, and polling recovers from missed events.
  */
 import type { Queue, QueueEvents } from "bullmq";
 import type { Redis } from "ioredis";
@@ -30,38 +31,38 @@ import type { Outcomes, Work } from "./task.ts";
 import { keyOf } from "./task-key.ts";
 import { codeOf } from "./threads.ts";
 
-/** Milliseconds between two looks at who is there, and at what nobody told of. */
+/** Milliseconds between polls for live workers and for results whose event was missed. */
 const LOOK = 2000;
-/** Looks in a row that find no worker, after which a study says so. */
+/** Number of consecutive polls that find no worker before a warning is printed. */
 const LOOKS = 4;
-/** Events that a queue keeps: what is told in them is seen without them too, a little later. */
+/** Maximum length of a queue's event stream. Polling picks up any results whose events were trimmed. */
 const EVENTS = 1000;
-/** Milliseconds for which a study waits while the connection is broken, or Redis refuses. */
+/** Milliseconds for which a study keeps retrying while Redis is unreachable or rejects commands. */
 const PATIENCE = 60_000;
 
-/** An executor that holds connections; `close` gives them back. */
+/** An executor that holds connections, which `close` releases. */
 export interface RemoteExecutor extends Executor {
   close(): Promise<void>;
 }
 
-/** A run that waits for its result. */
+/** A caller that is waiting for a job's result. */
 interface Waiting {
   readonly resolve: (result: Buffer) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** A job that somebody waits for. */
+/** A submitted job and the callers waiting for it. */
 interface Asked {
   readonly data: JobData;
   readonly waiting: Set<Waiting>;
 }
 
 /**
- * Connects to a Redis as a place for some work.
+ * Connects to Redis and returns an executor for the given work.
  *
- * @param url `redis://:PASSWORD@HOST:PORT/DATABASE`, or `rediss://` for a connection by TLS
- * @param warn told in a line what a user should know: that no worker is there, that the connection broke
- * @throws DataError where there is no such server, where it refuses what a study needs, or where packages are missing
+ * @param url `redis://:PASSWORD@HOST:PORT/DATABASE`, or `rediss://…` for TLS
+ * @param warn receives one-line warnings, such as that no worker is running or the connection was lost
+ * @throws DataError if the server is unreachable or rejects a required command, or if packages are missing
  */
 export async function onRedis(
   url: string,
@@ -85,7 +86,7 @@ export async function onRedis(
   }
 }
 
-/** How a place speaks of itself. */
+/** Settings for reporting errors and for giving up. */
 interface Words {
   readonly where: string;
   /** The server's address. */
@@ -95,12 +96,15 @@ interface Words {
 }
 
 class RedisPlace implements RemoteExecutor {
-  /** Jobs that the workers take at a time, and 1 while there is none: that one waits. */
+  /**
+   * Number of jobs that the live workers accept at once. At least 1, so that a job is queued even without
+   * workers.
+   */
   workers = 1;
   private readonly asked = new Map<string, Asked>();
   private readonly said = new Set<string>();
   private readonly leaving: Promise<unknown>[] = [];
-  /** Looks that may still find nobody before it is said: a worker that lost its connection needs a moment. */
+  /** Polls left before warning that there is no worker. This gives a disconnected worker time to return. */
   private looks = 1;
   private lost: WorkerError | undefined;
   private patience: NodeJS.Timeout | undefined;
@@ -128,7 +132,7 @@ class RedisPlace implements RemoteExecutor {
     const [seconds, micros] = await client.time();
     const options = { connection: client, prefix: PREFIX, skipVersionCheck: true };
     this.queue = new Queue(code, { ...options, streams: { events: { maxLen: EVENTS } } });
-    // From now on, by the server's clock: nothing is missed before the first reading.
+    // Subscribe from the server's current time, so that no event is missed before the first read.
     const lastEventId = `${Number(seconds) * 1000 + Math.floor(Number(micros) / 1000)}-0`;
     this.events = new QueueEvents(code, { ...options, lastEventId });
     this.queue.on("error", () => {});
@@ -171,7 +175,9 @@ class RedisPlace implements RemoteExecutor {
     }
   }
 
-  /** Gives those who wait what is there, and puts into the queue what is neither there nor under way. */
+  /**
+   * Resolves the jobs that have a result, and enqueues those that have neither a result nor a queue entry.
+   */
   private async look(ids: readonly string[]): Promise<void> {
     const open = ids.filter((id) => this.asked.has(id));
     if (open.length === 0) return;
@@ -185,7 +191,7 @@ class RedisPlace implements RemoteExecutor {
         }),
       );
     } catch (error) {
-      // Where the connection broke, the next look is when it works again.
+      // Ignore connection failures. Polling resumes after the client reconnects.
       if (isRefusal(error)) this.refused(error);
     }
   }
@@ -202,7 +208,7 @@ class RedisPlace implements RemoteExecutor {
     for (const one of asked?.waiting ?? []) how(one);
   }
 
-  /** Who stops waiting takes the job out of the queue, unless it is under way or somebody else waits for it. */
+  /** Cancels one caller's wait. Dequeues the job unless it is running or another caller is waiting for it. */
   private takeBack(id: string, one: Waiting, reason: unknown): void {
     const asked = this.asked.get(id);
     one.reject(reason);
@@ -211,11 +217,11 @@ class RedisPlace implements RemoteExecutor {
     this.leaving.push(this.queue.remove(id).catch(() => {}));
   }
 
-  /** Counts the workers that are there. */
+  /** Counts the live workers and warns if none can run this code version. */
   private async meet(): Promise<void> {
     let all: readonly Presence[];
     try {
-      // Where writes are refused, workers cannot announce themselves: none would be found.
+      // Test writes first. If Redis rejects them, workers cannot register and would appear to be missing.
       await tryWriting(this.client);
       all = await present(this.client);
     } catch (error) {
@@ -239,7 +245,7 @@ class RedisPlace implements RemoteExecutor {
     else this.say(`all workers at ${at} are of another version; waiting for one of this version`);
   }
 
-  /** Once: what goes on is said no second time. */
+  /** Prints a warning, unless the same one has already been printed. */
   private say(line: string): void {
     if (this.said.has(line)) return;
     this.said.add(line);
@@ -257,7 +263,7 @@ class RedisPlace implements RemoteExecutor {
     this.giveUpLater(line, line);
   }
 
-  /** Says what is wrong, and ends the study unless it is over in time. */
+  /** Warns of a problem and starts a timer that fails the study unless the problem clears first. */
   private giveUpLater(line: string, reason: string): void {
     if (this.patience !== undefined) return;
     const { where, patience } = this.words;
@@ -270,7 +276,7 @@ class RedisPlace implements RemoteExecutor {
     }, patience);
   }
 
-  /** After a refusal a new connection proves nothing: the next write does. */
+  /** Handles a reconnect. If Redis was rejecting commands, only a successful write counts as recovery. */
   private stands(): void {
     if (this.isRefused) void this.meet();
     else this.recovered("connected again");
@@ -295,7 +301,7 @@ class RedisPlace implements RemoteExecutor {
     this.client.removeAllListeners("close");
     if (this.client.status === "ready") await Promise.all(this.leaving);
     const closed = Promise.allSettled([this.events.close(), this.queue.close()]);
-    // Broken ones never tell that they have ended.
+    // On a broken connection, the close calls never settle.
     if (this.client.status === "ready") await closed;
     this.connection.end();
   }

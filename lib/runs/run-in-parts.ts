@@ -1,23 +1,31 @@
-/** Runs a task of many short runs in parts: how large they are, the clock says; what they give does not depend on it. */
+/**
+ * Splits a task with many short runs into batches. Batch sizes adapt to the measured speed and do not affect
+ * results.
+ */
 import { letManyListen } from "./builtin.ts";
 import { type Executor, runRetrying } from "./executor.ts";
 import { inLanes } from "./lanes.ts";
 import type { Outcomes, Task, Work } from "./task.ts";
 
-/** Milliseconds that a part is to take: sending it costs next to nothing beside that, and a signal is heard soon. */
+/**
+ * Target duration of a batch, in milliseconds: long enough to amortize overhead, short enough for a prompt
+ * abort.
+ */
 const PART = 100;
-/** How many times as many runs as the part before it one may have: the first ones wait for their thread to start. */
+/** Maximum growth factor between consecutive batch sizes. Early timings are skewed by thread startup. */
 const GROWTH = 4;
 
-/** Parts of all tasks that this thread has under way: in the queue of the same threads each waits for those before it. */
+/**
+ * Batches in progress across all tasks. They share one thread pool, so timings are corrected for queueing.
+ */
 let underWay = 0;
 
 /**
- * Runs all seeds of a task, as many parts at a time as there are workers and one more.
+ * Runs all seeds of a task in batches, keeping one more batch in progress than there are workers.
  *
- * @param options.finished told how many runs have ended
- * @returns the outcomes in the order of the seeds, up to the first that is not done
- * @throws the signal's reason when it aborts; WorkerError when a worker is lost twice
+ * @param options.finished receives the number of runs completed so far
+ * @returns the outcomes in seed order, up to and including the first that did not succeed
+ * @throws the signal's reason if it aborts, or WorkerError if a run loses its worker twice
  */
 export async function runInParts<Given extends Task, Value>(
   executor: Executor,
@@ -38,7 +46,7 @@ export async function runInParts<Given extends Task, Value>(
     const outcomes = await runRetrying(executor, work, part, signal).finally(() => underWay--);
     const took = (performance.now() - since) / turns;
     parts[index] = outcomes;
-    // All before it have been begun: the first failure by number is among what there will be.
+    // Stop at a failure. All earlier seeds have already started, so the first failure is still found.
     isOver ||= outcomes.some(({ is }) => is !== "done");
     size = Math.max(1, Math.floor(count * Math.min(GROWTH, PART / took)));
     ended += outcomes.length;
@@ -50,7 +58,7 @@ export async function runInParts<Given extends Task, Value>(
       if (begun === seeds.length || isOver || signal?.aborted === true) return undefined;
       const from = begun;
       const left = seeds.length - begun;
-      // The last ones are smaller, so that all workers end together.
+      // Shrink the last batches so that all workers finish together.
       const share = Math.max(Math.ceil(left / executor.workers), Math.ceil(size / 4));
       begun += Math.min(left, size, share);
       return run(from, begun - from);

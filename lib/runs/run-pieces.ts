@@ -1,28 +1,31 @@
-/** Runs pieces of work on worker threads: what campaigns, the grid of policies and published tables have in common. */
+/**
+ * Runs a list of function calls on workers. Used for fuzzing, the policy grid, and reproductions of published
+ * tables.
+ */
 import { type Executor, runAll } from "./executor.ts";
 import type { Piece } from "./piece.ts";
 import { openPlace } from "./places.ts";
 import { type Outcomes, valueIn, type Work } from "./task.ts";
 
-/** How pieces are run. */
+/** Options for `runPieces`. */
 export interface PiecesOptions<Value> {
-  /** Threads; default: all cores. */
+  /** Number of threads. Defaults to the number of cores. */
   readonly workers?: number | undefined;
-  /** Where to run them, instead of on threads. */
+  /** An executor to use instead of worker threads. */
   readonly executor?: Executor | null;
-  /** Where they run: `threads`, the default, or a Redis. */
+  /** The backend: `threads` (the default) or a Redis URL. */
   readonly on?: string | undefined;
-  /** A file that keeps what is finished, and from which it is read the next time. */
+  /** Path of a journal that stores finished results, so that a rerun can resume from it. */
   readonly journal?: string | null | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Told of each piece as it ends, in whatever order. */
+  /** Called as each piece finishes, in any order. */
   readonly finished?: (index: number, value: Value) => void;
 }
 
 /**
- * Runs pieces on worker threads, in their order.
+ * Runs pieces on workers, starting them in order.
  *
- * @returns what each gave; undefined for those that a signal stopped
+ * @returns the result of each piece, or undefined for pieces that the signal stopped
  * @throws the first error of any piece
  */
 export async function runPieces<Given, Value>(

@@ -1,20 +1,21 @@
 /**
- * Seeds: every replication of every point has its own, derived from what it is and not from when it runs.
+ * Derives a seed for each run at each point of a study.
  *
- * SHA-256 of the study's seed, the point's key and the replication's number, cut to 53 bits: any worker count, any
- * order, and any other set of points give the same numbers.
+ * The seed is the SHA-256 hash of the study's seed, the point's key, and the run's index, truncated to 53
+ * bits. Results therefore do not depend on the number of workers, the order of execution, or the other points
+ * in the study.
  */
 import { checkNumber } from "../core/parameters.ts";
 import { sha256 } from "../core/sha256.ts";
 import { canonicalJson } from "../core/system.ts";
 
-/** What the random numbers are for: the measured replications, or the pilots that find the warm-up. */
+/** Whether a seed is for a measured run or for a pilot run, which determines the warm-up. */
 export type SeedPurpose = "replication" | "pilot";
 
 /**
- * The seed of one replication: a whole number from 0 to 2^53 − 1.
+ * Returns the seed of one run, an integer from 0 to 2^53 - 1.
  *
- * @param key canonical text of the point, or "" for numbers common to all points
+ * @param key the point's canonical text, or "" to use common random numbers across all points
  */
 export function replicationSeed(
   seed: number,
@@ -27,7 +28,7 @@ export function replicationSeed(
   return first * 32 + (digest[6] >> 3);
 }
 
-/** Checks the seed of a study: it must be given, as a whole number from 0 to 2^53 − 1. */
+/** Validates a study's seed, which is required and must be an integer from 0 to 2^53 - 1. */
 export function checkSeed(seed: unknown): number {
   const rule = { dimension: "one", integer: true, min: 0, max: Number.MAX_SAFE_INTEGER } as const;
   return checkNumber("study", "seed", seed, { ...rule, meaning: "seed" });

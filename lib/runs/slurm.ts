@@ -1,45 +1,54 @@
-/** Slurm's job arrays, through the programs that Slurm gives its users: `sbatch` submits, `squeue` lists what has not ended. */
+/** Submits Slurm job arrays with `sbatch` and monitors them with `squeue`. */
 import { execFile } from "node:child_process";
 import { DataError } from "../core/errors.ts";
 
-/** Tasks of a job array that have not ended. */
+/** The unfinished tasks of a job array. */
 export interface ArrayState {
   readonly running: readonly number[];
   readonly waiting: readonly number[];
-  /** Why those that wait do, in Slurm's words: `Priority`, `Resources`. */
+  /** Slurm's reasons for the waiting tasks, such as `Priority` or `Resources`. */
   readonly reasons: readonly string[];
 }
 
-/** A job array that was submitted. */
+/** A submitted job array. */
 export interface ArrayJob {
   readonly id: string;
-  /** Where `--clusters` has sent it; undefined on the cluster that this machine belongs to. */
+  /** The cluster that `--clusters` selected. Undefined for the local cluster. */
   readonly cluster?: string;
 }
 
-/** What a program of Slurm's printed, or its complaint. */
+/** The output of a Slurm command, and its error message if it failed. */
 interface Answer {
   readonly out: string;
   readonly complaint: string | undefined;
 }
 
-/** Milliseconds that Slurm may take to answer. */
+/** Timeout for a Slurm command, in milliseconds. */
 const PATIENCE = 60_000;
 
-/** How Slurm is reached. All other `SLURM_*` describe a job in which this process may run, or change what is printed. */
+/**
+ * The `SLURM_*` variables needed to reach Slurm. The others describe an enclosing job or alter the output.
+ */
 const REACHES = /^SLURM_(CONF|CONF_SERVER|JWT|SACK\w*|UMASK|CLUSTERS)$/;
-/** Defaults of `sbatch` that would replace or delay what is asked of it here; partition, account and the like are the user's. */
+/**
+ * `SBATCH_*` variables that would conflict with Protolab's options or make `sbatch` block. Others, such as
+ * the partition and the account, are left to the user.
+ */
 const REPLACES =
   /^SBATCH_(ARRAY_INX|DEBUG|ERROR|IGNORE_PBS|INPUT|JOB_NAME|NO_REQUEUE|OPEN_MODE|OUTPUT|REQUEUE|WAIT)$/;
 
-/** This process's environment without the variables that would change what a call of `sbatch` or `squeue` means. */
+/** Returns the environment without the variables that would change the behavior of `sbatch` or `squeue`. */
 export function slurmEnvironment(given: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   const isKept = (name: string): boolean =>
     name.startsWith("SLURM_") ? REACHES.test(name) : !name.startsWith("SQUEUE_") && !REPLACES.test(name);
   return Object.fromEntries(Object.entries(given).filter(([name]) => isKept(name)));
 }
 
-/** @param clusters whether the user's default clusters are meant, as they are when a job is submitted */
+/**
+ * Runs a Slurm command.
+ *
+ * @param clusters whether to honor `SLURM_CLUSTERS`, as job submission does
+ */
 function ask(program: string, words: readonly string[], clusters: boolean): Promise<Answer> {
   const env = slurmEnvironment();
   if (!clusters) delete env["SLURM_CLUSTERS"];
@@ -54,7 +63,7 @@ function ask(program: string, words: readonly string[], clusters: boolean): Prom
   });
 }
 
-/** Slurm's own words, the last of them, which say most. */
+/** Extracts Slurm's error message from the last line of its error output, which is the most specific. */
 function complaintOf(program: string, err: string, { message }: Error): string {
   const lines = err.split("\n").filter((line) => /\S/.test(line) && !/^Try "/.test(line));
   return (lines.at(-1) ?? message.split("\n")[0])
@@ -62,7 +71,7 @@ function complaintOf(program: string, err: string, { message }: Error): string {
     .replace(`${program}: `, "");
 }
 
-/** Numbers as Slurm lists them: `1-3,7`. */
+/** Formats task numbers in Slurm's range syntax, such as `1-3,7`. */
 export function arrayOf(numbers: readonly number[]): string {
   const ranges: [number, number][] = [];
   for (const number of numbers) {
@@ -73,15 +82,16 @@ export function arrayOf(numbers: readonly number[]): string {
   return ranges.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(",");
 }
 
-/** Slurm's refusal of task numbers above its limit, `MaxArraySize`. */
+/** Thrown when a task number exceeds Slurm's `MaxArraySize`. */
 export class ArraySizeError extends DataError {}
 
 /**
  * Submits a script as a job array.
  *
- * @param atOnce tasks that may run at the same time; undefined for no limit
- * @param words options of `sbatch`
- * @throws ArraySizeError where a task's number is above what this Slurm allows; DataError with Slurm's own words for other refusals
+ * @param atOnce maximum number of tasks that run at once, or undefined for no limit
+ * @param words additional arguments for `sbatch`
+ * @throws ArraySizeError if a task number exceeds the cluster's limit
+ * @throws DataError, with Slurm's message, if the submission fails for another reason
  */
 export async function submitArray(
   script: string,
@@ -101,15 +111,19 @@ export async function submitArray(
   throw new Refusal(`slurm: sbatch refuses: ${complaint ?? `it gave no job, but ${JSON.stringify(out)}`}`);
 }
 
-/** A job as `sbatch --parsable` prints it: `41`, or `41;CLUSTER`. */
+/** Parses the output of `sbatch --parsable`, such as `41` or `41;CLUSTER`. */
 export function readJob(text: string): ArrayJob | undefined {
   const [, id, cluster] = /^(\d+)(?:;(\S+))?\s*$/m.exec(text) ?? [];
   return id === undefined ? undefined : { id, ...(cluster === undefined ? {} : { cluster }) };
 }
 
-/** Tasks of a job that have not ended. @throws DataError with Slurm's own words where it does not answer */
+/**
+ * Returns the unfinished tasks of a job array.
+ *
+ * @throws DataError, with Slurm's message, if `squeue` fails
+ */
 export async function stateOfArray({ id, cluster }: ArrayJob): Promise<ArrayState> {
-  // `--all`: a job in a hidden partition is listed, too.
+  // `--all` includes jobs in hidden partitions.
   const { out, complaint } = await ask(
     "squeue",
     [
@@ -122,12 +136,12 @@ export async function stateOfArray({ id, cluster }: ArrayJob): Promise<ArrayStat
     ],
     false,
   );
-  // Slurm forgets a job some minutes after its end.
+  // An invalid job ID is not an error, because Slurm forgets a job a few minutes after it ends.
   if (complaint !== undefined && !/invalid job id/i.test(complaint))
     throw new DataError(`slurm: squeue gives no state of job ${id}: ${complaint}`);
   const tasks = out.split("\n").flatMap((line) => {
     const [, number, state, reason] = /^(\d+)\|(\w+)\|(.*)$/.exec(line) ?? [];
-    // In a federation the same job on another cluster is listed as revoked.
+    // In a federation, copies of the job on other clusters are listed as revoked.
     return number === undefined || state === "REVOKED" ? [] : [{ number: Number(number), state, reason }];
   });
   const waiting = tasks.filter(({ state }) => /^(PENDING|REQUEUE|RESV_DEL_HOLD|SPECIAL_EXIT)/.test(state));
@@ -138,12 +152,12 @@ export async function stateOfArray({ id, cluster }: ArrayJob): Promise<ArrayStat
   };
 }
 
-/** Splits a text into words as a shell does: at blanks outside quotes. */
+/** Splits text into words as a shell does, at whitespace outside quotes. */
 export function wordsOf(text: string): string[] {
   return [...text.matchAll(/(?:[^\s"']|"[^"]*"|'[^']*')+/g)].map(([word]) =>
     word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"),
   );
 }
 
-/** Quotes a text as one word for a shell. */
+/** Quotes text as a single shell word. */
 export const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

@@ -1,13 +1,13 @@
-/** A name of what a run is: the same wherever and whenever the run is done. */
+/** Computes a stable key for a task, which is the same on every machine. */
 import { createHash } from "node:crypto";
 import type { Task } from "./task.ts";
 
-/** JSON has no NaN and no Infinity; a key needs them only to be told apart. */
+/** Encodes NaN and the infinities as strings, because JSON would turn them all into null. */
 function plain(_key: string, value: unknown): unknown {
   return typeof value === "number" && !Number.isFinite(value) ? String(value) : value;
 }
 
-/** The hash of a task and its seeds, whatever number its first run has. */
+/** Returns the hash of a task and its seeds, ignoring the index of its first run. */
 export function keyOf(task: Task): string {
   const text = JSON.stringify({ ...task, first: 0 }, plain);
   return createHash("sha256").update(text).digest("base64url");

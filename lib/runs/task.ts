@@ -1,50 +1,53 @@
 /**
- * Work that any worker can do: plain data goes to it and comes back, the same in this thread, on another and on another
- * machine.
+ * Tasks and their outcomes. Both are plain data, so a task can run on this thread, on another thread, or on
+ * another machine.
  *
- * A task is some runs of one thing, a seed each. A run depends on its task and seed alone: so it may be done twice, kept in a
- * journal, or done elsewhere, and gives the same.
+ * A task is a batch of runs, with one seed each. A run depends only on its task and seed, so it can safely be
+ * retried, stored in a journal, or moved to another worker.
  */
 import { DataError, DomainError, LimitError, UsageError } from "../core/errors.ts";
 
-/** Some runs of one thing. */
+/** A batch of runs with the same configuration. */
 export interface Task {
-  /** What kind of run: `measure`, `walks`, … */
+  /** The kind of run, such as `measure` or `walks`. */
   readonly kind: string;
-  /** What it belongs to, for errors: the key of a study's point. */
+  /** Identifies the configuration in error messages, for example by the key of a study's point. */
   readonly point: string;
-  /** Number of the first run; the others follow. */
+  /** Index of the first run. The others are numbered consecutively. */
   readonly first: number;
-  /** One seed a run. */
+  /** One seed per run. */
   readonly seeds: readonly number[];
-  /** Events after which a run is given up; absent where it has no such limit. */
+  /** Maximum number of events per run. Absent if this kind of run has no such limit. */
   readonly maxEvents?: number;
 }
 
-/** What one seed gave: a result, a limit reached, or an error that would come again. */
+/** The outcome of one run: a result, an exceeded limit, or a deterministic error. */
 export type Outcome<Value> =
   | { readonly is: "done"; readonly value: Value }
   | { readonly is: "limit"; readonly message: string }
   | { readonly is: "error"; readonly name: string; readonly message: string };
 
-/** What a task gave, in the order of its seeds; cut after the first that is not done. */
+/** A task's outcomes in seed order, up to and including the first that did not succeed. */
 export type Outcomes<Value> = readonly Outcome<Value>[];
 
-/** A kind of work, by the function that does it: called here, or found by its name where a worker loads its module. */
+/** A function that runs tasks. Local callers use `run`, and workers load it by `module` and `name`. */
 export interface Work<Given extends Task, Value> {
-  /** Path from the folder that holds `lib`, without its ending. */
+  /** The module's path from the package root, without its extension. */
   readonly module: string;
-  /** The module's exported function. */
+  /** Name of the exported function. */
   readonly name: string;
-  /** Who speaks in errors: `study`. */
+  /** Prefix for error messages, such as `study`. */
   readonly where: string;
   readonly run: (task: Given) => Outcomes<Value>;
 }
 
-/** The errors of this house, which a user can cause. */
+/** Protolab's own error classes, which user input can trigger. */
 const KINDS = [UsageError, DataError, DomainError];
 
-/** Runs something to its outcome. Any error that is not of this house is a defect and is thrown. */
+/**
+ * Runs a function and captures its result or error as an outcome. Unexpected errors are bugs and are
+ * rethrown.
+ */
 export function outcomeOf<Value>(run: () => Value): Outcome<Value> {
   try {
     return { is: "done", value: run() };
@@ -56,13 +59,17 @@ export function outcomeOf<Value>(run: () => Value): Outcome<Value> {
   }
 }
 
-/** What a run gave. @throws the error that it reached instead, a limit as one */
+/**
+ * Returns the value of a successful outcome.
+ *
+ * @throws the outcome's error, or LimitError if the run exceeded a limit
+ */
 export function valueIn<Value>(outcome: Outcome<Value>): Value {
   if (outcome.is === "done") return outcome.value;
   throw outcome.is === "limit" ? new LimitError(outcome.message) : errorOf(outcome);
 }
 
-/** Runs the seeds of a task one after the other, up to the first that reaches a limit or fails. */
+/** Runs a task's seeds in order, stopping after the first that fails or exceeds a limit. */
 export function runSeeds<Given extends Task, Value>(
   task: Given,
   run: (task: Given, seed: number) => Outcome<Value>,
@@ -76,7 +83,7 @@ export function runSeeds<Given extends Task, Value>(
   return outcomes;
 }
 
-/** The error that an outcome tells of, with more about where it came from. */
+/** Rebuilds the error of a failed outcome, appending `besides` to its message. */
 export function errorOf(
   { name, message }: { readonly name: string; readonly message: string },
   besides = "",

@@ -1,19 +1,20 @@
-/** What a worker thread loads, and how it is started, from the sources and from the built package alike. */
+/** Locates the code for a worker thread, both in the source tree and in the built package. */
 import { createRequire } from "node:module";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { workerBundle } from "./worker-bundle.ts";
 
-/** The file and the flags of a thread, as piscina takes them. */
+/** A thread's entry file and Node flags, in the form that piscina expects. */
 export interface ThreadCode {
   readonly filename: string;
   readonly execArgv: string[];
 }
 
 /**
- * The file of a module of this package: `.ts` in the sources, `.js` in the built package.
+ * Returns the path of a Protolab module: a `.ts` file in the source tree, or a `.js` file in the built
+ * package.
  *
- * @param module its path from the folder that holds `lib`, without its ending: `lib/study/estimation/worker`
+ * @param module the path from the package root, without its extension, such as `lib/study/estimation/worker`
  */
 export function modulePath(module: string): string {
   return fileURLToPath(
@@ -22,11 +23,11 @@ export function modulePath(module: string): string {
 }
 
 /**
- * How to load a module in a thread: as one file of plain JavaScript where that can be made, else as it stands.
+ * Returns how a thread should load a module: from a JavaScript bundle if one can be built, or else directly.
  *
- * A thread gets nothing of how this process was started, or each would start a loader that it does not need. Where it
- * must read TypeScript, it learns that by `require`: hooks on `import` would start one more thread for each thread, 0.4 s
- * of processor time instead of 0.25.
+ * Threads do not inherit this process's flags, because each would start a loader that it does not need. A
+ * thread that must read TypeScript uses a `require` hook. An `import` hook would start an extra thread per
+ * worker, raising the startup CPU time from 0.25 s to 0.4 s.
  */
 export function threadCode(module: string): ThreadCode {
   const bundle = workerBundle(module);

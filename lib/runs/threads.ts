@@ -1,8 +1,8 @@
 /**
- * Worker threads of this machine.
+ * The backend that uses worker threads on this machine.
  *
- * One pool a process and size, kept between runs and for every kind of work, so that only the first study pays for starting
- * threads. Idle threads do not keep the process alive.
+ * There is one pool per size. All kinds of work share it and it stays open, so only the first study pays to
+ * start threads. Idle threads do not keep the process alive.
  */
 import { availableParallelism } from "node:os";
 import { setFlagsFromString } from "node:v8";
@@ -15,7 +15,7 @@ import { bundleName } from "./worker-bundle.ts";
 
 const pools = new Map<string, Promise<Piscina>>();
 
-/** An executor of worker threads, which start at the first task. */
+/** Returns an executor backed by worker threads, which start with the first task. */
 export function onThreads(workers: number): Executor {
   return {
     workers,
@@ -24,13 +24,17 @@ export function onThreads(workers: number): Executor {
       const { filename, execArgv } = threadCode(modulePath(work.module));
       const pool = await poolOf(workers, execArgv);
       const how = { filename, name: work.name };
-      // What comes back is what the named function gives.
+      // The worker returns the result of the function that `work` names.
       return (await pool.run(task, signal === undefined ? how : { ...how, signal })) as Outcomes<never>;
     },
   };
 }
 
-/** A name of the code that does some work, another one for every change of it. @throws DataError where none can be told */
+/**
+ * Returns the code version of some work: a name that changes whenever its bundled code changes.
+ *
+ * @throws DataError if the bundle cannot be built
+ */
 export function codeOf({ module, where }: Pick<Work<never, unknown>, "module" | "where">): string {
   const name = bundleName(modulePath(module));
   if (name === null)
@@ -52,11 +56,12 @@ function poolOf(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Pisc
 
 async function startPool(workers: number, execArgv: ThreadCode["execArgv"]): Promise<Piscina> {
   const { Piscina } = await import("piscina");
-  // Threads started from now on have a nursery of 32 MB: messages die young, and with room for a quarter of a million of
-  // them they cost next to nothing to collect. No result depends on it.
+  // Give new threads a 32 MB young generation. Messages are short-lived, and with space for 250,000 of them,
+  // garbage collection is nearly free. This does not affect results.
   setFlagsFromString("--min-semi-space-size=32");
   setFlagsFromString("--max-semi-space-size=32");
-  // The compiler works beside a thread where a core is free. Where none is, each thread had better do its own at once.
+  // Compile in the background only if a core is free. Otherwise, compiling on the worker's own thread is
+  // faster.
   const isFree = workers < availableParallelism();
   setFlagsFromString(isFree ? "--concurrent-recompilation" : "--no-concurrent-recompilation");
   const pool = new Piscina({
@@ -66,12 +71,13 @@ async function startPool(workers: number, execArgv: ThreadCode["execArgv"]): Pro
     idleTimeout: Number.POSITIVE_INFINITY,
     recordTiming: false,
   });
-  // A thread that ends by itself rejects its task; piscina also reports it here, and an unheard error would throw.
+  // A thread that dies already rejects its task. piscina also emits an error, which would throw without a
+  // listener.
   pool.on("error", () => {});
   return pool;
 }
 
-/** Ends all worker threads; the next study starts new ones. */
+/** Stops all worker threads. The next study starts new ones. */
 export async function closeWorkers(): Promise<void> {
   const closing = [...pools.values()];
   pools.clear();

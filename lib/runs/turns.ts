@@ -1,9 +1,12 @@
-/** Long work of this thread in steps, between which timers and signals are heard. */
+/**
+ * Runs long computations on this thread in steps, yielding to the event loop so that timers and signals are
+ * handled.
+ */
 
-/** Milliseconds that work may keep the thread for itself. */
+/** Maximum milliseconds to run before yielding. */
 const TURN = 50;
 
-/** Lets timers, signals and whatever else waits have their turn. */
+/** Yields to the event loop. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     if (typeof setImmediate === "function") setImmediate(resolve);
@@ -11,7 +14,11 @@ export function nextTurn(): Promise<void> {
   });
 }
 
-/** Takes all steps. @throws the signal's reason when it aborts */
+/**
+ * Runs a generator to completion, yielding to the event loop periodically.
+ *
+ * @throws the signal's reason if it aborts
+ */
 export async function inTurns<Result>(
   work: Generator<unknown, Result>,
   signal?: AbortSignal,
@@ -26,7 +33,7 @@ export async function inTurns<Result>(
   }
 }
 
-/** Takes all steps at once. */
+/** Runs a generator to completion synchronously. */
 export function atOnce<Result>(work: Generator<unknown, Result>): Result {
   for (let step = work.next(); ; step = work.next()) if (step.done === true) return step.value;
 }

@@ -1,4 +1,4 @@
-/** Modules whose functions workers run: what they load, on threads, on other machines, and in the built package. */
+/** The worker entry modules, which threads and remote workers load and which the built package bundles. */
 export const WORK_MODULES = [
   "lib/study/estimation/worker",
   "lib/campaign/campaign-part",

@@ -1,10 +1,10 @@
 /**
- * The code of a worker as one file of plain JavaScript: made once for each state of its sources and kept, or brought by
- * the built package.
+ * Bundles a worker module into one JavaScript file. Bundles are cached until their sources change, and the
+ * built package ships with them.
  *
- * A thread that reads some sixty TypeScript files, each through the loader, has used a tenth of a second of processor
- * time before its first task; from one file it starts in a quarter of that. And the simulation runs an eighth faster:
- * what one module takes from another is a variable here and a property with a getter there.
+ * A thread that loads about 60 TypeScript files uses 0.1 s of CPU time before its first task. A bundle loads
+ * in a quarter of that. Simulations also run an eighth faster, because imports become plain variables instead
+ * of getters.
  */
 import { createHash } from "node:crypto";
 import {
@@ -22,7 +22,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DataError } from "../core/errors.ts";
 
-/** The part of esbuild's interface that is used; esbuild comes with tsx. */
+/** The part of esbuild's API that this file uses. esbuild is installed with tsx. */
 interface Esbuild {
   readonly version: string;
   buildSync(options: Readonly<Record<string, unknown>>): {
@@ -32,27 +32,28 @@ interface Esbuild {
   };
 }
 
-/** What a kept bundle was made of. */
+/** Records the sources from which a cached bundle was built. */
 interface Manifest {
   readonly file: string;
-  /** Hash of each source by its path. */
+  /** Hash of each source file, by path. */
   readonly inputs: Readonly<Record<string, string>>;
 }
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const FOLDER = join(ROOT, ".protolab", "worker");
-/** Milliseconds: a source changed so shortly before may have been read in either state. */
+/** A source modified within this many milliseconds before a build may have changed during it. */
 const JUST_CHANGED = 2000;
 const DAY = 86_400_000;
 
 const made = new Map<string, string | null>();
 
 /**
- * The bundle of a module that a worker loads, made when there is none of these very sources. That of a module of the built
- * package, which is JavaScript, stands beside it.
+ * Returns the bundle of a worker module, building it if the cache is stale. In the built package, the bundle
+ * is the `.cjs` file next to the module.
  *
- * @param folder where bundles are kept
- * @returns path of a CommonJS file; null where none can be made (no esbuild, nowhere to write): the module it is then
+ * @param folder the cache directory
+ * @returns the path of a CommonJS file, or null if it cannot be built (esbuild is missing or the directory is
+ *   not writable). The caller should then load the module directly.
  */
 export function workerBundle(source: string, folder = FOLDER): string | null {
   if (source.endsWith(".js")) {
@@ -72,17 +73,19 @@ export function workerBundle(source: string, folder = FOLDER): string | null {
   return file;
 }
 
-/** A name for what a module's bundle holds, the same wherever it was made of the same sources; null where none can be made. */
+/**
+ * Returns a content-based name for a module's bundle, the same on every machine. Null if it cannot be built.
+ */
 export function bundleName(source: string): string | null {
   const bundle = workerBundle(source);
   return bundle === null ? null : nameOf(readFileSync(bundle));
 }
 
 /**
- * The same, loaded into this thread: what this thread then measures is what threads run.
+ * Loads a module's bundle into this thread, so that benchmarks measure the same code that workers run.
  *
- * @param source the module whose exports are those of `Code`
- * @throws DataError where no bundle can be made
+ * @param source the module, whose exports have the type `Code`
+ * @throws DataError if the bundle cannot be built
  */
 export function bundledCode<Code>(where: string, source: string): Code {
   const bundle = workerBundle(source);
@@ -96,7 +99,7 @@ const nameOf = (bundle: Uint8Array): string => `worker-${hashOf(bundle).slice(0,
 const manifestPath = (source: string, folder: string): string =>
   join(folder, `${basename(source)}-${hashOf(Buffer.from(source)).slice(0, 8)}.json`);
 
-/** The bundle of a module that is kept in a folder, made of these very sources; null where there is none. */
+/** Returns the path of a module's cached bundle, or null if there is none or its sources have changed. */
 export function keptBundle(source: string, folder: string): string | null {
   const path = manifestPath(source, folder);
   if (!existsSync(path)) return null;
@@ -109,10 +112,10 @@ export function keptBundle(source: string, folder: string): string | null {
 }
 
 /**
- * Puts a TypeScript module and all that it imports into one file of CommonJS.
+ * Bundles a TypeScript module and its imports into one CommonJS file.
  *
- * @returns the file's content, and the paths of its sources
- * @throws DataError for what one file cannot hold, for instance `import.meta`
+ * @returns the bundle's contents and the paths of its sources
+ * @throws DataError if the code cannot be bundled, for example because it uses `import.meta`
  */
 export function bundle(source: string): { readonly contents: Uint8Array; readonly inputs: string[] } {
   const tsx = createRequire(import.meta.url).resolve("tsx");
@@ -123,9 +126,9 @@ export function bundle(source: string): { readonly contents: Uint8Array; readonl
     bundle: true,
     format: "cjs",
     platform: "node",
-    // The oldest that is supported, whichever runs: the name of the code must not tell machines apart.
+    // Always target the oldest supported Node, so that the bundle's hash is the same on every machine.
     target: "node20.19",
-    // The package has eight such files: a quarter of them would be spaces and comments.
+    // The package ships one bundle per worker module, and a quarter of each would be whitespace and comments.
     minifyWhitespace: true,
     lineLimit: 200,
     metafile: true,
@@ -142,7 +145,7 @@ function make(source: string, folder: string): string {
   return keepBundle(source, folder, { ...bundle(source), begun, ending: "cjs" });
 }
 
-/** What a bundle holds, the paths of its sources, and when they began to be read. */
+/** A newly built bundle: its contents, its source paths, the build's start time, and its file extension. */
 export interface MadeBundle {
   readonly contents: Uint8Array;
   readonly inputs: readonly string[];
@@ -150,7 +153,7 @@ export interface MadeBundle {
   readonly ending: string;
 }
 
-/** Writes a bundle into a folder, for `keptBundle` to find while its sources stay as they are. */
+/** Writes a bundle to the cache, where `keptBundle` finds it until its sources change. */
 export function keepBundle(
   source: string,
   folder: string,
@@ -168,14 +171,17 @@ export function keepBundle(
   return join(folder, file);
 }
 
-/** Under a name of this process first: several processes may write the same file, and none may read half of it. */
+/**
+ * Writes a file atomically by renaming a temporary file, because other processes may read or write it
+ * concurrently.
+ */
 function writeWhole(path: string, content: Uint8Array): void {
   const half = `${path}.${process.pid}`;
   writeFileSync(half, content);
   renameSync(half, path);
 }
 
-/** Removes bundles of sources long gone; a study that still runs has loaded its own. */
+/** Deletes cached files older than a day. A study that is still running has already loaded its bundle. */
 function prune(folder: string): void {
   const before = Date.now() - DAY;
   for (const name of readdirSync(folder)) {

@@ -1,16 +1,19 @@
 /**
  * Timeouts that allow for slow transfers.
  *
- * A simulated link sends whole messages one after another, so a large message looks like silence until its last byte
- * arrives, and it holds up the heartbeats behind it. Real nodes see data trickle in, and TCP does not resend what is still
- * queued. An adaptive timeout stands in for that knowledge. It returns to its configured length once no slow transfer has
- * been under way for that long.
+ * A simulated link sends whole messages one after another, so a large message looks like silence until its
+ * last byte arrives, and it delays the heartbeats behind it. Real nodes see data trickle in, and TCP does not
+ * resend data that is still queued. An adaptive timeout models that knowledge. It returns to its configured
+ * length once no slow transfer has been in progress for that long.
  */
 
-/** Transfers in a row that a timeout allows for, such as a forwarded request, a proposal, a disk write, and a vote. */
+/**
+ * Number of consecutive transfers that a timeout allows for, such as a forwarded request, a proposal, a disk
+ * write, and a vote.
+ */
 const TRANSFERS_IN_A_ROW = 4;
 
-/** Returns the timeout, or half of it plus the time for the transfers if that is longer. Both arguments are in seconds. */
+/** Extends a timeout to allow for slow transfers. Never shortens it. Both arguments are in seconds. */
 export const lengthenedTimeout = (timeout: number, transferDelay: number): number =>
   Math.max(timeout, timeout / 2 + TRANSFERS_IN_A_ROW * transferDelay);
 

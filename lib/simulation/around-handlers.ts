@@ -1,12 +1,14 @@
-/** A protocol with a listener around everything that may change a node. */
+/** Adds hooks around a protocol's handlers. */
 import type { AnyProtocol } from "./protocol.ts";
 
 type Handler = (node: object, what?: unknown, from?: unknown, context?: unknown) => void;
 type Handlers = Readonly<Record<string, Handler>>;
 
 /**
- * @param before told of a node before a handler of it runs
- * @param after told of it when the handler has run, and when the node has started
+ * Returns a copy of the protocol that calls two hooks around every handler that can modify a node.
+ *
+ * @param before called with the node before each handler runs
+ * @param after called with the node after each handler, and after `boot`
  */
 export function aroundHandlers(
   protocol: AnyProtocol,

@@ -1,4 +1,4 @@
-/** Optional parts of a protocol that describe its limits. The diagnosis of runs and the sizing search use them. */
+/** Optional protocol members that describe capacity limits, for overload diagnosis and the sizing search. */
 import type { PopularitySpec } from "../core/key-popularity.ts";
 import type { NodeId } from "../core/system.ts";
 import type { ServedLoad } from "./system-facts.ts";
@@ -7,7 +7,7 @@ import type { ServedLoad } from "./system-facts.ts";
 export interface OfferedLoad extends ServedLoad {
   /** Requests per second from all clients. */
   readonly rate: number;
-  /** Absent if all keys are equally likely. */
+  /** The distribution of keys. Absent if it is uniform. */
   readonly popularity?: PopularitySpec;
   /** Lower bound on the fraction of the requests that go to the most popular key. */
   readonly hottestKey: number;
@@ -19,7 +19,7 @@ export interface OfferedLoad extends ServedLoad {
 
 /** A lower bound on the demand for one resource, known without simulating. */
 export interface Demand {
-  /** A singular noun phrase without an article: "worker pool of db". */
+  /** Name of the resource, as a singular noun phrase without an article: "worker pool of db". */
   readonly resource: string;
   /** Demand divided by capacity. */
   readonly utilization: number;
@@ -31,20 +31,21 @@ export interface Demand {
 
 /** The current state of a resource that a protocol manages itself, such as a worker pool. */
 export interface ResourceState {
-  /** A singular noun without an article: "worker pool". */
+  /** Name of the resource, as a singular noun without an article: "worker pool". */
   readonly name: string;
-  /** Jobs that are waiting for it. */
+  /** Number of jobs waiting for the resource. */
   readonly waiting: number;
   /**
    * Seconds of work done since the node started, divided by the number of workers. Defaults to the time that the
    * node reported through `context.work` and `context.served`.
    */
   readonly busy?: number;
-  /** True if it serves larger batches under more load, so that being always busy does not mean overload. */
+  /** True if batches grow with the load, in which case 100% utilization does not imply overload. */
   readonly batches?: boolean;
   /**
-   * Number of layers of resources that a job may wait for while it holds this one. Defaults to 0. Of several
-   * saturated resources, the one with the fewest layers is the bottleneck, because it blocks the others.
+   * Depth of the chain of other resources that a job can wait for while it holds this one. Defaults to 0. If
+   * several resources are saturated, the one with the lowest depth is the bottleneck, because it blocks the
+   * others.
    */
   readonly layers?: number;
 }
@@ -54,19 +55,27 @@ export interface Capacity<Settings, Node> {
   readonly demands?: (settings: Settings, load: OfferedLoad) => readonly Demand[];
   /** Minimum number of calls to other nodes that the client's node makes per request. Defaults to 0. */
   readonly callsPerRequest?: (settings: Settings) => number;
-  /** Whether a request can finish sooner than the service time that it `brings`, as with retries or hedges. */
+  /**
+   * Whether a request can finish faster than its own service time (see `brings`), as with retries or hedging.
+   */
   readonly beatsServiceTime?: (settings: Settings) => boolean;
-  /** Names the hardware that the settings describe, if they come from measurements of one. Prices do not change it. */
+  /**
+   * Returns the name of the hardware on which the settings were measured, or null. Prices do not affect it.
+   */
   readonly hardware?: (settings: Settings) => string | null;
   /** Lists the resources of a node other than its CPU, links, and disk. `now` is in seconds. */
   resources?(node: Node, now: number): readonly ResourceState[];
-  /** Lists the lifetime of the entries of each cache, in seconds; Infinity if they do not expire. Empty without caches. */
+  /** Lists the TTL of each cache, in seconds, or Infinity if entries never expire. Empty without caches. */
   readonly cacheExpiries?: (settings: Settings) => readonly number[];
-  /** Counts the entries in a node's caches. A day is simulated without gaps until this stops growing. */
+  /**
+   * Counts the entries in a node's caches. The simulation of a day skips no time until this count stops
+   * growing.
+   */
   cachedEntries?(node: Node): number;
   /**
-   * Names the class of a node, such as "fast server". Nodes with the same class, site, and machine must be
-   * interchangeable, because sizing crashes only the first ones. Without it, sizing tries more nodes.
+   * Returns the class of a node, such as "fast server". Nodes with the same class, site, and machine must be
+   * interchangeable, because sizing tests crashes of only the first few of them. If absent, sizing tests more
+   * nodes.
    */
   nodeClass?(node: NodeId, settings: Settings): string;
 }

@@ -1,31 +1,32 @@
 /**
- * Invariants of a large group: asked of the node that changed, whenever one has.
+ * Incremental invariant checking for large clusters.
  *
- * Asking all nodes costs a look as much as there are nodes, so it is done only now and then. A node alone costs a message the
- * same however many stand beside it, and what is wrong is told at the event that made it so.
+ * A full check takes time proportional to the number of nodes, so the engine runs it only periodically.
+ * Checking only the node that changed takes constant time per message, and it reports a violation at the
+ * event that caused it.
  */
 import { aroundHandlers } from "./around-handlers.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
-/** What is seen of an engine. */
+/** The part of the engine that the checker uses. */
 interface Watched {
   /** States of the nodes that are up. */
   readonly up: readonly object[];
-  /** Refuses the run. */
+  /** Fails the run. */
   violated(invariant: string): never;
 }
 
-/** Watches over the invariants of one run that can be asked of a node alone. */
+/** After each handler, checks the invariants that can be evaluated for just the node that changed. */
 export class ChangedInvariants {
   private engine: Watched | null = null;
   private readonly protocol: AnyProtocol;
   private readonly conditions: readonly [string, AnyProtocol["always"][string]][];
-  /** What each node's revision was when everything last held. */
+  /** Each node's revision when the invariants last held. */
   private readonly revisions = new WeakMap<object, number>();
 
   constructor(protocol: AnyProtocol) {
     this.protocol = protocol;
-    // An invariant that takes the node that changed says so by its second parameter.
+    // An invariant supports incremental checks if it declares a second parameter, the changed node.
     this.conditions = Object.entries(protocol.always).filter(([, holds]) => holds.length > 1);
   }
 
@@ -33,7 +34,7 @@ export class ChangedInvariants {
     this.engine = engine;
   }
 
-  /** The protocol with the watch around its handlers; what is watched need not be asked of all nodes any more. */
+  /** Returns the protocol with a check after each handler. Its `always` keeps only the other invariants. */
   watched(): AnyProtocol {
     const { protocol, conditions } = this;
     if (conditions.length === 0) return protocol;

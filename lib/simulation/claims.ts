@@ -1,15 +1,15 @@
 /**
- * Claims: facts that nothing may ever contradict, checked as they are made.
+ * Checks claims, the permanent facts that nodes assert with `context.claim`.
  *
- * Agreement is a property of all claims of a run, not of the states that happen to be alive: two leaders of one term
- * that were never up together, or an entry chosen, lost in a crash and chosen otherwise, leave no two states to compare.
- * A claim costs a comparison, so it stays on in every run.
+ * Agreement must hold across a whole run, and comparing live nodes is not enough to check it. For example,
+ * two leaders of the same term may never be up at the same time, or a chosen entry may be lost in a crash and
+ * then replaced. Checking a claim costs one comparison, so it is enabled in every run.
  *
- * A run remembers the newest claims of each name (slots grow: terms, log indices), as many as `window`; an older slot
- * is counted as unchecked. Short runs remember everything.
+ * Slots, such as terms and log indexes, grow over time. For each name, a run remembers only the newest
+ * `window` slots and counts claims for older slots as unchecked. Short runs fit in the window.
  */
 
-/** Two nodes, or one node twice, claimed different values of one slot. */
+/** Two claims that give different values for the same name and slot. */
 export interface Contradiction {
   readonly what: string;
   readonly slot: number;
@@ -17,40 +17,40 @@ export interface Contradiction {
   readonly now: number;
 }
 
-/** Slots remembered by name in long runs; a power of two. */
+/** Maximum number of slots remembered per name. Must be a power of two. */
 const DEFAULT_WINDOW = 1 << 14;
-/** Slots a name begins with: thousands of short runs are made, and most claim a few dozen. */
+/** Initial number of slots per name. It is small because most runs are short and claim only a few dozen. */
 const FIRST_WINDOW = 64;
 
-/** The newest claims of one name: slot s and its value stand at s mod size, where a newer slot takes an older's place. */
+/** Allocates a table of (slot, value) pairs, indexed by slot mod size. A newer slot evicts an older one. */
 function newWindow(size: number): Float64Array {
   return new Float64Array(2 * size).fill(-1);
 }
 
-/** The claims of one run. */
+/** Records and checks the claims of one run. */
 export class Claims {
-  /** Claims too old to be checked. */
+  /** Number of claims that were too old to check. */
   unchecked = 0;
   /** The first contradiction, or null. */
   contradiction: Contradiction | null = null;
-  /** By name: a node of many groups claims by many. */
+  /** One table per claim name. A node that belongs to many groups uses many names. */
   private readonly windows = new Map<string, Float64Array>();
-  /** What was claimed last: mostly it is claimed again. */
+  /** Cache of the last lookup, because consecutive claims usually have the same name. */
   private lastName = "";
   private lastWindow: Float64Array;
-  /** Numbers of a full window: a slot and a value for each. */
+  /** Array length of a full-size table, which holds two numbers per slot. */
   private readonly full: number;
 
-  /** @param window slots remembered by name: a power of two */
+  /** @param window maximum number of slots remembered per name; must be a power of two */
   constructor(window: number = DEFAULT_WINDOW) {
     this.full = 2 * window;
     this.lastWindow = newWindow(0);
   }
 
-  /** Checks a claim against those of the same name and slot; `slot` is a whole number from 0. */
+  /** Checks a claim against earlier ones with the same name and slot. `slot` is a non-negative integer. */
   claim(what: string, slot: number, value: number): void {
     const window = what === this.lastName ? this.lastWindow : this.windowOf(what);
-    // Slots are whole numbers, so the low bits are the remainder by the size.
+    // The table size is a power of two, so masking computes the remainder.
     const at = (2 * slot) & (window.length - 1);
     const known = window[at];
     if (known === slot) {
@@ -66,7 +66,7 @@ export class Claims {
     }
   }
 
-  /** Two slots meet at one place: the window is made twice as long, until nothing is forgotten that need not be. */
+  /** Doubles a table after a collision, so that no slot is evicted before the table reaches full size. */
   private grow(what: string, window: Float64Array): void {
     const wider = newWindow(window.length);
     for (let from = 0; from < window.length; from += 2) {
@@ -79,14 +79,14 @@ export class Claims {
     this.lastName = "";
   }
 
-  /** The value claimed of a slot, or NaN when none is remembered. */
+  /** Returns the value claimed for a slot, or NaN if none is remembered. */
   valueOf(what: string, slot: number): number {
     const window = this.windowOf(what);
     const at = (2 * slot) & (window.length - 1);
     return window[at] === slot ? window[at + 1] : Number.NaN;
   }
 
-  /** Forgets everything, for the next run. */
+  /** Resets the claims for the next run. */
   clear(): void {
     this.unchecked = 0;
     this.contradiction = null;

@@ -8,21 +8,24 @@ export interface Setup<Settings> {
   readonly nodes: number;
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
-  /** False if there are no clients, or runs have shown that no resource is saturated. Otherwise, any delay is possible. */
+  /**
+   * False if there are no clients, or if runs have shown that no resource is saturated. If true, queueing
+   * delays may be arbitrarily long.
+   */
   readonly maySaturate: boolean;
 }
 
-/** Unless this requirement holds, a setting changes no number of a run. */
+/** A condition that must hold for a setting to have any effect on a run. */
 export interface Requirement<Settings> {
-  /** Completes the sentence "The setting has no effect unless …": "reads=lease". */
+  /** The condition in words, such as "reads=lease". Completes "The setting has no effect unless …". */
   readonly unless: string;
   /** Must return true whenever the setting could change a run. */
   holds(setup: Setup<Settings>): boolean;
-  /** True if a study rejects the setting when the requirement fails. By default, the result has a warning. */
+  /** If true, a study rejects the setting when the requirement fails. By default, it only warns. */
   readonly rejects?: boolean;
 }
 
-/** Detects that a setting does much less than it appears to, as twelve partitions do with one key. */
+/** Detects a setting that has much less effect than expected, such as twelve partitions with only one key. */
 export interface Shortfall<Settings> {
   /** Returns the warning without the protocol's name, or null if there is no shortfall. */
   shortfall(setup: Setup<Settings>): string | null;
@@ -30,17 +33,20 @@ export interface Shortfall<Settings> {
 
 export type Condition<Settings> = Requirement<Settings> | Shortfall<Settings>;
 
-/** Settings of the machines and the workload that a protocol may ignore, by their names on the command line. */
+/** Command-line names of the machine and workload settings that a protocol may ignore. */
 export const SHARED_NAMES = ["cores", "cpuPerByte", "cpuDelay", "fsync", "payload"] as const;
 export type SharedName = (typeof SHARED_NAMES)[number];
 
-/** Conditions by the name of a setting. The first one that fails gives the warning. */
+/** Conditions by setting name. The first one that fails produces the warning. */
 export type Conditions<Settings> = {
   readonly [Name in keyof Settings | SharedName]?: readonly Condition<Settings>[];
 };
 
 /** A protocol's optional declaration of its conditions. */
 export interface Conditional<Settings> {
-  /** Says when settings matter: `{ timeout: [{ unless: "retries > 0", holds: ({ settings }) => settings.retries > 0 }] }`. */
+  /**
+   * Declares when each setting has an effect, for example: `{ timeout: [{ unless: "retries > 0", holds: ({
+   * settings }) => settings.retries > 0 }] }`.
+   */
   readonly conditions?: Conditions<Settings>;
 }

@@ -1,10 +1,10 @@
-/** What the disks of a group's nodes hold: made of the records that reached them, and left by a crash. */
+/** The on-disk state of every node, built from its durable records. It survives crashes. */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { NodeId } from "../core/system.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 export class DurableStates {
-  /** By node; null of one that has neither written nor crashed: it boots for the first time. */
+  /** State by node. Null until the node first writes or crashes, which `boot` treats as a first boot. */
   readonly held: (object | null)[];
   private readonly protocol: AnyProtocol;
   private readonly settings: ValuesOf<ParameterTable>;
@@ -19,14 +19,16 @@ export class DurableStates {
     this.held.fill(null);
   }
 
-  /** A record has reached the disk of a node. */
+  /** Applies a record that has become durable. */
   store(node: NodeId, record: object): void {
     const { durable, rules } = this.protocol;
     this.format(node);
     durable?.store(this.held[node] as object, record, rules);
   }
 
-  /** The node has written, or crashed: from now on it starts from its disk, though that may hold nothing. */
+  /**
+   * Initializes a node's disk on its first write or crash. Later boots recover from it, even if it is empty.
+   */
   format(node: NodeId): void {
     this.held[node] ??=
       this.protocol.durable?.empty(this.settings, this.held.length, this.protocol.rules) ?? null;

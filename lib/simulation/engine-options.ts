@@ -1,30 +1,32 @@
-/** What an engine is told before it runs, and how busy it says its nodes were. */
+/** Options of the timed engine, and the type in which it reports busy time. */
 import type { Observation } from "./observations.ts";
 import type { Deviants } from "./timed/faults/deviants.ts";
 import type { Tracer } from "./timed/tracer.ts";
 
-/** What happens once a run has handled so many events: whoever runs many may have the compiler do more for long ones. */
+/**
+ * A hook that fires after `from` events, so that the caller can raise V8's inlining budget for a long run.
+ */
 export interface LongRun {
   readonly from: number;
-  /** Told when it is long; gives how many events, a whole number, the loop is to handle each time it is called. */
+  /** Called once when the run reaches `from` events. Returns the number of events to handle per loop call. */
   begins(): number;
 }
 
-/** How a run is bounded and watched. */
+/** Limits and instrumentation for one run. */
 export interface EngineOptions {
   readonly maxEvents: number;
-  /** Lowered when a run is to end at once. */
+  /** Limit on virtual time. The engine lowers it to stop the run immediately. */
   maxSeconds: number;
   readonly tracer: Tracer | null;
-  /** Runs one-core processors through the event queue too: slower, for checking the booked ones. */
+  /** Sends single-core CPUs through the event queue too. This is slower, and cross-checks the fast path. */
   readonly queuedCpu: boolean;
   readonly long: LongRun | null;
   readonly observation: Observation | null;
-  /** Nodes that do not follow the protocol; absent or null where faults make none. */
+  /** The Byzantine nodes. Absent or null if the run has no Byzantine fault. */
   readonly deviants?: Deviants | null;
 }
 
-/** Busy seconds, or shares, of each node's servers at a time. */
+/** Busy time of each node's resources as of `time`, either in seconds or as a utilization. */
 export interface Busy {
   readonly time: number;
   readonly cpu: readonly number[];

@@ -1,18 +1,18 @@
-/** Clocks that a protocol keeps together, as a run judges them. */
+/** Lets a clock-synchronization protocol expose its clocks, so that drivers can measure their accuracy. */
 import type { NodeId } from "../core/system.ts";
 import type { Context, MessageShape } from "./protocol.ts";
 
-/** Times between which the true one lies, as far as a node knows. */
+/** An interval that a node believes to contain the true time. */
 export interface TimeInterval {
   readonly earliest: number;
   readonly latest: number;
 }
 
-/** Clocks that a protocol keeps together, judged by the driver that runs it. */
+/** The synchronized clocks that a protocol maintains. The driver compares them with the true time. */
 export interface KeptClocks<Settings, Node, Rules = unknown> {
   /**
-   * Between which times a node takes the true time to lie; null while it does not know, or keeps none. It is asked from outside,
-   * when its accuracy is measured, and may read the node and its clocks.
+   * Returns the interval that the node believes to contain the true time, or null if it has no estimate. The
+   * driver calls this between handlers to measure accuracy. It may read the node's state and local clocks.
    */
   read(
     node: Node,
@@ -21,6 +21,9 @@ export interface KeptClocks<Settings, Node, Rules = unknown> {
       "self" | "settings" | "rules" | "localTime" | "wallTime"
     >,
   ): TimeInterval | null;
-  /** The largest drift of a node's own clock with which that must be true: walks and fault schedules keep to it. */
+  /**
+   * Returns the largest drift of the node's local clock at which `read` must still be correct. Walks and
+   * fault schedules stay within this bound.
+   */
   driftBound(node: NodeId, settings: Settings): number;
 }

@@ -1,8 +1,9 @@
 /**
- * Measures that begin at a fault, told by their names: `leaderStandsAfterCrash` is the time from the first crash of a run
- * until a leader stands, `leaderStandsNeverAfterCrash` the share of runs in which none did.
+ * Parses the names of recovery metrics, which time a condition from a fault. For example,
+ * `leaderStandsAfterCrash` is the time from a run's first crash until there is a leader.
+ * `leaderStandsNeverAfterCrash` is the fraction of runs that ended without one.
  *
- * So they need no list: whoever reads the name, a study, a table or a stored result, knows what was measured.
+ * The name fully describes the metric, so studies, tables, and stored results need no registry.
  */
 import { UsageError, unknownName } from "../core/errors.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
@@ -10,14 +11,14 @@ import type { SystemSpec } from "../core/system.ts";
 import type { Dimension } from "../core/units.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
-/** What a name says. */
+/** The parts of a recovery metric's name. */
 export interface MomentName {
-  /** What is waited for: `leaderStands`, `everyoneServed`, or what the protocol names. */
+  /** The recovery condition: `leaderStands`, `everyoneServed`, or one that the protocol defines. */
   readonly until: string;
   readonly fault: FaultSpec["fault"];
-  /** Counted from the fault's end: a partition that has healed, a node that is back. */
+  /** True if timing starts when the fault ends, for example when a partition heals or a node restarts. */
   readonly ends: boolean;
-  /** Not the time, but the share of runs in which the moment did not come. */
+  /** True if the metric is the fraction of runs that never met the condition, rather than a time. */
   readonly never: boolean;
 }
 
@@ -40,26 +41,27 @@ const FAULTS: Readonly<Record<string, FaultSpec["fault"]>> = {
 
 const NAME = new RegExp(`^([a-z][A-Za-z0-9]*?)(Never)?After(${Object.keys(FAULTS).join("|")})(End)?$`);
 
-/** What every protocol with a leader, and every one with clients, can be waited for. */
+/** Built-in recovery conditions for protocols with a leader. */
 export const LEADER_MOMENTS = ["leaderStands", "leaderServes"] as const;
+/** Built-in recovery conditions for runs with clients. */
 export const CLIENT_MOMENTS = ["someoneServed", "everyoneServed", "recovered"] as const;
 
-/** Reads the name of a measure that begins at a fault, such as `replicasAgreeAfterPartitionEnd`; undefined for every other name. */
+/** Parses a metric name such as `replicasAgreeAfterPartitionEnd`. Returns undefined for other metrics. */
 export function readMomentName(name: string): MomentName | undefined {
   const [, until, never, fault, ends] = NAME.exec(name) ?? [];
   if (until === undefined) return undefined;
   return { until, fault: FAULTS[fault], ends: ends !== undefined, never: never !== undefined };
 }
 
-/** The name of the time by the name of the share, and of itself. */
+/** Converts `…NeverAfter…` to the name of the matching time metric. Leaves other names unchanged. */
 export const timeName = (name: string): string => name.replace(/NeverAfter(?=[A-Z][A-Za-z]*$)/, "After");
 
-/** The name of the share by the name of the time. */
+/** Converts the name of a time metric to that of the matching `…NeverAfter…` metric. */
 export const neverName = (name: string): string => name.replace(/After(?=[A-Z][A-Za-z]*$)/, "NeverAfter");
 
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
-/** What such a measure is, as of any other; undefined for a name that is none. */
+/** Returns the dimension, title, and meaning of a recovery metric, or undefined for other metrics. */
 export function momentInfo(
   name: string,
 ): { readonly dimension: Dimension; readonly title: string; readonly meaning: string } | undefined {
@@ -80,7 +82,7 @@ export function momentInfo(
       };
 }
 
-/** What can be waited for where a protocol runs, besides the events of its `sometimes`. */
+/** Lists the recovery conditions available for a protocol. Its `sometimes` conditions can also be used. */
 export const momentsOfProtocol = (protocol: AnyProtocol): string[] => [
   ...(protocol.leads === undefined ? [] : LEADER_MOMENTS),
   ...CLIENT_MOMENTS,
@@ -88,9 +90,9 @@ export const momentsOfProtocol = (protocol: AnyProtocol): string[] => [
 ];
 
 /**
- * Refuses a moment that cannot come: nobody has it, or its fault is not among the system's.
+ * Checks that a recovery metric can be measured on this system.
  *
- * @throws UsageError
+ * @throws UsageError if the condition is unknown or needs clients, or if the system lacks the fault
  */
 export function checkMoment(
   where: string,

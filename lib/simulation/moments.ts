@@ -1,36 +1,37 @@
 /**
- * When moments come: "until everybody knows", "until a leader stands".
+ * Measures `timeUntil` metrics, such as the time until every node has received a gossip update.
  *
- * A moment has come once a share of the nodes is in a state that the protocol names. The watch stands between protocol and
- * engine and asks the node whose handler has just run, before and after: so a moment costs the same for a million nodes as for
- * three, is told to the instant, and costs nothing where no protocol has one.
+ * Each metric waits until a given fraction of the nodes satisfies a predicate. The watch wraps the protocol's
+ * handlers and evaluates the predicate on the affected node before and after each one. This gives the exact
+ * time, at a cost per event that does not depend on the number of nodes. Protocols without such metrics are
+ * not wrapped.
  */
 import { aroundHandlers } from "./around-handlers.ts";
 import type { Moment } from "./own-measures.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
-/** What the watch sees of an engine. */
+/** The part of the engine that the watch uses. */
 interface Clocked {
   readonly self: number;
-  /** The time that the handler now running has reached. */
+  /** The virtual time that the current handler has reached. */
   readonly reached: number;
   readonly states: readonly object[];
-  /** Where nodes can. */
+  /** Present only if the engine supports crashes. */
   crash?(node: number): void;
 }
 
-/** One moment that has not come yet. */
+/** A condition that has not been met yet. */
 interface Awaited {
   readonly name: string;
   readonly is: Moment["is"];
   readonly needed: number;
-  /** Nodes that are so now. */
+  /** Number of nodes that currently satisfy the predicate. */
   count: number;
 }
 
-/** Watches for the moments of one run. */
+/** Records when each `timeUntil` condition is first met in a run. */
 export class MomentWatch {
-  /** Seconds from the run's beginning until each moment first came; NaN while it has not. */
+  /** Seconds from the start of the run until each condition was first met, or NaN if it has not been. */
   readonly times: Record<string, number> = {};
   private awaited: readonly Awaited[];
   private engine: Clocked | null = null;
@@ -48,9 +49,9 @@ export class MomentWatch {
   }
 
   /**
-   * Puts itself before an engine's crashes: a node that is down is in no state.
+   * Attaches to an engine and intercepts crashes, so that a node that is down does not count.
    *
-   * @param onLast called when the last moment has come
+   * @param onLast called once every condition has been met
    */
   listenTo(engine: Clocked, onLast: () => void): void {
     this.engine = engine;
@@ -63,7 +64,7 @@ export class MomentWatch {
     };
   }
 
-  /** The protocol with the watch around every handler; the protocol itself where it has no moments. */
+  /** Returns the protocol with every handler wrapped, or unchanged if it has no `timeUntil` metrics. */
   watched(): AnyProtocol {
     const { protocol } = this;
     if (this.awaited.length === 0) return protocol;
@@ -74,7 +75,7 @@ export class MomentWatch {
     );
   }
 
-  /** Takes a node out of the counts before its state may change, or puts it back in after. */
+  /** Removes a node from the counts before a handler runs (-1), or adds it back afterward (+1). */
   private note(node: object, by: 1 | -1): void {
     for (const one of this.awaited) {
       if (!one.is(node)) continue;

@@ -1,33 +1,35 @@
 /**
- * Mutants: known bugs as named patches of a correct protocol, to measure what the checks would find.
+ * Classifies a mutant: a known bug that is injected into a correct protocol to test the checkers. A mutant
+ * replaces one of the protocol's `rules`. It is never an `if` inside the protocol.
  *
- * A mutant is made by replacing one rule of its protocol, never by an `if` inside it. Each is classed:
- * *safety* (some check must see it), *liveness* (nothing wrong is ever decided, but progress stops), *scripted* (so rare
- * that only a scenario shows it) or *equivalent* (no run can tell it from the correct protocol; the reason says why).
+ * - `safety`: some checker must detect it.
+ * - `liveness`: it never causes a wrong decision, but it stops progress.
+ * - `scripted`: it is so rarely triggered that only a scripted scenario exposes it.
+ * - `equivalent`: no run can distinguish it from the correct protocol.
  */
 import type { SemanticsSpec } from "../core/system.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 export type MutantClass = "safety" | "liveness" | "scripted" | "equivalent";
 
-/** One known bug. */
+/** A protocol with one known bug injected. */
 export interface Mutant {
-  /** As in the literature's or our own list: `R1`, `P6`. */
+  /** Short identifier from the literature or from Protolab's own list, such as `R1` or `P6`. */
   readonly id: string;
-  /** In words: `commit-prior-term`. */
+  /** Descriptive name, such as `commit-prior-term`. */
   readonly name: string;
-  /** Where the rule it breaks is stated. */
+  /** Citation for the rule that the mutant breaks. */
   readonly source: string;
   readonly kind: MutantClass;
-  /** Of an equivalent mutant: why nothing can tell. Of a scripted one: why chance does not find it. */
+  /** Why an `equivalent` mutant is undetectable, or why random testing misses a `scripted` one. */
   readonly reason?: string;
   readonly protocol: AnyProtocol;
-  /** Settings that differ from the defaults when it is hunted. */
+  /** Non-default settings to use when searching for the bug. */
   readonly settings?: Readonly<Record<string, number | boolean | string>>;
-  /** What clients ask for when it is hunted; default: to read and to write. */
+  /** The kind of calls that clients make during the search. Defaults to reads and writes. */
   readonly semantics?: SemanticsSpec;
-  /** Nodes of the group in which it is hunted; default 3. */
+  /** Cluster size for the search. Defaults to 3. */
   readonly nodes?: number;
-  /** Name of the scenario that shows it. */
+  /** Name of the scenario that exposes the bug. */
   readonly scenario?: string;
 }

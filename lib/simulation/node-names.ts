@@ -1,11 +1,12 @@
-/** What diagrams call the nodes of a run. */
+/** Node labels for diagrams. */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /**
- * `node 0`, with its role and its place where the nodes have different ones: `node 3 (client, Tokyo)`.
+ * Returns a label for each node, such as `node 3 (client, Tokyo)`. The role and the site are each included
+ * only if they differ between nodes.
  *
- * @param places where each node stands
+ * @param places the site of each node
  */
 export function nodeNames(
   protocol: Pick<AnyProtocol, "role">,

@@ -1,31 +1,35 @@
 /**
- * What a protocol measures one by one: times between two marks, or values that it observes.
+ * Collects the samples of `observed` metrics: durations from `began` to `ended`, or values that a protocol
+ * reports directly.
  *
- * Marks are set at any nodes and by the true clock, which no handler can read. What began before measuring did is left out, and so is what
- * has not ended when the run does: the study says how much that was.
+ * A duration can start and end on different nodes. It is measured in true time, which handlers cannot read.
+ * Durations that start during warm-up are ignored. So are those still open when the run ends, and the study
+ * reports how many there were.
  */
 import { UsageError, unknownName } from "../core/errors.ts";
 import type { RoleSpec } from "../core/system.ts";
 import type { OwnMeasure } from "./own-measures.ts";
 import { roleLatencies, roleLatency } from "./role-names.ts";
 
-/** Gets every measured value as it is observed: seconds, or what the measure is in. */
+/** Receives each sample of an `observed` metric, in the metric's SI unit. */
 export type Observation = (name: string, value: number) => void;
 
-/** Gets the latency of each measured operation that ended ok, with the role of its client. */
+/** Receives the latency of each successful measured operation, along with its client's role. */
 export type RoleObserver = (role: string, latency: number) => void;
 
-/** Places for what is under way; ids mostly follow one another, so that each has its own. A power of two. */
+/**
+ * Size of the table of open durations. Must be a power of two. IDs are mostly consecutive and rarely collide.
+ */
 const PLACES = 1024;
 
-/** When each thing began that has not ended, by id. What finds its place taken goes into a map, which takes five times as long. */
+/** Start times of open durations, by ID. Collisions overflow into a `Map`, which is five times slower. */
 class OpenTimes {
   private readonly ids = new Float64Array(PLACES).fill(Number.NaN);
   private readonly since = new Float64Array(PLACES);
   private readonly others = new Map<number, number>();
   size = 0;
 
-  /** Notes a beginning, unless there is one. */
+  /** Records a start time, unless the ID already has one. */
   begin(id: number, time: number): void {
     const place = id & (PLACES - 1);
     const known = this.ids[place];
@@ -37,7 +41,7 @@ class OpenTimes {
     } else this.others.set(id, time);
   }
 
-  /** When it began, and forgets it; NaN where it did not. */
+  /** Removes and returns the start time of an ID, or NaN if it has none. */
   end(id: number): number {
     const place = id & (PLACES - 1);
     if (this.ids[place] === id) {
@@ -53,19 +57,19 @@ class OpenTimes {
   }
 }
 
-/** One measure: how many values, their sum, and what has begun and not ended. */
+/** Running totals and open durations for one metric. */
 interface Seen {
   count: number;
   sum: number;
   readonly open: OpenTimes;
 }
 
-/** The observed measures of one run. */
+/** Records the `observed` metrics of one run. */
 export class Observations {
   private readonly protocol: string;
   private readonly take: Observation | null;
   private readonly seen = new Map<string, Seen>();
-  /** The measure asked for last, which mostly is the next one, too. */
+  /** Cache of the last lookup, because consecutive samples usually belong to the same metric. */
   private lastName: string | null = null;
   private last: Seen | null = null;
   private isMeasuring: boolean;
@@ -77,24 +81,24 @@ export class Observations {
     for (const name of names) this.seen.set(name, { count: 0, sum: 0, open: new OpenTimes() });
   }
 
-  /** Measuring begins. */
+  /** Ends the warm-up and starts measuring. */
   begin(): void {
     this.isMeasuring = true;
   }
 
-  /** Something begins; of several marks with one id the first counts. */
+  /** Starts a duration. If the ID is already open, the earlier start time is kept. */
   began(name: string, id: number, time: number): void {
     const { open } = this.of(name);
     if (this.isMeasuring) open.begin(id, time);
   }
 
-  /** It ends. Without a beginning that was measured nothing happens. */
+  /** Ends a duration. Does nothing if no start was recorded. */
   ended(name: string, id: number, time: number): void {
     const since = this.of(name).open.end(id);
     if (since <= time) this.observed(name, time - since);
   }
 
-  /** Discards a mark whose work will never end. It yields no value and does not count as unfinished. */
+  /** Discards a duration that will never end. It yields no sample and does not count as unfinished. */
   abandon(name: string, id: number): void {
     this.of(name).open.end(id);
   }
@@ -107,12 +111,12 @@ export class Observations {
     this.take?.(name, value);
   }
 
-  /** The mean of each measure; NaN where there was no value. */
+  /** The mean of each metric, or NaN if it has no samples. */
   get means(): Record<string, number> {
     return Object.fromEntries([...this.seen].map(([name, { count, sum }]) => [name, sum / count]));
   }
 
-  /** How many have begun and not ended, by measure. */
+  /** Number of open durations, by metric. */
   get unfinished(): Record<string, number> {
     return Object.fromEntries([...this.seen].map(([name, { open }]) => [name, open.size]));
   }
@@ -136,8 +140,8 @@ export class Observations {
 }
 
 /**
- * Creates the recorder for a run's observed metrics and the latencies of client roles. It exists even if there
- * are none, so that marking an undeclared metric is an error. Without clients, measuring begins at once.
+ * Creates the recorder for a run's `observed` metrics and per-role latencies. It is created even if there are
+ * none, so that using an undeclared metric is an error. Without clients, measuring starts immediately.
  */
 export function observationsOf(
   { name, measures }: { readonly name: string; readonly measures?: Readonly<Record<string, OwnMeasure>> },
@@ -152,6 +156,6 @@ export function observationsOf(
   return observations;
 }
 
-/** Names of the measures that a protocol observes one by one. */
+/** Returns the names of a protocol's `observed` metrics. */
 export const observedNames = (measures: Readonly<Record<string, OwnMeasure>> = {}): string[] =>
   Object.entries(measures).flatMap(([name, { isObserved }]) => (isObserved ? [name] : []));

@@ -11,7 +11,7 @@ import type { NodeId } from "../core/system.ts";
 /** A node that is `down` may restart. A node that is `gone` never will. */
 export type NodeStatus = "running" | "paused" | "down" | "gone";
 
-/** The facts that a driver provides. */
+/** The global facts about a run that a driver provides. */
 export interface RunFacts {
   /** Returns the true time in seconds, or the number of steps in an untimed walk. */
   time(): number;
@@ -20,7 +20,7 @@ export interface RunFacts {
   reach(): readonly number[];
   /** Returns the messages that were sent and have been neither handled nor dropped. */
   inFlight(): readonly { readonly kind: string }[];
-  /** Discards a `began` mark whose work will never end, so that it does not count as unfinished. */
+  /** Discards a duration that `began` started and that will never end, so it does not count as unfinished. */
   abandon(metric: string, id: number): void;
 }
 

@@ -1,15 +1,16 @@
 /**
- * Measures that a protocol has of its own: the share of the fast path, the hits of a cache, the requests turned away.
+ * Protocol-specific metrics, such as the fraction of fast-path commits, the cache hit rate, or the number of
+ * rejected requests.
  *
- * A node counts; what a measure is made of is what was counted from the first measured operation to the end of the run,
- * so a warm-up does not bias it. A node that crashes forgets its counts as it forgets the rest; what it had counted by
- * then is kept here.
+ * Each node keeps counters. A metric uses the increase in those counters from the first measured operation to
+ * the end of the run, so the warm-up does not bias it. A crash erases a node's counters along with the rest
+ * of its state, so this module saves them first.
  */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { Dimension } from "../core/units.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
-/** Measures that every protocol has, whose names no other can have. */
+/** Names of the built-in metrics. Protocol-specific metrics cannot reuse them. */
 export const COMMON_MEASURES: readonly string[] = [
   "commitLatency",
   "clientLatency",
@@ -26,50 +27,59 @@ export const COMMON_MEASURES: readonly string[] = [
   "failedShare",
 ];
 
-/** What one node has counted since it started, by name. */
+/** A node's counters since it started, by name. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** The end of a run, at which a node is asked what it has counted; of a node that is down, when it went down. */
+/**
+ * The circumstances in which `counts` is called at the end of a run. For a node that is down, the times are
+ * those of its crash.
+ */
 export interface CountedAt<Settings> {
-  /** Seconds of the node's own clock, which only ever runs on, and of the one that can be set. */
+  /** The node's monotonic clock, in seconds. */
   readonly now: number;
+  /** The node's wall clock, in seconds. */
   readonly wallTime: number;
   readonly settings: Settings;
-  /** How long another node has been up without a break, 0 if it is down: no node can know this, but it may be measured. */
+  /** Returns a node's continuous uptime in seconds, or 0 if it is down. Real nodes cannot know this. */
   upFor(node: number): number;
 }
 
-/** A moment: it has come once this share of the nodes is so; with 0 the first one is enough, with 1 it takes all. */
+/** A condition that is met once a given fraction of the nodes satisfies the predicate `is`. */
 export interface Moment {
-  /** 0 to 1. */
+  /** The required fraction of nodes, from 0 (any one node) to 1 (all nodes). */
   readonly share: number;
-  // As a method, so that each protocol may say it of its own nodes.
+  // Declared as a method, which is bivariant, so that each protocol can use its own node type.
   is(node: object): boolean;
 }
 
-/** A measure of a protocol's own. */
+/** The definition of a protocol-specific metric. */
 export interface OwnMeasure {
   readonly dimension: Dimension;
-  /** As on an axis. */
+  /** Short label for chart axes and tables. */
   readonly title: string;
   readonly meaning: string;
-  /** Of what each node counted in so many seconds; NaN where there was nothing to measure. */
+  /** Computes the metric from each node's counters over `seconds`. Returns NaN if there is no data. */
   of(counts: readonly Counts[], seconds: number): number;
-  /** Whether it adds up over time, as machine hours do; default: it is a mean. */
+  /** True if the metric accumulates over time, like machine hours. By default, it is a mean. */
   readonly addsUp?: boolean;
-  /** Instead of counts: the measure is the time from the beginning of the run until this moment first came. */
+  /** If set, the metric is the time from the start of the run until this condition is first met. */
   readonly moment?: Moment;
-  /** Instead of counts: values one by one, by `context.began`, `ended` and `observed`. They have percentiles, as latencies do. */
+  /**
+   * True if the metric consists of samples from `context.began`, `ended`, and `observed` rather than
+   * counters. Such a metric has percentiles, like a latency.
+   */
   readonly isObserved?: boolean;
-  /** True if it counts work that was lost after clients saw it succeed. A result warns if it is above 0. */
+  /**
+   * True if the metric counts work that was lost after being acknowledged. A value above 0 causes a warning.
+   */
   readonly isLoss?: boolean;
 }
 
 /**
- * The time until a share of the nodes is in some state, as a measure of the protocol.
+ * Defines a metric for the time until a fraction of the nodes satisfies a predicate.
  *
- * @param share 0 to 1: with 0 one node is enough, with 1 it takes all
- * @param is whether a node is so; asked of the node that changed, so it may read nothing else
+ * @param share the required fraction of nodes, from 0 (any one node) to 1 (all nodes)
+ * @param is the predicate. It is evaluated only on the node that changed, so it must not read other state.
  * @example
  * timeUntil(1, (node) => node.knows, { title: "until all know", meaning: "time until every node knows" }).dimension; // => "time"
  */
@@ -85,30 +95,34 @@ export const timeUntil = <Node extends object>(
 });
 
 /**
- * A measure whose values come one by one: the times between `context.began(name, id)` and `context.ended(name, id)`, or what
- * `context.observed(name, value)` is given. It has a mean and percentiles wherever a latency has.
+ * Defines a metric that consists of individual samples and has a mean and percentiles, like a latency. A
+ * sample is either the time from `context.began(name, id)` to `context.ended(name, id)` or a value passed to
+ * `context.observed(name, value)`.
  *
- * @param said in words; times unless a dimension is given
+ * @param said the title, the meaning, and optionally the dimension, which defaults to time
  * @example observed({ title: "time to first token", meaning: "from the request to the first token" }).dimension; // => "time"
  */
 export const observed = (
   said: Pick<OwnMeasure, "title" | "meaning"> & Partial<Pick<OwnMeasure, "dimension">>,
 ): OwnMeasure => ({ dimension: "time", ...said, of: () => Number.NaN, isObserved: true });
 
-/** What a measure has counted in one run: events, and that among which they were. */
+/** The events that a metric counted in one run, and the total that they are measured against. */
 export interface Tally {
   readonly events: number;
-  /** The trials of a share; the operations, seconds or runs of a rate. */
+  /** The denominator: trials for a fraction, or operations, seconds, or runs for a rate. */
   readonly among: number;
-  /** Whether each trial has at most one event: the measure is then never above 1. */
+  /** True if each trial has at most one event, so that the metric cannot exceed 1. */
   readonly isShare: boolean;
-  /** Absent: a number. Else events are seconds in some state, and how many of them are independent is not known. */
+  /** True if `events` is seconds spent in some state, so the number of independent events is unknown. */
   readonly isTime?: true;
-  /** What the measure is without any event: 1 attempt per request; absent: 0. */
+  /** The metric's value when there are no events, such as 1 attempt per request. Defaults to 0. */
   readonly least?: number;
 }
 
-/** How a measure is made of counts that are events: a study's interval then holds for rare ones, and for none. */
+/**
+ * A metric function that also exposes its event counts. Studies use them to compute confidence intervals that
+ * remain valid when events are rare or absent.
+ */
 export interface TalliedMeasure {
   (counts: readonly Counts[], seconds: number): number;
   readonly tally: (counts: readonly Counts[], seconds: number) => Tally;
@@ -125,7 +139,7 @@ const sumOf =
   (counts) =>
     sum(counts, name);
 
-/** A measure that is `of`, with the events that it counts. */
+/** Attaches event counts to the metric function `of`. */
 export const tallied = (
   of: Count,
   events: Count,
@@ -136,7 +150,7 @@ export const tallied = (
     tally: (counts: readonly Counts[], seconds: number) => {
       const seen = events(counts, seconds);
       const all = among(counts, seconds);
-      // A request from before the first measured one may be refused after it.
+      // Events can exceed trials: a request sent during warm-up may be rejected after measuring starts.
       return { events: seen, among: kind.isShare ? Math.max(all, seen) : all, ...kind };
     },
     isShare: kind.isShare,
@@ -152,22 +166,24 @@ const ratio =
     return all === 0 ? Number.NaN : sum(counts, part) / all;
   };
 
-/** One count per another, over all nodes: a mean, a rate; NaN where there was none of the other. */
+/** Returns the metric `part / whole`, with both counters summed over all nodes. NaN if `whole` is 0. */
 export const perOther = (part: string, whole: string): TalliedMeasure =>
   tallied(ratio(part, whole), sumOf(part), sumOf(whole), RATE);
 
-/** The same of what every one of the other has at least one of: tries, attempts. The events are the further ones. */
+/**
+ * Like `perOther`, for ratios of at least 1, such as attempts per request. Only the excess counts as events.
+ */
 export const atLeastOnePer = (part: string, whole: string): TalliedMeasure =>
   tallied(ratio(part, whole), (counts) => Math.max(0, sum(counts, part) - sum(counts, whole)), sumOf(whole), {
     ...RATE,
     least: 1,
   });
 
-/** The share of one count in another that contains it, over all nodes; NaN where there was none of the other. */
+/** Returns the fraction `part / whole` over all nodes, where `whole` includes `part`. NaN if `whole` is 0. */
 export const partOf = (part: string, whole: string): TalliedMeasure =>
   tallied(ratio(part, whole), sumOf(part), sumOf(whole), SHARE);
 
-/** One count's share of it and another, over all nodes; NaN where there was neither. */
+/** Returns the fraction `part / (part + rest)` over all nodes. NaN if both are 0. */
 export const shareOf = (part: string, rest: string): TalliedMeasure =>
   tallied(
     (counts) => sum(counts, part) / (sum(counts, part) + sum(counts, rest)),
@@ -176,16 +192,18 @@ export const shareOf = (part: string, rest: string): TalliedMeasure =>
     SHARE,
   );
 
-/** A count over all nodes. */
+/** Returns the metric that sums a counter over all nodes. */
 export const total = (name: string): TalliedMeasure => tallied(sumOf(name), sumOf(name), () => 1, RATE);
 
-/** A count over all nodes, per node. */
+/** Returns the metric that averages a counter over all nodes. */
 export const meanOfNodes =
   (name: string): OwnMeasure["of"] =>
   (counts) =>
     sum(counts, name) / counts.length;
 
-/** The largest share that one node has of a count; NaN where nothing was counted. */
+/**
+ * Returns the metric for the largest fraction of a counter's total at any one node. NaN if the total is 0.
+ */
 export const largestShare =
   (name: string): OwnMeasure["of"] =>
   (counts) => {
@@ -195,8 +213,14 @@ export const largestShare =
   };
 
 /**
- * What a protocol's own measures are made of, where its nodes have `counts`: a `total`, one count `per` another, the `part` that
- * one count is of another, the `share` of one in it and another, the `largestShare` that one node has.
+ * Helpers that build a protocol-specific metric from the counters that `counts` returns. Counters are summed
+ * over all nodes, and a ratio is NaN if its denominator is 0.
+ *
+ * - `total(a)`: the sum of `a`.
+ * - `per(a, b)`: the ratio `a / b`.
+ * - `part(a, b)`: the fraction `a / b`, where `b` includes `a`.
+ * - `share(a, b)`: the fraction `a / (a + b)`.
+ * - `largestShare(a)`: the largest fraction of `a` at any one node.
  *
  * @example counted.per("restarts", "commits")([{ restarts: 6, commits: 4 }], 1); // => 1.5
  * @example counted.part("hits", "reads")([{ hits: 3, reads: 4 }], 1); // => 0.75
@@ -204,9 +228,10 @@ export const largestShare =
 export const counted = { total, per: perOther, part: partOf, share: shareOf, largestShare } as const;
 
 /**
- * What the measures of a protocol have counted, by name; only of numbers and rates: seconds and bytes are no events.
+ * Returns the event counts behind each metric, by name. Covers only dimensionless metrics and rates, because
+ * seconds and bytes are not events.
  *
- * @param of one count a node, or what a judge of the history has counted
+ * @param of the counters of each node, or those of a history checker
  */
 export function talliesOf(
   measures: Readonly<Record<string, OwnMeasure>>,
@@ -222,10 +247,10 @@ export function talliesOf(
   );
 }
 
-/** What is known of a node at the end of a run. */
+/** A node's clock readings and its peers' uptimes at the end of a run. */
 export type EndOfNode = Omit<CountedAt<unknown>, "settings">;
 
-/** Follows what the protocol counts; null: it has no measures. */
+/** Creates the tracker for a protocol's counters. Returns null if the protocol defines no metrics. */
 export const ownCountsOf = (
   protocol: AnyProtocol,
   states: readonly object[],
@@ -236,11 +261,11 @@ export const ownCountsOf = (
     ? null
     : new OwnCounts(protocol, states, (node) => ({ ...endOf(node), settings }));
 
-/** Follows the counts of one run. */
+/** Tracks the nodes' counters through the warm-up and through crashes. */
 export class OwnCounts {
   private readonly protocol: AnyProtocol;
   private readonly states: readonly object[];
-  /** By node: counted by the time measuring began, and before it last started. */
+  /** Counters by node: `before` at the start of measuring, and `kept` from before the last restart. */
   private readonly before: Counts[] = [];
   private readonly kept: Counts[] = [];
   private began = 0;
@@ -252,29 +277,29 @@ export class OwnCounts {
     this.at = at;
   }
 
-  /** Measuring begins. */
+  /** Ends the warm-up and records the baseline counters. */
   begin(time: number): void {
     this.began = time;
     for (const node of this.states.keys()) this.before[node] = this.soFar(node, undefined);
   }
 
-  /** A node that crashed starts again, and forgets. */
+  /** Saves a crashed node's counters before the restart erases them. */
   keep(node: number): void {
     this.kept[node] = this.soFar(node, undefined);
   }
 
   /**
-   * The protocol's measures at the end of the run.
+   * Computes the protocol's metrics at the end of the run.
    *
-   * @param ofClocks what was counted of the clocks that it keeps
+   * @param ofClocks the counters of the clock checker, if the protocol maintains clocks
    */
   measures(end: number, ofClocks?: Counts): Record<string, number> {
     return this.result(end, ofClocks).own;
   }
 
-  /** The same, with the events that they have counted. */
+  /** Like `measures`, but also returns the event counts behind the metrics. */
   result(end: number, ofClocks?: Counts): { own: Record<string, number>; tallies: Record<string, Tally> } {
-    // Of a million nodes, of which nothing is to be taken off, none is copied.
+    // Skip the copy if there is nothing to add or subtract. This matters with a million nodes.
     const counted = this.states.map((state, node) =>
       this.before[node] === undefined && this.kept[node] === undefined
         ? (this.protocol.counts?.(state, this.at(node)) ?? {})
@@ -294,7 +319,7 @@ export class OwnCounts {
   }
 }
 
-/** Counts plus `sign` times others, which may be missing. */
+/** Returns `counts + sign * others`, treating missing counters as 0. */
 function combined(counts: Counts, sign: number, others: Counts = {}): Counts {
   return Object.fromEntries(
     Object.entries(counts).map(([name, count]) => [name, count + sign * (others[name] ?? 0)]),

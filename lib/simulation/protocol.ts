@@ -1,9 +1,10 @@
 /**
- * The protocol contract: one file of handlers that every driver can run.
+ * The interface between a protocol and the drivers that run it.
  *
- * A handler may change the state of its own node and call the context; it never sees a clock, a queue or another
- * node. That is why the same file can be run by the timed engine (latency under load), by an untimed walk (any
- * enabled action next) and by a script.
+ * A protocol is a set of event handlers. A handler can update its own node's state and call its `Context`,
+ * but it has no direct access to the simulation clock, the event queue, or other nodes. The same handlers
+ * therefore run under every driver: the timed engine (for latency under load), the untimed random walk (which
+ * picks any enabled action next), and scripted scenarios.
  */
 import type { Distribution } from "../core/distributions.ts";
 import type { IsolationLevel } from "../core/history-types.ts";
@@ -24,154 +25,171 @@ export type { NodeId } from "../core/system.ts";
 export type { KeptClocks, TimeInterval } from "./kept-clocks.ts";
 export type { RunEnd, ServedLoad, SystemFacts } from "./system-facts.ts";
 
-/** What a client asks for. `id` is unique in a run and doubles as the value written. */
+/** A client request. `id` is unique within a run and is also the value that a write stores. */
 export interface Operation {
   readonly id: number;
   readonly kind: "read" | "write";
   readonly key: number;
-  /** Keys that a scan reads, from `key` on; absent: that one. */
+  /** Number of consecutive keys that a scan reads, starting at `key`. Absent for a single-key operation. */
   readonly span?: number;
-  /** Size of the value carried or read, in bytes. */
+  /** Size of the value written or read, in bytes. */
   readonly bytes: number;
-  /** Who asks: one client has one session; a retry carries the same `id` from the same client. */
+  /** The client that sent the request. Each client has one session. A retry keeps `id` and `client`. */
   readonly client: number;
-  /** How far the state was that this client has seen: the greatest mark of the answers it has taken; absent where none has one. */
+  /** The highest version that this client has seen in a reply. Absent if replies carry no version. */
   readonly seen?: number;
-  /** What is asked for, where that is not to read or to write a value: `kind` then tells whether it may change anything. */
+  /** The call, if this is not a plain read or write. `kind` then indicates whether it can modify state. */
   readonly call?: Call;
-  /** The role of the client, of a load with roles (`workload.roles`); absent where all clients do the same. */
+  /** The client's role in `workload.roles`. Absent if the workload has no roles. */
   readonly role?: string;
-  /** The engine's handle on the operation in flight; protocols carry it and never read it. */
+  /** The engine's handle for the in-flight operation. Protocols must pass it along and never read it. */
   readonly handle: number;
 }
 
-/** Every message is one of a closed union told apart by `kind`. Messages are never changed once sent. */
+/**
+ * The base type of a protocol's messages, which form a discriminated union on `kind`. Never modify a message
+ * after sending it.
+ */
 export interface MessageShape {
   readonly kind: string;
 }
 
-/** What a handler may do. Everything it sends leaves in the order of the calls. */
+/**
+ * The API that a handler uses to send messages, set timers, write to disk, and reply to clients. Messages are
+ * sent in call order.
+ *
+ * Some members are optional so that custom contexts written for earlier releases still compile. The built-in
+ * drivers implement all of them (see `HandlerContext`).
+ */
 export interface Context<Settings, Message extends MessageShape, Rules = unknown> {
   readonly self: NodeId;
   readonly nodes: number;
   readonly settings: Settings;
-  /** The protocol's `rules`. */
+  /** The protocol's `rules`, or a mutant's version of them. */
   readonly rules: Rules;
-  /**
-   * True while a fault makes this node lie: its handlers may then send different things to different nodes, or anything else.
-   * Absent from contexts that others wrote before there was one.
-   */
+  /** True while a fault makes this node Byzantine. Its handlers may then equivocate or do anything else. */
   readonly lies?: boolean;
-  /** The protocol's own random stream, apart from arrivals, links and faults. */
+  /** The protocol's random stream, independent of the streams for arrivals, links, and faults. */
   readonly random: RandomStream;
   /**
-   * Random numbers that belong to a numbered thing, such as a transaction: every node gets the same ones, however often it asks, and
-   * another seed of the run gives others. The stream is valid until the next call. Every driver here has it; absent from contexts
-   * that others wrote before there was one (`lotsOf` in `lib/protocols/lots.ts`).
+   * Returns a shared random stream for a numbered item, such as a transaction. Every call with that number,
+   * on any node, yields the same sequence. The sequence depends on the run's seed. The stream is valid only
+   * until the next call. See `lotsOf` in `lib/protocols/lots.ts`.
    */
   lots?(thing: number): RandomStream;
   /**
-   * Sends to a node. To itself a message costs nothing and is handled after this handler returns (or, after a
-   * `persist`, once the record is durable).
+   * Sends a message. A message to `self` costs nothing and is delivered after this handler returns or, if it
+   * follows a `persist`, once the record is durable.
    */
   send(to: NodeId, message: Message): void;
-  /** Sends one message to every other node, in ascending order of node. */
+  /** Sends a message to every other node, in ascending order of node ID. */
   broadcast(message: Message): void;
   /**
-   * (Re)starts the named timer of this node, `delay` seconds from now. An `adaptive` timer fires later while `transferDelay`
-   * exceeds an eighth of `delay`. Use it for timeouts that treat silence as a lost message or a failed node.
+   * Starts or restarts this node's named timer, to fire in `delay` seconds.
+   *
+   * An `adaptive` timer is postponed while `transferDelay` exceeds an eighth of `delay`. Use it for timeouts
+   * that treat silence as a lost message or a failed node.
    */
   setTimer(name: string, delay: number, kind?: "adaptive"): void;
   clearTimer(name: string): void;
-  /**
-   * The same once this node's process has run for so many seconds: for work that ends then, and that a pause puts off. Every
-   * driver here has it; absent from contexts that others wrote before there was one.
-   */
+  /** Like `setTimer`, but counts only time when the process is running, so a pause delays the timer. */
   setWorkTimer?(name: string, seconds: number): void;
   /**
-   * Spends so many seconds of this node's worker, then fires the named timer; meanwhile messages are taken in. One piece of
-   * work at a time: the next is begun when the timer has fired. A slow node takes longer, a crash ends it without the timer.
-   * `job` is what the work is for: an object that was `queued`.
+   * Occupies this node's worker for `seconds`, then fires `timer`. The node keeps receiving messages in the
+   * meantime. The worker runs one job at a time, so wait for the timer before starting another. The work
+   * takes longer on a slow node, and a crash cancels it without firing the timer.
+   *
+   * @param job the object that was passed to `queued`
    */
   work(timer: string, seconds: number, job: object): void;
   /**
-   * Tells that `job`, an object of the protocol's own choice, joins a queue of this node, and `served` that it leaves: the
-   * node's servers have spent so many seconds on it, and what this handler does next is for it. Nothing happens by either; where
-   * the time of an operation went (attribution) is followed through queues by them. What ends by `work` needs no `served`. With a
-   * number of workers their time counts towards the node's utilisation.
+   * Records that `job`, any object the protocol chooses, has entered a queue on this node. Latency
+   * attribution uses `queued` and `served` to trace an operation through queues. Neither call affects timing.
    */
   queued(job: object): void;
+  /**
+   * Records that `job` has left the queue after `seconds` of service, and attributes the rest of this handler
+   * to it. If `workers` is given, the time counts toward the node's utilization. Not needed after `work`.
+   */
   served(job: object, seconds: number, workers?: number): void;
   /**
-   * How many times longer work takes on this node now than on a healthy one: for work that is timed by `setWorkTimer`, which does
-   * not know it. Every driver here has it; absent from contexts that others wrote before there was one.
+   * Returns this node's current slowdown factor, which is 1 when healthy. `setWorkTimer` does not apply the
+   * factor, so multiply by it yourself.
    */
   slowness?(): number;
   /**
-   * Spends so many seconds of this node's processor within this handler, as checking signatures does: what it sends afterwards leaves
-   * later, and the next message waits. Every driver here has it; absent from contexts that others wrote before there was one.
+   * Spends `seconds` of CPU time in this handler, for example to verify signatures. This delays the handler's
+   * later sends and the node's next incoming message.
    */
   compute?(seconds: number): void;
   /**
-   * Writes a record to the disk (its size is the protocol's `recordBytes`). Whatever this handler sends or replies afterwards waits until the
-   * record is durable; what it sent before does not. Without a disk the record is durable at once.
+   * Writes a record to disk. The protocol's `recordBytes` gives its size. This handler's later sends and
+   * replies wait until the record is durable. Earlier ones do not. Without a disk, it is durable immediately.
    */
   persist(record: object): void;
-  /** Holds what this handler sends afterwards until every earlier record of this node is durable. */
+  /** Holds this handler's later sends until all of the node's pending writes are durable. */
   barrier(): void;
   /**
-   * Answers the operation: a write with its own id, a read with the value last written (−1 for none). A protocol whose reads may be
-   * old says how far the state was that answers (`seen`), as a number above 0: the place of what was written or read in its own order
-   * of versions. Clients send it with their next operation (`Operation.seen`), and the judge of stale reads goes by it. A call has an `answer` (`StateMachine.answer`
-   * gives it, and replies); `value` then means nothing.
+   * Replies to the client.
+   *
+   * @param value for a write, the operation's `id`; for a read, the last value written (-1 if none)
+   * @param seen for protocols that allow stale reads, the position (> 0) of the value read or written in the
+   *   protocol's version order. The client sends it back as `Operation.seen`, and the staleness checker
+   *   relies on it.
+   * @param answer the result of a `call`, in which case `value` is ignored. `StateMachine.answer` computes
+   *   the result and replies for you.
    */
   reply(operation: Operation, value: number, seen?: number, answer?: Plain): void;
-  /** Turns the operation away; the client asks `leader` instead, or fails for certain when that is null. */
+  /** Rejects the operation. The client retries at `leader` or, if that is null, gets a definite failure. */
   refuse(operation: Operation, leader: NodeId | null): void;
   /**
-   * Whether the operation's client still waits for its answer: one that has given up closes its connection. So nobody works for
-   * clients that are gone. Absent where they wait for ever.
+   * Returns whether the client is still waiting for a reply. A client that times out closes its connection,
+   * so servers can skip abandoned requests. Always true in untimed drivers, whose clients wait forever.
    */
   isAwaited?(operation: Operation): boolean;
   /**
-   * This node's own clock in seconds, which only ever runs on (CLOCK_MONOTONIC). Clocks are neither together nor exact:
-   * only the difference of two readings of one node means anything, and only up to its drift. It runs on through a
-   * crash. Where time does not exist (the untimed walk) it counts steps.
+   * Reads this node's monotonic clock (CLOCK_MONOTONIC), in seconds. Clocks drift and are not synchronized,
+   * so only the difference between two readings on one node is meaningful, and only to within the drift. The
+   * clock keeps running through a crash. In an untimed walk, it counts steps.
    */
   localTime(): number;
-  /** Seconds that this node's process has run: real ones, but for its pauses. What is worked at is timed by it; absent as above. */
+  /** Returns how long this node's process has run, in true seconds, excluding pauses. Use it to time work. */
   runTime?(): number;
   /**
-   * This node's wall clock in seconds (CLOCK_REALTIME): it drifts like `localTime`, and whoever sets it (a clock fault's
-   * `offset`) makes it jump, back too. Not even the difference of two readings is a length of time: what safety
-   * rests on reads `localTime`.
+   * Reads this node's wall clock (CLOCK_REALTIME), in seconds. It drifts like `localTime`, and a clock
+   * fault's `offset` can step it forward or backward, so the difference between two readings is not a
+   * reliable duration. Use `localTime` wherever safety depends on elapsed time.
    */
   wallTime(): number;
   /**
-   * Seconds that this node's port still needs for what it was given to send: a process sees it by its full socket buffers.
-   * What has not left yet is not lost, however long its answer takes. 0 where there is no time, and without bandwidth.
+   * Returns the seconds needed to drain this node's send queue, which a real process would notice as full
+   * socket buffers. A message that is still queued has not been lost, however late its reply is. Returns 0 in
+   * untimed drivers and when bandwidth is unlimited.
    */
   backlog(): number;
-  /** Longest time that a message or write took because of its size, among those under way in the last `window` seconds. */
+  /**
+   * Returns the longest delay, in seconds, that a message or disk write incurred because of its size. Only
+   * transfers that were in progress during the last `window` seconds count.
+   */
   transferDelay?(window: number): number;
-  /** The region that a node stands in, as its operators would have written it down. */
+  /** Returns a node's region, as an operator would have configured it. */
   regionOf(node: NodeId): number;
   /**
-   * States a fact that nothing may ever contradict: every claim of one name and slot, by any node at any time, must
-   * have the same value. "leader" in term 7 is node 2; what is "chosen" at index 12 is entry 3. Crashes do not
-   * take claims back, which is what makes them stronger than an invariant over what nodes know now.
+   * Asserts a permanent fact: all claims with the same name and slot, from any node at any time, must have
+   * the same value. For example, `claim("leader", 7, 2)` says that node 2 leads term 7, and `claim("chosen",
+   * 12, 3)` that entry 3 was chosen at index 12. Claims survive crashes, which makes them stronger than an
+   * invariant over current node state.
    */
   claim(what: string, slot: number, value: number): void;
   /**
-   * Marks when something begins and ends that is measured as `name`, an `observed` measure of the protocol; `id` says which one. The
-   * marks may be set at different nodes, and take the true time. Nothing where there is no time; absent from contexts that others
-   * wrote before there was one.
+   * Starts timing instance `id` of the `observed` metric `name`. Call `ended`, on any node, to stop. Both use
+   * true simulation time, and both do nothing in untimed drivers.
    */
   began?(name: string, id: number): void;
   ended?(name: string, id: number): void;
-  /** One value of an `observed` measure, in its SI unit. Absent as above. */
+  /** Records one sample of an `observed` metric, in its SI unit. */
   observed?(name: string, value: number): void;
-  /** A global view of the run, only for metrics and for external services that never fail. Absent as above. */
+  /** A global view of the run. Use it only for metrics and to model external services that never fail. */
   readonly oracle?: Oracle;
 }
 
@@ -195,27 +213,33 @@ type MessageHandlers<Settings, Node, Message extends MessageShape, Rules> = {
   ) => void;
 };
 
-/** What a crash leaves of a node: made of the records it persisted, and of nothing else. */
+/** The state that survives a crash. It is built solely from the records that the node persisted. */
 export interface DurableState<Settings, Durable, Rules = unknown> {
-  /** Of a node that has never written. */
+  /** Returns the state of a node that has never written to disk. */
   empty(settings: Settings, nodes: number, rules: Rules): Durable;
-  /** Takes in a record that has reached the disk; records come in the order in which they were persisted. */
+  /** Applies a record that has become durable. Records arrive in the order of the `persist` calls. */
   store(durable: Durable, record: object, rules: Rules): void;
 }
 
 /**
- * What answers mean, and so how histories are judged. `register`: a write its own id, a read the value last written:
- * linearizable. `sessions`: the same, but reads may be old: the session guarantees. `eventual`: some value that was written:
- * how old it is, is counted. `timestamps`: when it took effect, in an order that clients cannot tell from that of time: what is not, is
- * counted. `decision`: the one value decided; `none`: nothing to judge.
+ * The meaning of a protocol's replies, which determines how its histories are checked.
+ *
+ * - `register`: a write returns its ID and a read returns the last value written. Checked for
+ *   linearizability.
+ * - `sessions`: like `register`, but reads may be stale. Checked for the session guarantees.
+ * - `eventual`: a read returns some previously written value. Staleness is measured.
+ * - `timestamps`: a reply says when the operation took effect. To clients, timestamp order should be
+ *   indistinguishable from real-time order. Violations are counted.
+ * - `decision`: every reply is the single decided value.
+ * - `none`: replies are not checked.
  */
 export type Answers = "register" | "sessions" | "eventual" | "timestamps" | "decision" | "none";
 
 /**
- * A protocol as a value.
+ * A protocol definition: its parameters, handlers, and correctness properties.
  *
- * `always` are invariants over the states of the nodes that are up; a run in which one is false is refused. `sometimes`
- * are events that must be reachable, so that a simulator which does nothing cannot pass.
+ * `always` lists invariants over the nodes that are up. A run that violates one fails. `sometimes` lists
+ * conditions that must be reachable, so that a simulation that does nothing cannot pass.
  */
 export interface Protocol<
   Table extends ParameterTable,
@@ -234,33 +258,37 @@ export interface Protocol<
   readonly leavesOut: string;
   readonly parameters: Table;
   /**
-   * The decisions on which safety rests, one function each: handlers find them at `context.rules`. A known bug is the protocol
-   * with one of them patched: `{ ...protocol, rules: { ...rules, mayVote: () => true } }`.
+   * The safety-critical decisions, one function each, which handlers call through `context.rules`. To inject
+   * a known bug, override one rule: `{ ...protocol, rules: { ...rules, mayVote: () => true } }`.
    */
   readonly rules?: Rules;
   /**
-   * What `npx protolab simulate` uses where a user says nothing about machines, load and run, as it would be written there:
-   * `{ nodes: 1000, clients: "none" }`. A function of the protocol's own settings where they decide.
+   * Default machine, workload, and run settings for `npx protolab simulate`, written as on the command line:
+   * `{ nodes: 1000, clients: "none" }`. Use a function if they depend on the protocol's own settings.
    */
   readonly defaults?: UsualSettings | ((given: Readonly<Record<string, unknown>>) => UsualSettings);
-  /** Relations between settings (a heartbeat below the election timeout): throws DomainError. */
+  /** Validates constraints between settings, such as heartbeat < election timeout. Throws `DomainError`. */
   readonly check?: (settings: ValuesOf<Table>, nodes: number) => void;
-  /** The largest drift of any clock under which these settings keep the promises: a lease's bound. Absent or infinite: any. */
+  /** The largest clock drift that these settings tolerate, as with leases. No limit if absent or infinite. */
   readonly driftBound?: (settings: ValuesOf<Table>) => number;
-  /** Fills settings whose default depends on the system: a quorum of 0 becomes the majority. */
+  /** Resolves defaults that depend on the system. For example, a quorum size of 0 becomes a majority. */
   readonly derive?: (settings: ValuesOf<Table>, facts: SystemFacts) => ValuesOf<Table>;
-  /** Who serves clients: the leader, or any node (then the nearest one). */
+  /** Where clients send requests: to the leader or, with `"any"`, to the nearest node. */
   readonly entry: "leader" | "any";
-  /** What answers mean, under some settings where it depends on them; default `register`. */
+  /** The meaning of replies, optionally as a function of the settings. Defaults to `register`. */
   readonly answers?: Answers | ((settings: ValuesOf<Table>) => Answers);
-  /** True where a read may be of several keys: it is answered with what the first of them holds. */
+  /** Whether the protocol supports range scans. A scan returns the value of its first key. */
   readonly scans?: boolean;
-  /** True where a client must not ask for a write again, least of all at another node: it could be written twice. */
+  /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
   readonly asksOnce?: boolean | ((settings: ValuesOf<Table>) => boolean);
   /**
-   * Where requests bring their service time with them: its law, the random numbers that it is drawn from in a run with these
-   * streams, request by request, and how many servers share the work. `choice` draws the server of each request, where they are
-   * chosen evenly and without regard to anything else. null where settings have it otherwise.
+   * Describes service times for protocols in which each request has its own. Returns null if the settings
+   * rule that out.
+   *
+   * - `law`: the service-time distribution.
+   * - `random`: the stream from which a run with these `streams` draws service times, one per request.
+   * - `servers`: the number of servers that share the work.
+   * - `choice`: the stream that picks each request's server, if routing is uniform and independent of state.
    */
   readonly brings?: (
     settings: ValuesOf<Table>,
@@ -272,110 +300,130 @@ export interface Protocol<
     readonly servers: number;
   } | null;
   /**
-   * How busy a load keeps the busiest of the servers at which requests queue, at least; null where queues are bounded. From 1 on
-   * there is no steady state, which is reported without waiting for the queue to show it.
+   * Returns a lower bound on the utilization of the busiest server under `load`, or null if queues are
+   * bounded. At 1 or above there is no steady state, which a study reports without waiting for the queue to
+   * grow.
    */
   readonly leastUtilisation?: (settings: ValuesOf<Table>, load: ServedLoad) => number | null;
   /**
-   * True where clients may ask for calls of any semantics: every replica applies them in one order (`StateMachine`). Names of
-   * semantics where it serves those alone.
+   * True if the protocol supports calls of any semantics, because all replicas apply them in the same order
+   * (see `StateMachine`). To support only some semantics, list their names.
    */
   readonly calls?: boolean | readonly string[];
-  /** How far transactions of several keys are kept apart; default `strict-serializable`. */
+  /** The isolation level of multi-key transactions. Defaults to `strict-serializable`. */
   readonly isolation?: (settings: ValuesOf<Table>) => IsolationLevel;
-  /** Absent: the protocol cannot recover, and runs with crashes refuse it. */
+  /** Required for crash recovery. Without it, runs that include crashes are rejected. */
   readonly durable?: DurableState<ValuesOf<Table>, Durable, Rules>;
   /**
-   * A node starts: for the first time with `durable` null, after a crash with what its disk holds, `empty` where it wrote nothing. It
-   * must copy what it is going to change: the disk keeps the original.
+   * Creates a node's state. `durable` is null on first boot. After a crash it is the state on disk, or
+   * `empty` if the node wrote nothing. Copy any part of it that you will modify, because the disk keeps the
+   * original.
    */
   boot(context: Context<ValuesOf<Table>, Message, Rules>, durable: Durable | null): Node;
-  /** True once clients may be let in: a leader stands, say. */
+  /** Returns true once the system can accept clients, for example when a leader has been elected. */
   ready(nodes: readonly Node[]): boolean;
+  /**
+   * Handles a client request. Finish it with `context.reply` or `context.refuse`, in this or a later handler.
+   */
   request(node: Node, operation: Operation, context: Context<ValuesOf<Table>, Message, Rules>): void;
+  /** Timer handlers, by the name that is passed to `context.setTimer`. */
   readonly timers: Readonly<
     Record<string, (node: Node, context: Context<ValuesOf<Table>, Message, Rules>, set?: number) => void>
   >;
   /**
-   * How many of each timer a node has, as where it is a member of several groups; default 1. The first is set by its name, another
-   * by its number too (`election/3`), which its handler is then given.
+   * Number of instances of each timer per node, as when a node belongs to several groups. Defaults to 1.
+   * Instance 0 uses the plain name. The others add their index (`election/3`), which their handler receives.
    */
   timerSets?(settings: ValuesOf<Table>): number;
+  /** Message handlers, by message `kind`. */
   readonly messages: MessageHandlers<ValuesOf<Table>, Node, Message, Rules>;
-  /** What the others get when a node's process was killed, and in answer to what they send it meanwhile; absent: nothing. */
+  /**
+   * The message that peers receive when a node's process is killed, and in response to anything they send it
+   * while it is down. If absent, peers are not notified.
+   */
   readonly closed?: Message;
-  /** What an operator may order a node to do, with one number: hand leadership to node 2, take node 4 in. */
+  /** Operator commands with one numeric argument, such as "transfer leadership to 2" or "add node 4". */
   readonly commands?: Readonly<
     Record<string, (node: Node, argument: number, context: Context<ValuesOf<Table>, Message, Rules>) => void>
   >;
   /** Size of a message on the wire, in bytes. */
   bytes(message: Message, settings: ValuesOf<Table>): number;
   /**
-   * Kinds of messages that travel on connections without TCP_NODELAY: one that does not fill a packet waits there until the last such
-   * packet to the same node is acknowledged (Nagle's algorithm). Absent: all leave at once.
+   * The message kinds sent without TCP_NODELAY. Under Nagle's algorithm, a partial packet waits until the
+   * previous partial packet to the same node is acknowledged. By default, all messages are sent immediately.
    */
   readonly nagle?: (settings: ValuesOf<Table>) => readonly string[];
-  /** Size of a record on the disk, in bytes; a protocol that persists nothing has none. */
+  /** Size of a record on disk, in bytes. Omit it if the protocol persists nothing. */
   recordBytes?(record: object, settings: ValuesOf<Table>): number;
-  /** What a node is by its number, where they are not all alike: `router`, `server`. Machines may be stated by it. */
+  /** Returns a node's role, such as `router` or `server`, if nodes differ. Machines can be set per role. */
   role?(node: NodeId, settings: ValuesOf<Table>): string;
   /** Whether a node is billed as a machine. By default, all are, except the roles `client`, `dispatcher`, and `router`. */
   isBilled?(node: NodeId, settings: ValuesOf<Table>): boolean;
-  /** True for a node that leads: whom faults and diagrams mean by "the leader". */
+  /** Returns whether a node is a leader. Faults and diagrams use this to find "the leader". */
   leads?(node: Node): boolean;
-  /** `changed`, where given, is the only node whose state may be another than when all of them last held. */
+  /** Invariants by name. If `changed` is given, no other node has changed since all of them last held. */
   readonly always: Readonly<Record<string, (nodes: readonly Node[], changed?: Node) => boolean>>;
   /**
-   * A number that is another after every change of what `always` reads of a node. Walks, which ask after each action,
-   * do not ask again while it stays (at their end they do); absent: they ask whenever a handler has run.
+   * Returns a number that changes whenever any state that `always` reads on this node changes. Walks and
+   * large timed runs skip the invariants while it stays the same. A walk still checks them at its end. If
+   * absent, walks and large runs check them after every handler.
    */
   revision?(node: Node): number;
+  /** Conditions that must be reachable, by name. Fuzzing runs report how often each one occurred. */
   readonly sometimes: Readonly<Record<string, (nodes: readonly Node[]) => boolean>>;
   /**
-   * What can be waited for after a fault: `replicasAgree` gives studies the measures `replicasAgreeAfterPartitionEnd` and
-   * `replicasAgreeNeverAfterPartitionEnd`. Told the nodes that are up when the fault comes, it gives what must then hold.
+   * Recovery conditions that a study can time after a fault. For example, `replicasAgree` adds the metrics
+   * `replicasAgreeAfterPartitionEnd` and `replicasAgreeNeverAfterPartitionEnd`. Each function takes the nodes
+   * that are up when the fault occurs and returns the predicate to wait for.
    */
   readonly moments?: Readonly<
     Record<string, (atFault: readonly Node[]) => (nodes: readonly Node[]) => boolean>
   >;
-  /** One line on a node's state, for scripts and diagrams: `leader of term 3, log 1 1 3, committed 2`. */
+  /** Summarizes a node in one line for scripts and diagrams: `leader of term 3, log 1 1 3, committed 2`. */
   describe?(node: Node): string;
   /**
-   * What a node has counted since it started: what `measures` are made of. At the end of the run `at` is given: waits that have not ended
-   * should count then, with their length so far, since the longest waits are those that never end.
+   * Returns the node's counters since it started, from which `measures` are computed. `at` is given at the
+   * end of the run. Include unfinished waits then, at their length so far, or the longest waits will be
+   * missed.
    */
   counts?(node: Node, at?: CountedAt<ValuesOf<Table>>): Counts;
   /**
-   * A node that starts after a crash goes on counting: it takes from the state `before`, in which it died, what `counts` rest on
-   * and nothing else. No handler may decide by that: a real node has forgotten it.
+   * Carries counters across a crash. Copy the fields that `counts` needs from `before`, the pre-crash state,
+   * and nothing else. Handlers must not act on these fields, because a real node would have lost them.
    */
   countOn?(node: Node, before: Node): void;
-  /** Measures of its own: studies estimate, tabulate, plot and compare them like any other. */
+  /** Protocol-specific metrics. Studies estimate, tabulate, plot, and compare them like built-in ones. */
   readonly measures?: Readonly<Record<string, OwnMeasure>>;
-  /** What a run ended with, for people: `Value: …` of single-decree Paxos. Nodes that are down are as they died; without `end` all are taken to be up. */
+  /**
+   * Returns a human-readable summary of how a run ended, such as `Value: …` for single-decree Paxos. Crashed
+   * nodes appear in their last state. Without `end`, all nodes are assumed to be up.
+   */
   outcome?(nodes: readonly Node[], end?: RunEnd): Readonly<Record<string, string | number>>;
-  /** Clocks that it keeps: `clockMeasures` tell how far they are from the true time, which no handler ever sees. */
+  /** Clocks that the protocol maintains. `clockMeasures` report their error. Handlers never see true time. */
   readonly clocks?: KeptClocks<ValuesOf<Table>, Node, Rules>;
-  /** true: it turns requests away in good health too (aborts, taken locks, full queues). Else a refusal is an outage. */
+  /**
+   * Set this if rejections are part of normal operation (aborts, held locks, full queues). Otherwise, a
+   * rejection counts as an outage.
+   */
   readonly refuses?: true;
-  /** Number of lying nodes that do not break its promises: `check` then makes up to so many nodes lie. */
+  /** Number of Byzantine nodes tolerated. `protolab check` makes up to this many nodes Byzantine. */
   readonly liars?: (nodes: number, settings: ValuesOf<Table>) => number;
-  /** Actions of a random walk in which `check` looks for violations; default 200. Protocols that decide after many messages need more. */
+  /** Actions per random walk in `protolab check`. Defaults to 200. Raise it for message-heavy protocols. */
   readonly walkLength?: number;
-  /** Its known bugs by name, for nodes that a fault makes run one; `defineProtocol` takes them from `mutants`. */
+  /** Known bugs by name, which a fault can make a node run. `defineProtocol` builds them from `mutants`. */
   readonly bugs?: Readonly<Record<string, AnyProtocol>>;
-  /** false: it answers and commits nothing, as queues do; its commit latency is then called a response time. */
+  /** False if the protocol commits nothing, like a queue. Commit latency is then labeled response time. */
   readonly commits?: false;
-  /** What the time from a request to its answer is called in tables and charts: `job time`, `produce latency`. */
+  /** Label for request latency in tables and charts, such as `job time` or `produce latency`. */
   readonly latencyTitle?: string;
-  /** true: handlers read the size of a value (`operation.bytes`), so that it matters without any bandwidth, too. */
+  /** Set this if handlers read `operation.bytes`, so payload size matters even with unlimited bandwidth. */
   readonly readsPayload?: true;
 }
 
-/** Any protocol, its types forgotten: what the engine and the index hold. */
+/** A protocol with its type parameters erased, as stored by the engine and the protocol index. */
 export type AnyProtocol = Protocol<ParameterTable, object, MessageShape>;
 
-/** What a protocol's answers mean under its settings. */
+/** Resolves `Protocol.answers` for the given settings. */
 export function answersOf(
   { answers = "register" }: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
@@ -383,15 +431,20 @@ export function answersOf(
   return typeof answers === "function" ? answers(settings) : answers;
 }
 
-/** Whether a client must not ask again for a write, under a protocol's settings. */
+/** Returns whether retrying a write is unsafe under the given settings. */
 export const isAskedOnce = ({ asksOnce }: AnyProtocol, settings: ValuesOf<ParameterTable>): boolean =>
   typeof asksOnce === "function" ? asksOnce(settings) : asksOnce === true;
 
-/** How far a protocol keeps transactions apart under its settings. */
+/** Resolves `Protocol.isolation` for the given settings. */
 export const isolationOf = ({ isolation }: AnyProtocol, settings: ValuesOf<ParameterTable>): IsolationLevel =>
   isolation?.(settings) ?? "strict-serializable";
 
-/** Forgets a protocol's types; the engine hands each protocol only what that protocol made. */
+/**
+ * Erases a protocol's type parameters so that a driver can run it. This is safe because a driver only passes
+ * a protocol its own state and messages.
+ *
+ * @example erased(protocolNamed("raft")).name; // => "raft"
+ */
 export function erased<
   Table extends ParameterTable,
   Node extends object,
@@ -402,7 +455,7 @@ export function erased<
   return protocol as unknown as AnyProtocol;
 }
 
-/** Every timer that a node has under some settings, and what it does. */
+/** Maps the name of every timer instance (see `timerSets`) to its handler. */
 export function timersOf(
   { timers, timerSets }: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
@@ -416,5 +469,5 @@ export function timersOf(
   return Object.fromEntries(sets.flat());
 }
 
-/** The name by which a timer of a set is set. */
+/** Returns the name of a timer instance: `election` for set 0, `election/3` for set 3. */
 export const timerIn = (set: number, name: string): string => (set === 0 ? name : `${name}/${set}`);

@@ -1,9 +1,8 @@
 /**
- * The recorder: writes down a window of a run as plain data, for a space-time diagram.
+ * Records a time window of a run as plain data for a space-time diagram.
  *
- * It listens from outside: it puts itself between a protocol and an engine, calls what stands behind, and notes what
- * went by. An engine that is not recorded carries nothing of it, and a recorded run draws the same random numbers, so
- * it is the same run.
+ * The recorder wraps the protocol's handlers and the engine's methods from outside, so unrecorded runs pay
+ * nothing for it. It draws no random numbers, so recording does not change a run.
  */
 
 import type { SystemSpec } from "../core/system.ts";
@@ -15,7 +14,7 @@ import type { TimedEngine } from "./timed/engine.ts";
 import { FaultEngine } from "./timed/faults/fault-engine.ts";
 import { cutsOf, nodeSpansOf } from "./timed/faults/fault-trace.ts";
 
-/** A window in seconds of the run. */
+/** A time window within a run, in virtual seconds. */
 export interface Window {
   readonly from: number;
   readonly to: number;
@@ -25,12 +24,12 @@ type Draft = { -readonly [K in keyof TraceMessage]: TraceMessage[K] };
 type Span = { -readonly [K in keyof TraceSpan]: TraceSpan[K] };
 type Mark = { -readonly [K in keyof TraceMark]: TraceMark[K] };
 
-/** Claims that tell who leads, and what was only proposed: every other claim tells what is settled. */
+/** Claims that do not represent a commit. Every other claim is drawn as one. */
 const NOT_SETTLED: readonly string[] = ["leader", "proposed"];
-/** Messages a window may hold. */
+/** Maximum number of messages recorded in a window. */
 const MOST_MESSAGES = 1_000_000;
 
-/** Listens to one run. */
+/** Records one run. */
 export class Recorder {
   private readonly window: Window;
   private readonly protocol: AnyProtocol;
@@ -39,13 +38,13 @@ export class Recorder {
   private readonly marks: TraceMark[] = [];
   private readonly quorumEdges = new Set<number>();
   private readonly settled = new Set<string>();
-  /** What the handler that runs has settled since it last answered, in one word and as the mark that shows it. */
+  /** Commits that the current handler has made since its last reply: the claim name and the diagram mark. */
   private unanswered: { readonly what: string; readonly mark: Mark }[] = [];
-  /** Messages not handled yet, by their object and receiver: one object may be on a million ways. */
+  /** Indexes of unhandled messages, by message object and receiver. A broadcast shares one object. */
   private readonly onTheWay = new Map<MessageShape, Map<number, number[]>>();
   private readonly leading: (Span | null)[] = [];
   private readonly terms = new Map<number, number>();
-  /** The message being handled, or −1. */
+  /** Index of the message being handled, or -1. */
   private handling = -1;
   private engine: TimedEngine | null = null;
   private clients: Clients | null = null;
@@ -55,7 +54,7 @@ export class Recorder {
     this.window = window;
   }
 
-  /** The protocol with a listener in every handler. */
+  /** Returns the protocol with every handler wrapped for recording. */
   listening(): AnyProtocol {
     const { protocol } = this;
     const messages = Object.entries(protocol.messages as Record<string, (...args: unknown[]) => void>).map(
@@ -88,7 +87,7 @@ export class Recorder {
     };
   }
 
-  /** Puts itself between handlers and an engine. */
+  /** Intercepts the engine's sends, claims, replies, and disk writes. */
   listenTo(engine: TimedEngine, clients: Clients | null): void {
     this.engine = engine;
     this.clients = clients;
@@ -179,7 +178,7 @@ export class Recorder {
     const here = ways?.get(engine.self);
     this.handling = -1;
     if (ways === undefined || here === undefined || from === engine.self) return;
-    // Of two copies on one way, the one that arrived first; one sent before the window began is none of these.
+    // Among duplicates, pick the one that arrived first. A message sent before the window has no match.
     let best = -1;
     for (const at of here) {
       const { arrived } = this.messages[at];
@@ -194,7 +193,7 @@ export class Recorder {
     if (ways.size === 0) this.onTheWay.delete(message);
   }
 
-  /** After a handler: has its node begun, or ceased, to lead? */
+  /** Opens or closes a leadership span if the handler changed whether its node is the leader. */
   private endHandling(node: object): void {
     const { leads } = this.protocol;
     const { self } = this.engine as TimedEngine;
@@ -227,7 +226,10 @@ export class Recorder {
     if (this.handling >= 0) this.quorumEdges.add(this.handling);
   }
 
-  /** A place in a log has another number than its operation: what is answered at once is called by its operation. */
+  /**
+   * Relabels a commit that is immediately followed by a reply. The reply's operation ID replaces the log
+   * index, so that the diagram uses one number for both.
+   */
   private nameSettled(operation: Operation): void {
     const [settled, another] = this.unanswered;
     this.unanswered = [];
@@ -244,7 +246,7 @@ export class Recorder {
     const invoked = clients.invoked[operation.handle];
     const arrived = clients.reachedBy(operation, this.clock);
     const last = engine instanceof FaultEngine ? engine.askedAt(operation) : invoked;
-    const asked = last <= arrived ? last : invoked; // else that one is still on its way
+    const asked = last <= arrived ? last : invoked; // A later retry is still in flight.
     if (!this.inWindow(asked)) return;
     const again = asked > invoked ? " again" : "";
     this.marks.push({
@@ -300,7 +302,7 @@ export class Recorder {
     if (span.to >= this.window.from && span.from <= this.window.to) this.spans.push(span);
   }
 
-  /** What was written down, once the run is over. */
+  /** Returns the recorded trace. Call it after the run. */
   trace(system: SystemSpec, title: string): SpaceTime {
     const engine = this.engine as TimedEngine;
     const { from } = this.window;
@@ -338,7 +340,9 @@ export class Recorder {
     };
   }
 
-  /** Why a message was never handled; what had not arrived by the end of the window is still under way. */
+  /**
+   * Adds the reason why a message was never handled. One that arrives after the window is shown in flight.
+   */
   private withFate(message: Draft, down: DownSpans, end: number): TraceMessage {
     const { to, arrived, handled, fate } = message;
     if (handled !== null || fate === "lost" || fate === "cut" || arrived === null) return message;
@@ -348,14 +352,14 @@ export class Recorder {
   }
 }
 
-/** `write 7`, or `add(1) 7`. */
+/** Formats an operation, such as `write 7` or `add(1) 7`. */
 const askedFor = ({ id, kind, call }: Operation): string =>
   `${call === undefined ? kind : String(call)} ${id}`;
 
-/** What a crash ends: a node that is down neither leads nor writes. Its slow processor or wrong clock outlives it. */
+/** Span kinds that a crash ends. Others, such as a slow CPU or a skewed clock, persist through it. */
 const ENDED_BY_CRASH: readonly TraceSpan["kind"][] = ["leads", "writes", "paused"];
 
-/** When each node was down, of those that were. */
+/** The intervals during which each crashed node was down. */
 type DownSpans = ReadonlyMap<number, readonly TraceSpan[]>;
 
 function endedByCrash(spans: readonly Span[], down: DownSpans): Span[] {

@@ -1,27 +1,28 @@
 /**
- * Latencies by role, known by their names: `latencyOfConsumers` is how long the clients of the role `consumers` wait.
+ * Names of the per-role latency metrics. For example, `latencyOfConsumers` is the latency of clients with the
+ * role `consumers`.
  *
- * Like the moments after a fault they need no list: a study, a table or a stored result reads the role from the name.
+ * The name includes the role, so studies, tables, and stored results need no registry.
  */
 import type { RoleSpec } from "../core/system.ts";
 import type { Dimension } from "../core/units.ts";
 
 const PREFIX = "latencyOf";
 
-/** The measure of a role: `latencyOfConsumers` for `consumers`. */
+/** Returns the name of a role's latency metric: `latencyOfConsumers` for `consumers`. */
 export const roleLatency = (role: string): string => `${PREFIX}${role[0].toUpperCase()}${role.slice(1)}`;
 
-/** The measures that a load with these roles adds. */
+/** Returns the names of the latency metrics that these roles add. */
 export const roleLatencies = (roles: readonly RoleSpec[] = []): string[] =>
   roles.map(({ name }) => roleLatency(name));
 
-/** The role by the name of its measure; undefined for every other name. */
+/** Extracts the role from the name of a latency metric. Returns undefined for other metrics. */
 export function roleOfMeasure(name: string): string | undefined {
   const [, first, rest] = /^latencyOf([A-Z])([A-Za-z0-9]*)$/.exec(name) ?? [];
   return first === undefined ? undefined : `${first.toLowerCase()}${rest}`;
 }
 
-/** What such a measure is; undefined for a name that is none. */
+/** Returns the dimension, title, and meaning of a per-role latency metric, or undefined for other metrics. */
 export function roleInfo(
   name: string,
 ): { readonly dimension: Dimension; readonly title: string; readonly meaning: string } | undefined {

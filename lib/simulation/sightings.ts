@@ -1,12 +1,12 @@
-/** Which of the events that must be reachable (a protocol's `sometimes`) have happened in a run. */
+/** Tracks which of a protocol's `sometimes` conditions have occurred in a run. */
 import type { AnyProtocol } from "./protocol.ts";
 
 export class Sightings {
-  /** Names of those that have. */
+  /** Names of the conditions that have occurred. */
   readonly seen = new Set<string>();
   private readonly names: readonly string[];
   private readonly events: readonly ((nodes: readonly object[]) => boolean)[];
-  /** By event: whether `seen` has it. */
+  /** 1 for each condition that is already in `seen`. */
   private readonly noted: Uint8Array;
 
   constructor(protocol: AnyProtocol) {
@@ -15,7 +15,7 @@ export class Sightings {
     this.noted = new Uint8Array(this.events.length);
   }
 
-  /** Notes what has happened by the states of the nodes that are up. */
+  /** Evaluates the remaining conditions on the nodes that are up. */
   look(up: readonly object[]): void {
     const { events, noted } = this;
     for (let i = 0; i < events.length; i++) {
@@ -27,7 +27,7 @@ export class Sightings {
     }
   }
 
-  /** Forgets everything, for the next run. */
+  /** Resets the tracker for the next run. */
   clear(): void {
     this.seen.clear();
     this.noted.fill(0);

@@ -1,29 +1,31 @@
-/** What a protocol is told of the system, of its load, and of the end of a run. */
+/** Facts that drivers pass to a protocol about the system, the load, and the end of a run. */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 
-/** What derived defaults may depend on. */
+/** Properties of the system from which a protocol can derive its defaults. */
 export interface SystemFacts {
   readonly nodes: number;
   /** The largest mean round-trip time between two nodes, in seconds. */
   readonly longestRtt: number;
-  /** Regions that have nodes. */
+  /** Number of regions that contain nodes. */
   readonly regions: number;
-  /** Mean time of a synchronous write, in seconds; 0 without a disk. */
+  /** Mean duration of a synchronous disk write, in seconds, or 0 without a disk. */
   readonly write: number;
 }
 
-/** What clients ask of the servers. */
+/** The load that clients put on the servers. */
 export interface ServedLoad {
-  /** Requests per second, by the node that they are sent to. */
+  /** Requests per second sent to each node. */
   readonly rates: readonly number[];
-  /** Share of reads. */
+  /** Fraction of requests that are reads. */
   readonly reads: number;
   readonly keys: number;
 }
 
-/** How things stand when a run ends. */
+/** The state of the cluster when a run ends. */
 export interface RunEnd {
-  /** By node: how many nodes, itself included, it can exchange messages with; 0 of one that is down. */
+  /**
+   * For each node, the number of nodes that it can exchange messages with, including itself. 0 if it is down.
+   */
   readonly reach: readonly number[];
   readonly settings: ValuesOf<ParameterTable>;
 }

@@ -1,11 +1,11 @@
 /**
- * Settings of machines, load and run that `simulate` has for every protocol, and what a protocol usually has there.
+ * The machine, workload, and run settings that `protolab simulate` accepts for every protocol.
  *
- * A protocol states its own defaults in its own file, as they would be written on a command line: a replicated log is measured under
- * load, gossip among a thousand nodes without clients.
+ * Each protocol can declare its own defaults for them, written as on the command line. For example, a
+ * replicated log is measured under load, while gossip runs on 1000 nodes without clients.
  */
 
-/** Names of the settings, as `npx protolab simulate NAME --help` explains them. */
+/** Names of the shared settings. `npx protolab simulate NAME --help` describes them. */
 export const SHARED_SETTINGS = [
   ...(["nodes", "rtt", "rtts", "rttMatrix", "place", "within", "leaderIn", "window", "jitter"] as const),
   ...(["order", "bandwidth", "egress", "ingress", "framing", "cpuReceive", "cpuSend", "cpuPerByte"] as const),
@@ -28,14 +28,14 @@ export const SHARED_SETTINGS = [
 
 export type SharedSetting = (typeof SHARED_SETTINGS)[number];
 
-/** Defaults of a protocol: `{ nodes: 1000, clients: "none" }`. */
+/** A protocol's defaults for the shared settings, such as `{ nodes: 1000, clients: "none" }`. */
 export type UsualSettings = Readonly<Partial<Record<SharedSetting, string | number>>>;
 
-/** The defaults of a protocol with these settings of its own. */
+/** Resolves a protocol's defaults for the shared settings, given its own settings. */
 export const usualOf = (
   { defaults = {} }: { readonly defaults?: UsualSettings | ((given: Given) => UsualSettings) },
   given: Given = {},
 ): UsualSettings => (typeof defaults === "function" ? defaults(given) : defaults);
 
-/** Settings of the protocol that are stated, as they were written. */
+/** The protocol settings that the user specified, not yet parsed. */
 type Given = Readonly<Record<string, unknown>>;

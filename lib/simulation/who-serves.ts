@@ -1,20 +1,22 @@
-/** Which loads a protocol cannot serve: told before anything runs. */
+/** Checks, before a run starts, that a protocol supports a workload's calls. */
 import { UsageError } from "../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { SemanticsSpec } from "../core/system.ts";
 import { semanticsOf } from "../semantics/index.ts";
 import { type AnyProtocol, answersOf } from "./protocol.ts";
 
-/** What clients will ask for, and the share of it that changes nothing. */
+/** The kind of calls that clients make, and the fraction that are read-only. */
 export interface AskedFor {
   readonly semantics?: SemanticsSpec | undefined;
   readonly reads?: number;
 }
 
 /**
- * Refuses calls that a protocol does not serve, or not in one order, and reads where no call is one.
+ * Checks that a protocol can serve a workload's calls.
  *
- * @param others names of protocols that serve calls, for who asks for another
+ * @param others names of protocols that do support calls, to suggest in the error
+ * @throws UsageError if the protocol does not support the semantics, if its reads are not linearizable, or if
+ *   the workload has reads but the semantics has no read-only call
  */
 export function checkCalls(
   where: string,

@@ -1,10 +1,13 @@
-/** The TypeScript that comes with tslab (5.0.4): what a notebook's cells are compiled with, and protocols taken apart. */
+/**
+ * Loads the TypeScript compiler that ships with tslab (5.0.4). It compiles notebook cells and parses user
+ * protocols.
+ */
 import { createRequire } from "node:module";
 import type ts from "typescript";
 
-/** Requires modules as tslab does. */
+/** Returns a `require` function that resolves modules from tslab's location. */
 export const tslabRequire = (): NodeJS.Require =>
   createRequire(createRequire(import.meta.url).resolve("tslab"));
 
-/** The compiler as tslab finds it: its API and its version. */
+/** Loads tslab's copy of the TypeScript compiler. */
 export const loadCompiler = (): typeof ts => tslabRequire()("@tslab/typescript-for-tslab") as typeof ts;

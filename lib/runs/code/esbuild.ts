@@ -1,4 +1,4 @@
-/** The part of esbuild's interface that makes one file of a user's module; esbuild comes with tsx. */
+/** The part of esbuild's API that is needed to bundle a user's module. esbuild is installed with tsx. */
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 
@@ -19,7 +19,7 @@ export interface PluginBuild {
     options: { readonly filter: RegExp },
     resolve: (asked: Asked) => object | undefined | Promise<object | undefined>,
   ): void;
-  /** What esbuild itself makes of an import. */
+  /** Resolves an import with esbuild's default rules. */
   resolve(path: string, asked: Omit<Asked, "path">): Promise<{ readonly path: string }>;
   onLoad(
     options: { readonly filter: RegExp; readonly namespace?: string },
@@ -34,7 +34,7 @@ export function loadEsbuild(): Esbuild {
   return createRequire(require.resolve("tsx"))("esbuild") as Esbuild;
 }
 
-/** Leaves this library out, however it is imported: it stays `import … from "protolab"`. */
+/** Marks Protolab as external, so that every import of it becomes `import … from "protolab"`. */
 export function leaveLibraryOut(build: PluginBuild): void {
   const library = { path: "protolab", external: true };
   build.onResolve({ filter: /^protolab$/ }, () => library);

@@ -1,33 +1,34 @@
 /**
- * The cells of the notebook that this process is the kernel of, as modules: the code of a protocol that one of them defines.
+ * Presents the cells of the running notebook as modules, so that a protocol defined in a cell can be bundled.
  *
- * A cell takes from others what they have declared last, as in the kernel. Data comes as it is there now, not as it was
- * declared: a parameter that a later cell has set, a table that was read from a file.
+ * As in the kernel, a name refers to its most recent declaration in any cell. Plain data is captured with its
+ * current value, not its initializer. This covers parameters that a later cell changed and tables that were
+ * read from a file.
  */
 import type ts from "typescript";
 import type { OwnProtocol } from "../../protocols/registry.ts";
 import { changesOf, type PureModule, parse, pureModule } from "./pure-module.ts";
 
-/** A cell that has run; of one that ran again, the last time. */
+/** The most recent execution of a cell. */
 interface Cell {
-  /** `cell 3` */
+  /** The cell's module name, such as `cell 3`. */
   readonly name: string;
   readonly code: string;
 }
 
-/** What the kernel has in `__tslab__` (`kernel-cell.ts`). */
+/** The state that the kernel keeps in `__tslab__` (see `kernel-cell.ts`). */
 interface Notebook {
   readonly cells: readonly Cell[];
   readonly exports: Readonly<Record<string, unknown>>;
 }
 
-/** Modules of a notebook, by the names of its cells. */
+/** A notebook's cells as modules, addressed by cell name. */
 export interface CellModules {
-  /** The cell that declares the variable which holds the protocol. */
+  /** The cell that declares `variable`, which holds the protocol. */
   readonly entry: string;
   readonly variable: string;
   code(cell: string): string;
-  /** A value as it is now, in JavaScript. */
+  /** Returns a variable's current value as JavaScript source. */
   literal(name: string): string;
 }
 
@@ -36,13 +37,13 @@ const notebook = (): Notebook | undefined => {
   return kernel?.cells === undefined ? undefined : (kernel as Notebook);
 };
 
-/** Whether a variable holds a protocol's builder, alone or in a list. */
+/** Returns whether a value is the protocol's builder, or an array that contains it. */
 function holds(value: unknown, own: OwnProtocol): boolean {
   if (Array.isArray(value)) return value.some((each) => holds(each, own));
   return typeof value === "function" && (value as Partial<OwnProtocol>).protocol === own.protocol;
 }
 
-/** Data as JavaScript; undefined of what is none: functions, maps, objects of classes. */
+/** Serializes plain data as JavaScript source. Returns undefined for functions, maps, and class instances. */
 function literalOf(value: unknown): string | undefined {
   if (value === undefined || value === null || typeof value === "boolean") return String(value);
   if (typeof value === "string") return JSON.stringify(value);
@@ -59,7 +60,7 @@ function literalOf(value: unknown): string | undefined {
   return isList ? `[${parts.join(", ")}]` : `{ ${parts.join(", ")} }`;
 }
 
-/** The notebook's modules, begun by the variable that holds a protocol; undefined where none does. */
+/** Returns the notebook's cells as modules, or undefined if no notebook variable holds the protocol. */
 export function cellModules(compiler: typeof ts, own: OwnProtocol): CellModules | undefined {
   const { cells, exports } = notebook() ?? { cells: [], exports: {} };
   const variable = Object.keys(exports).find((name) => holds(exports[name], own));
@@ -73,7 +74,7 @@ export function cellModules(compiler: typeof ts, own: OwnProtocol): CellModules 
   const last = new Map<string, string>();
   const sources = cells.map(({ name, code }) => parse(compiler, name, code));
   for (const [i, source] of sources.entries()) {
-    // What later cells change of its values counts too, until they are declared anew.
+    // Include mutations that later cells make to this cell's variables.
     const changes = new Map(sources.slice(i).flatMap((each) => [...changesOf(compiler, each)]));
     const isKnown = (name: string): boolean => Object.hasOwn(exports, name) && literal(name) !== undefined;
     const module = pureModule(compiler, source, false, changes, isKnown);

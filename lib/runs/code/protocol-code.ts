@@ -1,8 +1,9 @@
 /**
- * The code of a user's own protocol as one text, for workers that have neither its file nor its notebook.
+ * Bundles a user-defined protocol into one string, for workers that cannot access its file or notebook.
  *
- * The text holds the declarations that the protocol needs, and nothing else of their module: no study that runs there, no
- * `console.log`. TypeScript and esbuild, which take half a second, are loaded by the first own protocol that is run.
+ * The bundle contains only the declarations that the protocol needs. Other top-level code, such as running a
+ * study or calling `console.log`, is dropped. TypeScript and esbuild take half a second to load, so they are
+ * loaded only when the first user-defined protocol runs.
  */
 import { readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
@@ -19,14 +20,16 @@ import { leaveLibraryOut, loadEsbuild, type PluginBuild } from "./esbuild.ts";
 import { cellModules } from "./notebook-cells.ts";
 import { changesOf, declaredAt, keepsState, parse, pureModule, withValues } from "./pure-module.ts";
 
-/** A protocol's code. */
+/** The bundled code of a user-defined protocol. */
 export interface ProtocolCode {
   readonly text: string;
-  /** Where a place of the text comes from: `my-store.ts:23`. */
+  /** Maps a position in the bundle to its source location, such as `my-store.ts:23`. */
   place(line: number, column: number): string;
 }
 
-/** Why there is none: the protocol then runs where it was defined, and nowhere else. */
+/**
+ * The reason why a protocol cannot be bundled. Such a protocol can run only in the thread that defined it.
+ */
 export interface NoCode {
   readonly reason: string;
 }
@@ -34,9 +37,9 @@ export interface NoCode {
 const known = new WeakMap<OwnProtocol, Promise<ProtocolCode | NoCode>>();
 
 /**
- * The code of a protocol. That of a file is made once; in a notebook the variables that it needs may have changed.
+ * Bundles a protocol. The result is cached for a file, but not for a notebook, whose variables can change.
  *
- * @throws DomainError where a declaration that it needs is changed by a statement after it
+ * @throws DomainError if a top-level statement modifies a variable that the protocol needs
  */
 export function protocolCode(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
   if (own.place === undefined) return ofNotebook(own);
@@ -76,7 +79,7 @@ async function ofNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
   return checked(own, { ...code, text: withValues(code.text, literal) }, entry);
 }
 
-/** Runs the code once here, as workers will, to see that it gives the protocol. */
+/** Loads the bundle as a worker would, to verify that it defines the protocol. */
 function checked(own: OwnProtocol, code: ProtocolCode, where: string): ProtocolCode | NoCode {
   try {
     if (loadProtocols(code.text).has(own.protocol.name)) return code;
@@ -88,9 +91,11 @@ function checked(own: OwnProtocol, code: ProtocolCode, where: string): ProtocolC
 }
 
 /**
- * The codes of those protocols that are users' own, by name; told in a line, which have none.
+ * Bundles the user-defined protocols among `names`. For each one that cannot be bundled, prints a warning and
+ * sets `portable` to false.
  *
- * @throws DataError for one without code where there is a journal, which could not tell two states of it apart
+ * @throws DataError if one cannot be bundled and a journal is in use, because the journal could not detect
+ *   changes to its code
  */
 export async function protocolCodes(
   where: string,
@@ -116,10 +121,10 @@ export async function protocolCodes(
 }
 
 /**
- * One text of what a module needs.
+ * Bundles a module and its dependencies.
  *
- * @param entry the module; relative imports begin at `folder`
- * @param prepare how the modules that it imports are read
+ * @param entry source text of the entry module, whose relative imports resolve from `folder`
+ * @param prepare registers the esbuild hooks that load the imported modules
  */
 async function bundled(
   entry: string,
@@ -159,7 +164,10 @@ async function bundled(
   };
 }
 
-/** Reads files as their declarations; of one only the constant that is wanted is exported, as `protocol`. */
+/**
+ * Makes esbuild load only the declarations of each file. The `wanted` file exports one constant, as
+ * `protocol`.
+ */
 function takeDeclarations(
   build: PluginBuild,
   compiler: typeof ts,

@@ -1,41 +1,50 @@
 /**
- * The declarations of a module without what else it does, so that a bundler can leave out those that nobody needs.
+ * Strips a module down to side-effect-free declarations, so that a bundler can tree-shake the unused ones.
  *
- * Each declared value becomes a call marked as pure, `const x = (() => VALUE)()`, which goes where `x` goes; statements
- * that declare nothing (a study that runs, a `console.log`) go at once. Lines stay where they are. What such a statement
- * changes would be another value without it: whoever needs that value is told so.
+ * Each initializer is wrapped in a call that is annotated as pure: `const x = (() => VALUE)()`. Statements
+ * that declare nothing, such as running a study or calling `console.log`, are removed. Line numbers are
+ * preserved. If a removed statement modifies a variable, its value would be wrong, so a bundle that needs it
+ * throws an error on load.
  */
 import type ts from "typescript";
 
 type Compiler = typeof ts;
 
-/** A module as text, with what it declares. */
+/** A stripped module and the names that it declares. */
 export interface PureModule {
   readonly code: string;
-  /** Values that other modules may want, imported ones among them. */
+  /** Names of the module's top-level values, including imports. */
   readonly names: readonly string[];
 }
 
-/** Values that a statement changes after their declaration, with its place: `my-store.ts:7`. */
+/**
+ * Maps each variable that is modified after its declaration to the location of the change: `my-store.ts:7`.
+ */
 export type Changes = ReadonlyMap<string, string>;
 
-/** The name of a default export that has none. */
+/** The name given to an anonymous default export. */
 export const DEFAULT = "__default";
 
-/** What a value that cannot be had calls instead; `load-protocol.ts` knows it. */
+/**
+ * Replaces an initializer that workers cannot evaluate. `load-protocol.ts` defines this function to throw.
+ */
 const REFUSE = "/* @__PURE__ */ __refuse";
 
 const CHANGING =
   /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set|add|delete|clear|assign|define\w*|setPrototypeOf)$/;
 
-/** @param name what errors call it: `my-store.ts`, `cell 3` */
+/**
+ * Parses TypeScript source.
+ *
+ * @param name the name used in errors, such as `my-store.ts` or `cell 3`
+ */
 export const parse = (compiler: Compiler, name: string, text: string): ts.SourceFile =>
   compiler.createSourceFile(name, text, compiler.ScriptTarget.ES2022, true, compiler.ScriptKind.TS);
 
 const placeOf = (source: ts.SourceFile, node: ts.Node): string =>
   `${source.fileName}:${source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1}`;
 
-/** Whether a statement declares something, if only a type. */
+/** Returns whether a statement declares a value or a type. */
 function declares(compiler: Compiler, node: ts.Statement): boolean {
   return (
     compiler.isVariableStatement(node) ||
@@ -52,7 +61,10 @@ function declares(compiler: Compiler, node: ts.Statement): boolean {
   );
 }
 
-/** What the statements that are left out change: `table.push(1)`, `limits.most = 3`, `count++`. */
+/**
+ * Finds the variables that the removed statements modify, as in `table.push(1)`, `limits.max = 3`, or
+ * `count++`.
+ */
 export const changesOf = (compiler: Compiler, source: ts.SourceFile): Changes =>
   changesIn(
     compiler,
@@ -60,7 +72,10 @@ export const changesOf = (compiler: Compiler, source: ts.SourceFile): Changes =>
     source.statements.filter((statement) => !declares(compiler, statement)),
   );
 
-/** Whether functions of a bundled text may change its own variables; names within functions differ from those there. */
+/**
+ * Returns whether code in a bundle may modify the bundle's top-level variables. Matching by name is enough,
+ * because the bundler renames locals that would shadow them.
+ */
 export function keepsState(compiler: Compiler, text: string): boolean {
   const source = parse(compiler, "text", text);
   const lists = source.statements.filter(compiler.isVariableStatement);
@@ -99,7 +114,7 @@ function changesIn(compiler: Compiler, source: ts.SourceFile, statements: readon
   return changes;
 }
 
-/** Whether a value waits for something as the module is loaded. */
+/** Returns whether an expression contains a top-level `await`. */
 function awaits(compiler: Compiler, node: ts.Node): boolean {
   if (compiler.isFunctionLike(node)) return false;
   return (
@@ -108,7 +123,7 @@ function awaits(compiler: Compiler, node: ts.Node): boolean {
   );
 }
 
-/** Text put in the place of another; the lines that it takes away come back behind it. */
+/** A list of text replacements. Each is padded with newlines to preserve line numbers. */
 class Edits {
   private readonly text: string;
   private readonly all: { readonly from: number; readonly to: number; readonly by: string }[] = [];
@@ -128,7 +143,7 @@ class Edits {
 
   done(): string {
     let [text, at] = ["", 0];
-    // Of two at one place the first comes first: the sort is stable.
+    // The sort is stable, so edits at the same position apply in insertion order.
     for (const { from, to, by } of [...this.all].sort((a, b) => a.from - b.from)) {
       text += this.text.slice(at, from) + by;
       at = to;
@@ -213,7 +228,8 @@ class Purifier {
       else if (reason !== undefined) edits.insert(name.end, ` = ${REFUSE}(${JSON.stringify(reason)})`);
       return;
     }
-    // `const { a, b } = VALUE` reads properties, which may do anything: the value first, then each name by itself.
+    // Destructuring can run getters, so it is not pure. Bind the whole value first, then each name
+    // separately.
     if (initializer === undefined) return;
     const whole = `__pattern${this.patterns++}`;
     const printer = compiler.createPrinter({ removeComments: true });
@@ -239,7 +255,10 @@ class Purifier {
     this.edits.insert(node.end, ")();");
   }
 
-  /** Why a value cannot be had that is changed after its declaration. */
+  /**
+   * Returns the error message for a variable that is modified after its declaration, or undefined if it is
+   * not.
+   */
   private changed(name: string): string | undefined {
     const place = this.changes.get(name);
     if (place === undefined) return undefined;
@@ -253,7 +272,7 @@ class Purifier {
     const start = node.getStart(source);
     if (this.isKnown(name)) edits.replace(start, node.end, valueCall(name));
     else if (reason !== undefined) edits.replace(start, node.end, `${REFUSE}(${JSON.stringify(reason)})`);
-    // A function keeps the name that its declaration gives it, and is pure as it stands.
+    // Leave functions unwrapped. They are already pure, and wrapping would lose their inferred name.
     else if (!compiler.isArrowFunction(node) && !compiler.isFunctionExpression(node)) {
       edits.insert(start, "/* @__PURE__ */ (() => (");
       edits.insert(node.end, "))()");
@@ -268,19 +287,19 @@ function namesIn(compiler: Compiler, name: ts.BindingName): string[] {
   );
 }
 
-/** Stands for a value that is known where the text is made. */
+/** Returns a placeholder that `withValues` replaces with the variable's current value. */
 const valueCall = (name: string): string => `/* @__PURE__ */ __value("${name}")`;
 
-/** A text with known values in their places. */
+/** Replaces the placeholders in a bundle with literal values. */
 export const withValues = (text: string, literal: (name: string) => string): string =>
   text.replace(/\/\* @__PURE__ \*\/ __value\("([^"]+)"\)/g, (_, name) => literal(name));
 
 /**
- * Leaves of a module what it declares.
+ * Strips a module down to its declarations.
  *
- * @param keepExports false where only what is exported afterwards is wanted
- * @param changes what other statements do to its values
- * @param isKnown whether `withValues` puts a value in, whatever its declaration says
+ * @param keepExports false to remove the module's exports, so that the caller can append its own
+ * @param changes the variables that other statements modify
+ * @param isKnown whether `withValues` will supply a variable's value, in place of its initializer
  */
 export const pureModule = (
   compiler: Compiler,
@@ -290,7 +309,7 @@ export const pureModule = (
   isKnown: (name: string) => boolean = () => false,
 ): PureModule => new Purifier(compiler, source, changes, isKnown).run(keepExports);
 
-/** The name that holds what is made at a place of the module; undefined where no declaration does. */
+/** Returns the name of the top-level declaration at a source position, or undefined if there is none. */
 export function declaredAt(
   compiler: Compiler,
   source: ts.SourceFile,

@@ -1,15 +1,16 @@
 /**
- * Arrival processes: when the next operation comes.
+ * Arrival processes for open-loop workloads.
  *
- * Open-loop processes are drawn from their own stream and never look at the system, so a slow system meets the
- * same arrivals as a fast one (no coordinated omission) and two designs can be compared on common random numbers.
+ * Each process draws from its own random stream and never observes the system. A slow system therefore sees
+ * the same arrivals as a fast one (no coordinated omission), and two designs can be compared with common
+ * random numbers.
  */
 
 import { LoadSchedule } from "../../core/load-schedule.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { ArrivalSpec, ReplaySpec, ScheduleSpec } from "../../core/system.ts";
 
-/** Gives the time from one arrival to the next. */
+/** Generates interarrival times, in seconds. */
 export interface ArrivalProcess {
   gap(): number;
 }
@@ -58,14 +59,14 @@ class OnOff implements ArrivalProcess {
         this.left -= gap;
         return passed + gap;
       }
-      // Without memory, the rest of the gap can be drawn afresh in the next on period.
+      // The process is memoryless, so the rest of the gap can be redrawn in the next on period.
       passed += this.left + this.offMean * this.random.exponential();
       this.left = this.onMean * this.random.exponential();
     }
   }
 }
 
-/** Poisson arrivals at a rate that changes. */
+/** Poisson arrivals whose rate follows a schedule. */
 class Changing implements ArrivalProcess {
   private readonly schedule: LoadSchedule;
   private readonly random: RandomStream;
@@ -84,7 +85,7 @@ class Changing implements ArrivalProcess {
   }
 }
 
-/** What was recorded: once, or over and over where more operations are wanted than were recorded. */
+/** Replays recorded arrival times. Loops if the run needs more operations than the trace has. */
 class Recorded implements ArrivalProcess {
   private readonly instants: readonly number[];
   private readonly between: number;
@@ -104,9 +105,10 @@ class Recorded implements ArrivalProcess {
 }
 
 /**
- * The arrival process of a workload; closed-loop load has none and gives null.
+ * Creates a workload's arrival process. Returns null for closed-loop and multi-role workloads.
  *
- * @param wanted operations that the run needs, warm-up included: a record that has as many is not repeated
+ * @param wanted number of operations that the run needs, including warm-up. A trace at least this long is not
+ *   looped.
  */
 export function arrivalProcess(
   spec: ArrivalSpec,
@@ -125,7 +127,7 @@ export function arrivalProcess(
     case "replay":
       return new Recorded(spec, wanted);
     case "closed":
-    case "mixed": // each role has its own
+    case "mixed": // Each role has its own arrival process.
       return null;
   }
 }

@@ -5,7 +5,7 @@ import type { Clients } from "./clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import { readingsOf } from "./readings.ts";
 
-/** One conservation law, both sides. */
+/** The result of checking one conservation law at the end of a run, with the values of both sides. */
 export interface Audit {
   readonly law: string;
   readonly left: number;
@@ -38,7 +38,7 @@ export function auditsOf(
       ),
     );
     const { area, timeInSystem } = clients.path.close(end, clients.openSince());
-    // Late in a long run every time is rounded more coarsely.
+    // Allow for floating-point error, which grows with the timestamps in a long run.
     const slack = 1e-9 * Math.abs(area) + 4 * Number.EPSILON * end * clients.issued;
     audits.push({
       law: "Little: area under N(t) = times in system",
@@ -62,7 +62,7 @@ export function auditsOf(
   return audits;
 }
 
-/** No link, disk, or resource of the protocol can have done more work than fits into the run. */
+/** Checks that no link, disk, or protocol resource was busy for longer than the run lasted. */
 function capacityAudit(engine: TimedEngine, protocol: AnyProtocol, { faults = [] }: SystemSpec): Audit {
   const { end } = engine;
   // Protocols time their own resources by the node's clock, which a fault can make run fast.

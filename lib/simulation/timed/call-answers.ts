@@ -1,7 +1,9 @@
 /**
- * Answers to calls on their way to clients: they travel as numbers, as values do, and are kept here by number.
+ * Stores the results of calls while their replies are in flight. A reply carries only a number, which is an
+ * index into this store.
  *
- * An operation that was asked for twice may be answered twice, and not alike where a protocol is wrong: the first to arrive counts.
+ * A retried operation can get two replies, and they can differ if the protocol has a bug. The first to arrive
+ * wins.
  */
 import type { Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
@@ -9,7 +11,7 @@ import type { Operation } from "../protocol.ts";
 export class CallAnswers {
   private readonly given = new Map<number, Plain[]>();
 
-  /** The number under which an answer travels. */
+  /** Stores a result and returns the index for its reply to carry. */
   keep({ id }: Operation, answer: Plain): number {
     const answers = this.given.get(id);
     if (answers !== undefined) return answers.push(answer) - 1;
@@ -17,7 +19,7 @@ export class CallAnswers {
     return 0;
   }
 
-  /** The answer that has arrived; no other will count. */
+  /** Returns the result for the reply that arrived, and discards the operation's other results. */
   take({ id }: Operation, value: number): Plain | undefined {
     const answers = this.given.get(id);
     this.given.delete(id);

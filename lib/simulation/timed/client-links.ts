@@ -1,6 +1,6 @@
 /**
- * Whom clients reach while links between nodes are cut: those beside a node share its links; those of a site have a link
- * that fails where the links of most of the site's nodes do.
+ * Decides whether clients can reach a node during a partition. Clients colocated with a node share its links.
+ * Other clients are cut off if a majority of the nodes at their site are.
  */
 
 import type { NodeId } from "../protocol.ts";
@@ -8,7 +8,7 @@ import type { Clients } from "./clients.ts";
 
 export class ClientLinks {
   private readonly clients: Clients | null;
-  /** By client place: the nodes of its site. */
+  /** The nodes at each client location's site. */
   private readonly neighbours: readonly (readonly NodeId[])[];
 
   /** @param placement site index of each node */
@@ -19,7 +19,11 @@ export class ClientLinks {
     );
   }
 
-  /** @param isCut whether the link of a node is, to or from the node that the clients of the place talk to */
+  /**
+   * Returns whether the clients at location `place` are cut off from the node that they are talking to.
+   *
+   * @param isCut whether a given node is cut off from that same node
+   */
   areCut(place: number, isCut: (node: NodeId) => boolean): boolean {
     const { colocated } = (this.clients as Clients).places[place];
     if (colocated >= 0) return isCut(colocated);

@@ -1,8 +1,9 @@
 /**
- * Clients: who asks, from where, and what became of each operation.
+ * Tracks client locations and the operations in flight.
  *
- * Every operation ends exactly once as ok, failed (surely not done) or unknown (the client gave up). The table of
- * operations in flight keeps times in columns; its size follows the number in flight, not the number of operations.
+ * Every operation ends exactly once, as ok, failed (definitely not applied), or unknown (the client timed
+ * out). In-flight operations are stored in typed arrays indexed by handle. Handles are reused, so memory
+ * depends on concurrency and not on the length of the run.
  */
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, unknownName } from "../../core/errors.ts";
@@ -21,7 +22,10 @@ import { SamplePath } from "./sample-path.ts";
 import { SessionMarks } from "./session-marks.ts";
 import type { Attribution } from "./tracer.ts";
 
-/** A measured operation as it ends. Latencies in seconds; commit latency is NaN when it did not end ok. */
+/**
+ * Receives each measured operation as it ends. Latencies are in seconds. `commitLatency` is NaN unless the
+ * operation succeeded.
+ */
 export type Completion = (
   commitLatency: number,
   clientLatency: number,
@@ -31,15 +35,15 @@ export type Completion = (
   sentAt: number,
 ) => void;
 
-/** A place clients stand at. */
+/** A client location. */
 export interface Place {
   readonly site: number;
-  /** The node they share a machine with (no network between), or −1. */
+  /** The node on the same machine, which is reached without the network, or -1 if there is none. */
   colocated: NodeId;
-  /** The node they turn to. */
+  /** The node to which these clients currently send requests. */
   target: NodeId;
   readonly followsLeader: boolean;
-  /** Where any node serves: the nearest, to which they come back after a fault; else −1. */
+  /** The nearest node, to which clients return after a fault. -1 if only the leader serves requests. */
   readonly home: NodeId;
 }
 
@@ -51,39 +55,46 @@ export class Clients {
   readonly path = new SamplePath();
   readonly marks = new SessionMarks();
   readonly answers = new CallAnswers();
-  /** When the request last sent reaches a node's port, Infinity before any is; and when one before it did. */
+  /**
+   * When each operation's latest attempt reaches a node (Infinity before the first), and when an earlier
+   * attempt did.
+   */
   private reaches = new Float64Array(FIRST_CAPACITY);
   private reachedBefore = new Float64Array(FIRST_CAPACITY);
   invoked = new Float64Array(FIRST_CAPACITY);
   issued = 0;
   readonly ended = [0, 0, 0];
-  /** Measured operations not ended yet. */
+  /** Number of measured operations that have not ended. */
   measuredLeft: number;
-  /** Time the first measured operation was issued. */
+  /** When the first measured operation was issued, or NaN during warm-up. */
   measuredFrom = Number.NaN;
-  /** Seconds after which the least patient client gives up, Infinity for never. */
+  /** The shortest timeout of any client, in seconds, or Infinity if no client has one. */
   readonly timeout: number;
-  /** Operations that ended ok since then. */
+  /** Number of operations that succeeded at or after `measuredFrom`. */
   endedInWindow = 0;
-  /** Ends of operations before that is known; a booked end may lie after it. */
+  /**
+   * End times recorded during warm-up. Handlers can run ahead of the event clock, so some of these times may
+   * turn out to be after `measuredFrom`.
+   */
   private earlyEnds: number[] = [];
-  /** Parts of the latency of the operation now ending, when a tracer is on. */
+  /** Latency breakdown of the operation that is ending, if tracing is on. */
   attribution: Attribution | null = null;
   private lastInvoked = 0;
-  /** Latest end of any operation. */
+  /** The latest end time of any operation. */
   lastEnd = 0;
-  /** What clients ask for, and when. */
+  /** Generates the operations and their arrival times. */
   readonly source: OperationSource;
   private operationAt: (Operation | null)[] = new Array<Operation | null>(FIRST_CAPACITY).fill(null);
   private placeAt = new Int32Array(FIRST_CAPACITY);
   private userAt = new Int32Array(FIRST_CAPACITY);
   private free: number[] = Array.from({ length: FIRST_CAPACITY }, (_, i) => FIRST_CAPACITY - 1 - i);
-  /** Id of the first measured request. It advances until `warmUpUntil` has passed. */
+  /** ID of the first measured request. It keeps increasing until `warmUpUntil` has passed. */
   warmUp: number;
   /** Called when the run's load should be sampled. */
   onSample: ((time: number) => void) | null = null;
-  /** Ids of the requests at which to sample, and the next id that needs attention. */
+  /** IDs of the requests that trigger a load sample. */
   private sampleIds: number[] = [];
+  /** ID of the next request that ends the warm-up or triggers a sample. */
   private nextMark: number;
   private readonly warmUpUntil: number;
   /** Sum of latencies and number of successes in each eighth of the measured requests. */
@@ -93,7 +104,7 @@ export class Clients {
   private readonly history: HistoryRecorder | null;
   private readonly completion: Completion | null;
   readonly roles: readonly RoleSpec[];
-  /** null without roles. */
+  /** Receives per-role latencies. Null if the workload has no roles. */
   ofRole: RoleObserver | null = null;
 
   constructor(
@@ -103,7 +114,7 @@ export class Clients {
     streams: RandomStreams,
     options: {
       readonly warmUp: number;
-      /** Seconds before which no request is measured. */
+      /** Virtual time, in seconds, before which no request is measured. */
       readonly warmUpUntil?: number;
       readonly measured: number;
       readonly history: HistoryRecorder | null;
@@ -131,7 +142,9 @@ export class Clients {
     this.places = workload.clients.map((client) => placeOf(system, client.at, entry));
   }
 
-  /** After a refusal: the place turns to another node; clients beside the leader move with it. */
+  /**
+   * Redirects the operation's client location to another node. Clients that follow the leader move with it.
+   */
   turnTo(operation: Operation, leader: NodeId): void {
     const place = this.places[this.placeOf(operation)];
     place.target = leader;
@@ -142,7 +155,7 @@ export class Clients {
     return this.operationAt.length - this.free.length;
   }
 
-  /** Issues an operation at `time`. `user` is the closed-loop user, −1 in open loop. */
+  /** Issues an operation at `time`. `user` is the closed-loop user, or -1 for an open-loop arrival. */
   issue(time: number, place: number, user: number): Operation {
     if (this.free.length === 0) this.grow();
     const handle = this.free.pop() as number;
@@ -161,7 +174,7 @@ export class Clients {
     return operation;
   }
 
-  /** True while the operation has not ended; an answer to one that has (timed out) is ignored. */
+  /** Returns whether the operation is still in flight. Replies to operations that have ended are ignored. */
   isOpen(operation: Operation): boolean {
     return this.operationAt[operation.handle] === operation;
   }
@@ -171,7 +184,7 @@ export class Clients {
     return time - this.invoked[operation.handle] > this.source.patience(this.placeOf(operation));
   }
 
-  /** The number under which the answer to a call travels. */
+  /** Stores the result of a call and returns the index for its reply to carry. */
   keepAnswer(operation: Operation, answer: Plain): number {
     return this.isOpen(operation) ? this.answers.keep(operation, answer) : 0;
   }
@@ -184,7 +197,7 @@ export class Clients {
     return this.userAt[operation.handle];
   }
 
-  /** A request sent at `now`, the first or again, will reach a node's port at `at`. */
+  /** Records that an attempt sent at `now` will reach a node at time `at`. */
   onTheWay({ handle }: Operation, at: number, now: number): void {
     const last = this.reaches[handle];
     const before = this.reachedBefore[handle];
@@ -194,20 +207,21 @@ export class Clients {
   }
 
   /**
-   * When a request of it last reached a node's port, by a moment; the commit latency counts from there. Of a client that asks
-   * again while its request is answered, the second is still on its way then (of several that are, the first one counts).
+   * Returns the last time, no later than `moment`, at which an attempt of the operation reached a node.
+   * Commit latency is measured from there. A retry that is still in flight does not count. If several
+   * attempts are in flight, the first one counts.
    */
   reachedBy({ handle }: Operation, moment: number): number {
     const last = this.reaches[handle];
     return last <= moment ? last : this.reachedBefore[handle];
   }
 
-  /** See `renewed`. */
+  /** Reallocates the operation table to reduce garbage-collection overhead (see `renewed`). */
   renew(): void {
     this.operationAt = renewed(this.operationAt);
   }
 
-  /** Ends an operation; `commitLatency` is NaN unless it ended ok. */
+  /** Ends an operation. `commitLatency` is NaN unless the operation succeeded. */
   end(operation: Operation, time: number, outcome: number, value: number, commitLatency: number): void {
     const handle = operation.handle;
     const invoked = this.invoked[handle];
@@ -225,7 +239,7 @@ export class Clients {
     }
     const answer = operation.call === undefined ? undefined : this.answers.take(operation, value);
     if (this.history !== null) {
-      // Of a write without an answer its own value is known; whether it was written is not.
+      // An unacknowledged write still has a known value, its ID, although it may not have been applied.
       const told = outcome === OK || isRead ? value : operation.id;
       this.history.record(
         operation.id,
@@ -254,7 +268,7 @@ export class Clients {
     if (this.ofRole !== null && outcome === OK) this.ofRole(operation.role ?? "", latency);
   }
 
-  /** Latencies and losses of the measured requests, in the order in which they were sent. */
+  /** Mean latency and failure rate for each eighth of the measured requests, in send order. */
   get byArrival(): ArrivalParts {
     const { measured, partSeconds, partCounts } = this;
     const firstOf = (part: number): number => Math.ceil((part * measured) / PARTS);
@@ -267,7 +281,7 @@ export class Clients {
     };
   }
 
-  /** Ends the warm-up or takes a sample. Keeping both behind one comparison keeps `issue` fast. */
+  /** Ends the warm-up or takes a load sample. `issue` triggers both with one comparison to stay fast. */
   private mark(id: number, time: number): void {
     if (time < this.warmUpUntil) {
       this.warmUp = id + 1;
@@ -289,7 +303,7 @@ export class Clients {
     this.earlyEnds = [];
   }
 
-  /** Nothing that ends later was invoked before: the earliest open operation, or the last one issued. */
+  /** Returns a lower bound on the invocation time of any operation that has yet to end. */
   private earliestOpen(): number {
     let earliest = this.lastInvoked;
     for (const invoked of this.openSince()) if (invoked < earliest) earliest = invoked;
@@ -303,7 +317,7 @@ export class Clients {
     }
   }
 
-  /** Operations still in flight as rows of a history: nobody knows whether they were done. */
+  /** Returns the operations still in flight as history rows with an unknown outcome. */
   openRows(): HistoryRow[] {
     return this.operationAt.flatMap((operation, handle) =>
       operation === null
@@ -343,10 +357,12 @@ export class Clients {
 const leastPatience = ({ timeout, roles }: WorkloadSpec): number =>
   Math.min(...(roles ?? [{ load: { timeout } }]).map(({ load }) => load.timeout ?? Number.POSITIVE_INFINITY));
 
-/** Finds where a client place is and which node its clients ask. */
+/**
+ * Resolves a client location, such as "leader", "node 2", or a site name, and picks its initial target node.
+ */
 export function placeOf(system: SystemSpec, at: string, entry: "leader" | "any"): Place {
   const { sites, placement } = system.network;
-  // Without a first leader clients begin at node 0 and are sent on.
+  // Without an initial leader, clients start at node 0 and get redirected.
   const leader = Math.max(0, Number(system.settings.initialLeader ?? 0));
   if (at === "leader")
     return { site: placement[leader], colocated: leader, target: leader, followsLeader: true, home: -1 };
@@ -370,7 +386,7 @@ export function placeOf(system: SystemSpec, at: string, entry: "leader" | "any")
   return { site, colocated: -1, target: home < 0 ? leader : home, followsLeader: false, home };
 }
 
-/** The node with the least mean delay from a site. */
+/** Returns the node with the lowest mean delay from a site. */
 function nearestNode(system: SystemSpec, site: number): NodeId {
   const { oneWay, placement } = system.network;
   const delays = oneWay[site].map((link) => distributionFrom(link).mean);

@@ -1,18 +1,19 @@
 /**
- * How good the clocks are that a protocol keeps: judged by the engine, which alone knows the true time.
+ * Measures the accuracy of a protocol's synchronized clocks against the true time, which only the engine
+ * knows. Handlers never see the results.
  *
- * Handlers never see the verdict. All clocks are read whenever a client asks for something: of a Poisson load a look finds a
- * system as it is on the average over time (Wolff, "Poisson Arrivals See Time Averages", Operations Research 30(2), 1982).
+ * All clocks are sampled whenever a client issues a request. With Poisson arrivals, these samples give time
+ * averages (Wolff, "Poisson Arrivals See Time Averages", Operations Research 30(2), 1982).
  */
 import { type Counts, type OwnMeasure, partOf } from "../own-measures.ts";
 import type { TimeInterval } from "../protocol.ts";
 
-/** Ratio of the bounds of a bucket: quantiles are right to 0.5 %. */
+/** Width of a histogram bucket on a log scale. Quantiles are accurate to 0.5%. */
 const WIDTH = Math.log(1.01);
-/** Slack for rounding, relative to the time itself. */
+/** Relative tolerance for floating-point error. */
 const ROUNDING = 1e-12;
 
-/** A distribution in buckets of equal ratio. */
+/** A histogram with logarithmic buckets. */
 class Buckets {
   private readonly counts = new Map<number, number>();
   private total = 0;
@@ -33,13 +34,13 @@ class Buckets {
   }
 }
 
-/** Whether an interval holds a time, but for rounding. */
+/** Returns whether an interval contains a time, allowing for floating-point error. */
 export const holds = ({ earliest, latest }: TimeInterval, time: number): boolean => {
   const slack = ROUNDING * (1 + Math.abs(time));
   return earliest <= time + slack && latest >= time - slack;
 };
 
-/** Reads and judges the clocks of one run. */
+/** Accumulates clock error, uncertainty, and skew for one run. */
 export class ClockJudge {
   private readings = 0;
   private right = 0;
@@ -52,7 +53,11 @@ export class ClockJudge {
   private readonly off = new Buckets();
   private readonly unsure = new Buckets();
 
-  /** @param read by node; null of one that does not know the time, or is down */
+  /**
+   * Records one sample of all clocks.
+   *
+   * @param read each node's interval, or null if the node is down or has no estimate
+   */
   look(read: readonly (TimeInterval | null)[], time: number): void {
     let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     for (const interval of read) {
@@ -79,7 +84,7 @@ export class ClockJudge {
     this.unsure.add(unsure);
   }
 
-  /** What `clockMeasures` are made of. */
+  /** Returns the counters from which `clockMeasures` are computed. */
   counts(): Counts {
     if (this.readings === 0) return {};
     const { readings, right, secondsOff, mostOff, secondsUnsure, looks, secondsApart, mostApart } = this;
@@ -98,7 +103,7 @@ export class ClockJudge {
   }
 }
 
-/** One of the judge's counts per another; NaN where no clock was read. */
+/** Returns the metric `part / whole`, or just `part`, from the clock counters. NaN if no clock was read. */
 const judged =
   (part: string, whole?: string): OwnMeasure["of"] =>
   (counts) => {
@@ -113,7 +118,7 @@ const time = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure 
   of,
 });
 
-/** Measures of every protocol that keeps clocks. */
+/** Metrics for every protocol that maintains synchronized clocks. */
 export const clockMeasures: Readonly<Record<string, OwnMeasure>> = {
   clockError: time(
     "error of a clock",

@@ -1,11 +1,12 @@
 /**
- * Processors with several cores: one FIFO queue a node, `cores` servers.
+ * Multi-core CPUs, modeled as one FIFO queue per node with `cores` servers.
  *
- * What comes over one stream link is handed to the protocol in the order in which it came: of two messages that are taken
- * in side by side, the later one waits for the earlier (a connection has one reader). Its core does not.
+ * Messages on a stream link reach the protocol in order, because a connection has a single reader. If two are
+ * received in parallel and the later one finishes first, it waits for the earlier one but releases its core.
  *
- * With more than one core, jobs overtake one another, so taking a job in ends with an event of its own, and its
- * event slot says TAKEN_IN meanwhile. What the job was, and when, stands in columns here, by slot.
+ * Jobs on different cores can overtake each other, so the end of each receive is a separate event. During the
+ * receive, the job's event slot has the type `TAKEN_IN`, and this class stores its original type and
+ * timestamps.
  */
 import { MESSAGE, PASSED, TAKEN_IN } from "./event-slots.ts";
 
@@ -13,19 +14,21 @@ const FIRST_CAPACITY = 256;
 const NONE = -1;
 
 export class Cores {
-  /** By slot: the job's own event type, when it reached the port, was offered to the processor, and was begun. */
+  /**
+   * By slot: the job's original event type, and when it reached the NIC, entered the CPU queue, and started.
+   */
   type = new Uint8Array(FIRST_CAPACITY);
   arrived = new Float64Array(FIRST_CAPACITY);
   offered = new Float64Array(FIRST_CAPACITY);
   begun = new Float64Array(FIRST_CAPACITY);
-  /** When taking it in ends, or sending after it. */
+  /** When the job's receive processing ends or, for a `CORE_FREE` slot, when its sends end. */
   ends = new Float64Array(FIRST_CAPACITY);
-  /** By slot, of messages on a stream link: the one before it that is not handled yet, and the one after it. */
+  /** By slot: the previous and the next unhandled message on the same stream link. */
   private before = new Int32Array(FIRST_CAPACITY);
   private after = new Int32Array(FIRST_CAPACITY);
-  /** By slot: 1 where taking it in has ended before that of the message before it. */
+  /** By slot: 1 if the message finished its receive processing before its predecessor on the link. */
   private early = new Uint8Array(FIRST_CAPACITY);
-  /** By link: the last message that was offered and is not handled yet. */
+  /** By link: the slot of the last message that was queued and has not been handled. */
   private readonly last = new Map<number, number>();
   private readonly nodes: number;
   private readonly perNode: number;
@@ -41,7 +44,7 @@ export class Cores {
     this.heads = new Int32Array(nodes);
   }
 
-  /** Notes what a slot is when it is offered to a processor. */
+  /** Records a job's type and timestamps as it enters the CPU queue. */
   note(slot: number, type: number, arrived: number, now: number): void {
     if (slot >= this.type.length) this.grow(slot);
     this.type[slot] = type;
@@ -52,9 +55,9 @@ export class Cores {
     this.offered[slot] = now;
   }
 
-  /** A message over a stream link is offered: it comes after those of its link. */
+  /** Orders a message after the unhandled messages on the same stream link. */
   inOrder(slot: number, from: number, to: number): void {
-    if (this.perNode === 1) return; // one core takes in one after the other
+    if (this.perNode === 1) return; // A single core already preserves order.
     const link = from * this.nodes + to;
     const previous = this.last.get(link) ?? NONE;
     this.last.set(link, slot);
@@ -64,14 +67,14 @@ export class Cores {
     if (previous !== NONE) this.after[previous] = slot;
   }
 
-  /** Taking a message in has ended: whether it has to wait for the one before it. */
+  /** Called when a message's receive processing ends. Returns whether it must wait for its predecessor. */
   isEarly(slot: number): boolean {
     if (this.before[slot] === NONE) return false;
     this.early[slot] = 1;
     return true;
   }
 
-  /** A message is handled now: the one after it, where that has waited for this, or −1. */
+  /** Called when a message is handled. Returns its successor if that was waiting for it, or -1. */
   released(slot: number, from: number, to: number): number {
     if (this.perNode === 1) return NONE;
     const next = this.after[slot];
@@ -85,25 +88,25 @@ export class Cores {
     return this.early[next] === 1 ? next : NONE;
   }
 
-  /** Whether a slot waits for the one before it, and so for no event. */
+  /** Returns whether a message is waiting for its predecessor, in which case it has no pending event. */
   waitsInOrder(slot: number): boolean {
     return this.before[slot] !== NONE && this.early[slot] === 1;
   }
 
-  /** Notes until when a core sends what its job had to send. */
+  /** Records when a core finishes sending its job's messages. */
   sendsUntil(slot: number, end: number): void {
     if (slot >= this.type.length) this.grow(slot);
     this.ends[slot] = end;
   }
 
-  /** Takes a core of a node; false when all are busy. */
+  /** Acquires one of a node's cores. Returns false if all are busy. */
   take(node: number): boolean {
     if (this.idle[node] === 0) return false;
     this.idle[node]--;
     return true;
   }
 
-  /** Number of jobs that wait for a core of a node. */
+  /** Returns the number of jobs waiting for a core on a node. */
   waitingAt(node: number): number {
     return this.queues[node].length - this.heads[node];
   }
@@ -112,7 +115,7 @@ export class Cores {
     this.queues[node].push(slot);
   }
 
-  /** A core has come free: the job it turns to, or −1 when none waits. */
+  /** Releases a core. Returns the next job for it to run, or -1 if the queue is empty. */
   next(node: number): number {
     const queue = this.queues[node];
     const head = this.heads[node];
@@ -129,7 +132,7 @@ export class Cores {
     return slot;
   }
 
-  /** The processor of a node begins anew, all cores idle; returns the jobs that waited. */
+  /** Resets a node's CPU after a crash. Returns the jobs that were waiting. */
   reset(node: number): number[] {
     const waited = this.queues[node].slice(this.heads[node]);
     this.queues[node].length = 0;
@@ -139,7 +142,9 @@ export class Cores {
     return waited;
   }
 
-  /** Whether a slot of this type holds a message that is being taken in; those still waiting keep their own type. */
+  /**
+   * Returns whether a slot holds a message that a core is receiving. Queued jobs keep their original type.
+   */
   isMessage(type: number, slot: number): boolean {
     return type === TAKEN_IN && (this.type[slot] === MESSAGE || this.type[slot] === PASSED);
   }

@@ -1,30 +1,30 @@
 /**
- * One node's disk: synchronous writes with group commit.
+ * A node's disk, which performs synchronous writes with group commit.
  *
- * A write under way cannot be joined; everything that arrives meanwhile goes into the next one, together. The
- * engine may ask for a write ahead of its event clock (a booked processor runs handlers early), so each record
- * carries the time it was asked for and joins only a write that starts at or after that time.
+ * Records that arrive during a write are batched into the next one. Handlers can run ahead of the event clock
+ * (see `engine.ts`), so each record carries its submission time and only joins a write that starts at or
+ * after that time.
  */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { DiskSpec } from "../../core/system.ts";
 
-/** Sends and replies that wait for a write, in order. */
+/** The sends and replies that are waiting for a record to become durable, in order. */
 export interface Held {
   readonly actions: HeldAction[];
-  /** When the write that makes them durable began. */
+  /** Start time of the write that includes the record. */
   begun: number;
-  /** The record, where a crash may ask what was durable. */
+  /** The record itself. Set only in runs with faults, where crash recovery needs it. */
   record?: object;
 }
 
-/** One thing held: a message to a node, an answer, or a refusal. */
+/** A message, reply, or rejection that is waiting for the disk. */
 export interface HeldAction {
   readonly what: "send" | "reply" | "refuse";
   readonly to: number;
   readonly value: number;
   readonly body: object;
-  /** The step of the handler that asked, and when it did, for attribution. */
+  /** The tracer step of the handler that issued the action, for latency attribution. */
   readonly trace: number;
   readonly asked: number;
 }
@@ -38,9 +38,9 @@ interface Waiting {
 export class Disk {
   busy = 0;
   writes = 0;
-  /** End of the write under way, or −1. */
+  /** End time of the write in progress, or -1 if the disk is idle. */
   end = -1;
-  /** Writes take so many times as long. */
+  /** Slowdown factor for writes. */
   factor = 1;
   /** Seconds spent transferring bytes: in all writes so far, and in the last one. */
   private transfer = 0;
@@ -57,14 +57,14 @@ export class Disk {
     this.random = random;
   }
 
-  /** Asks for a write of `bytes` at `time`; returns what will hold the sends that follow. */
+  /** Submits a record of `bytes` at `time`. Returns the holder for the sends that must wait for it. */
   write(time: number, bytes: number): Held {
     const held: Held = { actions: [], begun: time };
     this.waiting.push({ time, bytes, held });
     return held;
   }
 
-  /** What a barrier at `time` must wait for: the last record not yet durable, or null. */
+  /** Returns the last record that is not durable at `time`, which a barrier must wait for, or null. */
   pending(time: number): Held | null {
     const last = this.waiting[this.waiting.length - 1];
     if (last !== undefined) return last.held;
@@ -72,7 +72,7 @@ export class Disk {
     return null;
   }
 
-  /** Starts the next write if the disk is idle and something waits; returns its end, or −1. */
+  /** Starts the next write if the disk is idle and records are waiting. Returns its end time, or -1. */
   startNext(now: number): number {
     if (this.end >= 0 || this.waiting.length === 0) return -1;
     const first = this.waiting[0].time;
@@ -92,18 +92,21 @@ export class Disk {
     return this.end;
   }
 
-  /** Seconds spent transferring bytes by `time`. With group commit, only this part limits throughput. */
+  /**
+   * Returns the seconds spent transferring bytes up to `time`. With group commit, only transfer time limits
+   * throughput.
+   */
   transferredBy(time: number): number {
     return this.transfer - Math.min(this.lastTransfer, Math.max(0, this.end - time));
   }
 
-  /** Seconds of transfer that are pending at `time`. */
+  /** Returns the seconds of transfer that are still pending at `time`. */
   transferLeft(time: number): number {
     const bytes = this.waiting.reduce((sum, record) => sum + record.bytes, 0);
     return this.transfer - this.transferredBy(time) + this.factor * bytes * this.perByte;
   }
 
-  /** The node died: what had not ended is lost. */
+  /** Discards all unfinished writes after a crash. */
   lose(now: number): void {
     this.transfer = this.transferredBy(now);
     if (this.end > now) this.busy -= Math.min(this.end - now, this.busy);
@@ -112,7 +115,7 @@ export class Disk {
     this.waiting = [];
   }
 
-  /** Ends the write under way and hands over what waited for it. */
+  /** Completes the current write and returns the actions that were waiting for it. */
   finish(): Held[] {
     const done = this.current;
     this.current = [];

@@ -1,8 +1,8 @@
 /**
- * One dispatch site per run: finds the handler of a message by its kind.
+ * Dispatches each message to the handler for its kind.
  *
- * A chain of comparisons with interned strings is a chain of pointer comparisons; looking the kind up in an object
- * would be a slow keyed load at the hottest place of the engine.
+ * This is the hottest path in the engine. The first four kinds are matched by comparing interned strings,
+ * which is a pointer comparison and faster than a keyed property load.
  */
 import { unknownName } from "../../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
@@ -14,14 +14,14 @@ type Handler = (node: object, message: MessageShape, from: number, context: AnyC
 export class Dispatcher {
   readonly kinds: readonly string[];
   private readonly name: string;
-  // Counts of the first kinds stand in fields: the cheapest to raise.
+  // Counters for the first four kinds are plain fields, which are the cheapest to increment.
   private count0 = 0;
   private count1 = 0;
   private count2 = 0;
   private count3 = 0;
   private readonly counts: number[];
   private readonly handlers: readonly Handler[];
-  /** Of the other kinds: whoever holds parts knows dozens. */
+  /** Index of each kind, for kinds after the first four. Composite protocols have dozens. */
   private readonly places: ReadonlyMap<string, number>;
   private readonly k0: string;
   private readonly k1: string;
@@ -47,7 +47,7 @@ export class Dispatcher {
     [this.h0, this.h1, this.h2, this.h3] = [handler(0), handler(1), handler(2), handler(3)];
   }
 
-  /** Messages handled, by position in `kinds`. */
+  /** Number of messages handled, in the order of `kinds`. */
   get handled(): readonly number[] {
     const first = [this.count0, this.count1, this.count2, this.count3];
     return this.counts.map((count, i) => first[i] ?? count);

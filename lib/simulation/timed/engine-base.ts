@@ -1,4 +1,4 @@
-/** The state of a timed run: nodes, machines, events; what they have been busy with. */
+/** Base layer of the timed engine: the state of a run, utilization accounting, and periodic checks. */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { DomainError, LimitError } from "../../core/errors.ts";
 import { EventQueue } from "../../core/event-queue.ts";
@@ -26,46 +26,51 @@ import { TimerTable } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
 
 /**
- * How often invariants are asked of all nodes, in events; of more nodes than these once for as many events as there are nodes,
- * and then those that can be are asked of each node that changes (`ChangedInvariants`).
+ * Number of events between full invariant checks. In a cluster with more nodes than this, the interval is the
+ * number of nodes, and `ChangedInvariants` checks each changed node in between.
  */
 export const LOOK_EVERY = 4096;
-/** Operations in flight that no load which is served at all has: some 200 MB of them. */
+/** Limit on operations in flight, about 200 MB. Only a hopelessly overloaded system reaches it. */
 const MOST_IN_FLIGHT = 1e6;
-/** Pending events that no system which keeps up has: some 800 MB of them, or as many for each node. */
+/**
+ * Limit on pending events, about 800 MB. For very large clusters, the per-node limit below applies instead.
+ */
 const MOST_PENDING = 4e6;
 const MOST_PENDING_A_NODE = 16;
-/** Looks in a row without time passing after which a run is taken for stuck: about a million events. */
+/** A run counts as stuck if time does not advance for this many checks, about a million events. */
 const MOST_LOOKS_AT_ONE_TIME = 256;
 
-/** Settings as the engine holds them. */
+/** A protocol's settings, with their types erased. */
 export type Settings = ValuesOf<ParameterTable>;
 
 type Condition = readonly [name: string, holds: (nodes: readonly object[]) => boolean];
 
-/** What every part of the engine shares. */
+/** State that all layers of the timed engine share. */
 export abstract class EngineBase {
   self: NodeId = 0;
   readonly nodes: number;
   readonly settings: Settings;
   readonly rules: unknown;
-  /** Set around the handlers of a node that lies. */
+  /** True while a Byzantine node's handler runs. `Deviants` sets it. */
   readonly lies: boolean = false;
   readonly random: RandomStream;
-  /** What `lots` gives, and the run's key to it. */
+  /** The stream that `lots` reseeds and returns on each call. */
   private readonly lot = new RandomStream(1, 2, 3, 4);
   private readonly lotKey: number;
   readonly states: object[] = [];
   readonly network: Network;
   readonly disks: readonly (Disk | null)[];
   readonly dispatcher: Dispatcher;
-  /** The same for what a node sends to itself, which no network carries. */
+  /**
+   * Dispatches the messages that a node sends to itself, which are counted separately from network traffic.
+   */
   readonly ownDispatcher: Dispatcher;
-  /** By kind: messages dropped, less copies made. */
+  /** By kind: dropped messages minus duplicates. Corrects the handled counts in `sentByKind`. */
   protected readonly unhandled: ByKind = new Map();
   readonly cpuBusy: Float64Array;
-  /** Seconds each node's worker has been busy, and until when it is. */
+  /** Total busy seconds of each node's worker. */
   readonly workBusy: Float64Array;
+  /** When each node's worker becomes idle. */
   readonly workFree: Float64Array;
   readonly coresPerNode: number;
   readonly sightings: Sightings;
@@ -73,28 +78,35 @@ export abstract class EngineBase {
   events = 0;
   sent = 0;
   delivered = 0;
-  /** Copies the network made, and messages that were never handled. */
+  /** Number of duplicate messages that the network created. */
   duplicated = 0;
+  /** Number of messages that were never handled. */
   dropped = 0;
-  /** The virtual time handlers have reached; an event's own time is `now`. */
+  /**
+   * The virtual time of the current handler. It runs ahead of `now`, the event's time, as the handler uses
+   * CPU.
+   */
   protected clock = 0;
   protected now = 0;
-  /** Follows what the protocol counts of its own, where it does. */
+  /** Tracks the protocol's counters. Null if it defines no metrics. */
   readonly own: OwnCounts | null;
   readonly observations: Observations | null;
-  /** Judges the clocks that the protocol keeps, where it does. */
+  /** Measures the accuracy of the protocol's clocks. Null if it maintains none. */
   readonly clockJudge: ClockJudge | null;
-  /** Busy seconds when measuring began. */
+  /** Busy times at the start of measuring. Null during warm-up. */
   protected before: Busy | null = null;
-  /** No whole number: one that later holds another time would make the compiler throw its work away in mid-run. */
+  /**
+   * Time of the last check. Starts as a non-integer, because V8 deoptimizes if an integer field later holds a
+   * double.
+   */
   protected lastLook = Number.NEGATIVE_INFINITY;
   protected looksAtSameTime = 0;
-  /** Latest clock of a core that finished by an event. */
+  /** The latest time that any handler has reached on a CPU that is simulated through the event queue. */
   protected latest = 0;
   protected nextArrival = Number.POSITIVE_INFINITY;
-  /** Events between two looks: a look at every node costs an event no more than one. */
+  /** Events between full checks. At least the number of nodes, so that the amortized cost is constant. */
   private readonly lookEvery: number;
-  /** The count of events at which limits and invariants are looked at next. */
+  /** The event count at which `check` runs next. */
   protected nextCheck = 1;
   protected open = false;
   protected holding: Held | null = null;
@@ -116,25 +128,32 @@ export abstract class EngineBase {
   protected readonly sendTime: Distribution;
   protected readonly fixedReceive: number;
   protected readonly fixedSend: number;
-  /** The same of a client's request, and of its answer. */
+  /**
+   * CPU time to receive a client request and to send a reply. The `fixed` fields are -1 unless it is
+   * constant.
+   */
   protected readonly requestTime: Distribution;
   protected readonly replyTime: Distribution;
   protected readonly fixedRequest: number;
   protected readonly fixedReply: number;
-  /** What a client's request takes besides, occupying nothing; null: no time. */
+  /** Extra delay for each client request that uses no resource. Null if there is none. */
   protected readonly requestDelay: Distribution | null;
   protected readonly perByte: number;
-  /** By node, a processor that is not the group's; null where none is. */
+  /** Per-node overrides of the default CPU. Null if no node has one. */
   protected readonly ownCpus: readonly (NodeCpu | undefined)[] | null;
   protected readonly sized: boolean;
-  /** Messages need no step but one: no ingress port, one booked core of constant service, nobody tracing. */
+  /**
+   * True if the fast receive path applies: no ingress limit, one core, constant service time, and no tracing.
+   */
   protected readonly plain: boolean;
   protected readonly sendCosts: boolean;
-  /** And sending one takes no step at all: no port, no order to keep, nothing to pay by time or size. */
+  /** True if the fast send path also applies: no bandwidth limit, no ordering to enforce, and no CPU cost. */
   protected readonly light: boolean;
-  /** Holds small messages back; null where all leave at once. */
+  /** Delays small messages under Nagle's algorithm. Null if all messages are sent immediately. */
   protected readonly small: SmallMessages | null;
-  /** Processors take no time at all, so that none is ever booked: of many nodes, two lines of memory less to fetch. */
+  /**
+   * True if all CPU costs are 0. Skipping CPU accounting saves two cache misses per event in large clusters.
+   */
   protected costless: boolean;
   protected readonly headerBytes: number;
 
@@ -220,13 +239,13 @@ export abstract class EngineBase {
     return this.lot;
   }
 
-  /** What the clocks of a node show at the end, and how long others have been up by then. */
+  /** Returns a node's clock readings and its peers' uptimes at the end of the run. */
   protected endOf(_node: NodeId): EndOfNode {
     const { now } = this;
     return { now, wallTime: now, upFor: () => now };
   }
 
-  /** Nothing happens any more: the run ends. */
+  /** Ends the run before the next event. */
   stop(): void {
     this.options.maxSeconds = Number.NEGATIVE_INFINITY;
   }
@@ -240,27 +259,27 @@ export abstract class EngineBase {
     return true;
   }
 
-  /** By node: how many nodes it can exchange messages with, itself included. */
+  /** For each node, the number of nodes that it can exchange messages with, including itself. */
   get reach(): readonly number[] {
     return new Array<number>(this.nodes).fill(this.nodes);
   }
 
-  /** The time the handler now running has reached. */
+  /** The virtual time that the current handler has reached. */
   get reached(): number {
     return this.clock;
   }
 
-  /** The time of the event now being handled. */
+  /** The time of the current event. */
   get eventTime(): number {
     return this.now;
   }
 
-  /** True while what a handler sends waits for the disk. */
+  /** True while the current handler's sends are waiting for a disk write. */
   get isHolding(): boolean {
     return this.holding !== null;
   }
 
-  /** The end of the sample path: nothing booked lies beyond it. */
+  /** The end time of the run, including any CPU time that was reserved beyond the last event. */
   get end(): number {
     let end = Math.max(this.now, this.latest, this.clients?.lastEnd ?? 0);
     for (const free of this.cpuFree) if (free > end) end = free;
@@ -268,7 +287,10 @@ export abstract class EngineBase {
     return end;
   }
 
-  /** Utilisation of every server over the measured window, or over the whole run without a workload. */
+  /**
+   * Returns each resource's utilization over the measured window, or over the whole run if there is no
+   * workload.
+   */
   utilisation(): Busy {
     const to = this.before === null ? this.end : this.now;
     const from = this.before?.time ?? 0;
@@ -276,7 +298,7 @@ export abstract class EngineBase {
     const after = this.busyUntil(to);
     const share = (name: "cpu" | "egress" | "ingress" | "disk", servers = 1): number[] =>
       after[name].map((busy, node) =>
-        // What a port had sent at a moment is an estimate (`sentUntil`): of two the later may be the smaller by a little.
+        // Egress busy time is an estimate (see `sentUntil`), so the difference can be slightly negative.
         to > from ? Math.max(0, busy - (before?.[name][node] ?? 0)) / (to - from) / servers : 0,
       );
     return {
@@ -288,7 +310,7 @@ export abstract class EngineBase {
     };
   }
 
-  /** Seconds each server has been busy by `time`: what is booked beyond it does not count yet. */
+  /** Returns each resource's busy seconds up to `time`, excluding work reserved beyond it. */
   protected busyUntil(time: number): Busy {
     const { network } = this;
     const upTo = (busy: number, free: number): number =>
@@ -296,7 +318,7 @@ export abstract class EngineBase {
     const each = (get: (node: number) => number): number[] => Array.from(this.states, (_, node) => get(node));
     return {
       time,
-      // The busier of the cores that take messages in and the worker beside them.
+      // Report whichever is busier: the cores that process messages, or the node's worker.
       cpu: each((node) =>
         Math.max(
           upTo(this.cpuBusy[node], this.cpuFree[node]),
@@ -309,12 +331,12 @@ export abstract class EngineBase {
     };
   }
 
-  /** Messages sent and not yet handled. */
+  /** Number of messages that have been sent but not yet handled. */
   get inFlight(): number {
     return underWay(this.slots, this.cores).length;
   }
 
-  /** Messages from node to node, by kind: they add up to `sent`. */
+  /** Number of messages sent between nodes, by kind. The counts sum to `sent`. */
   get sentByKind(): Readonly<Record<string, number>> {
     const { kinds, handled } = this.dispatcher;
     const counts: ByKind = new Map(kinds.map((kind, i) => [kind, handled[i]]));
@@ -328,7 +350,7 @@ export abstract class EngineBase {
     throw new LimitError(`${this.protocol.name}: run must end within ${maxEvents} events, ${reached}`);
   }
 
-  /** Far more arrives than is answered: waiting for the measured operations would take memory until there is none. */
+  /** Fails a severely overloaded run, which would exhaust memory before its measured operations finished. */
   private tooMany({ issued, inFlight }: Clients): never {
     const perSecond = (count: number): string => `${(count / this.now).toPrecision(3)} 1/s`;
     throw new LimitError(
@@ -337,7 +359,7 @@ export abstract class EngineBase {
     );
   }
 
-  /** More is sent than can arrive, as when clients or nodes ask again faster than they are answered. */
+  /** Fails a run whose event queue grows without bound, as in a retry storm. */
   private tooMuch(pending: number, most: number): never {
     throw new LimitError(
       `${this.protocol.name}: pending events must be <= ${most}, got ${pending} at ${this.now.toPrecision(4)} s: ` +
@@ -345,10 +367,10 @@ export abstract class EngineBase {
     );
   }
 
-  /** Opens the doors to clients once the protocol says it is ready. */
+  /** Starts the workload once the protocol reports that it is ready. */
   protected abstract letIn(): void;
 
-  /** What is not done after every event: limits, invariants, the doors. */
+  /** Runs the periodic work: enforces limits, checks invariants, and starts the workload when it can. */
   protected check(): void {
     const { maxEvents } = this.options;
     if (this.events >= maxEvents) this.tooLong(maxEvents);
@@ -362,13 +384,13 @@ export abstract class EngineBase {
     this.nextCheck = this.checkAfter();
   }
 
-  /** The event after which to check: before the doors are open, every one. */
+  /** Returns the event count of the next check. Until the workload starts, every event is followed by one. */
   protected checkAfter(): number {
     if (!this.open) return this.events + 1;
     return Math.min(this.options.maxEvents, this.events + this.lookEvery - (this.events % this.lookEvery));
   }
 
-  /** Now and then: are the invariants true, does time still pass, and does anybody answer? */
+  /** Checks that backlogs are within their limits, that time is advancing, and that the invariants hold. */
   protected lookIn(): void {
     const { clients } = this;
     if (clients !== null && clients.inFlight > MOST_IN_FLIGHT) this.tooMany(clients);
@@ -385,6 +407,7 @@ export abstract class EngineBase {
     this.look();
   }
 
+  /** Checks the claims and invariants, and records which `sometimes` conditions hold. */
   protected look(): void {
     const { contradiction: wrong } = this.claims;
     if (wrong !== null) {
@@ -399,7 +422,7 @@ export abstract class EngineBase {
     this.sightings.look(up);
   }
 
-  /** Refuses a run in which an invariant does not hold. */
+  /** Fails the run because of an invariant violation. */
   violated(invariant: string): never {
     throw new DomainError(
       `${this.protocol.name}: invariant ${invariant} must hold, got a violation at ${this.now.toPrecision(6)} s (event ${this.events})`,

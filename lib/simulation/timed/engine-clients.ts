@@ -1,7 +1,7 @@
 /**
- * What clients do in the timed engine: ask, hear an answer or a refusal, think, lose patience.
+ * Client layer of the timed engine: sends requests and handles replies, rejections, think time, and timeouts.
  *
- * A client beside a node shares its machine: no port and no link lie between them.
+ * A client that is colocated with a node reaches it without using the network.
  */
 
 import type { Operation } from "../protocol.ts";
@@ -12,14 +12,14 @@ import { EngineContext } from "./engine-context.ts";
 import * as slotColumns from "./event-slots.ts";
 import { FAILED, OK, UNKNOWN } from "./history.ts";
 
-// Copies: the compiler folds constants of this module, but reads an imported binding each time.
+// Local copies: V8 constant-folds these, but it would reload an imported binding on every use.
 const { ANSWER, BYTES, FIRST_BIT, FROM, INTS, REALS, REQUEST, REQUEST_PASSED, TIMEOUT, TRACE } = slotColumns;
 
-/** The engine as clients use it. */
+/** Adds client behavior to the engine. */
 export abstract class EngineClients extends EngineContext {
-  /** A job reaches the processor of a node. */
+  /** Submits a job to a node's CPU. */
   protected abstract reachCpu(slot: number, node: number, arrived: number): void;
-  /** The request of a client beside a node reaches its one booked core, in one step. */
+  /** Fast path that handles a colocated client's request on a single-core node without an event. */
   protected abstract request(operation: Operation, node: number): void;
   /** Handles events up to the next check. Returns false when the run has ended. */
   protected abstract advance(): boolean;
@@ -45,26 +45,26 @@ export abstract class EngineClients extends EngineContext {
     this.nextArrival = this.open && arrivals !== null ? this.now + arrivals.gap() : Number.POSITIVE_INFINITY;
   }
 
-  /** A closed-loop client has finished thinking. */
+  /** Issues the next operation of a closed-loop client whose think time has ended. */
   protected thought(user: number): void {
     const clients = this.clients as Clients;
     if (this.clockJudge !== null) this.lookAtClocks(this.clockJudge);
     this.ask(clients.issue(this.now, clients.source.placeOfUser(user), user), this.now);
   }
 
-  /** All clocks that the protocol keeps are judged, once it is measured. */
+  /** Samples the protocol's clocks, except during warm-up. */
   private lookAtClocks(judge: ClockJudge): void {
     if (this.before !== null) judge.look(this.readClocks(), this.now);
   }
 
-  /** From now on what is busy and what is counted is measured. */
+  /** Ends the warm-up and records the baselines for utilization and counters. */
   private beginMeasuring(): void {
     this.before = this.busyUntil(this.now);
     this.own?.begin(this.now);
     this.observations?.begin();
   }
 
-  /** Sends an operation to a node: mostly the one its place turns to. */
+  /** Sends an operation to `node`, which defaults to the current target of the client's location. */
   protected ask(operation: Operation, time: number, node = -1): void {
     const clients = this.clients as Clients;
     if (this.before === null && clients.measuredFrom >= 0) this.beginMeasuring();
@@ -95,7 +95,7 @@ export abstract class EngineClients extends EngineContext {
     return this.slots.take(TIMEOUT, 0, 0, operation, 0, 0);
   }
 
-  /** Events at a client: an answer, a refusal, the end of thinking or of patience. */
+  /** Handles an event at a client: a reply, a rejection, or a timeout. */
   protected atClient(slot: number): void {
     const { slots } = this;
     const clients = this.clients as Clients;
@@ -108,7 +108,7 @@ export abstract class EngineClients extends EngineContext {
     slots.body[slot] = null;
     slots.give(slot);
     if (!clients.isOpen(operation)) {
-      return; // the client gave up earlier, or this is a second answer
+      return; // The client already timed out, or this is a duplicate reply.
     } else if (type === ANSWER) {
       this.endOperation(operation, this.now, OK, value, commit, trace);
     } else if (type === TIMEOUT) {

@@ -1,8 +1,9 @@
 /**
- * What handlers see of the timed engine: sends, timers, the disk, answers.
+ * Context layer of the timed engine: implements the sends, timers, disk writes, and replies that handlers
+ * call.
  *
- * A send spends the processor's time, passes the egress port and the link, and becomes an event at the far port.
- * After a `persist` the rest of a handler's sends are held and go on when the write ends.
+ * A send uses CPU time, passes through the sender's NIC and the link, and becomes an event at the receiver's
+ * NIC. After `persist`, the handler's remaining sends are held until the write completes.
  */
 import { DomainError, unknownName } from "../../core/errors.ts";
 import type { NodeId } from "../../core/system.ts";
@@ -18,10 +19,10 @@ import { OK } from "./history.ts";
 import type { Tracer } from "./tracer.ts";
 import { TransferDelays } from "./transfer-delays.ts";
 
-// Copies: the compiler folds constants of this module, but reads an imported binding each time.
+// Local copies: V8 constant-folds these, but it would reload an imported binding on every use.
 const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TIMERS, TRACE, WRITTEN } = slotColumns;
 
-/** The engine as handlers use it. */
+/** Implements `Context` for the timed engine. */
 export abstract class EngineContext extends EngineBase implements HandlerContext<Settings, MessageShape> {
   protected readonly transfers = new TransferDelays(this.nodes, this.timers.names.length);
   /** Number of times that an adaptive timer was due and was postponed. */
@@ -49,7 +50,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     this.sendStepwise(to, message);
   }
 
-  /** A send that passes every step there is. */
+  /** The general send path, which models disk holds, CPU cost, bandwidth, and ordering. */
   private sendStepwise(to: NodeId, message: MessageShape): void {
     if (this.holding !== null) {
       this.transfers.recordHeld(this.self, to, this.clock);
@@ -67,19 +68,19 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     this.fill(to, message, bytes, arrival + this.heldBack(to, message, bytes), this.network.firstBit);
   }
 
-  /** Puts a message into a slot, from which it arrives. */
+  /** Schedules a message's arrival event. */
   protected fill(to: number, message: MessageShape, bytes: number, arrival: number, firstBit: number): void {
     const slot = this.slots.take(MESSAGE, to, this.self, message, bytes, firstBit);
     if (this.tracer !== null) this.setTrace(slot, this.traceSend(false));
     this.queue.push(arrival, slot);
     this.small?.hold(slot, arrival);
     if (bytes === 0) return;
-    // A CPU that pays per byte may have to copy the message for every node.
+    // With a per-byte CPU cost, allow for the time to copy the message once for every node.
     const delay = this.network.egressWait + this.network.transmission + this.nodes * this.perByte * bytes;
     this.transfers.record(this.self, to, delay, this.clock);
   }
 
-  /** Seconds that the message last sent waits for small ones before it, as of software that does not set TCP_NODELAY. */
+  /** Returns the seconds by which Nagle's algorithm delays the message that was just sent. */
   protected heldBack(to: number, message: MessageShape, bytes: number): number {
     return this.small?.holdBack(this.self, to, message, bytes, this.clock) ?? 0;
   }
@@ -103,7 +104,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     }
   }
 
-  /** Spends the processor's time for putting out one message. */
+  /** Charges the CPU time for sending one message. */
   protected putOut(bytes: number): void {
     const own = this.ownCpus?.[this.self];
     if (own !== undefined) this.spend(own.spends("send", bytes));
@@ -113,7 +114,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
       );
   }
 
-  /** The same for an answer to a client. */
+  /** Charges the CPU time for sending one reply to a client. */
   private putOutReply(bytes: number): void {
     const own = this.ownCpus?.[this.self];
     if (own !== undefined) this.spend(own.spends("reply", bytes));
@@ -124,7 +125,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   compute(seconds: number): void {
-    // From now on processors are booked.
+    // The CPU has a cost from here on, so its time must be tracked.
     this.costless = false;
     this.spend(seconds * this.slowness());
   }
@@ -149,7 +150,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     if (this.timers.set(index, deadline)) this.queue.push(deadline, TIMERS + index);
   }
 
-  /** Same as `TimerTable.due` for an event at the current time, but postpones an adaptive timer during slow transfers. */
+  /** Like `TimerTable.due` at the current time, but postpones an adaptive timer during slow transfers. */
   protected deadlineOf(timer: number): number {
     const due = this.timers.due(timer, this.now);
     if (due !== this.now) return due;
@@ -218,7 +219,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     if (pending !== null) this.holding = pending;
   }
 
-  /** By node, between which times it now takes the true one to lie. */
+  /** Returns each node's current estimate of the true time, or null where it has none. */
   protected readClocks(): (TimeInterval | null)[] {
     const { self, clock, protocol } = this;
     this.clock = this.now;
@@ -305,7 +306,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
     if (clients.places[place].colocated === this.self) {
-      // A booked handler runs ahead of the event queue, in which the client's timeout may come first.
+      // The handler runs ahead of the event queue, so the client's timeout may be due but not yet processed.
       if (clients.timeout < Number.POSITIVE_INFINITY && clients.isLate(operation, this.clock)) return;
       const trace = this.tracer?.message(this.clock, 0, 0, 0, true) ?? -1;
       this.endOperation(operation, this.clock, OK, value, commit, trace);

@@ -1,11 +1,17 @@
 /**
- * The timed engine: runs a protocol's handlers under a cost model of processor, ports, links and disk.
+ * The timed engine, a discrete-event simulator that runs a protocol's handlers with modeled CPUs, NICs,
+ * links, and disks.
  *
- * A message of s bytes from i to j waits for: sender CPU → egress of i → propagation → ingress of j → receiver CPU
- * → handler. A processor with one core is *booked*: since it is FIFO and everything that changes a node's state
- * goes through it, the handler can run when its input arrives, with the clock set to max(now, free) + service, and
- * what it sends is stamped with that clock. That needs no event of its own and gives the same times as a queue with
- * events (a test holds the two together). With several cores, jobs queue and finish by events (`Cores`).
+ * A message passes through: sender CPU → sender NIC → link → receiver NIC → receiver CPU → handler.
+ *
+ * A single-core CPU needs no events of its own, because it is FIFO and every state change goes through it.
+ * The engine runs the handler as soon as its input arrives, with the handler's clock set to max(now, time the
+ * CPU is free) + service time, and reserves the CPU until the handler ends. Handlers therefore run ahead of
+ * the event clock. A test checks that this gives the same times as an event-driven queue. Multi-core CPUs do
+ * use events (see `Cores`).
+ *
+ * The class is built in layers: `EngineBase` → `EngineContext` → `EngineClients` → `TimedEngine`.
+ * `FaultyNodes` and `FaultEngine` add faults.
  */
 import type { MessageShape, Operation } from "../protocol.ts";
 import type { Cores } from "./cores.ts";
@@ -14,7 +20,7 @@ import { EngineClients } from "./engine-clients.ts";
 import * as slotColumns from "./event-slots.ts";
 import type { Tracer } from "./tracer.ts";
 
-// Copies: the compiler folds constants of this module, but reads an imported binding each time.
+// Local copies: V8 constant-folds these, but it would reload an imported binding on every use.
 const {
   BYTES,
   CORE_FREE,
@@ -37,9 +43,9 @@ const {
   WRITTEN,
 } = slotColumns;
 
-/** Runs one protocol on one system. */
+/** Runs one protocol on one system, without faults. */
 export class TimedEngine extends EngineClients {
-  /** Runs until every measured operation has ended, nothing is left to do, or a limit is reached. */
+  /** Runs until every measured operation has ended, no events remain, or a limit is reached. */
   run(): void {
     this.boot();
     this.nextCheck = this.checkAfter();
@@ -47,7 +53,7 @@ export class TimedEngine extends EngineClients {
     const longFrom = long?.from ?? Number.POSITIVE_INFINITY;
     while (this.events < longFrom && this.advance()) this.check();
     if (long !== null && this.events >= longFrom) {
-      // So that code which is compiled early knows the way through the checks: what it has not met throws it away.
+      // Exercise the check path once before V8 optimizes the loop. An unseen branch would deoptimize it.
       this.nextCheck = this.events + 1;
       const piece = long.begins();
       while (this.goOn(piece)) {}
@@ -55,7 +61,10 @@ export class TimedEngine extends EngineClients {
     this.look();
   }
 
-  /** So many events more of a run that proves long. The loop of `advance` once more: this one is compiled when the compiler may do more. */
+  /**
+   * Handles up to `events` more events of a long run. Returns false when the run has ended. This duplicates
+   * the loop in `advance` so that V8 compiles it afresh after the inlining budget has been raised.
+   */
   private goOn(events: number): boolean {
     const { clients, queue, options } = this;
     for (let left = events; left > 0; left--) {
@@ -72,7 +81,8 @@ export class TimedEngine extends EngineClients {
   }
 
   /**
-   * Handles events up to the next check; false when the run has ended. Called often, to be compiled as a whole.
+   * Handles events up to the next check. Returns false when the run has ended. It returns often so that V8
+   * optimizes it as a whole function rather than by on-stack replacement.
    */
   protected advance(): boolean {
     const { clients, queue, options } = this;
@@ -88,7 +98,7 @@ export class TimedEngine extends EngineClients {
     return true;
   }
 
-  /** No event comes before the next arrival: false when that does not come in time either. */
+  /** Processes the next open-loop arrival. Returns false if there is none within the time limit. */
   private arriveNext(): boolean {
     const next = this.nextArrival;
     if (next === Number.POSITIVE_INFINITY || next > this.queue.peekTime()) return false;
@@ -104,19 +114,20 @@ export class TimedEngine extends EngineClients {
       this.clock = 0;
       this.states.push(this.protocol.boot(this, null));
       this.finish(node);
-      // What a node sends as it starts takes its processor's time as well.
+      // Messages sent during boot also use CPU time.
       this.putBack(node);
     }
     this.letIn();
   }
 
-  /** Opens the doors to clients once the protocol says it is ready. */
+  /** Starts the workload once the protocol reports that it is ready. */
   protected letIn(): void {
     if (!this.protocol.ready(this.up)) return;
     this.open = true;
     const clients = this.clients;
     if (clients === null) return;
-    const from = Math.max(this.now, this.clock); // a booked handler may have made it ready ahead of its event
+    // The handler that made the protocol ready may have run ahead of the event clock.
+    const from = Math.max(this.now, this.clock);
     const { arrivals, users } = clients.source;
     if (arrivals !== null) this.nextArrival = from + arrivals.gap();
     for (let user = 0; user < users; user++) this.thinkThenAsk(user, from);
@@ -160,7 +171,7 @@ export class TimedEngine extends EngineClients {
     }
   }
 
-  // ---- the way in: port, processor, handler
+  // ---- Receive path: NIC, CPU, handler
 
   protected reachPort(slot: number, node: number): void {
     const { slots } = this;
@@ -176,7 +187,7 @@ export class TimedEngine extends EngineClients {
     this.queue.push(passed, slot);
   }
 
-  /** The common case in one step: a message through no ingress port to one booked core, nobody tracing. */
+  /** Fast path that delivers a message in one step: no ingress limit, a single core, and no tracing. */
   protected deliver(slot: number, node: number): void {
     const { slots } = this;
     let service = this.fixedReceive;
@@ -191,7 +202,7 @@ export class TimedEngine extends EngineClients {
     this.putBack(node);
   }
 
-  /** The same for a client beside the node, whose request is on no way and needs no slot. */
+  /** Fast path for a colocated client's request, which needs neither the network nor an event slot. */
   protected request(operation: Operation, node: number): void {
     this.takeIn(node, this.fixedRequest);
     this.protocol.request(this.states[node], operation, this);
@@ -199,7 +210,7 @@ export class TimedEngine extends EngineClients {
     this.putBack(node);
   }
 
-  /** Books the one core; the handler's clock then stands at the end of the service. */
+  /** Reserves a single-core CPU and advances the handler's clock to the end of the service time. */
   private takeIn(node: number, service: number): void {
     this.self = node;
     if (this.costless) {
@@ -211,7 +222,7 @@ export class TimedEngine extends EngineClients {
     this.cpuBusy[node] += service;
   }
 
-  /** The handler has ended, and with it what the core was booked for. */
+  /** Extends the CPU reservation to the end of the handler. */
   private putBack(node: number): void {
     if (!this.costless) this.cpuFree[node] = this.clock;
   }
@@ -242,8 +253,11 @@ export class TimedEngine extends EngineClients {
   }
 
   /**
-   * Runs the handler of a job taken in; the clock stands at the end of its service. The job reached the port at
-   * `arrived`, the processor at `passed`, and was begun at `begun`.
+   * Runs a job's handler. The clock must already be at the end of the job's service time.
+   *
+   * @param arrived when the job reached the NIC
+   * @param passed when it entered the CPU queue
+   * @param begun when a core started on it
    */
   protected runJob(
     slot: number,
@@ -265,7 +279,7 @@ export class TimedEngine extends EngineClients {
       this.delivered++;
       this.dispatcher.run(state, body as MessageShape, from, this);
     } else if (type === TIMER) {
-      // Behind other jobs one of them may have set it anew or cleared it: a timer that is stopped does not fire.
+      // Skip the timer if another job restarted or cleared it while it waited for a core.
       if (this.cores !== null && !this.timers.takeFired(node * this.timers.names.length + from)) return;
       const fire = this.whenFired[from];
       fire(state, this);
@@ -298,10 +312,10 @@ export class TimedEngine extends EngineClients {
       tracer.tookIn((slots.body[slot] as Operation).handle, id);
   }
 
-  /** After a handler: what it sent to itself, in order. */
+  /** Finishes a handler by delivering, in order, the messages that the node sent to itself. */
   protected finish(node: number): void {
     this.holding = null;
-    // By index: what these handlers send to themselves joins the end.
+    // These handlers can append more local messages, so reread the count on each iteration.
     for (let i = 0; i < this.localCount; i++) {
       const message = this.local[i];
       if (this.tracer !== null) this.tracer.local(this.tracer.current, node, this.clock);
@@ -311,7 +325,7 @@ export class TimedEngine extends EngineClients {
     this.localCount = 0;
   }
 
-  // ---- several cores
+  // ---- Multi-core CPUs
 
   protected offer(slot: number, node: number, arrived: number): void {
     const cores = this.cores as Cores;
@@ -342,7 +356,7 @@ export class TimedEngine extends EngineClients {
     }
     for (let job = slot; job >= 0; ) {
       const next = cores.released(job, this.slots.ints[job * INTS + FROM], node);
-      // What waited for the one before it did so before it was worked at, as far as anybody can tell.
+      // If a message had to wait for its predecessor, attribute that wait to queueing before its service.
       const begun = job === slot ? cores.begun[job] : this.clock - (cores.ends[job] - cores.begun[job]);
       this.runJob(job, cores.type[job], node, cores.arrived[job], cores.offered[job], begun);
       job = next;
@@ -365,7 +379,7 @@ export class TimedEngine extends EngineClients {
     if (next >= 0) this.startJob(next, node);
   }
 
-  // ---- timers and disk
+  // ---- Timers and disk
 
   protected timerDue(timer: number): void {
     const due = this.deadlineOf(timer);
@@ -378,7 +392,7 @@ export class TimedEngine extends EngineClients {
     }
   }
 
-  /** A job that costs the processor nothing to take in, but waits its turn. */
+  /** Submits a job that has no CPU cost but still waits in the CPU queue. */
   protected freeJob(slot: number, node: number): void {
     if (this.cores !== null) {
       this.offer(slot, node, this.now);
@@ -398,14 +412,14 @@ export class TimedEngine extends EngineClients {
     this.freeJob(slot, node);
   }
 
-  /** A write has ended: where nodes may crash, what it held is remembered. */
+  /** Hook that runs when a write completes. The fault engine uses it to update the durable state. */
   protected durableNow(_node: number, _groups: readonly Held[]): void {}
 
-  /** Does what waited for a write that ended at `written`. */
+  /** Performs the sends and replies that were waiting for a write that completed at time `written`. */
   protected release(groups: readonly Held[], written: number): void {
     for (const held of groups) {
       for (const action of held.actions) {
-        // Another core may take the end of the write while the handler still computes what it is going to send.
+        // Another core can process the completion while the original handler is still computing this message.
         if (action.asked > this.clock) this.clock = action.asked;
         if (this.tracer !== null) {
           this.tracer.released(action.trace, this.self, action.asked, held.begun, written, this.clock);

@@ -1,81 +1,81 @@
 /**
- * Event records in columns, reused: the queue holds a slot number, the columns say what happens.
+ * A pool of event records stored in typed arrays. The event queue holds only slot numbers.
  *
- * Columns of typed arrays keep the garbage collector out of the event loop; only the message itself is an object.
+ * Typed arrays keep the garbage collector out of the event loop. Only the message itself is an object.
  */
 
-/** A message's last bit reaches a port. */
+/** The last bit of a message reaches the receiver's NIC. */
 export const MESSAGE = 0;
-/** A message has passed the ingress port and reaches the processor. */
+/** A message has passed through the receiver's NIC and reaches the CPU. */
 export const PASSED = 1;
-/** A processor with several cores has finished taking a job in. */
+/** A core finishes the receive processing of a job. */
 export const TAKEN_IN = 2;
-/** A core becomes free after the sends of its job. */
+/** A core becomes free after sending its job's messages. */
 export const CORE_FREE = 3;
-/** A timer that is due waits for the processor. */
+/** A timer has fired, and its handler is waiting for the CPU. */
 export const TIMER = 4;
-/** A disk write ends. */
+/** A disk write completes. */
 export const WRITTEN = 5;
-/** A client's request reaches a node's port. */
+/** A client request reaches a node's NIC. */
 export const REQUEST = 6;
-/** A request has passed the ingress port. */
+/** A client request has passed through the NIC and reaches the CPU. */
 export const REQUEST_PASSED = 7;
-/** An answer reaches its client. */
+/** A reply reaches its client. */
 export const ANSWER = 8;
-/** A refusal reaches its client. */
+/** A rejection reaches its client. */
 export const REFUSAL = 9;
-/** A client gives up waiting. */
+/** A client times out. */
 export const TIMEOUT = 10;
 
 /** A fault begins or ends. */
 export const FAULT = 11;
-/** A client without an answer asks again. */
+/** A client that has received no reply retries its request. */
 export const RETRY = 12;
-/** What a crash left behind: nothing happens. */
+/** A canceled event, such as one that a crash invalidated. It has no effect. */
 export const DEAD = 13;
-/** A slot that is free. */
+/** An unused slot. */
 const IDLE = 14;
 
 /**
- * No slot: from this number on the queue names closed-loop clients that think. There may be a hundred thousand of them, and
- * nothing is to be said of one but who it is: a slot each would be that many more lines of memory to fetch.
+ * Queue entries from this value up are not slots. `THINKING + user` marks the end of a closed-loop client's
+ * think time. There can be 100,000 such clients, and a slot for each would only add cache misses.
  */
 export const THINKING = 2 ** 30;
 
 /**
- * No slot either: from this number up to `THINKING` the queue names timers by their place in the table of timers. Every node of
- * a million has one, and the table tells all there is to say.
+ * Queue entries from this value up to `THINKING` are not slots. `TIMERS + index` refers to an entry in the
+ * timer table, which already holds all the data.
  */
 export const TIMERS = 2 ** 29;
 
 const FIRST_CAPACITY = 256;
 const NONE = -1;
 /**
- * Entries of which a copy every few thousand events costs nothing. From 2^14 on each copy would be an object of its own
- * pages, asked of the system and given back: half the time of a run with 10,000 messages under way.
+ * Largest array that `renewed` copies. From 2^14 entries, V8 allocates separate pages for each copy, which
+ * took half the time of a run with 10,000 messages in flight.
  */
 const SMALL = 2 ** 12;
 
 /**
- * An array of messages or operations made anew, as is done every now and then: into an old one the collector must note each
- * store of a young object, which takes a run a twentieth of its time. A large one stays as it is.
+ * Returns a fresh copy of a small array, or a large array unchanged. Copying periodically keeps the array in
+ * V8's young generation. In the old generation, the write barrier on each store costs about 5% of a run.
  */
 export function renewed<Entry>(entries: Entry[]): Entry[] {
   return entries.length <= SMALL ? entries.slice() : entries;
 }
 
-/** Whole-number columns of a slot, side by side so that one event touches one cache line. */
+/** Offsets of a slot's integer fields. They are adjacent so that an event touches one cache line. */
 export const TYPE = 0;
 export const TO = 1;
 export const FROM = 2;
-/** The chain of causes this event continues, when a tracer is on. */
+/** The tracer step that caused this event, if tracing is on. */
 export const TRACE = 3;
-/** `ints[slot * INTS + TYPE]` and so on. */
+/** Number of integer fields per slot. Access them as `ints[slot * INTS + TYPE]`. */
 export const INTS = 4;
 
-/** Real-number columns. */
+/** Offsets of a slot's floating-point fields. */
 export const BYTES = 0;
-/** When the first bit reaches the port; other events keep a time or value of theirs here. */
+/** When the message's first bit reaches the NIC. Other event types store their own time or value here. */
 export const FIRST_BIT = 1;
 export const REALS = 2;
 
@@ -84,14 +84,14 @@ export class EventSlots {
   reals = new Float64Array(FIRST_CAPACITY * REALS);
   body: (object | null)[] = new Array<object | null>(FIRST_CAPACITY).fill(null);
   private capacity = FIRST_CAPACITY;
-  /** Idle slots are linked: the first, then by their TRACE column, −1 at the end. */
+  /** Head of the free list, which is linked through the `TRACE` field and ends with -1. */
   private free = NONE;
 
   constructor() {
     this.addFree(0, FIRST_CAPACITY);
   }
 
-  /** Takes a slot; `bytes` and `firstBit` fill its real columns. */
+  /** Allocates a slot. `bytes` and `firstBit` go into its floating-point fields. */
   take(type: number, to: number, from: number, body: object | null, bytes: number, firstBit: number): number {
     if (this.free === NONE) this.grow();
     const slot = this.free;
@@ -106,7 +106,7 @@ export class EventSlots {
     return slot;
   }
 
-  /** Takes a slot for a message whose size and first bit nobody asks for. */
+  /** Allocates a slot for a message on the fast path, where its size and first-bit time are never read. */
   takeMessage(to: number, from: number, body: object): number {
     if (this.free === NONE) this.grow();
     const slot = this.free;
@@ -127,7 +127,7 @@ export class EventSlots {
     this.free = slot;
   }
 
-  /** See `renewed`. */
+  /** Reallocates the array of message bodies to reduce garbage-collection overhead (see `renewed`). */
   renew(): void {
     this.body = renewed(this.body);
   }
@@ -140,7 +140,7 @@ export class EventSlots {
     this.ints[slot * INTS] = type;
   }
 
-  /** How many of the slots in use satisfy a condition on their type. */
+  /** Counts the allocated slots that satisfy a predicate. */
   count(wanted: (type: number, slot: number) => boolean): number {
     let found = 0;
     for (let slot = 0; slot < this.capacity; slot++) {
@@ -150,7 +150,7 @@ export class EventSlots {
     return found;
   }
 
-  /** Slots in use whose event is to happen at `to`, lowest first. */
+  /** Returns the allocated slots whose destination is `to`, in ascending order. */
   sentTo(to: number): number[] {
     const { ints } = this;
     const found: number[] = [];
@@ -168,7 +168,7 @@ export class EventSlots {
     this.addFree(old, this.capacity);
   }
 
-  /** Links slots so that the lowest is taken first. */
+  /** Adds a range of slots to the free list so that the lowest is allocated first. */
   private addFree(from: number, to: number): void {
     for (let slot = to - 1; slot >= from; slot--) this.give(slot);
   }

@@ -1,25 +1,32 @@
 /**
- * Histories: what clients saw, one row an operation, in flat memory.
+ * Records the client history, with one row per operation.
  *
- * Rows go into a chunk of typed arrays; a full chunk is handed to a sink (a checker, a file) and then reused, so a
- * run of 10^7 operations needs no more memory than one of 10^4. With `keep`, chunks are kept for small runs.
+ * Rows are written to a chunk of typed arrays. A full chunk is passed to a sink, such as a checker or a file,
+ * and then reused. A run of 10^7 operations therefore needs no more memory than one of 10^4. The `keep`
+ * option retains every chunk and is meant for small runs.
  */
 
 import type { Call, Plain } from "../../semantics/semantics.ts";
 
-/** The three ways an operation may end: done, surely not done, or nobody knows. */
+/** The outcomes of an operation: it succeeded, it definitely had no effect, or it may have had an effect. */
 export const OUTCOMES = ["ok", "failed", "unknown"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 export const OK = 0;
 export const FAILED = 1;
 export const UNKNOWN = 2;
 
-/** Rows of a full chunk, 100 KB of them: so few stay in the processor's cache beside what the run itself touches. */
+/**
+ * Rows in a full chunk. That is about 100 KB, small enough to stay in the CPU cache along with the run's
+ * data.
+ */
 const ROWS = 2048;
-/** Rows a recorder begins with: thousands of short runs are made. */
+/** Initial number of rows. It is small because fuzzing makes thousands of short runs. */
 const FIRST_ROWS = 256;
 
-/** Columns of finished operations; `rows` of them are filled. Times in seconds, a read's `value` −1 for none. */
+/**
+ * A batch of finished operations in columnar form, with `rows` rows filled. Times are in seconds. `value` is
+ * -1 for a read that found no value.
+ */
 export interface HistoryChunk {
   rows: number;
   readonly id: Float64Array;
@@ -30,13 +37,13 @@ export interface HistoryChunk {
   readonly invoked: Float64Array;
   readonly completed: Float64Array;
   readonly outcome: Uint8Array;
-  /** Place of what was written or read in the store's own order of versions; 0 where the store does not say. */
+  /** Position of the value written or read in the store's version order, or 0 if the store reports none. */
   readonly version: Float64Array;
-  /** What was asked and answered, where that is not a value: empty, or of all rows. */
+  /** The call and result of each row. Empty if the workload has only plain reads and writes. */
   readonly called?: Called[];
 }
 
-/** A call with its answer; without one where none came. */
+/** A call and its result. `answer` is absent if no reply arrived. */
 export interface Called {
   readonly call: Call;
   readonly answer?: Plain;
@@ -58,7 +65,7 @@ function newChunk(rows: number): HistoryChunk {
   };
 }
 
-/** The same rows with room for twice as many. */
+/** Returns a copy of the chunk with twice the capacity. */
 function widened(chunk: HistoryChunk): HistoryChunk {
   const wider = newChunk(2 * chunk.id.length);
   for (const column of COLUMNS) wider[column].set(chunk[column]);
@@ -80,16 +87,19 @@ const COLUMNS = [
 ] as const;
 
 /**
- * Receives each full chunk, in the order of completion; must not hold on to it. Nothing that is reported later was
- * invoked before `openSince` seconds.
+ * Receives each full chunk of a history, in order of completion. The chunk is reused, so do not keep a
+ * reference to it. No operation in a later chunk was invoked before `openSince`, in seconds.
  */
 export type HistorySink = (chunk: HistoryChunk, openSince: number) => void;
 
 /** Records finished operations. */
 export class HistoryRecorder {
-  /** Earliest invocation of an operation still open; set by whoever keeps the operations. */
+  /** Returns the earliest invocation time of any operation in flight. `Clients` sets this. */
   openSince: () => number = () => Number.NEGATIVE_INFINITY;
-  /** How many operations are open: asking for the earliest takes a step for each, so a chunk holds as many. */
+  /**
+   * Returns the number of operations in flight. `openSince` scans them all, so chunks grow to at least this
+   * size to amortize the cost.
+   */
   open: () => number = () => 0;
   private chunk = newChunk(FIRST_ROWS);
   private readonly kept: HistoryChunk[] = [];
@@ -135,12 +145,12 @@ export class HistoryRecorder {
     else this.flush();
   }
 
-  /** True when every row is kept. */
+  /** True if all rows are retained. */
   get keeps(): boolean {
     return this.keep;
   }
 
-  /** Hands the rows so far to the sink. */
+  /** Passes the buffered rows to the sink. */
   flush(): void {
     if (this.chunk.rows === 0) return;
     if (this.sink !== null) this.sink(this.chunk, this.openSince());
@@ -153,14 +163,14 @@ export class HistoryRecorder {
     }
   }
 
-  /** All rows kept, as plain records in order of completion; empty unless `keep` was asked for. */
+  /** Returns the retained rows as plain objects, in order of completion. Empty unless `keep` is set. */
   rows(): HistoryRow[] {
     const chunks = this.chunk.rows > 0 && this.keep ? [...this.kept, this.chunk] : this.kept;
     return chunks.flatMap((chunk) => Array.from({ length: chunk.rows }, (_, i) => rowOf(chunk, i)));
   }
 }
 
-/** One finished operation. */
+/** One operation in a client history. Times are in seconds. */
 export interface HistoryRow {
   readonly id: number;
   readonly client: number;
@@ -170,9 +180,9 @@ export interface HistoryRow {
   readonly invoked: number;
   readonly completed: number;
   readonly outcome: Outcome;
-  /** Place of what was written or read in the store's own order of versions, above 0; absent where the store does not say. */
+  /** Position (> 0) of the value written or read in the store's version order, if the store reports one. */
   readonly version?: number;
-  /** What was asked and answered, where that was no value. */
+  /** The call, if the operation is not a plain read or write. `answer` is its result. */
   readonly call?: Call;
   readonly answer?: Plain;
 }

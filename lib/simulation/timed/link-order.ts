@@ -1,11 +1,11 @@
 /**
- * When the last message of each link arrives, for links whose messages may not overtake one another.
+ * Enforces FIFO delivery on stream links by tracking the last arrival time on each link.
  *
- * Of a few nodes a table has a place for every pair. Of many it would be all there is: ten thousand take 800 MB. Then only
- * links with a message under way have a place, found by hashing, and whoever is past is forgotten when the table is full.
+ * Small clusters use a dense table of all pairs. That would take 800 MB for 10,000 nodes, so large clusters
+ * use a hash table instead. When it fills up, links with no message in flight are evicted.
  */
 
-/** Endpoints up to which every pair has a place: 8 MB. */
+/** Largest number of endpoints that uses the dense table, which then takes 8 MB. */
 const MOST_IN_TABLE = 1024;
 const FIRST_CAPACITY = 1 << 12;
 const NONE = -1;
@@ -13,21 +13,21 @@ const NONE = -1;
 export class LinkOrder {
   private readonly endpoints: number;
   private readonly table: Float64Array | null;
-  /** By place: the link, from · endpoints + to, and when its last message arrives. */
+  /** Keys of the hash table (`from * endpoints + to`). `arrivals` holds each link's last arrival time. */
   private links = new Float64Array(0);
   private arrivals = new Float64Array(0);
   private used = 0;
-  /** No message is sent before it any more. */
+  /** Lower bound on the time of any future send. */
   private passed = 0;
 
-  /** @param mostInTable endpoints up to which every pair has a place */
+  /** @param mostInTable the largest number of endpoints that uses the dense table */
   constructor(endpoints: number, mostInTable: number = MOST_IN_TABLE) {
     this.endpoints = endpoints;
     this.table = endpoints <= mostInTable ? new Float64Array(endpoints * endpoints) : null;
     if (this.table === null) this.empty(FIRST_CAPACITY);
   }
 
-  /** When a message arrives that would at `arrival`: not before the last one of its link. */
+  /** Returns the message's arrival time, delayed if necessary so that it does not overtake an earlier one. */
   keep(from: number, to: number, arrival: number): number {
     const link = from * this.endpoints + to;
     const { table } = this;
@@ -38,7 +38,7 @@ export class LinkOrder {
     return kept;
   }
 
-  /** Nothing is sent before `now` any more: what has arrived by then holds nobody up. */
+  /** Declares that no future send is earlier than `now`, so entries for older arrivals can be evicted. */
   pass(now: number): void {
     this.passed = now;
   }
@@ -56,7 +56,7 @@ export class LinkOrder {
     return arrival;
   }
 
-  /** Where a link stands, or is to stand. */
+  /** Returns the index of a link's entry, or of the empty entry where it belongs (linear probing). */
   private placeOf(link: number): number {
     const { links } = this;
     const last = links.length - 1;
@@ -65,7 +65,7 @@ export class LinkOrder {
     return at;
   }
 
-  /** Keeps the links whose last message is still under way, in a table of which they fill a quarter at most. */
+  /** Rebuilds the hash table with only the links that have a message in flight, at most a quarter full. */
   private renew(): void {
     const { links, arrivals, passed } = this;
     let left = 0;

@@ -17,44 +17,44 @@ export interface Reading extends ResourceState {
 export interface LoadSample {
   readonly time: number;
   readonly readings: readonly Reading[];
-  /** Measurements that have begun and not ended, by observed metric. */
+  /** Number of open durations for each `observed` metric. */
   readonly open: Readonly<Record<string, number>>;
 }
 
-/** A backlog at the middle, at three quarters, and at the end of the measured requests. */
+/** The size of a backlog at 50%, 75%, and 100% of the measured requests. */
 export type Backlog = readonly [middle: number, threeQuarters: number, end: number];
 
 /** The busiest resource among those with the same name and role. */
 export interface ResourceUse {
   readonly name: string;
-  /** Null if the protocol has no roles. */
+  /** The node's role, or null if the protocol has no roles. */
   readonly role: string | null;
   readonly node: NodeId;
-  /** Fraction of the second half of the run during which it was busy. */
+  /** Fraction of the second half of the run during which the resource was busy. */
   readonly utilization: number;
   readonly backlog: Backlog;
   readonly batches: boolean;
-  /** See `ResourceState`. */
+  /** See `ResourceState.layers`. */
   readonly layers?: number;
 }
 
-/** The measured requests in eight equal parts, in the order in which they were sent. */
+/** Statistics for each eighth of the measured requests, in send order. */
 export interface ArrivalParts {
-  /** Mean client latency of the successful requests, in seconds; 0 if there were none. */
+  /** Mean client latency of the successful requests, in seconds, or 0 if there were none. */
   readonly latency: readonly number[];
   /** Fraction of the requests that did not succeed. */
   readonly lost: readonly number[];
 }
 
-/** How the load affected a run. */
+/** A summary of resource use and backlog growth over a run. */
 export interface LoadProfile {
   /** Times at which the first and the last measured request were sent, in seconds. */
   readonly from: number;
   readonly to: number;
   readonly byArrival: ArrivalParts;
-  /** The busiest first. */
+  /** The most heavily used resources, busiest first. */
   readonly resources: readonly ResourceUse[];
-  /** Pending measurements, by observed metric. */
+  /** The backlog of open durations for each `observed` metric. */
   readonly open: Readonly<Record<string, Backlog>>;
 }
 
@@ -67,14 +67,14 @@ export const MACHINE_RESOURCES: readonly string[] = [
   "incoming link",
   "disk bandwidth",
 ];
-/** Limits the size of a run's result in systems with hundreds of roles. */
+/** Maximum number of resources reported. Keeps results small for systems with hundreds of roles. */
 const MOST_RESOURCES = 8;
 
 /**
  * Summarizes the samples of a run.
  *
- * The busiest node is chosen on the first half of the run and measured on the second half. Otherwise, the maximum
- * over many equal nodes would mostly be sampling noise.
+ * The busiest node is chosen from the first half of the run and measured in the second half. Otherwise, the
+ * maximum over many identical nodes would mostly reflect sampling noise.
  */
 export function profileOf(
   samples: readonly LoadSample[],
@@ -111,7 +111,10 @@ export function profileOf(
   };
 }
 
-/** Finds the same resource in another sample. It has the same index unless a node crashed or restarted. */
+/**
+ * Returns a function that finds a resource's reading in this sample. The index is the same in every sample
+ * unless a node crashed or restarted.
+ */
 function finderIn({ readings }: LoadSample): (reading: Reading, index: number) => Reading | undefined {
   let byKey: Map<string, Reading> | undefined;
   return ({ node, name }, index) => {

@@ -1,10 +1,10 @@
 /**
- * The network while it runs: egress ports, links, ingress ports.
+ * The network model: sender NICs, links, and receiver NICs.
  *
- * A message of s bytes leaves through the sender's egress port (FIFO, s·8/bandwidth), travels for a draw of the
- * link's one-way delay, and enters through the receiver's ingress port. The ingress port is cut-through: a message
- * passes while it arrives, so a port no slower than the sender's adds nothing to a message that meets no other.
- * Clients have ports of unlimited bandwidth.
+ * A message of s bytes waits in the sender's FIFO egress queue and takes 8s / bandwidth to transmit. It then
+ * travels for a one-way delay drawn from the link's distribution and enters the receiver's NIC. Ingress is
+ * cut-through, so it adds no delay unless it is slower than the sender's NIC or busy with another message.
+ * Clients have unlimited bandwidth.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { distributionFrom } from "../../core/distributions.ts";
@@ -15,7 +15,7 @@ import { LinkOrder } from "./link-order.ts";
 
 const BITS_PER_BYTE = 8;
 
-/** Time that a message between nodes takes besides, and its random numbers. */
+/** The distribution of the extra software delay on each message between nodes, with its random stream. */
 interface Software {
   readonly time: Distribution;
   readonly random: RandomStream;
@@ -26,55 +26,61 @@ interface OwnPorts {
   readonly ingress: readonly number[];
 }
 
-/** Ports and links of one run. Endpoints 0 … nodes − 1 are nodes, the rest are client places. */
+/** The NICs and links of one run. Endpoints below `nodes` are nodes, and the rest are client locations. */
 export class Network {
   readonly nodes: number;
   readonly endpoints: number;
-  /** Seconds each egress and ingress port has been busy. */
+  /** Busy seconds of each endpoint's NIC, by direction. */
   readonly egressBusy: Float64Array;
   readonly ingressBusy: Float64Array;
-  /** When the first bit of the message last sent reaches the far port; read right after `send`. */
+  /** When the first bit of the last message sent reaches the receiver. Read it right after `send`. */
   firstBit = 0;
-  /** Parts of the last `send`, for attribution: wait at the egress port, transmission, propagation. */
+  /**
+   * Breakdown of the last `send`, for latency attribution: egress queueing, transmission, and propagation.
+   */
   egressWait = 0;
   transmission = 0;
   propagation = 0;
-  /** True when a port is limited, so that sizes matter. */
+  /** True if any NIC has limited bandwidth, so that message sizes matter. */
   readonly limited: boolean;
   readonly ingressLimited: boolean;
-  /** True when messages of a link may not overtake one another. */
+  /** True if links deliver messages in FIFO order. */
   readonly ordered: boolean;
-  /** What holds them back; null where none could overtake, or may. */
+  /** Enforces FIFO order. Null if reordering is allowed or cannot happen. */
   readonly order: LinkOrder | null;
-  /** Until when each port is booked. */
+  /** When each endpoint's NIC becomes idle, by direction. */
   readonly egressFree: Float64Array;
   readonly ingressFree: Float64Array;
-  /** Links by pair of sites: by pair of nodes, ten thousand servers would take gigabytes. */
+  /** Delay distributions by pair of sites. A table by pair of nodes would take gigabytes for 10,000 nodes. */
   private readonly links: readonly Distribution[];
   private readonly rowOf: Int32Array;
   readonly siteOf: Int32Array;
-  /** All stand in one site: of a million nodes nobody has to be looked up. */
+  /** True if there is only one site. Skipping the site lookup avoids cache misses in large clusters. */
   private readonly oneSite: boolean;
-  /** Where every link is a constant, or one plus an exponential time: the two, by link; else NaN. */
+  /**
+   * Fast path for links whose delay is a constant plus exponential jitter: the constant and the mean jitter
+   * of each link. NaN if any link has another distribution.
+   */
   private readonly constant: Float64Array;
   private readonly jitter: Float64Array;
   private readonly exponentials: ExponentialBlock;
   private readonly egressPerByte: number;
   private readonly ingressPerByte: number;
-  /** By node: seconds for each byte where ports differ, by way; null where they do not. */
+  /** Seconds per byte for each node and direction. Null if all nodes have the same bandwidth. */
   private readonly own: OwnPorts | null;
   private readonly random: RandomStream;
-  /** Bytes by pair of sites, where traffic has a price; null: nobody counts them. */
+  /** Bytes sent between each pair of sites. Null unless traffic has a price. */
   carried: Float64Array | null = null;
-  /** What software adds to each message between nodes, occupying nothing. */
+  /** Extra software delay on each message between nodes, which uses no resource. */
   private readonly software: Software | null;
-  /** Packets: bytes of a message that each carries, and bytes that each adds; 0: messages travel as they are. */
+  /** Payload bytes per packet, or 0 if framing is not modeled. */
   private readonly packet: number;
+  /** Header bytes per packet. */
   private readonly perPacket: number;
 
   /**
-   * @param places site index of each client place
-   * @param inTurn whether each endpoint's sends come in the order of their times, and no link is ever slower than usual
+   * @param places the site index of each client location
+   * @param inTurn true if each endpoint sends in time order and no fault slows a link
    */
   constructor(
     spec: NetworkSpec,
@@ -113,15 +119,16 @@ export class Network {
     this.order = this.ordered && canOvertake ? new LinkOrder(this.endpoints) : null;
   }
 
-  /** From now on the bytes from site to site are counted. */
+  /** Enables counting of the bytes sent between sites. */
   countBytes(): void {
     this.carried = new Float64Array(this.links.length);
   }
 
   /**
-   * Takes a message at `time` and returns when its last bit reaches the far port.
+   * Sends a message at `time` and returns when its last bit reaches the receiver's NIC.
    *
-   * @param extra seconds that its link takes longer for this message; on a stream nothing that follows overtakes it
+   * @param extra additional link delay for this message, in seconds. On a stream link, it also delays the
+   *   messages behind it.
    */
   send(from: number, to: number, bytes: number, time: number, extra = 0): number {
     if (this.carried !== null) this.carried[this.linkOf(from, to)] += this.onTheWire(bytes);
@@ -150,8 +157,8 @@ export class Network {
   }
 
   /**
-   * Seconds that a node's port has sent by `time`. Messages that its processor has yet to put out leave the port idle between them, as
-   * they did so far.
+   * Estimates the seconds that a node's NIC has spent sending up to `time`. If the CPU has yet to produce
+   * some of the scheduled messages, the NIC is assumed to idle between them as much as it has so far.
    */
   sentUntil(time: number, node: number, cpuFree: number, cpuBusy: number): number {
     const [free, busy] = [this.egressFree[node], this.egressBusy[node]];
@@ -161,13 +168,13 @@ export class Network {
     return Math.max(0, busy - (free - time - idle));
   }
 
-  /** Bytes that a message takes with the headers of its packets: at least one. */
+  /** Returns the size of a message including packet headers. Every message takes at least one packet. */
   private onTheWire(bytes: number): number {
     if (this.packet === 0) return bytes;
     return bytes + this.perPacket * Math.max(1, Math.ceil(bytes / this.packet));
   }
 
-  /** `send` where nothing but the link stands between: no limited port, no order to keep. */
+  /** Fast version of `send` for networks with unlimited bandwidth and no ordering to enforce. */
   fly(from: number, to: number, time: number): number {
     const arrival = time + this.delayOn(this.linkOf(from, to));
     this.firstBit = arrival;
@@ -190,23 +197,23 @@ export class Network {
     return jitter === 0 ? this.constant[link] : this.links[link].sample(this.random);
   }
 
-  /** Mean time to a node and back. */
+  /** Returns the mean round-trip time between two endpoints. */
   roundTrip(from: number, to: number): number {
     return this.links[this.linkOf(from, to)].mean + this.links[this.linkOf(to, from)].mean;
   }
 
-  /** The message last sent leaves so many seconds later than it could. */
+  /** Delays the last message sent by `seconds`. */
   holdBack(seconds: number): void {
     this.firstBit += seconds;
     this.propagation += seconds;
   }
 
-  /** A copy of the message last sent, by a delay of its own: when it arrives. */
+  /** Returns the arrival time of a duplicate that leaves at `left`, with an independently drawn delay. */
   copyArrival(from: number, to: number, left: number): number {
     return left + this.delayOn(this.linkOf(from, to));
   }
 
-  /** Passes a message through a node's ingress port; returns when its last bit is in. */
+  /** Passes a message through the receiver's NIC and returns when its last bit has been received. */
   receive(to: number, bytes: number, firstBit: number, lastBit: number): number {
     const perByte = this.own === null ? this.ingressPerByte : this.own.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
@@ -240,7 +247,7 @@ function ownPorts(
   return ports;
 }
 
-/** The two parts of a constant, an exponential time, or their sum; null for any other distribution. */
+/** Splits a delay into [constant, mean exponential jitter]. Returns null if it does not have that form. */
 function constantAndJitter({ spec, mean }: Distribution): [number, number] | null {
   if (spec.distribution === "deterministic") return [mean, 0];
   if (spec.distribution === "exponential") return [0, mean];

@@ -1,18 +1,18 @@
 /**
- * The clocks of all nodes: one that only ever runs on, and one that is set.
+ * The monotonic clock and the wall clock of every node (CLOCK_MONOTONIC and CLOCK_REALTIME in POSIX).
  *
- * Every operating system has both (POSIX: CLOCK_MONOTONIC and CLOCK_REALTIME). A fault's drift makes both run fast or
- * slow; its offset sets the wall clock forward or back and leaves the other alone: that one cannot jump.
+ * A clock fault's drift makes both run fast or slow. Its offset steps only the wall clock.
  */
 import type { NodeId } from "../../core/system.ts";
 
 export class NodeClocks {
-  /** Seconds that a node counts in one second. */
+  /** The speed of each node's clocks relative to true time. */
   readonly rate: Float64Array;
-  /** What a node's clock showed at its last change of rate, and when that was. */
+  /** Each node's monotonic reading at its last rate change. */
   private readonly shown: Float64Array;
+  /** The true time of each node's last rate change. */
   private readonly since: Float64Array;
-  /** By how much a node's wall clock is ahead of its other one. */
+  /** Offset of each node's wall clock from its monotonic clock. */
   private readonly ahead: Float64Array;
 
   constructor(nodes: number) {
@@ -22,7 +22,7 @@ export class NodeClocks {
     this.ahead = new Float64Array(nodes);
   }
 
-  /** From `now` on a node counts `rate` seconds a second; its wall clock jumps by `offset`. */
+  /** Sets the speed of a node's clocks from `now` on, and steps its wall clock by `offset` seconds. */
   set(node: NodeId, offset: number, rate: number, now: number): void {
     this.shown[node] = this.local(node, now);
     this.since[node] = now;

@@ -1,10 +1,10 @@
-/** Processors and disks of nodes whose machines are others than the group's. */
+/** Per-node CPUs and disks, for clusters in which some machines differ from the default. */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import type { RandomStream, RandomStreams } from "../../core/random.ts";
 import type { CpuSpec, DiskSpec, SystemSpec } from "../../core/system.ts";
 import { Disk } from "./disk.ts";
 
-/** What one node's processor spends. */
+/** The CPU costs of one node. */
 export class NodeCpu {
   private readonly times: Readonly<Record<"receive" | "send" | "request" | "reply", Distribution>>;
   private readonly perByte: number;
@@ -21,13 +21,13 @@ export class NodeCpu {
     this.random = random;
   }
 
-  /** Seconds for a message, a client's request or the answer to one. */
+  /** Draws the CPU seconds needed to receive or send a message, a client request, or a reply. */
   spends(on: keyof NodeCpu["times"], bytes: number): number {
     return this.times[on].sample(this.random) + this.perByte * bytes;
   }
 }
 
-/** By node, its own processor, where it has one; null where all have the group's. */
+/** Returns each node's CPU override, if it has one. Returns null if no node does. */
 export function nodeCpus(
   { machines = [] }: SystemSpec,
   random: RandomStream,
@@ -38,7 +38,7 @@ export function nodeCpus(
   return cpus.length === 0 ? null : cpus;
 }
 
-/** By node, the disk it has: its own, or the group's. */
+/** Returns each node's disk spec: its override, or else the system's default. */
 export function diskSpecs({ machines = [], disk, network }: SystemSpec): readonly (DiskSpec | null)[] {
   const disks: (DiskSpec | null)[] = network.placement.map(() => disk);
   for (const { nodes, disk: own } of machines)

@@ -1,4 +1,7 @@
-/** What clients do: when they ask, from where, and for what. Drawn from streams that never look at the system. */
+/**
+ * Generates client operations: their timing, location, and content. Generation never depends on the state of
+ * the system.
+ */
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
 import { type KeySampler, keySampler } from "../../core/key-popularity.ts";
 import type { RandomStream, RandomStreams } from "../../core/random.ts";
@@ -8,19 +11,19 @@ import type { Semantics } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
 import { type ArrivalProcess, arrivalProcess } from "./arrivals.ts";
 
-/** A load whose clients all do the same (`PlainSource`), or one of several roles (`RoleSource`). */
+/** A generator of operations for a uniform workload (`PlainSource`) or one with roles (`RoleSource`). */
 export interface OperationSource {
-  /** null: no client comes in open loop. */
+  /** The open-loop arrival process, or null if there is none. */
   arrivals: ArrivalProcess | null;
   /** Number of closed-loop users. */
   readonly users: number;
-  /** Places from which a client asks. */
+  /** The client locations that send at least some requests. */
   readonly placesThatAsk: readonly number[];
-  /** Draws the place of the next open-loop operation by the shares. */
+  /** Draws the location of the next open-loop operation, weighted by each location's `share`. */
   drawPlace(): number;
   placeOfUser(user: number): number;
   drawThink(user: number): number;
-  /** Seconds after which a client at a place gives up, Infinity for never. */
+  /** Returns the client timeout at a location, in seconds, or Infinity if there is none. */
   patience(place: number): number;
   draw(id: number, handle: number, client: number, seen: number, time: number, place: number): Operation;
 }
@@ -35,19 +38,19 @@ export class PlainSource implements OperationSource {
   private readonly workload: WorkloadSpec;
   private readonly sizes: RandomStream;
   private readonly mix: RandomStream;
-  /** Draws keys from a separate stream: who arrives when, and reads or writes, is the same under any popularity. */
+  /** Draws keys from a separate stream, so that popularity does not affect arrivals or the read/write mix. */
   private readonly sampler: KeySampler | null;
   private readonly keyStream: RandomStream;
-  /** The same where reads are scans. */
+  /** The sampler again if reads are range scans. Otherwise null. */
   private readonly scanner: KeySampler | null;
-  /** What clients ask for, drawn from a separate stream, too; null: to read and to write. */
+  /** Generates calls, from a separate stream. Null for plain reads and writes. */
   private readonly semantics: Semantics | null;
   private readonly callStream: RandomStream;
   private readonly thinking: RandomStream;
 
   /**
-   * @param wanted operations that the run needs, warm-up included
-   * @param role added to the names of the streams, so that roles are independent
+   * @param wanted number of operations that the run needs, including warm-up
+   * @param role suffix for the names of the random streams, which makes roles independent
    */
   constructor(workload: WorkloadSpec, streams: RandomStreams, wanted: number, role = "") {
     const stream = (name: string): RandomStream => streams.stream(`${name}${role}`);
@@ -78,7 +81,7 @@ export class PlainSource implements OperationSource {
     return this.workload.clients.flatMap(({ share }, place) => (share > 0 ? [place] : []));
   }
 
-  /** Users are spread over the places by the shares, in order. */
+  /** Assigns closed-loop users to locations in order, in proportion to each location's `share`. */
   placeOfUser(user: number): number {
     if (this.cumulative.length === 1) return 0;
     const at = this.cumulative.findIndex((upTo) => (user + 0.5) / this.users <= upTo);
@@ -105,7 +108,7 @@ export class PlainSource implements OperationSource {
     const key = this.semantics?.together ? 0 : this.drawKey(id, time);
     const bytes = this.fixedPayload >= 0 ? this.fixedPayload : Math.round(this.payload.sample(this.sizes));
     const kind = isRead ? "read" : "write";
-    // A new field stands before what is spread: behind it, each object would get a hidden class of its own.
+    // Put added fields before a spread. After it, V8 would give each object its own hidden class.
     const single: Operation =
       seen < 0 ? { id, kind, key, bytes, client, handle } : { id, kind, key, bytes, client, handle, seen };
     const span = isRead && this.scanner !== null ? this.scanner.length(this.keyStream, key) : 1;

@@ -32,7 +32,7 @@ export function watchLoad(
   return () => (samples.length < SAMPLED_AT.length ? null : profileOf(samples, clients.byArrival, roleOf));
 }
 
-/** Returns the resources of all nodes that are up, as of `time`. Work booked beyond that time counts as backlog. */
+/** Reads the resources of all live nodes as of `time`. Work reserved beyond that time counts as backlog. */
 export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: number): Reading[] {
   const { network, cores, coresPerNode, cpuBusy, cpuFree, workBusy, workFree, disks, states } = engine;
   const readings: Reading[] = [];

@@ -1,11 +1,14 @@
-/** Clients of several roles, each with its own load. Places and users of all roles are numbered one role after the other. */
+/**
+ * Generates operations for a workload with several client roles, each with its own load. Locations and users
+ * are numbered consecutively across roles.
+ */
 import type { RandomStreams } from "../../core/random.ts";
 import type { RoleSpec } from "../../core/system.ts";
 import type { Operation } from "../protocol.ts";
 import type { ArrivalProcess } from "./arrivals.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 
-/** One role, with the numbers of its first place and its first user. */
+/** A role, with the global indexes of its first location and its first user. */
 interface Role {
   readonly name: string;
   readonly source: PlainSource;
@@ -14,12 +17,14 @@ interface Role {
   readonly firstUser: number;
 }
 
-/** The next arrival of any role. */
+/** Merges the arrival processes of all roles. */
 class MergedArrivals implements ArrivalProcess {
   private readonly merged: readonly ArrivalProcess[];
-  /** Seconds until the next arrival of each: differences, so that a single role keeps its exact times. */
+  /**
+   * Seconds until each process's next arrival. Relative times keep a single role's gaps bit-for-bit exact.
+   */
   private readonly left: number[];
-  /** Index of the one that the last `gap` led to; −1 before the first. */
+  /** Index of the process that produced the last `gap`, or -1 before the first. */
   last = -1;
 
   constructor(merged: readonly ArrivalProcess[]) {
@@ -44,14 +49,15 @@ export class RoleSource implements OperationSource {
   readonly users: number;
   private readonly roles: readonly Role[];
   private readonly open: readonly Role[];
-  /** By place and by user. */
+  /** The role of each client location. */
   private readonly roleAt: readonly Role[];
+  /** The role of each closed-loop user. */
   private readonly roleOf: readonly Role[];
 
   constructor(roles: readonly RoleSpec[], streams: RandomStreams, wanted: number) {
     let [firstPlace, firstUser] = [0, 0];
     this.roles = roles.map(({ name, load }, i) => {
-      // The first role draws what a load without roles would draw.
+      // The first role uses the same random streams as a workload without roles.
       const source = new PlainSource(load, streams, wanted, i === 0 ? "" : ` of role ${i}`);
       const role = { name, source, firstPlace, places: load.clients.length, firstUser };
       firstPlace += load.clients.length;

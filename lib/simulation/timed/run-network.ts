@@ -1,4 +1,4 @@
-/** The network of a run, made of its system. */
+/** Builds the network of a run from the system spec. */
 import { type DistributionSpec, distributionFrom } from "../../core/distributions.ts";
 import type { RandomStreams } from "../../core/random.ts";
 import type { SystemSpec } from "../../core/system.ts";
@@ -6,7 +6,7 @@ import type { EngineOptions } from "../engine-options.ts";
 import type { Clients } from "./clients.ts";
 import { Network } from "./network.ts";
 
-/** Whether whoever is called later sends later: one booked core that spends nothing on sends, and no fault on any way. */
+/** Returns whether every node's sends occur in time order: a single core, no send cost, and no faults. */
 const sendsInTurn = ({ cpu, machines, faults = [] }: SystemSpec, { queuedCpu }: EngineOptions): boolean =>
   cpu.cores === 1 &&
   machines === undefined &&
@@ -17,7 +17,7 @@ const sendsInTurn = ({ cpu, machines, faults = [] }: SystemSpec, { queuedCpu }: 
 
 const isZero = (time: DistributionSpec): boolean => time.distribution === "deterministic" && time.value === 0;
 
-/** Time that software takes on the way and that occupies nothing. */
+/** Returns the extra per-message software delay, which uses no resource, or null if there is none. */
 const softwareDelay = (
   { cpu }: SystemSpec,
   streams: RandomStreams,

@@ -1,7 +1,8 @@
 /**
- * One simulated run: a protocol, a system, a workload and a seed in; counts, utilisations and audits out.
+ * Runs one simulation. The inputs are a protocol, a system, a workload, and a seed. The outputs include
+ * counts, utilizations, and audits.
  *
- * The audits are exact and always on. A run that fails one is refused: its numbers would be wrong.
+ * The audits are exact and always on. A run that fails one throws, because its numbers would be wrong.
  */
 import { DomainError, refuseStray, refuseUnknown, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
@@ -31,39 +32,49 @@ import { watchLoad } from "./readings.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 
+/** Options for `simulateRun`. */
 export interface SimulateOptions {
-  /** Whole number from 0 to 2^53 − 1; the same seed gives the same run. */
+  /** An integer from 0 to 2^53 - 1. The same seed gives the same run. */
   readonly seed: number;
-  /** Operations issued before measuring begins. */
+  /** Number of operations to issue before measuring starts. Defaults to 0. */
   readonly warmUp?: number;
-  /** Virtual seconds before which measuring does not begin, even if `warmUp` operations were issued. Defaults to 0. */
+  /** Earliest virtual time, in seconds, at which measuring starts, regardless of `warmUp`. Defaults to 0. */
   readonly warmUpUntil?: number;
-  /** Operations measured; the run ends when all of them have ended. Ignored without a workload. */
+  /**
+   * Number of operations to measure. The run ends once they have all ended. Defaults to 1000, and is ignored
+   * without a workload.
+   */
   readonly operations?: number;
-  /** Gets every measured operation as it ends. */
+  /** Receives each measured operation as it ends. */
   readonly completion?: Completion;
-  /** Gets every value of the protocol's `observed` measures. */
+  /** Receives each sample of the protocol's `observed` metrics. */
   readonly observation?: Observation;
-  /** `stream` records and hands on in chunks (default), `keep` keeps every row, `off` records none. */
+  /**
+   * How to record the client history. `stream`, the default, passes it to `sink` in chunks. `keep` also
+   * retains every row. `off` records nothing.
+   */
   readonly history?: "stream" | "keep" | "off";
   readonly sink?: HistorySink;
-  /** Gets, after the last chunk, the operations that had not ended when the run did. */
+  /** Called after the last chunk with the operations that were still in flight when the run ended. */
   readonly atEnd?: (inProgress: readonly HistoryRow[]) => void;
-  /** Follows every operation's deciding path (slower). */
+  /** Whether to break each operation's latency down along its critical path. This slows the run. */
   readonly attribution?: boolean;
-  /** Writes down every message and mark of a window, for a space-time diagram. */
+  /** A time window in which to record every message and event, for a space-time diagram. */
   readonly record?: Window;
-  /** Measures that begin at a fault, by name: `leaderStandsAfterCrash`. They stand in the result's `own`. */
+  /** Recovery metrics to measure, such as `leaderStandsAfterCrash`. They appear in the result's `own`. */
   readonly moments?: readonly string[];
-  /** Limit on events; default 10^9. */
+  /** Maximum number of events. Defaults to 10^9. */
   readonly maxEvents?: number;
-  /** Limit on virtual time in seconds; default none. */
+  /** Limit on virtual time, in seconds. Unlimited by default. */
   readonly maxSeconds?: number;
-  /** Processors with one core go through the event queue too: for checking. */
+  /** Sends single-core CPUs through the event queue too, to cross-check the fast path. */
   readonly queuedCpu?: boolean;
-  /** What is done once the run has handled many events. */
+  /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
-  /** Advances the run step by step, in place of `maxSeconds`, and sets its arrivals. The run ends when it returns. */
+  /**
+   * Advances the run step by step and sets its arrivals, instead of `maxSeconds`. The run ends when this
+   * function returns.
+   */
   readonly drive?: (run: SteppedRun) => void;
 }
 
@@ -93,7 +104,10 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
 
 export type { Audit };
 
-/** What a run gives. Times in virtual seconds, utilisations as shares of the measured window. */
+/**
+ * The result of one simulation run. Times are in virtual seconds, and utilizations are fractions of the
+ * measured window.
+ */
 export interface RunResult {
   readonly seconds: number;
   readonly events: number;
@@ -104,19 +118,19 @@ export interface RunResult {
     readonly unknown: number;
     readonly inProgress: number;
   };
-  /** Operations ended ok per second, from the first measured operation on. */
+  /** Successful operations per second, from the first measured operation onward. */
   readonly throughput: number;
   readonly messages: {
     readonly sent: number;
     readonly delivered: number;
     readonly inFlight: number;
-    /** Never handled: lost, cut off, or for a node that was down. */
+    /** Messages that were never handled because of loss, a partition, or a receiver that was down. */
     readonly dropped: number;
-    /** Copies the network made. */
+    /** Duplicates that the network created. */
     readonly duplicated: number;
-    /** Messages handled, by kind, self-sent ones included. */
+    /** Messages handled, by kind, including those that nodes sent to themselves. */
     readonly byKind: Readonly<Record<string, number>>;
-    /** Messages from node to node, by kind: they add up to `sent`. */
+    /** Messages sent between nodes, by kind. The counts sum to `sent`. */
     readonly sentByKind: Readonly<Record<string, number>>;
   };
   readonly utilisation: {
@@ -125,49 +139,54 @@ export interface RunResult {
     readonly ingress: readonly number[];
     readonly disk: readonly number[];
   };
-  /** Backlogs and the use of resources. Null without clients, or if the run ended before all requests were sent. */
+  /** Backlogs and resource use. Null without clients, or if the run ended before all requests were sent. */
   readonly load: LoadProfile | null;
-  /** Requests that were sent before measuring began. */
+  /** Number of requests sent before measuring started. */
   readonly warmUp: number;
-  /** Bytes from place to place, row by row; empty unless traffic has a price. */
+  /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
   readonly carried: readonly number[];
   readonly diskWrites: number;
   readonly audits: readonly Audit[];
-  /** Events of the protocol's `sometimes` that happened. */
+  /** The protocol's `sometimes` conditions that occurred. */
   readonly seen: readonly string[];
   readonly outcome: Readonly<Record<string, string | number>>;
   /**
-   * The protocol's own measures, of the measured window; NaN where there was nothing to measure. Of moments after a fault the
-   * seconds from there, Infinity where they had not come by the end.
+   * The protocol-specific metrics over the measured window, with NaN where there was no data. A recovery
+   * metric is in seconds from its fault, or Infinity if the run ended first.
    */
   readonly own: Readonly<Record<string, number>>;
-  /** By `observed` measure: what had begun and not ended when the run did. */
+  /** Number of durations still open at the end of the run, for each `observed` metric. */
   readonly unfinished: Readonly<Record<string, number>>;
-  /** Events that those of them have counted that count any, by name: what their intervals are made of. */
+  /** Event counts behind the count-based metrics in `own`. Studies compute confidence intervals from them. */
   readonly tallies: Readonly<Record<string, Tally>>;
-  /** With `history: "keep"`; operations without an answer at the end stand last, as unknown. */
+  /** The client history, if `history` is `"keep"`. Operations still in flight come last, as `unknown`. */
   readonly history: readonly HistoryRow[];
-  /** What went wrong on purpose, as it happened. */
+  /** The faults that were injected. */
   readonly faults: {
     readonly spans: readonly FaultSpan[];
     readonly marks: readonly FaultMark[];
-    /** Who led when, of protocols that claim leaders; noted in runs with faults only. */
+    /** The sequence of leaders. Recorded only in runs with faults, for protocols that claim "leader". */
     readonly leaders: readonly LeaderSpan[];
   };
-  /** The window that was recorded, or null. */
+  /** The trace of the `record` window, or null if none was requested. */
   readonly trace: SpaceTime | null;
-  /** Measured operations whose deciding path had left the tracer's memory. */
+  /**
+   * Number of operations whose latency could not be attributed, usually because the tracer had evicted their
+   * steps.
+   */
   readonly untraced: number;
-  /** Number of times that a timeout was due and was extended, because large messages were in transit. */
+  /** Number of times that an adaptive timeout was postponed because large messages were in transit. */
   readonly postponedTimeouts: number;
 }
 
 /**
- * Runs a protocol on a system under a workload; without a `workload` it ends when all events that are waited for have
- * happened, or nothing is left to do.
+ * Simulates one run of a protocol on a system under a workload. If `workload` is null, the run ends once all
+ * timed conditions have been met or no events remain.
  *
- * @throws DomainError when an option is outside its domain, an invariant is violated or an audit fails
- * @throws LimitError when `maxEvents` is reached first, or a million operations are in flight: far more arrives than is answered
+ * @throws DomainError if an option is out of range, an invariant is violated, or an audit fails
+ * @throws LimitError if the run reaches `maxEvents`, or is so overloaded that a million operations are in
+ *   flight
+ * @example simulateRun(protocolNamed("raft"), campaignSystem(protocolNamed("raft")), workload.poisson(100), { seed: 1, operations: 20 }).seconds > 0; // => true
  */
 export function simulateRun(
   protocol: AnyProtocol,
@@ -210,7 +229,7 @@ export function simulateRun(
   const engineOptions = engineOptionsOf(options, tracer, retry, deviants);
   const engine = new (faulty ? FaultEngine : TimedEngine)(played, system, clients, streams, engineOptions);
   invariants?.listenTo(engine);
-  // Without clients there is nothing else to wait for.
+  // Without clients, stop as soon as every timed condition has been met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
   const onLast = (): void => {
     if (--waits === 0 && clients === null) engine.stop();
@@ -243,7 +262,7 @@ function historyOf({ history = "stream", sink = refuseDisorder }: SimulateOption
   return history === "off" ? null : new HistoryRecorder({ keep: history === "keep", sink });
 }
 
-/** Refuses what a protocol cannot be asked for, by any role. */
+/** Rejects a workload, or any of its roles, that the protocol does not support. */
 function checkLoad(where: string, protocol: AnyProtocol, system: SystemSpec, workload: WorkloadSpec): void {
   for (const { load } of workload.roles ?? []) checkLoad(where, protocol, system, load);
   if (workload.popularity?.kind === "scan" && protocol.scans !== true)
@@ -257,7 +276,7 @@ function checkLoad(where: string, protocol: AnyProtocol, system: SystemSpec, wor
   checkCalls(where, protocol, system.settings, workload);
 }
 
-/** The moments that were asked for, each of which can come. */
+/** Validates and returns the names of the requested recovery metrics. */
 function checkedMoments(
   where: string,
   protocol: AnyProtocol,
@@ -269,7 +288,7 @@ function checkedMoments(
   return moments;
 }
 
-/** Faults that can swallow a request or its answer. */
+/** Faults that can lose a request or its reply. */
 const SWALLOWING: readonly string[] = [
   "crash",
   "failing disk",
@@ -280,7 +299,7 @@ const SWALLOWING: readonly string[] = [
   "lying",
 ];
 
-/** A client that waits for ever for a request that is lost would hang the run. */
+/** Requires a timeout or retries if requests can be lost. Otherwise, a client could wait forever. */
 function checkPatience(where: string, system: SystemSpec, workload: WorkloadSpec | null): void {
   if (workload === null || workload.timeout !== null || workload.retry !== undefined) return;
   const fault = system.faults?.find((spec) => SWALLOWING.includes(spec.fault));
@@ -294,7 +313,7 @@ function count(where: string, name: string, value: number, min: number): number 
   return checkNumber(where, name, value, { dimension: "one", integer: true, min, meaning: name });
 }
 
-/** The default sink: every row must end no earlier than it began. */
+/** The default history sink, which checks that no operation ends before it starts. */
 const refuseDisorder: HistorySink = (chunk) => {
   for (let row = 0; row < chunk.rows; row++) {
     if (chunk.completed[row] >= chunk.invoked[row]) continue;
@@ -304,7 +323,10 @@ const refuseDisorder: HistorySink = (chunk) => {
   }
 };
 
-/** In one literal: what is made by spreading is of another class in each run, and the compiled loop of events is thrown away. */
+/**
+ * Builds the engine options as one object literal. A spread would give each run a different hidden class, and
+ * V8 would deoptimize the event loop.
+ */
 const engineOptionsOf = (
   options: SimulateOptions,
   tracer: Tracer | null,

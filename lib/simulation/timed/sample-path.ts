@@ -1,19 +1,21 @@
 /**
- * The number of operations in the system along the sample path, and Little's law on it.
+ * Tracks N(t), the number of operations in the system, to audit Little's law.
  *
- * The area under N(t) is added up from arrivals and departures as they are booked; the times in system are added up
- * from what each operation reports. Little's law makes the two equal on every path, exactly (Stidham 1974), so a
- * lost, doubled or misdated operation shows as a difference. Times are taken relative to a base that moves along,
- * which keeps the sums small and the difference below 1e-9 on long runs.
+ * The area under N(t) is accumulated from arrivals and departures. Separately, the time in the system is
+ * summed over operations. By Little's law, the two are exactly equal on every sample path (Stidham 1974), so
+ * any lost, duplicated, or mistimed operation shows up as a difference. Times are relative to a moving base,
+ * which keeps the sums small and the relative error below 1e-9 in long runs.
  */
 
-/** Often enough that code compiled early in a run has met it: what is new to it throws it away as a whole. */
+/**
+ * Events between rebases. It is small so that V8 sees this branch before optimizing, and need not deoptimize.
+ */
 const REBASE_EVERY = 256;
 
 export class SamplePath {
   private base = 0;
   private area = 0;
-  /** Number in system at the base. */
+  /** Number of operations in the system at time `base`. */
   private atBase = 0;
   private net = 0;
   private signedTimes = 0;
@@ -33,7 +35,11 @@ export class SamplePath {
     this.book(time);
   }
 
-  /** Area under N(t) up to `end`, and the summed times in system, `open` being the invocation times still open. */
+  /**
+   * Returns the area under N(t) up to `end` and the total time in the system.
+   *
+   * @param open the invocation times of the operations still in flight
+   */
   close(end: number, open: Iterable<number>): { area: number; timeInSystem: number } {
     this.rebase(end);
     let waiting = 0;

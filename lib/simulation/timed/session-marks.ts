@@ -1,40 +1,40 @@
 /**
- * How far the states were that a client's answers came from: what it asks for next says so, and a server that is not so far
- * has it wait.
+ * Tracks the highest version that each client session has seen. The client sends it with its next request,
+ * and a replica that has not caught up to that version delays the request.
  *
- * Source: Hunt, Konar, Junqueira & Reed, "ZooKeeper", USENIX ATC 2010, §4.4: answers carry the zxid they are relative to,
- * and a server that a client comes to checks the last one it has seen. What a mark counts is the protocol's own affair.
+ * Source: Hunt, Konar, Junqueira & Reed, "ZooKeeper", USENIX ATC 2010, §4.4. There, replies carry a zxid, and
+ * a server checks the last zxid of a client that connects. Here, each protocol defines its own versions.
  */
 import type { Operation } from "../protocol.ts";
 
-/** The marks of one run's clients. Protocols that answer without marks cost nothing here. */
+/** The session versions of one run. Protocols that reply without versions pay almost nothing. */
 export class SessionMarks {
-  /** By the operation's handle: the greatest mark of any answer to it that was sent. */
+  /** By operation handle: the highest version in any reply sent for the operation. */
   private readonly sent: number[] = [];
-  /** By client: the greatest mark of any answer it has taken. */
+  /** By client: the highest version in any reply that it has received. */
   private readonly taken: number[] = [];
   private used = false;
 
-  /** A server answers an operation from a state as far as `mark`. */
+  /** Records that a server replied to an operation at the given version. */
   answer({ handle }: Operation, mark: number): void {
     this.used = true;
-    // Of two answers nobody knows which one is taken: the further one asks for no less than either.
+    // If there are two replies, either may arrive first. Keeping the higher version is safe for both.
     if (!(this.sent[handle] >= mark)) this.sent[handle] = mark;
   }
 
-  /** A client has taken an answer. */
+  /** Advances the client's version when it receives a reply. */
   take({ handle, client }: Operation): void {
     if (!this.used) return;
     const mark = this.sent[handle] ?? 0;
     if (!(this.taken[client] >= mark)) this.taken[client] = mark;
   }
 
-  /** How far the state was that an operation was answered from, 0 where no answer says. */
+  /** Returns the version of an operation's reply, or 0 if it has none. */
   of({ handle }: Operation): number {
     return this.used ? (this.sent[handle] ?? 0) : 0;
   }
 
-  /** A client issues an operation: how far it has seen, −1 where no answer carries a mark. */
+  /** Starts an operation. Returns the client's version, or -1 if no reply in this run has carried one. */
   issue(handle: number, client: number): number {
     if (!this.used) return -1;
     this.sent[handle] = 0;

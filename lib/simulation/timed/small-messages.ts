@@ -1,9 +1,10 @@
 /**
- * Connections of software that does not set TCP_NODELAY: small messages wait for one another (Nagle, RFC 896).
+ * Nagle's algorithm (RFC 896), for connections that do not set TCP_NODELAY.
  *
- * Full packets leave at once. What does not fill one leaves only if no small packet is under way to the same node; else it waits until that
- * one is acknowledged, a round trip after it left, or until later messages fill the packet (Minshall's variant, as in Linux,
- * `tcp_nagle_check`). Receivers acknowledge at once, as they do where they answer every message.
+ * Full packets are sent immediately. A partial packet is sent only if no earlier partial packet to the same
+ * node is unacknowledged. Otherwise, it waits for that acknowledgment, which takes one round trip, or until
+ * later messages fill it. This is Minshall's variant, as in Linux's `tcp_nagle_check`. Delayed ACKs are not
+ * modeled, which is accurate if receivers reply to every message.
  */
 import type { EventQueue } from "../../core/event-queue.ts";
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
@@ -23,18 +24,19 @@ import {
 import type { Network } from "./network.ts";
 import type { Tracer } from "./tracer.ts";
 
-/** Bytes of data in an Ethernet packet of TCP, and what goes before each message: its length. */
+/** TCP payload bytes per Ethernet packet. */
 const PACKET = 1448;
+/** Size of each message's length prefix, in bytes. */
 const LENGTH = 4;
 const NOWHERE = -1;
 
-/** A message that waits, in its slot, with the time at which it is to arrive. */
+/** A delayed message: its event slot and its scheduled arrival time. */
 interface Waiting {
   readonly slot: number;
   readonly arrival: number;
 }
 
-/** What of an engine this needs. */
+/** The parts of the engine that this module uses. */
 interface Engine {
   readonly network: Network;
   readonly slots: EventSlots;
@@ -45,11 +47,12 @@ interface Engine {
 export class SmallMessages {
   private readonly kinds: readonly string[];
   private readonly engine: Engine;
-  /** By link: when the last small packet is acknowledged, and the bytes that wait for that. */
+  /** When the last partial packet on each link is acknowledged. */
   private readonly acknowledged: Float64Array;
+  /** Bytes buffered on each link until that acknowledgment. */
   private readonly bytes: Float64Array;
   private readonly waiting: (Waiting[] | undefined)[] = [];
-  /** Link of the message last sent, if that waits. */
+  /** The link of the last message sent if that message was delayed, or -1. */
   private last = NOWHERE;
 
   constructor(kinds: readonly string[], engine: Engine) {
@@ -60,7 +63,7 @@ export class SmallMessages {
     this.bytes = new Float64Array(links);
   }
 
-  /** Seconds for which the message last sent must wait. */
+  /** Returns the seconds by which the message that was just sent is delayed. */
   holdBack(from: number, to: number, { kind }: MessageShape, bytes: number, time: number): number {
     const wait = this.kinds.includes(kind) ? this.wait(from, to, bytes, time) : 0;
     this.last = wait > 0 ? from * this.engine.network.nodes + to : NOWHERE;
@@ -68,7 +71,7 @@ export class SmallMessages {
     return wait;
   }
 
-  /** The message last sent stands in this slot. */
+  /** Records the event slot of the last message sent, if it was delayed, so that it can be released early. */
   hold(slot: number, arrival: number): void {
     const { last, waiting } = this;
     if (last === NOWHERE) return;
@@ -82,7 +85,7 @@ export class SmallMessages {
     const { network } = this.engine;
     const link = from * network.nodes + to;
     if (bytes[link] > 0 && acknowledged[link] <= time) {
-      // What waited has left together, when the packet before it was acknowledged.
+      // The buffered bytes already left as one packet, when the previous packet was acknowledged.
       acknowledged[link] += network.roundTrip(from, to);
       this.forget(link);
     }
@@ -108,7 +111,7 @@ export class SmallMessages {
     if (waiting !== undefined) waiting.length = 0;
   }
 
-  /** Others have filled the packet: the message arrives so many seconds sooner, from another slot. */
+  /** Moves a delayed message's arrival `seconds` earlier, because later messages filled its packet. */
   private hasten({ slot, arrival }: Waiting, seconds: number): void {
     const { slots, queue, tracer } = this.engine;
     if (slots.type(slot) !== MESSAGE) return;
@@ -125,7 +128,7 @@ export class SmallMessages {
   }
 }
 
-/** Of a protocol with such connections; null where all messages leave at once. */
+/** Creates the Nagle model for a protocol. Returns null if all of its messages are sent immediately. */
 export function smallMessages(
   { nagle }: AnyProtocol,
   settings: ValuesOf<ParameterTable>,

@@ -5,7 +5,7 @@ import type { ArrivalProcess } from "./arrivals.ts";
 import type { Clients } from "./clients.ts";
 import type { TimedEngine } from "./engine.ts";
 
-/** Seconds for which a run waits for its protocol to become ready. */
+/** Maximum time to wait for the protocol to become ready, in virtual seconds. */
 const LONGEST_START = 600;
 
 export class SteppedRun {
@@ -40,32 +40,32 @@ export class SteppedRun {
     this.engine.replaceArrivals(arrivals);
   }
 
-  /** Requests that clients have sent. */
+  /** Number of requests that clients have sent. */
   get issued(): number {
     return this.clients.issued;
   }
 
-  /** Bytes from site to site, row by row. Empty unless traffic has a price. */
+  /** Bytes sent between each pair of sites, as a row-major matrix. Empty unless traffic has a price. */
   get carried(): readonly number[] {
     return Array.from(this.engine.network.carried ?? []);
   }
 
-  /** The protocol's counters, by node. They may be live objects that the next step changes. */
+  /** Returns each node's counters. They may be live objects that the next step modifies. */
   counts(): Counts[] {
     const { now, engine, protocol } = this;
     const at = { now, wallTime: now, upFor: () => now, settings: engine.settings };
     return engine.states.map((state) => protocol.counts?.(state, at) ?? {});
   }
 
-  /** Entries in the caches of all nodes. */
+  /** Returns the total number of entries in all nodes' caches. */
   cachedEntries(): number {
     return this.engine.states.reduce((sum, state) => sum + (this.protocol.cachedEntries?.(state) ?? 0), 0);
   }
 
   /**
-   * Estimates the number of jobs in the system. This includes queued work whose client has timed out.
+   * Estimates the number of jobs in the system, including queued work whose client has timed out.
    *
-   * @param rate requests per second, to convert the seconds of work that wait for a CPU or a link into jobs
+   * @param rate requests per second, used to convert CPU and link backlogs from seconds to jobs
    */
   backlog(rate: number): number {
     const { now, engine, protocol } = this;

@@ -1,18 +1,19 @@
 /**
- * Timers of all nodes, by name.
+ * The named timers of all nodes.
  *
- * Restarting a timer happens far more often than one firing (every heartbeat restarts the election timer), so a
- * restart only moves a deadline; the event in the queue re-checks it when it comes.
+ * Timers are restarted far more often than they fire. For example, every heartbeat restarts the election
+ * timer. So a restart only updates the deadline, and the queued event rechecks the deadline when it comes
+ * due.
  */
 
 export class TimerTable {
   readonly names: readonly string[];
   private readonly indexOf: ReadonlyMap<string, number>;
-  /** Of each timer, side by side: its deadline, and the time of its event in the queue; Infinity: none. */
+  /** Two entries per timer: its deadline and the time of its queued event. Infinity means none. */
   private readonly times: Float64Array;
-  /** 1 for timers that tell when work ends: they stand still with their process. */
+  /** 1 for each timer that marks the end of some work. Pausing the process delays these timers. */
   private readonly works: Uint8Array;
-  /** 1 for timers that have fired and whose handler waits for the processor. */
+  /** 1 for each timer that has fired and whose handler is waiting for the CPU. */
   private readonly fired: Uint8Array;
 
   constructor(nodes: number, names: readonly string[]) {
@@ -23,13 +24,13 @@ export class TimerTable {
     this.fired = new Uint8Array(nodes * names.length);
   }
 
-  /** Index of a node's timer, −1 for a name the protocol does not have. */
+  /** Returns the index of a node's timer, or -1 if the protocol has no timer with that name. */
   index(node: number, name: string): number {
     const at = this.indexOf.get(name);
     return at === undefined ? -1 : node * this.names.length + at;
   }
 
-  /** Whose a timer is, and which of its names. */
+  /** Returns the node that owns a timer. `nameOf` returns the timer's position in `names`. */
   nodeOf(index: number): number {
     return Math.floor(index / this.names.length);
   }
@@ -38,7 +39,7 @@ export class TimerTable {
     return index % this.names.length;
   }
 
-  /** Moves a deadline; true when an event must be queued for it. */
+  /** Sets a timer's deadline. Returns true if the caller must queue an event for it. */
   set(index: number, deadline: number): boolean {
     this.times[2 * index] = deadline;
     this.fired[index] = 0;
@@ -52,19 +53,21 @@ export class TimerTable {
     this.fired[index] = 0;
   }
 
-  /** From now on this timer tells when work ends. */
+  /** Marks a timer as a work timer, which pauses delay. */
   tellsWork(index: number): void {
     this.works[index] = 1;
   }
 
-  /** A node's process stands still for so long, and what it works at ends later. */
+  /** Delays a node's work timers by the length of a pause. */
   putOff(node: number, seconds: number): void {
     const { length } = this.names;
     for (let index = node * length; index < (node + 1) * length; index++)
       if (this.works[index] === 1) this.times[2 * index] += seconds;
   }
 
-  /** A timer has fired, and waits for its handler to run: false there when it was set anew or cleared meanwhile. */
+  /**
+   * Marks a timer as fired. If it is restarted or cleared before its handler runs, `takeFired` returns false.
+   */
   fire(index: number): void {
     this.fired[index] = 1;
   }
@@ -75,16 +78,19 @@ export class TimerTable {
     return still;
   }
 
-  /** Forgets a node's timers; events still queued for them come to nothing. */
+  /** Clears all of a node's timers. Events already queued for them are ignored. */
   reset(node: number): void {
     const from = node * this.names.length;
     this.times.fill(Number.POSITIVE_INFINITY, 2 * from, 2 * (from + this.names.length));
     this.fired.fill(0, from, from + this.names.length);
   }
 
-  /** What an event at `time` means: NaN nothing, a later time to queue again, or `time` itself: fire. */
+  /**
+   * Processes a timer's event at `time`. Returns `time` if the timer fires, a later time if the event must be
+   * requeued, or NaN if the event is stale.
+   */
   due(index: number, time: number): number {
-    if (this.times[2 * index + 1] !== time) return Number.NaN; // a later restart queued an earlier event
+    if (this.times[2 * index + 1] !== time) return Number.NaN; // A restart superseded this event.
     const deadline = this.times[2 * index];
     this.times[2 * index + 1] = Number.POSITIVE_INFINITY;
     if (deadline === Number.POSITIVE_INFINITY) return Number.NaN;

@@ -1,18 +1,22 @@
 /**
- * Latency attribution: where the time of each operation went, along the path that decided it.
+ * Latency attribution: breaks each operation's latency down along its critical path.
  *
- * Every handler run and every message is a step with a start, an end, a parent and its parts. Steps join end to
- * end, so the parts from an answer back to its request add up to the latency of the operation. Steps live in a ring:
- * memory does not grow with the run.
+ * Every handler invocation and every message is a step, with a start, an end, a parent step, and a breakdown
+ * of its duration. Each step starts when its parent ends, so the steps from a reply back to its request sum
+ * to the operation's latency. Steps are stored in a ring buffer, which bounds memory.
  *
- * The deciding path is followed: the answer, the reply that completed the quorum, the message it answers, back to
- * the request. An operation that was not sent by its own request's handler (it waited for a batch or a pipeline
- * slot) has the time between as `batchWait`; one that a node served at its own pace (`work`, `served`) has its own service as
- * `cpu` and the rest of the time in that node's queue, also while it shares or is interrupted, as `cpuWait`. The deciding round's propagation is split in two: as much as the first
- * reply of that round needed is `propagation`, the rest is `quorumWait`: the price of waiting for a farther node.
+ * The critical path runs backward from the client's reply, through the response that completed the quorum and
+ * the message that triggered it, to the request. Three cases need special handling:
+ *
+ * - If the request's own handler did not send the operation, because it waited for a batch or a pipeline
+ *   slot, the gap is `batchWait`.
+ * - If a node served the operation from its own queue (`work`, `served`), the service time is `cpu`. The rest
+ *   of the time in that queue, including processor sharing and preemption, is `cpuWait`.
+ * - In the deciding round, the propagation time of the first response is `propagation`. The remainder is
+ *   `quorumWait`, the cost of waiting for a more distant node.
  */
 
-/** The parts of a latency, in the order of the columns. */
+/** The components into which latency attribution splits an operation's latency, in column order. */
 export const PARTS = [
   "clientPropagation",
   "ingress",
@@ -27,10 +31,10 @@ export const PARTS = [
   "batchWait",
 ] as const;
 export type Part = (typeof PARTS)[number];
-/** Seconds of each part; they add up to the client's latency. */
+/** An operation's latency by component, in seconds. The components sum to the client latency. */
 export type Attribution = { readonly [P in Part]: number };
 
-/** Steps remembered at first and at most: short runs shall not pay for long ones. */
+/** Initial and maximum size of the ring buffer, in steps. It starts small to keep short runs cheap. */
 const FIRST_CAPACITY = 1 << 12;
 const MOST_CAPACITY = 1 << 18;
 const NONE = -1;
@@ -40,7 +44,7 @@ const QUORUM_WAIT = PARTS.indexOf("quorumWait");
 const BATCH_WAIT = PARTS.indexOf("batchWait");
 const WIDTH = PARTS.length;
 
-/** A piece of work under way, and the step it goes on from. */
+/** A job that a node's worker is running, and the step that caused it. */
 interface Work {
   readonly timer: number;
   readonly cause: number;
@@ -49,9 +53,9 @@ interface Work {
 }
 
 export class Tracer {
-  /** The step a handler now running continues from. */
+  /** The step of the current handler, which is the parent of the next step. */
   current = NONE;
-  /** Operations whose path had left the ring. */
+  /** Number of operations that could not be attributed, usually because their steps had been evicted. */
   lost = 0;
   private next = 0;
   private capacity = FIRST_CAPACITY;
@@ -59,17 +63,17 @@ export class Tracer {
   private parent = new Float64Array(FIRST_CAPACITY);
   private node = new Int32Array(FIRST_CAPACITY);
   private isHandler = new Uint8Array(FIRST_CAPACITY);
-  /** By step: the nearest one before it of the other kind, a handler's for a message. */
+  /** By step: its nearest ancestor of the other kind (a handler for a message, and vice versa). */
   private otherKind = new Float64Array(FIRST_CAPACITY);
   private start = new Float64Array(FIRST_CAPACITY);
   private end = new Float64Array(FIRST_CAPACITY);
   private firstReturn = new Float64Array(FIRST_CAPACITY);
   private parts = new Float64Array(FIRST_CAPACITY * WIDTH);
-  /** The request step of each operation in flight, by handle. */
+  /** The latest request step of each operation in flight, by handle. */
   private readonly requestOf = new Map<number, number>();
-  /** By node: the step after which each job joined the node's own queue. */
+  /** By node: the step at which each job entered the node's own queue. */
   private readonly queues: WeakMap<object, number>[] = [];
-  /** By node: what its worker does now. */
+  /** By node: the job that its worker is running. */
   private readonly works: (Work | undefined)[] = [];
 
   private step(parent: number, node: number, handler: boolean, start: number, end: number): number {
@@ -88,7 +92,7 @@ export class Tracer {
     return id;
   }
 
-  /** Doubles the ring while it has not gone round: every step keeps its place. */
+  /** Doubles the ring buffer. It has not wrapped yet, so every step keeps its index. */
   private grow(): void {
     const old = this.capacity;
     this.capacity = 2 * old;
@@ -115,12 +119,15 @@ export class Tracer {
     this.parts[(id % this.capacity) * WIDTH + part] += seconds;
   }
 
-  /** End of the step a handler continues from; parts after it are measured from here. */
+  /** Returns the end time of the current step, from which the next step is measured. */
   private currentEnd(fallback: number): number {
     return this.has(this.current) ? this.end[this.current % this.capacity] : fallback;
   }
 
-  /** A handler at `node`: its input reached the port at `arrived`, passed it, waited, and was taken in. */
+  /**
+   * Adds a handler step. Its input reached the NIC at `arrived`, entered the CPU queue at `passed`, and was
+   * processed from `begun` to `takenIn`.
+   */
   handler(
     parent: number,
     node: number,
@@ -138,7 +145,9 @@ export class Tracer {
     return id;
   }
 
-  /** A message a node sent to itself, handled at `time` with nothing between but the processor. */
+  /**
+   * Adds a step for a message that a node sent to itself, handled at `time`. All elapsed time counts as CPU.
+   */
   local(parent: number, node: number, time: number): void {
     const since = this.has(parent) ? this.end[parent % this.capacity] : time;
     const id = this.step(parent, node, true, since, time);
@@ -146,14 +155,14 @@ export class Tracer {
     this.current = id;
   }
 
-  /** A job joins a node's own queue: what the handler has done until now took the processor's time. */
+  /** Records that a job entered a node's own queue. The handler's time so far counts as CPU. */
   queued(node: number, job: object, time: number): void {
     if (this.currentEnd(time) < time) this.local(this.current, node, time);
     this.queues[node] ??= new WeakMap();
     this.queues[node].set(job, this.current);
   }
 
-  /** A job leaves a node's own queue, after `seconds` of service; the handler goes on from it. */
+  /** Adds a step for a job that left a node's own queue after `seconds` of service, and makes it current. */
   served(node: number, job: object, seconds: number, time: number): void {
     const cause = this.queues[node]?.get(job) ?? NONE;
     if (!this.has(cause)) return;
@@ -164,15 +173,15 @@ export class Tracer {
     this.current = id;
   }
 
-  /** A node's worker begins with a job, which may have waited in the node's own queue. */
+  /** Records that a node's worker started a job, which may have waited in the node's own queue. */
   work(node: number, timer: number, job: object, begun: number, ended: number): void {
     const cause = this.queues[node]?.get(job) ?? this.current;
     this.works[node] = { timer, cause, begun, ended };
   }
 
   /**
-   * The step of the work that has ended with a timer which fired at `fired`: later than the end where the node was
-   * paused. NONE for a timer that ends no work.
+   * Adds and returns the step for a job whose work timer fired at `fired`. That is later than the job's
+   * planned end if the node was paused. Returns `NONE` if the timer is not a work timer.
    */
   worked(node: number, timer: number, fired: number): number {
     const work = this.works[node];
@@ -187,7 +196,10 @@ export class Tracer {
     return id;
   }
 
-  /** A handler's sends that were held by the disk from `asked` to `written` and went on at `released`. */
+  /**
+   * Adds a step for a send that waited for the disk. It was issued at `asked`, the write lasted from `begun`
+   * to `written`, and the send resumed at `released`.
+   */
   released(
     parent: number,
     node: number,
@@ -201,14 +213,16 @@ export class Tracer {
     const wait = begun > asked ? begun - asked : 0;
     this.add(id, CPU, asked - since);
     this.add(id, DISK_WAIT, wait);
-    // The write may have ended while the handler still computed.
+    // The write may have completed while the handler was still computing.
     const free = Math.max(written, asked);
     this.add(id, DISK, free - asked - wait);
     this.add(id, CPU_WAIT, released - free);
     this.current = id;
   }
 
-  /** A message sent by the handler now running; returns the step its receiver continues from. */
+  /**
+   * Adds a step for a message that the current handler sends. Returns the step, for the receiver to continue.
+   */
   message(
     sent: number,
     egressWait: number,
@@ -225,14 +239,16 @@ export class Tracer {
     return id;
   }
 
-  /** A message arrives so many seconds sooner than was thought. */
+  /** Shortens a message's step by `seconds`, because Nagle's algorithm released it early. */
   sooner(id: number, seconds: number): void {
     if (!this.has(id)) return;
     this.end[id % this.capacity] -= seconds;
     this.add(id, PROPAGATION, -seconds);
   }
 
-  /** A client's request on its way: sent at `start`, at the port of a node at `end`. Retries join on. */
+  /**
+   * Adds a step for a client request that is sent at `start` and arrives at `end`. A retry extends the chain.
+   */
   request(handle: number, start: number, end: number): number {
     const before = this.requestOf.get(handle) ?? NONE;
     const from = this.has(before) ? this.end[before % this.capacity] : start;
@@ -242,7 +258,7 @@ export class Tracer {
     return id;
   }
 
-  /** Notes the handler step that took an operation in. */
+  /** Records the handler step that received an operation. */
   tookIn(handle: number, id: number): void {
     this.requestOf.set(handle, id);
   }
@@ -251,10 +267,14 @@ export class Tracer {
     this.requestOf.delete(handle);
   }
 
-  /** The first reply of a round tells how long the nearest node's propagation was. */
+  /**
+   * If this handler receives the first response of a round, records that response's round-trip propagation
+   * time.
+   */
   private noteReturn(id: number, node: number): void {
     const back = this.parent[id % this.capacity];
-    // From the reply to the handler that sent it, over disk releases, and from there over local messages to what that node was sent.
+    // Walk back from the response to the remote handler, the message that triggered it, and that message's
+    // sender. Disk waits and local messages are skipped.
     const far = this.has(back) ? this.nearest(this.parent[back % this.capacity], true) : NONE;
     if (!this.has(far)) return;
     const out = this.otherKind[far % this.capacity];
@@ -269,8 +289,9 @@ export class Tracer {
   }
 
   /**
-   * The nearest handler, or message, from a step back, itself included. Kept with each step instead of searched for: on a server that is
-   * never idle every handler continues from the one before, back to the beginning of the run.
+   * Returns the nearest handler step, or message step, at or before `id`. This is precomputed because a
+   * search could be unbounded: on a server that is never idle, the chain of handlers goes back to the start
+   * of the run.
    */
   private nearest(id: number, handler: boolean): number {
     if (!this.has(id)) return NONE;
@@ -278,7 +299,9 @@ export class Tracer {
     return (this.isHandler[at] === 1) === handler ? id : this.otherKind[at];
   }
 
-  /** The parts of an operation that ends at `end` with the answer step `answer`; null when its path is lost. */
+  /**
+   * Returns the latency breakdown of an operation whose reply step is `answer`, or null if its path is lost.
+   */
   attribute(handle: number, invoked: number, answer: number, end: number): Attribution | null {
     const request = this.requestOf.get(handle) ?? NONE;
     if (!this.has(request)) return this.miss();
@@ -294,7 +317,7 @@ export class Tracer {
       sum[QUORUM_WAIT] += whole.roundPropagation - first;
       sum[PROPAGATION] -= whole.roundPropagation - first;
     }
-    // The clock of the answer may lie behind the last step by what a closing send cost.
+    // Discard the breakdown if its components do not sum to the latency.
     const missing = end - invoked - sum.reduce((a, b) => a + b, 0);
     if (Math.abs(missing) > 1e-9 * Math.max(1, end)) return this.miss();
     return Object.fromEntries(PARTS.map((name, part) => [name, sum[part]])) as Attribution;
@@ -306,9 +329,11 @@ export class Tracer {
   }
 
   /**
-   * Walks back from an answer to the request's handler. When the path does not lead there, it is cut at the
-   * deciding round, and the time from the request to that round is batch wait. Where there was no round since (a timer
-   * fired, another's message let it go on), all from the request to the first step after it is.
+   * Sums the steps from a reply back to the request's handler.
+   *
+   * If the path does not reach that handler, it is cut at the deciding round, and the time from the request
+   * to that round is batch wait. If there was no such round, as when a timer or another operation's message
+   * triggered the reply, all time from the request to the first later step is batch wait.
    */
   private walk(
     answer: number,
@@ -344,7 +369,7 @@ export class Tracer {
       }
     }
     if (cut === null || cut.end < taken) {
-      // NaN when the ring no longer holds what came before: that is not known, and nothing is made up.
+      // Earlier steps were evicted from the ring buffer. Give up rather than guess.
       if (Number.isNaN(since)) return null;
       sums[BATCH_WAIT] += since - taken;
       return { sums, round: NONE, roundPropagation: 0 };
@@ -353,7 +378,7 @@ export class Tracer {
     return { sums: cut.sums, round: cut.round, roundPropagation: cut.propagation };
   }
 
-  /** A path whose last step began before the request was taken in: that step counts only from then on, as batch wait. */
+  /** Clips a step that started before the request was received. Its remainder counts as batch wait. */
   private clipped(sums: number[], start: number, taken: number, at: number) {
     const inStep = this.end[at] - start;
     for (let part = 0; part < WIDTH; part++) sums[part] -= this.parts[at * WIDTH + part];

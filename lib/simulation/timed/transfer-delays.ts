@@ -1,25 +1,30 @@
 /**
- * Tracks how long messages and writes take because of their size, and postpones adaptive timers to match.
+ * Tracks how long messages and disk writes take because of their size, and postpones adaptive timers to
+ * match.
  *
- * Only time that bytes cost counts. Propagation, fsyncs, pauses, and injected slowness do not, so timeouts still detect them.
- * A node may be waiting for a transfer between two others, so all transfers count, but only up to the longest delay that the
- * node has recently seen itself. One overloaded machine therefore does not lengthen the timeouts of the rest.
+ * Only size-dependent time counts. Propagation, fsync latency, pauses, and injected slowness do not, so
+ * timeouts still detect them. A node may be waiting on a transfer between two other nodes, so all transfers
+ * count, but only up to the longest delay that the node has recently seen itself. One overloaded machine
+ * therefore does not lengthen every node's timeouts.
  */
 import { lengthenedTimeout } from "../adaptive-timeout.ts";
 
 /** Shortest delay that is recorded, in seconds. */
 const LEAST_DELAY = 1e-3;
-/** A delay that a node has seen fades linearly to 0 over this many times its length. */
+/** A node's memory of a delay decays linearly to 0 over this multiple of the delay. */
 const MEMORY = 16;
 /** A postponed timer is checked again after this fraction of its length. */
 const CHECK_AFTER = 0.25;
 
 export class TransferDelays {
-  /** Transfers that are longer than all that end later. The delays fall and the ends rise. */
+  /**
+   * Monotonic queue of the transfers that are longer than every later one. Delays decrease as end times
+   * increase.
+   */
   private readonly longest: { readonly delay: number; readonly end: number }[] = [];
-  /** By node, the time at which its longest recent delay has faded. */
+  /** By node: when its memory of recent delays decays to 0. */
   private readonly fadedAt: Float64Array;
-  /** By node, the time at which its disk has written all bytes given to it. */
+  /** By node: when its disk will have written all submitted bytes. */
   private readonly writtenAt: Float64Array;
   private readonly timerCount: number;
   /** The start, length, and deadline of each adaptive timer. Null until one is set. */
@@ -31,14 +36,17 @@ export class TransferDelays {
     this.timerCount = nodes * timersPerNode;
   }
 
-  /** Returns the longest delay of the transfers under way in the last `window` seconds, as far as the node has seen any. */
+  /**
+   * Returns the longest delay of any transfer in the last `window` seconds, capped by the delays that the
+   * node has seen.
+   */
   of(node: number, window: number, now: number): number {
     const seen = (this.fadedAt[node] - now) / MEMORY;
     if (seen <= 0) return 0;
     const recent = this.longest.find(({ end }) => end > now - window);
     if (recent === undefined) return 0;
     if (lengthenedTimeout(window, recent.delay) === window) return Math.min(seen, recent.delay);
-    // A slow transfer may continue a longer one, as the receiver's link continues the sender's.
+    // A slow transfer may be the second leg of a longer one, such as ingress after egress.
     const began = recent.end - recent.delay;
     return Math.min(seen, (this.longest.find(({ end }) => end > began - window) ?? recent).delay);
   }
@@ -69,7 +77,7 @@ export class TransferDelays {
     this.record(from, to, this.writtenAt[from] - now, now);
   }
 
-  /** Records that a timer, given by its index in the timer table, was started as an adaptive one. */
+  /** Records the start of an adaptive timer. `timer` is its index in the timer table. */
   startTimer(timer: number, length: number, now: number): void {
     this.timers ??= new Float64Array(3 * this.timerCount).fill(Number.NaN);
     this.timers[3 * timer] = now;

@@ -1,10 +1,11 @@
 /**
- * Exhaustive search: every state that a small configuration of the untimed world can reach, each looked at once.
+ * A bounded model checker that visits every reachable state of a small configuration.
  *
- * Where walks say "probably", this says "certainly, within these bounds". Breadth first finds the shortest way to what
- * goes wrong; depth first visits the same states in another order, which checks the search itself. States are compared
- * by a 64-bit hash of their canonical text; a state is made again by doing its actions from the start, so protocols need
- * not know how to copy themselves. The approach is that of stateright (Nadal, github.com/stateright/stateright).
+ * Random walks can miss a bug, but this search cannot, within its bounds. Breadth-first order finds a
+ * shortest counterexample. Depth-first order visits the same states, which cross-checks the search. States
+ * are compared by a 64-bit hash of their canonical text. A state is restored by replaying its actions from
+ * the start, so protocols need no cloning support. The approach follows Stateright (Nadal,
+ * github.com/stateright/stateright).
  */
 import { DomainError, LimitError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/parameters.ts";
@@ -12,18 +13,19 @@ import type { AnyProtocol } from "../protocol.ts";
 import { messageAction, perform, type WalkAction } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
 
-/** What may happen. Messages may always arrive, in any order, or never. */
+/** Limits on the search. Within them, messages can arrive in any order or never. */
 export interface Bounds {
-  /** Done before the search begins. */
+  /** Actions to perform before the search starts. */
   readonly start?: readonly WalkAction[];
-  /** How often a timer of a name may fire, all nodes together; timers not named do not fire. */
+  /** Maximum number of times that each named timer fires, across all nodes. Other timers never fire. */
   readonly fires?: Readonly<Record<string, number>>;
-  /** How often a message may arrive twice, and a node may crash (and come back); default 0. */
+  /** Maximum number of duplicated messages. Defaults to 0. */
   readonly repeats?: number;
+  /** Maximum number of crashes. Defaults to 0. */
   readonly crashes?: number;
-  /** Actions in a row; default: as many as there are. */
+  /** Maximum number of actions in a path. Unlimited by default. */
   readonly depth?: number;
-  /** Give up beyond so many states; default a million. */
+  /** Maximum number of states before the search gives up. Defaults to one million. */
   readonly mostStates?: number;
   readonly order?: "breadth" | "depth";
 }
@@ -31,13 +33,13 @@ export interface Bounds {
 export interface Explored {
   readonly states: number;
   readonly transitions: number;
-  /** Length of the longest way looked at. */
+  /** Length of the longest path explored. */
   readonly deepest: number;
-  /** The first violation and the actions that lead to it (breadth first: no fewer do), or null. */
+  /** The first violation and a path to it, or null. In breadth-first order, the path is a shortest one. */
   readonly violation: { readonly violation: Violation; readonly actions: readonly WalkAction[] } | null;
 }
 
-/** A state by the way to it. */
+/** A state, represented by the path that leads to it. */
 interface Reached {
   readonly depth: number;
   readonly before: Reached | null;
@@ -45,9 +47,9 @@ interface Reached {
 }
 
 /**
- * Searches all states within bounds, and stops at the first violation.
+ * Explores every state within the bounds, stopping at the first violation.
  *
- * @throws LimitError beyond `mostStates`
+ * @throws LimitError if there are more than `mostStates` states
  */
 export function explore(
   protocol: AnyProtocol,
@@ -71,7 +73,7 @@ export function explore(
     const way = wayTo(reached);
     if (reached.depth >= deepestAllowed) continue;
     world.redo(way);
-    // Depth first may come to a state by a long way before a short one, which leads further within the bound.
+    // Depth-first search may since have found a shorter path to this state. If so, skip this one.
     if ((seen.get(world.key()) as number) < reached.depth) continue;
     for (const action of world.possible()) {
       world.redo(way);
@@ -104,7 +106,7 @@ function wayTo(reached: Reached): WalkAction[] {
   return way.reverse();
 }
 
-/** A world that counts what is bounded and tells its state as text. */
+/** An untimed world that tracks how much of each bound is used and can hash its state. */
 class BoundedWorld extends WalkWorld {
   private readonly bounds: Bounds;
   private claimed: string[] = [];
@@ -126,7 +128,7 @@ class BoundedWorld extends WalkWorld {
     super.claim(what, slot, value);
   }
 
-  /** From the start, all actions of a way. */
+  /** Resets the world and replays a path. */
   redo(way: readonly WalkAction[]): void {
     this.claimed = [];
     this.spent = {};
@@ -136,7 +138,7 @@ class BoundedWorld extends WalkWorld {
     this.checkAll();
   }
 
-  /** One more action; what it violates, or null. */
+  /** Performs one action. Returns the violation that it causes, or null. */
   attempt(action: WalkAction): Violation | null {
     try {
       this.mustDo(action);
@@ -155,7 +157,7 @@ class BoundedWorld extends WalkWorld {
     this.spent[what] = (this.spent[what] ?? 0) + 1;
   }
 
-  /** Everything that may happen next. A message that was sent twice over one link is one possibility. */
+  /** Lists the enabled actions. Identical messages on the same link count as one. */
   possible(): WalkAction[] {
     const { fires = {}, repeats = 0, crashes = 0 } = this.bounds;
     const actions: WalkAction[] = [];
@@ -179,7 +181,10 @@ class BoundedWorld extends WalkWorld {
     return actions;
   }
 
-  /** A hash of all that the future depends on: nodes, disks, messages under way, timers, claims, bounds used up. */
+  /**
+   * Hashes all state that affects the future: nodes, disks, messages in flight, timers, claims, and used
+   * bounds.
+   */
   key(): string {
     const flights: string[] = [];
     for (let flight = 0; flight < this.flights.count; flight++) flights.push(this.flightText(flight));
@@ -201,7 +206,7 @@ class BoundedWorld extends WalkWorld {
   }
 }
 
-/** Two FNV-1a hashes of 32 bits, from different starts, as one text. */
+/** Returns a 64-bit hash as a string, made of two independent 32-bit FNV-style hashes. */
 function hash64(text: string): string {
   let a = 0x811c9dc5;
   let b = 0x1b873593;

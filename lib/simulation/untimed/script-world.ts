@@ -1,4 +1,4 @@
-/** A world that tells what each step of a script changed. */
+/** Runs script steps in the untimed world and reports the changes that each one causes. */
 import type { Plain } from "../../semantics/semantics.ts";
 import type { AnyProtocol, Operation } from "../protocol.ts";
 import type { ScriptStep } from "./script.ts";
@@ -6,7 +6,7 @@ import type { HistoryJudge } from "./walk.ts";
 import { perform } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
 
-/** Deliveries and writes that one `settle` may take. */
+/** Maximum number of deliveries and disk writes in one `settle` step. */
 const MOST_SETTLING = 10_000;
 const TWO_32 = 4294967296;
 
@@ -36,7 +36,7 @@ export class ScriptWorld {
     return this.world.violation;
   }
 
-  /** Does a step; the lines tell what came of it. */
+  /** Performs a step and returns output lines that describe its effects. */
   take(step: ScriptStep): string[] {
     const { world } = this;
     world.told = [];
@@ -61,7 +61,7 @@ export class ScriptWorld {
     return lines;
   }
 
-  /** Judges the answers. */
+  /** Checks the client history at the end of the script and returns the final output lines. */
   end(judge: HistoryJudge | null): string[] {
     const wrong = judge === null || this.over ? null : judge(this.world.operations);
     if (wrong !== null) this.world.violation = { kind: "history", name: "history", detail: wrong };
@@ -84,7 +84,10 @@ export class ScriptWorld {
     );
   }
 
-  /** Everything under way among some nodes (all, when none are named) arrives, in the order sent, and disks do their work. */
+  /**
+   * Completes disk writes and delivers messages, oldest first, until none remain among the given nodes. An
+   * empty list means all nodes.
+   */
   private settle(among: readonly number[]): void {
     const { world } = this;
     const includes = (node: number): boolean => among.length === 0 || among.includes(node);
@@ -107,7 +110,7 @@ export class ScriptWorld {
   }
 }
 
-/** Notes claims and answers as they are made. */
+/** An untimed world that logs claims, replies, and rejections. */
 class TellingWorld extends WalkWorld {
   told: string[] = [];
 
@@ -141,7 +144,7 @@ class TellingWorld extends WalkWorld {
   }
 }
 
-/** Two numbers packed into one are told apart: term 3, operation 7. */
+/** Formats a claimed value. One that packs two numbers is split, such as `3:7` for term 3, operation 7. */
 function shown(value: number): string {
   return value < TWO_32 ? String(value) : `${Math.floor(value / TWO_32)}:${value % TWO_32}`;
 }

@@ -1,15 +1,17 @@
 /**
- * Scripts: scenarios of the untimed world as readable text, with what is expected to come of each action.
+ * Scripted scenarios for the untimed world. A script is a text file that lists actions and their expected
+ * output.
  *
  * ```
  * protocol raft          # header: protocol, nodes, set KEY=VALUE, disk slow, clock NODE RATE, mutant ID
  * nodes 3
- * fire 0 election        # then actions, as `walk-action.ts` writes them, and `settle`, `wait` and `jump`
+ * fire 0 election        # actions (see `walk-action.ts`), plus `settle`, `wait`, and `jump`
  * | 0 candidate of term 1, log empty, committed 0
  * ```
  *
- * Lines that begin with `|` are what the protocol does; with a mutant named, lines that begin with `R1|` are what the
- * mutant does where that differs. `renderScript` writes both anew, so that a change of behaviour is read as a diff.
+ * Lines that start with `|` are the protocol's output. If the script names a mutant, such as R1, lines that
+ * start with `R1|` are the mutant's output where it differs. `runScript` regenerates both, so a change in
+ * behavior shows up as a diff.
  */
 import { DataError, UsageError, unknownName } from "../../core/errors.ts";
 import { type AnyProtocol, timersOf } from "../protocol.ts";
@@ -18,15 +20,15 @@ import type { HistoryJudge } from "./walk.ts";
 import { parseAction, type WalkAction } from "./walk-action.ts";
 import type { Violation, WalkWorld } from "./walk-world.ts";
 
-/** One line that does something. */
+/** One executable line of a script. */
 export type ScriptStep =
   | { readonly verb: "settle"; readonly nodes: readonly number[] }
   | { readonly verb: "wait"; readonly steps: number }
-  /** Sets a node's wall clock so many steps forward, or back. */
+  /** Steps a node's wall clock forward by `steps`, or backward if that is negative. */
   | { readonly verb: "jump"; readonly node: number; readonly steps: number }
   | WalkAction;
 
-/** A scenario as read. */
+/** A parsed scenario. */
 export interface Script {
   readonly file: string;
   readonly protocol: string;
@@ -36,22 +38,22 @@ export interface Script {
   readonly slowDisk: boolean;
   readonly clockRates: readonly number[] | null;
   readonly steps: readonly { readonly line: number; readonly text: string; readonly step: ScriptStep }[];
-  /** All lines as they stand, expected output included. */
+  /** The original lines of the file, including the expected output. */
   readonly lines: readonly string[];
 }
 
-/** What a script needs to be run. */
+/** The protocol, mutant, and settings with which to run a script. */
 export interface ScriptSystem {
   readonly protocol: AnyProtocol;
   readonly mutant: AnyProtocol | null;
   readonly settings: WalkWorld["settings"];
-  /** Judges the answers at the end. */
+  /** Checks the client history at the end of the script. */
   readonly judge: HistoryJudge | null;
 }
 
-/** What came of it. */
+/** The result of running a script. */
 export interface ScriptResult {
-  /** The scenario with its output as it is now; equal to the file when nothing has changed. */
+  /** The scenario with regenerated output. It equals the file if the behavior has not changed. */
   readonly text: string;
   readonly violation: Violation | null;
   readonly mutantViolation: Violation | null;
@@ -59,13 +61,13 @@ export interface ScriptResult {
 
 const HEADERS = ["protocol", "nodes", "set", "disk", "clock", "mutant"] as const;
 const OUTPUT = /^\w*\|/;
-/** `# …`, but not the `#1` of a message. */
+/** Matches a `# …` comment, but not the `#1` that selects a message. */
 const COMMENT = /(^|\s)#(\s.*)?$/;
 
 /**
- * Reads a scenario.
+ * Parses a scenario.
  *
- * @throws DataError or UsageError that name file and line
+ * @throws DataError or UsageError, with the file and line, if the text is malformed
  */
 export function parseScript(text: string, file: string): Script {
   const lines = text.replace(/\n$/, "").split("\n");
@@ -151,7 +153,7 @@ function readStep(line: string, where: string): ScriptStep {
   return parseAction(line, where);
 }
 
-/** Names that a protocol of so many nodes does not know are mistakes of the script. */
+/** Checks that the script names only nodes, timers, commands, and message kinds that exist. */
 function checkSteps(script: Script, { protocol, settings }: ScriptSystem): void {
   const { file, nodes, steps } = script;
   for (const { line, step } of steps) {
@@ -168,7 +170,7 @@ function checkSteps(script: Script, { protocol, settings }: ScriptSystem): void 
   }
 }
 
-/** Runs a scenario, with the mutant beside the correct protocol, and writes its output anew. */
+/** Runs a scenario on the correct protocol and on its mutant, if any, and regenerates its output. */
 export function runScript(script: Script, system: ScriptSystem): ScriptResult {
   checkSteps(script, system);
   const correct = new ScriptWorld(system.protocol, script, system.settings);
@@ -187,7 +189,7 @@ export function runScript(script: Script, system: ScriptSystem): ScriptResult {
   };
 }
 
-/** What an action does, and what it does with the mutant where that is something else. */
+/** Returns a step's output for the correct protocol, followed by the mutant's output if that differs. */
 function both(
   script: Script,
   correct: ScriptWorld,
@@ -203,7 +205,7 @@ function both(
   return [...output, ...shown.map((text) => `${script.mutant}| ${text}`)];
 }
 
-/** The lines of a scenario, with output after each action in the place of what stood there. */
+/** Returns the scenario's text with the output after each action replaced. */
 function withOutput(
   script: Script,
   outputs: ReadonlyMap<number, readonly string[]>,
@@ -218,7 +220,7 @@ function withOutput(
 }
 
 /**
- * Compares a scenario's output with what the file says.
+ * Compares a scenario's actual output with the expected output in its file.
  *
  * @throws UsageError that shows the first line that differs
  */

@@ -1,48 +1,53 @@
 /**
- * What an action of a walk is about, said by its cause: the message *that this action sent*, not the third on its link.
+ * Identifies the target of an action by its cause, such as "the message that step 12 sent."
  *
- * When an earlier action is left out, the third becomes the second, and a name means another message or none. The cause
- * stays; and where the cause itself is left out, what came of it goes too.
+ * Actions normally name a message by position, such as the third on its link. When shrinking removes an
+ * earlier action, positions shift, and the name refers to another message or to none. A cause is stable.
+ * Removing a step also removes the steps that depend on it.
  */
 import { flightOf, messageAction, type WalkAction } from "./walk-action.ts";
 import type { WalkWorld } from "./walk-world.ts";
 
-/** Causes that are no action: the first boot, and one that nobody has seen. */
+/** The cause of anything that nodes created while booting. */
 const BOOT = -1;
+/** A cause that has not been determined yet. */
 export const UNSEEN = -2;
 
-/** An action of a walk that is being shrunk. */
+/** An action in a walk that is being shrunk. */
 export interface Step {
   readonly action: WalkAction;
-  /** Its place in the whole walk, which it keeps. */
+  /** The action's index in the original walk. */
   readonly id: number;
-  /** The step that sent its message, made its write or asked its operation first. */
+  /**
+   * ID of the step that sent the message, started the write, or issued the operation that this action
+   * targets.
+   */
   readonly cause: number;
 }
 
-/** How a step finds what it is about: by the words of its action, or by its cause. */
+/** How a step finds its target: by the name in its action, or by its cause. */
 export type Finding = "name" | "cause";
 
-/** Who caused what in a world, while steps are done in it. */
+/** Tracks which step created each message, write, and operation during a replay. */
 export class Causes {
   private readonly world: WalkWorld;
-  /** The steps that sent the messages, by serial number. */
+  /** ID of the step that sent each message, by the message's serial number. */
   private readonly senders: number[] = [];
-  /** The steps that made writes and operations. */
+  /** ID of the step that created each write and operation. */
   private readonly makers = new Map<object, number>();
 
   constructor(world: WalkWorld) {
     this.world = world;
   }
 
-  /** After the world was reset. */
+  /** Starts tracking. Call it after resetting the world. */
   begin(): void {
     this.senders.length = 0;
     this.makers.clear();
     this.note(BOOT);
   }
 
-  /** After a step: what is new is of its making. */
+  /** Attributes all new messages, writes, and operations to the step that just ran. */
   note(id: number): void {
     const { flights, writes, operations } = this.world;
     const before = this.senders.length;
@@ -56,7 +61,7 @@ export class Causes {
     for (let i = made.length - 1; i >= 0 && !this.makers.has(made[i]); i--) this.makers.set(made[i], id);
   }
 
-  /** The step in the words that fit now; null when what it is about is not there. */
+  /** Rewrites a step to name its target in the current world. Returns null if the target does not exist. */
   find(step: Step, by: Finding): Step | null {
     const { action, id, cause } = step;
     const { flights, writes, operations } = this.world;
@@ -89,7 +94,7 @@ export class Causes {
     return this.makers.get(made) ?? UNSEEN;
   }
 
-  /** The oldest message of a link and kind that a step sent, or −1. */
+  /** Returns the oldest in-flight message with this link and kind that step `cause` sent, or -1. */
   private flightFrom(name: { from: number; to: number; kind: string }, cause: number): number {
     const { flights } = this.world;
     let oldest = -1;

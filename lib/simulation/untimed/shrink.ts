@@ -1,11 +1,13 @@
 /**
- * Shrinking: from a long sequence of actions that breaks a protocol to a short one that breaks it the same way.
+ * Shrinks a failing sequence of actions to a short one that fails in the same way.
  *
- * Source: Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002 (ddmin): leave
- * out ever smaller parts as long as the same thing still goes wrong. Actions that are no longer possible are skipped.
+ * The algorithm is ddmin (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE TSE
+ * 28(2), 2002). It removes progressively smaller chunks as long as the failure persists. Actions that are no
+ * longer enabled are skipped.
  *
- * Parts alone leave long scripts, so two things are added. What remains is tried in two readings, by causes and by names
- * (`shrink-causes.ts`). And what only goes together is left out together: all that disks do, and any two actions.
+ * Plain ddmin leaves long scripts, so there are two extensions. Each candidate is replayed twice, matching
+ * targets by cause and by name (see `shrink-causes.ts`). The shrinker also tries removing all disk actions at
+ * once, and every pair of actions.
  */
 import type { AnyProtocol } from "../protocol.ts";
 import { Causes, type Finding, type Step, UNSEEN } from "./shrink-causes.ts";
@@ -13,9 +15,9 @@ import type { HistoryJudge, RecordedWalk } from "./walk.ts";
 import { perform, type WalkAction } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
 
-/** What a sequence of actions did. */
+/** The result of replaying a sequence of actions. */
 export interface Replay {
-  /** Actions that were possible, up to the violation. */
+  /** The actions that were enabled and performed, up to the violation. */
   readonly done: readonly WalkAction[];
   readonly violation: Violation | null;
 }
@@ -26,7 +28,7 @@ interface ReplayOptions {
   readonly judge?: HistoryJudge | null;
 }
 
-/** Does actions one after the other, skipping what is not possible, until something goes wrong. */
+/** Performs actions in order until a violation occurs, skipping any that are not enabled. */
 export function replay(world: WalkWorld, actions: readonly WalkAction[], options: ReplayOptions): Replay {
   const done: WalkAction[] = [];
   const violation = judged(world, options, () => {
@@ -38,7 +40,7 @@ export function replay(world: WalkWorld, actions: readonly WalkAction[], options
   return { done, violation };
 }
 
-/** What goes wrong in a world that begins anew and in which something is done. */
+/** Resets the world, runs `act`, and checks the history. Returns the violation, or null. */
 function judged(world: WalkWorld, options: ReplayOptions, act: () => void): Violation | null {
   world.slowDisk = options.slowDisk;
   try {
@@ -55,18 +57,19 @@ function judged(world: WalkWorld, options: ReplayOptions, act: () => void): Viol
   return world.violation;
 }
 
-/** Writes reach the disk at once, unless a script says when. */
+/** Returns whether the actions complete disk writes explicitly. If not, writes are durable immediately. */
 export const hasSlowDisk = (actions: readonly WalkAction[]): boolean =>
   actions.some(({ verb }) => verb === "store");
 
 const actionsOf = (steps: readonly Step[]): readonly WalkAction[] => steps.map(({ action }) => action);
 
-/** Replays allowed while shrinking; each takes well under a millisecond. */
+/** Maximum number of replays while shrinking. Each takes well under a millisecond. */
 const MOST_REPLAYS = 20_000;
 
 /**
- * The shortest sequence found that goes wrong in the same way (same kind, same name) as the walk did. Unless the replays
- * ran out, no one or two actions of it can be left out. An action that throws is its last.
+ * Returns the shortest sequence found whose violation has the same kind and name as the walk's. Unless the
+ * replay limit was reached, no single action or pair of actions can be removed from it. If an action throws,
+ * it is the last one.
  */
 export function shrink(
   protocol: AnyProtocol,
@@ -82,7 +85,7 @@ export function shrink(
 }
 
 class Shrinker {
-  /** The shortest so far, and what goes wrong in it. */
+  /** The shortest failing sequence found so far. */
   steps: readonly Step[];
   violation: Violation | null;
   private readonly world: WalkWorld;
@@ -101,7 +104,7 @@ class Shrinker {
     this.steps = this.fails(this.steps, "name") ?? this.steps;
   }
 
-  /** What was done of these steps if the same goes wrong; else null. */
+  /** Replays the steps. Returns those that were performed if the same failure occurs, or null otherwise. */
   private fails(steps: readonly Step[], by: Finding): readonly Step[] | null {
     const { world, causes, judge } = this;
     const done: Step[] = [];
@@ -112,10 +115,10 @@ class Shrinker {
       for (const step of steps) {
         const now = causes.find(step, by);
         if (now === null) continue;
-        done.push(now); // before it is done: it may throw
+        done.push(now); // Add it first, because performing it may throw.
         if (!perform(world, now.action)) {
           done.pop();
-          world.step--; // the script that is told will not have it
+          world.step--; // The final script omits this action, so it must not advance the clock.
           continue;
         }
         causes.note(now.id);
@@ -124,12 +127,13 @@ class Shrinker {
     });
     const wanted = this.walk.violation;
     if (violation?.kind !== wanted?.kind || violation?.name !== wanted?.name) return null;
-    if (slowDisk !== hasSlowDisk(actionsOf(done))) return null; // told, it would be played on other disks
+    // The final script would otherwise replay with a different disk mode.
+    if (slowDisk !== hasSlowDisk(actionsOf(done))) return null;
     this.violation = violation;
     return done;
   }
 
-  /** Goes on with what is left if that is shorter and fails alike. */
+  /** Adopts the candidate if it still fails in the same way. Returns whether it did. */
   private keep(left: readonly Step[]): boolean {
     for (const by of ["cause", "name"] as const) {
       const done = this.fails(left, by);
@@ -140,7 +144,7 @@ class Shrinker {
     return false;
   }
 
-  /** Leaves out ever smaller parts, down to single actions. */
+  /** Removes progressively smaller chunks, down to single actions. */
   leaveOutParts(): void {
     let parts = 2;
     while (this.steps.length > 1 && this.replays < MOST_REPLAYS) {
@@ -155,13 +159,13 @@ class Shrinker {
     }
   }
 
-  /** Lets every write reach the disk at once. */
+  /** Tries removing all `store` actions, which makes writes durable immediately. */
   leaveOutDisks(): boolean {
     const left = this.steps.filter(({ action }) => action.verb !== "store");
     return left.length < this.steps.length && this.keep(left);
   }
 
-  /** Leaves out two actions neither of which can go alone: a crash and its restart, a question and its answer. */
+  /** Tries removing pairs of actions that cannot be removed separately, such as a crash and its restart. */
   leaveOutTwo(): boolean {
     const { steps } = this;
     for (let a = 0; a < steps.length; a++)

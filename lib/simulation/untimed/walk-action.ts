@@ -1,9 +1,9 @@
 /**
- * Actions of the untimed world as data and as text: what a walk did, what a script says, what shrinking leaves out.
+ * Actions of the untimed world, as data and as text. Random walks, scripts, and shrinking all use them.
  *
- * A message is named by its link, its kind and how many of that kind on that link were sent before it and are still
- * under way: `deliver 0>1 append` is the oldest, `deliver 0>1 append #1` the next. So a name keeps its meaning when
- * actions before it are left out.
+ * A message is identified by its link, its kind, and its position among the in-flight messages with that link
+ * and kind. `deliver 0>1 append` names the oldest, and `deliver 0>1 append #1` the next. Removing unrelated
+ * earlier actions does not change which message is meant.
  */
 import { DataError, show, unknownName } from "../../core/errors.ts";
 import { semanticsOf } from "../../semantics/index.ts";
@@ -12,7 +12,9 @@ import type { WalkWorld } from "./walk-world.ts";
 
 export type MessageVerb = "deliver" | "repeat" | "lose";
 
-/** One thing that happens in the untimed world. */
+/**
+ * One action in an untimed walk or script, such as delivering a message, firing a timer, or crashing a node.
+ */
 export type WalkAction =
   | {
       readonly verb: MessageVerb;
@@ -28,13 +30,13 @@ export type WalkAction =
       readonly node: number;
       readonly key: number;
       readonly client: number;
-      /** What is asked for, where that is no value. */
+      /** The call, if this is not a plain read or write. */
       readonly call?: Call;
     }
   | { readonly verb: "ask"; readonly node: number; readonly id: number }
   | { readonly verb: "command"; readonly node: number; readonly name: string; readonly argument: number };
 
-/** Does an action if it is possible now; tells whether it was. */
+/** Performs an action if it is enabled. Returns whether it was. */
 export function perform(world: WalkWorld, action: WalkAction): boolean {
   world.step++;
   switch (action.verb) {
@@ -81,7 +83,7 @@ export function perform(world: WalkWorld, action: WalkAction): boolean {
   }
 }
 
-/** The position of a named message among those under way, or −1. */
+/** Returns the index of the named message among those in flight, or -1. */
 export function flightOf(
   world: WalkWorld,
   name: { from: number; to: number; kind: string; nth: number },
@@ -99,7 +101,7 @@ export function flightOf(
   return fitting.sort((a, b) => world.flights.serial[a] - world.flights.serial[b])[name.nth];
 }
 
-/** The name of a message under way. */
+/** Builds an action that names the in-flight message at index `flight`. */
 export function messageAction(world: WalkWorld, verb: MessageVerb, flight: number): WalkAction {
   const from = world.flights.from[flight];
   const to = world.flights.to[flight];
@@ -113,11 +115,13 @@ export function messageAction(world: WalkWorld, verb: MessageVerb, flight: numbe
   return { verb, from, to, kind, nth };
 }
 
-/** ` counter add(1)`: JSON between the brackets. */
+/** Formats a call as a suffix such as ` counter add(1)`. The arguments are JSON. */
 const callText = (call: Call | undefined): string =>
   call === undefined ? "" : ` ${call.semantics.name} ${call}`;
 
-/** Reads what `callText` writes; a user's own semantics have no name that a script could give. */
+/**
+ * Parses the output of `callText`. Supports only built-in semantics, because scripts cannot name custom ones.
+ */
 function callOf(name: string | undefined, call: string, given: string): { readonly call?: Call } {
   if (name === undefined) return {};
   try {
@@ -129,7 +133,8 @@ function callOf(name: string | undefined, call: string, given: string): { readon
 }
 
 /**
- * An action as a line of a script.
+ * Formats an action as one line of a script.
+ *
  * @example formatAction({ verb: "deliver", from: 0, to: 1, kind: "append", nth: 0 }); // => "deliver 0>1 append"
  */
 export function formatAction(action: WalkAction): string {
@@ -214,10 +219,12 @@ const PATTERNS: readonly Pattern[] = [
 ];
 
 /**
- * Reads one line of a script.
+ * Parses one line of a script into an action.
  *
- * @param where `file:line`, for the error
- * @throws DataError when no action has that form
+ * @param where the location for error messages, such as `file:line`
+ * @throws UsageError if the verb is unknown
+ * @throws DataError if the rest of the line is malformed
+ * @example parseAction("crash 2", "script:1").verb; // => "crash"
  */
 export function parseAction(line: string, where: string): WalkAction {
   const verb = line.split(" ", 1)[0];

@@ -1,13 +1,18 @@
 /**
- * Clocks in an untimed walk: the true time is the number of actions, and nodes count them fast or slow.
+ * Clocks in an untimed walk. The true time is the number of actions so far, and each node's clock counts them
+ * at its own rate.
  *
- * How long a message takes is anybody's choice there: an interval that a node claims must hold the time however badly it goes.
+ * Message delays are arbitrary in a walk, so a node's time interval must contain the true time even in the
+ * worst case.
  */
 import { RandomStream } from "../../core/random.ts";
 import { holds } from "../timed/clock-judge.ts";
 import type { WalkWorld } from "./walk-world.ts";
 
-/** How fast each node counts in the walk of a seed: exactly, or off by the most that it may be; null where nobody keeps clocks. */
+/**
+ * Draws each node's clock rate for a seed: exact, or fast or slow by the maximum drift. Returns null if the
+ * protocol maintains no clocks.
+ */
 export function drawRates({ protocol, nodes, settings }: WalkWorld, seed: number): readonly number[] | null {
   const { clocks } = protocol;
   if (clocks === undefined) return null;
@@ -19,7 +24,10 @@ export function drawRates({ protocol, nodes, settings }: WalkWorld, seed: number
   );
 }
 
-/** What is said of a node that is up and takes the time to lie where it does not; null where none does. */
+/**
+ * Returns the invariant name `clockRight` if a live node's interval excludes the true time, or null
+ * otherwise.
+ */
 export function wrongClock(world: WalkWorld): "clockRight" | null {
   const { clocks } = world.protocol;
   if (clocks === undefined) return null;

@@ -1,12 +1,15 @@
-/** Messages under way in the untimed world, in no order, in columns: a walk of two hundred actions sends some hundreds. */
+/**
+ * The unordered set of messages in flight in the untimed world. It uses reusable parallel arrays, because a
+ * walk of 200 actions sends hundreds of messages.
+ */
 import type { MessageShape } from "../protocol.ts";
 
 export class Flights {
-  /** How many are under way: the columns may be longer. */
+  /** Number of messages in flight. The arrays may be longer. */
   count = 0;
   readonly from: number[] = [];
   readonly to: number[] = [];
-  /** Which was sent first. */
+  /** Sequence numbers that give the send order. */
   readonly serial: number[] = [];
   readonly message: MessageShape[] = [];
   private sent = 0;
@@ -19,7 +22,7 @@ export class Flights {
     this.message[flight] = message;
   }
 
-  /** A message has arrived, or is lost: the last takes its place. */
+  /** Removes a delivered or lost message by moving the last one into its position. */
   drop(flight: number): void {
     const last = --this.count;
     this.from[flight] = this.from[last];

@@ -1,8 +1,8 @@
 /**
- * What must always hold, asked after every action of a walk, and only where the answer may be another.
+ * Checks invariants after each action of a walk, skipping the check if no relevant state has changed.
  *
- * A third of a walk of Raft went into invariants that could not have changed: most messages move no log, no term and
- * no commit index.
+ * Most messages change no log, term, or commit index. Checking after each one would take a third of the time
+ * of a Raft walk.
  */
 import type { NodeId } from "../../core/system.ts";
 import type { AnyProtocol } from "../protocol.ts";
@@ -13,10 +13,12 @@ export class WalkInvariants {
   private readonly names: readonly string[];
   private readonly conditions: readonly Condition[];
   private readonly revision: (node: object) => number;
-  /** The only node that has changed, started or stopped since the last check; undefined for any, null for none. */
+  /**
+   * The one node that has changed since the last check. Null if none has, and undefined if several may have.
+   */
   private changed: object | null | undefined = undefined;
   private node: NodeId = 0;
-  /** Each node's revision when everything last held; NaN: not known. */
+  /** Each node's revision when the invariants last held, or NaN if unknown. */
   private readonly revisions: Float64Array;
 
   constructor(protocol: AnyProtocol, nodes: number) {
@@ -26,26 +28,26 @@ export class WalkInvariants {
     this.revisions = new Float64Array(nodes);
   }
 
-  /** All nodes are new. */
+  /** Forces a full check next time. */
   clear(): void {
     this.changed = undefined;
   }
 
-  /** A node has stopped, or starts. */
+  /** Invalidates a node's revision when it crashes or boots. */
   replace(node: NodeId): void {
     this.revisions[node] = Number.NaN;
   }
 
-  /** A node is not as it was. */
+  /** Records that a node may have changed. */
   touch(node: NodeId, state: object): void {
     this.changed = this.changed === null || this.changed === state ? state : undefined;
     this.node = node;
   }
 
-  /** The first that does not hold any more of the nodes that are up; null when all do. */
+  /** Returns the name of the first invariant that the live nodes violate, or null if all hold. */
   broken(up: readonly object[]): string | null {
     const { conditions, changed } = this;
-    if (changed === null) return null; // a loss, a message that waits: what held before holds
+    if (changed === null) return null; // No node changed, as after a lost message.
     this.changed = null;
     if (changed === undefined) {
       this.revisions.fill(Number.NaN);

@@ -1,9 +1,12 @@
-/** Nodes that lie in an untimed walk, as many as the protocol says that it bears. */
+/** Chooses the Byzantine nodes for an untimed walk. */
 import { RandomStream } from "../../core/random.ts";
 import type { NodeId } from "../../core/system.ts";
 import type { WalkWorld } from "./walk-world.ts";
 
-/** The liars in the walk of a seed, from none to as many as are allowed; null where the protocol bears none. */
+/**
+ * Draws between zero and the tolerated number of Byzantine nodes. Returns null if the protocol tolerates
+ * none.
+ */
 export function drawLiars(
   { protocol, nodes, settings }: Pick<WalkWorld, "protocol" | "nodes" | "settings">,
   seed: number,

@@ -1,24 +1,24 @@
-/** What the clients of a walk ask for, and what becomes of it; moments are numbers of actions. */
+/** Tracks the client operations of a walk. Times are action counts. */
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
 import { CallAnswers } from "../timed/call-answers.ts";
 import { SessionMarks } from "../timed/session-marks.ts";
 
-/** A client's operation and what became of it. */
+/** A client operation in an untimed walk, with its outcome. Times are action counts. */
 export interface WalkOperation {
   readonly operation: Operation;
   readonly invoked: number;
   completed: number;
   value: number;
-  /** Of a call that was answered. */
+  /** The result of a call, once it has received a reply. */
   answer?: Plain;
   outcome: "ok" | "failed" | "unknown";
-  /** Nodes asked so far. */
+  /** Number of times that the operation has been sent. */
   asked: number;
 }
 
 export class WalkOperations {
-  /** By id. */
+  /** All operations, indexed by ID. */
   readonly all: WalkOperation[] = [];
   private readonly marks = new SessionMarks();
   private readonly answers = new CallAnswers();
@@ -29,7 +29,7 @@ export class WalkOperations {
     this.answers.clear();
   }
 
-  /** A client asks for something new; returns its id. */
+  /** Creates an operation and returns its ID. */
   issue(kind: Operation["kind"], key: number, client: number, call: Call | undefined, step: number): number {
     const id = this.all.length;
     const seen = this.marks.issue(id, client);
@@ -41,16 +41,19 @@ export class WalkOperations {
     return id;
   }
 
-  /** A node gives an answer, which may have to wait for a write; returns the number that it goes by until then. */
+  /**
+   * Records a node's reply, which may still be waiting for a disk write. Returns the number that the reply
+   * carries.
+   */
   give(operation: Operation, value: number, seen: number, answer: Plain | undefined): number {
     if (seen > 0) this.marks.answer(operation, seen);
     return answer === undefined ? value : this.answers.keep(operation, answer);
   }
 
-  /** The answer reaches its client. */
+  /** Delivers a reply to its client. */
   take(operation: Operation, value: number, step: number): void {
     const record = this.all[operation.id];
-    if (record.outcome !== "unknown") return; // answered, or given up, before
+    if (record.outcome !== "unknown") return; // The operation has already ended.
     record.completed = step;
     record.value = value;
     record.outcome = "ok";
@@ -61,7 +64,10 @@ export class WalkOperations {
     this.marks.take(operation);
   }
 
-  /** Refused where it was first asked: surely not done. Asked elsewhere before: nobody knows. */
+  /**
+   * Handles a rejection. It is a definite failure only on the first attempt, since an earlier one may have
+   * been applied.
+   */
   refuse(operation: Operation, step: number): void {
     const record = this.all[operation.id];
     if (record.outcome !== "unknown" || record.asked > 1) return;

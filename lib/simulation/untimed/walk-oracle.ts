@@ -1,4 +1,7 @@
-/** The oracle of an untimed walk. Walks have no partitions and measure nothing. */
+/**
+ * Creates the oracle of an untimed walk. It reports no partitions or in-flight messages, and records no
+ * metrics.
+ */
 import { createOracle, type Oracle } from "../oracle.ts";
 import type { WalkWorld } from "./walk-world.ts";
 

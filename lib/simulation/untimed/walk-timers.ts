@@ -1,12 +1,12 @@
-/** Timers that run in the untimed world, of every node: each may fire next, or never. */
+/** The running timers of all nodes in the untimed world. Any of them can fire next, or never. */
 import { unknownName } from "../../core/errors.ts";
 import type { NodeId } from "../../core/system.ts";
 
 export class WalkTimers {
   readonly names: readonly string[];
-  /** 1 where one runs: node · names + index of its name. */
+  /** 1 for each running timer, indexed by `node * names.length + position of the name`. */
   readonly running: Uint8Array;
-  /** How many run. */
+  /** Number of running timers. */
   count = 0;
   private readonly protocol: string;
 
@@ -16,7 +16,11 @@ export class WalkTimers {
     this.running = new Uint8Array(nodes * names.length);
   }
 
-  /** @throws UsageError for a name that the protocol has not */
+  /**
+   * Returns a timer's index in `running`.
+   *
+   * @throws UsageError if the protocol has no timer with that name
+   */
   placeOf(node: NodeId, name: string): number {
     const { names } = this;
     for (let i = 0; i < names.length; i++) if (names[i] === name) return node * names.length + i;
@@ -35,7 +39,7 @@ export class WalkTimers {
     this.count--;
   }
 
-  /** A node that crashes takes its timers with it. */
+  /** Stops all timers of a crashed node. */
   stopAll(node: NodeId): void {
     const { length } = this.names;
     for (let place = node * length; place < (node + 1) * length; place++) this.stop(place);

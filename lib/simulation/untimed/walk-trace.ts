@@ -1,5 +1,5 @@
 /**
- * A sequence of actions of the untimed world as a trace, so that a scenario can be drawn: moment k is the k-th action.
+ * Converts a sequence of untimed actions into a trace for a space-time diagram. Action k happens at time k.
  */
 import type { SpaceTime, TraceMark, TraceMessage, TraceSpan } from "../../core/trace.ts";
 import { nodeNames } from "../node-names.ts";
@@ -10,14 +10,14 @@ import { WalkWorld } from "./walk-world.ts";
 type Draft = { -readonly [K in keyof TraceMessage]: TraceMessage[K] };
 type Span = { -readonly [K in keyof TraceSpan]: TraceSpan[K] };
 
-/** How actions are played. */
+/** Options for replaying the actions. */
 export interface WalkTraceOptions {
   readonly seed?: number;
   readonly slowDisk?: boolean;
   readonly title?: string;
 }
 
-/** Plays actions one after the other, up to the first violation, and writes down what moved. */
+/** Replays actions up to the first violation and returns the trace. */
 export function traceOfActions(
   protocol: AnyProtocol,
   system: { readonly nodes: number; readonly settings: WalkWorld["settings"] },
@@ -85,10 +85,10 @@ class Player {
     if (flight < 0) return;
     const message = this.bySerial.get(world.flights.serial[flight]);
     if (message === undefined) return;
-    const time = world.step + 1; // performing it takes the next moment
+    const time = world.step + 1; // `perform` is about to advance the step.
     if (action.verb === "lose") message.fate = "lost";
     else if (message.handled !== null) {
-      // A repeated message arrives again: one more arrow of the same sending.
+      // Draw a duplicate delivery as a second arrow from the same send.
       this.messages.push({ ...message, arrived: time, handled: time, fate: "copy" });
     } else {
       message.arrived = time;
@@ -134,7 +134,7 @@ class Player {
     this.noteLeaders(time);
   }
 
-  /** Messages sent by the last action. */
+  /** Adds the messages that the last action sent. */
   private noteSent(): void {
     const { world } = this;
     for (let i = 0; i < world.flights.count; i++) {

@@ -1,11 +1,11 @@
 /**
- * The untimed world: the same protocol files, with no clock at all.
+ * The untimed world, which runs the same protocol handlers as the timed engine but has no notion of time.
  *
- * Time does not pass here; anything that could happen next may. A message on its way may be delivered before or after
- * any other, a timer that runs may fire now or never, a write may end or be lost with its node. That reaches orders of
- * events which no timed run meets in a lifetime, and it is fast: no queue, no cost model.
+ * Any enabled action can happen next. Messages can be delivered in any order, a running timer can fire now or
+ * never, and a pending write can complete or be lost in a crash. This reaches interleavings that timed runs
+ * practically never produce. It is also fast, because there is no event queue or cost model.
  *
- * This file holds what may happen, as methods; `walk.ts` chooses at random, `script.ts` does what a text says.
+ * This file implements the actions. `walk.ts` picks them at random, and `script.ts` reads them from a script.
  */
 import { DomainError, UsageError, unknownName } from "../../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
@@ -31,7 +31,7 @@ import { type WalkOperation, WalkOperations } from "./walk-operations.ts";
 import { walkOracle } from "./walk-oracle.ts";
 import { WalkTimers } from "./walk-timers.ts";
 
-/** Slots of a claim remembered: walks are short, so this is everything. */
+/** Number of slots remembered per claim name. Walks are short, so this covers all of them. */
 const CLAIM_WINDOW = 256;
 
 interface Action {
@@ -41,13 +41,16 @@ interface Action {
   readonly body: object;
 }
 
-/** A record on its way to the disk, and what waits for it. */
+/** A record that is not durable yet, and the actions that are waiting for it. */
 interface Write {
   readonly record: object;
   held: Action[] | null;
 }
 
-/** What went wrong: an invariant, a contradicted claim, a handler that threw, or a history no correct store gives. */
+/**
+ * A correctness violation: a broken invariant, a contradicted claim, an exception in a handler, or a client
+ * history that no correct store could produce.
+ */
 export interface Violation {
   readonly kind: "invariant" | "claim" | "exception" | "history";
   readonly name: string;
@@ -56,13 +59,13 @@ export interface Violation {
 
 type Settings = ValuesOf<ParameterTable>;
 
-/** Nodes, messages, timers and disks of one walk. Reused from walk to walk. */
+/** The nodes, messages, timers, and disks of a walk. One instance is reused across walks. */
 export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   self: NodeId = 0;
   readonly nodes: number;
   readonly settings: Settings;
   readonly rules: unknown;
-  /** Nodes that lie in the walk of this seed; null where the protocol bears none. */
+  /** The Byzantine nodes in this walk. Null if the protocol tolerates none. */
   private liars: ReadonlySet<NodeId> | null = null;
   readonly random = new RandomStream(1, 2, 3, 4);
   private readonly lot = new RandomStream(1, 2, 3, 4);
@@ -71,9 +74,9 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   readonly protocol: AnyProtocol;
   readonly states: object[] = [];
   readonly isUp: boolean[] = [];
-  /** States of the nodes that are up, in ascending order of node. */
+  /** States of the nodes that are up, in ascending order of node ID. */
   up: object[] = [];
-  /** The same without liars: invariants and events are asked of them. */
+  /** `up` without the Byzantine nodes. Invariants and `sometimes` conditions are evaluated on these. */
   private judged: readonly object[] = [];
   readonly flights = new Flights();
   readonly timers: WalkTimers;
@@ -82,15 +85,18 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   readonly operations: readonly WalkOperation[] = this.clients.all;
   readonly claims = new Claims(CLAIM_WINDOW);
   readonly seen: ReadonlySet<string>;
-  /** Actions so far. */
+  /** Number of actions so far. */
   step = 0;
   violation: Violation | null = null;
-  /** How fast each node's clock counts steps; null: as the seed draws it where clocks are kept, else all alike. */
+  /**
+   * Each node's clock rate. If null, rates are drawn from the seed for protocols that maintain clocks, and
+   * are 1 otherwise.
+   */
   clockRates: readonly number[] | null = null;
   private rates: readonly number[] | null = null;
-  /** By how many steps each node's wall clock was set; null: by none. */
+  /** Offset of each node's wall clock, in steps. Null if no clock has been set. */
   clockJumps: number[] | null = null;
-  /** False: records reach the disk at once. */
+  /** If false, records are durable immediately. */
   slowDisk = true;
   private holding: Write | null = null;
   private readonly local: MessageShape[] = [];
@@ -117,7 +123,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.whenFired = Object.values(timers);
   }
 
-  /** Begins anew: every node boots for the first time. The protocol's random stream starts at `seed`. */
+  /** Starts a new walk in which every node boots for the first time. Seeds the protocol's random stream. */
   reset(seed: number): void {
     this.random.restart(seed);
     this.seed = seed;
@@ -131,7 +137,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.step = 0;
     this.rates = this.clockRates ?? drawRates(this, seed);
     this.violation = null;
-    this.holding = null; // a handler that threw has left it, and what it sent to itself
+    this.holding = null; // A handler that threw may have left this and the local messages behind.
     this.localCount = 0;
     this.durable.clear();
     for (let node = 0; node < this.nodes; node++) {
@@ -143,9 +149,9 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.invariants.clear();
   }
 
-  // ---- what may happen
+  // ---- Actions
 
-  /** A message arrives: it is handled, or comes to nothing when its receiver is down. */
+  /** Delivers a message, or drops it if the receiver is down. With `keep`, a duplicate stays in flight. */
   deliver(flight: number, keep: boolean): void {
     const { flights } = this;
     const to = flights.to[flight];
@@ -158,7 +164,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.finish(to);
   }
 
-  /** A running timer fires. */
+  /** Fires a running timer. */
   fire(node: NodeId, timer: number): void {
     this.timers.stop(node * this.timers.names.length + timer);
     this.self = node;
@@ -166,18 +172,18 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.finish(node);
   }
 
-  /** The oldest write of a node reaches its disk; what waited for it goes on. */
+  /** Completes a node's oldest pending write and releases the actions that were waiting for it. */
   store(node: NodeId): void {
     const write = this.writes[node].shift();
     if (write === undefined) throw new UsageError(`walk: node ${node} must have a write under way, got none`);
     this.durable.store(node, write.record);
     this.self = node;
     if (write.held !== null) this.goOn(write.held);
-    // Only what the node has sent to itself can change it: what waited leaves as it is.
+    // Releasing messages does not change the node, unless some are addressed to the node itself.
     if (this.localCount > 0) this.finish(node);
   }
 
-  /** Does what waited for a write. */
+  /** Performs the sends and replies that were waiting for a write. */
   private goOn(held: readonly Action[]): void {
     for (const action of held) {
       if (action.what === "send") this.send(action.to, action.body as MessageShape);
@@ -192,7 +198,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     else write.held.push(action);
   }
 
-  /** A node stops: what had not reached the disk is gone. Messages it sent stay under way. */
+  /** Crashes a node and discards its pending writes. Messages that it already sent stay in flight. */
   crash(node: NodeId): void {
     this.isUp[node] = false;
     this.durable.format(node);
@@ -203,19 +209,19 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.listUp();
   }
 
-  /** A node that was down starts from what its disk holds. */
+  /** Restarts a crashed node from its durable state. */
   restart(node: NodeId): void {
     this.isUp[node] = true;
     this.boot(node);
     this.listUp();
   }
 
-  /** A client asks a node for something new; `client` is the session. */
+  /** Sends a new operation to a node. `client` identifies the session. */
   request(node: NodeId, kind: "read" | "write", key: number, client: number, call?: Call): void {
     this.ask(node, this.clients.issue(kind, key, client, call, this.step));
   }
 
-  /** A client asks (again) for an operation that has no answer yet: at a node, which must be up. */
+  /** Sends or resends an unfinished operation to a node, which must be up. */
   ask(node: NodeId, id: number): void {
     const record = this.operations[id];
     record.asked++;
@@ -224,7 +230,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.finish(node);
   }
 
-  /** An operator's command. */
+  /** Runs an operator command on a node. */
   command(node: NodeId, name: string, argument: number): void {
     const handler = this.protocol.commands?.[name];
     if (handler === undefined)
@@ -234,12 +240,12 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.finish(node);
   }
 
-  /** What the disks hold. */
+  /** Returns each node's durable state. */
   disks(): readonly (object | null)[] {
     return this.durable.held;
   }
 
-  /** After an action: does everything that must always hold still hold? Returns false after the first violation. */
+  /** Checks the claims and invariants after an action. Returns false and sets `violation` if one fails. */
   check(): boolean {
     if (this.claims.contradiction !== null) {
       const { what, slot, before, now } = this.claims.contradiction;
@@ -251,18 +257,18 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     return name === null;
   }
 
-  /** The same of all nodes, whatever has changed: at the end of a walk, and where walks are walked again. */
+  /** Like `check`, but checks every node, changed or not. Used at the end of a walk and in replays. */
   checkAll(): boolean {
     this.invariants.clear();
     return this.check();
   }
 
-  /** Notes which of the events that must be reachable have happened. */
+  /** Records which `sometimes` conditions currently hold. */
   look(): void {
     this.sightings.look(this.judged);
   }
 
-  // ---- what handlers see
+  // ---- Context methods
 
   send(to: NodeId, message: MessageShape): void {
     if (this.holding !== null) {
@@ -377,7 +383,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.claims.claim(what, slot, value);
   }
 
-  // ---- inside
+  // ---- Internals
 
   private boot(node: NodeId): void {
     this.self = node;
@@ -386,12 +392,12 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.finish(node);
   }
 
-  /** What a handler sent to itself comes next, in order. */
+  /** Finishes a handler by delivering, in order, the messages that the node sent to itself. */
   private finish(node: NodeId): void {
     this.invariants.touch(node, this.states[node]);
     this.holding = null;
     const { local } = this;
-    // By index: what these handlers send to themselves joins the end.
+    // These handlers can append more local messages, so reread the count on each iteration.
     for (let i = 0; i < this.localCount; i++) {
       this.dispatcher.run(this.states[node], local[i], node, this);
       this.holding = null;

@@ -1,8 +1,10 @@
 /**
- * The untimed walk: from one seed, two hundred things that could happen next, one after the other.
+ * Random walks through the untimed world. Each walk performs a seeded sequence of enabled actions, 200 by
+ * default.
  *
- * What is likely differs from walk to walk (a *swarm*: Groce et al., "Swarm testing", ISSTA 2012): some lose no message
- * and crash often, some fire timers wildly, some have one client; a fixed mix would keep to the middle of all these.
+ * Action weights vary from walk to walk (Groce et al., "Swarm testing", ISSTA 2012). For example, some walks
+ * lose no messages but crash nodes often, and others fire timers constantly. A fixed mix would rarely reach
+ * these extremes.
  */
 import { RandomStream } from "../../core/random.ts";
 import type { SemanticsSpec } from "../../core/system.ts";
@@ -14,7 +16,7 @@ import { formatAction, messageAction, type WalkAction } from "./walk-action.ts";
 import type { WalkOperation } from "./walk-operations.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
 
-/** How likely each kind of action is, relative to delivering a message; drawn per walk and printed on failure. */
+/** The weight of each kind of action, relative to delivering a message. Each walk draws its own profile. */
 export interface WalkProfile {
   readonly deliver: number;
   readonly lose: number;
@@ -26,17 +28,19 @@ export interface WalkProfile {
   readonly request: number;
   readonly ask: number;
   readonly command: number;
-  /** Share of reads among requests. */
+  /** Fraction of requests that are reads. */
   readonly reads: number;
-  /** False: what is persisted is durable at once. */
+  /** If false, persisted records are durable immediately. */
   readonly slowDisk: boolean;
-  /** Nodes that may be down at once. */
+  /** Maximum number of nodes that are down at once. */
   readonly mostDown: number;
-  /** Nodes that cannot be reached for the walk's middle third, as a bit mask; 0 for none. */
+  /**
+   * Bit mask of the nodes that are partitioned from the rest during the middle third of the walk. 0 for none.
+   */
   readonly cutOff: number;
 }
 
-// The kinds of action, in the order in which their weights stand.
+// Indexes of the action kinds in the array of weights.
 const [DELIVER, LOSE, REPEAT, STORE, FIRE, CRASH, RESTART, ASK, COMMAND, REQUEST] = [
   0, 1, 2, 3, 4, 5, 6, 7, 8, 9,
 ] as const;
@@ -45,26 +49,28 @@ const KINDS = 10;
 const LENGTH = 200;
 const KEYS = 2;
 const CLIENTS = 2;
-/** Keys of calls that concern several. */
+/** Number of keys for multi-key calls. */
 const TOGETHER = 3;
 
-/** Judges the operations of a walk; a text says what is wrong with them. */
+/**
+ * Checks the client operations of a walk. Returns a description of the violation, or null if there is none.
+ */
 export type HistoryJudge = (operations: readonly WalkOperation[]) => string | null;
 
 export interface WalkOptions {
-  /** Actions; default: the protocol's `walkLength`, else 200. */
+  /** Number of actions per walk. Defaults to the protocol's `walkLength`, or else 200. */
   readonly actions?: number;
   readonly judge?: HistoryJudge | null;
-  /** What clients ask for; absent: to read and to write. */
+  /** The kind of calls that clients make. Defaults to reads and writes. */
   readonly semantics?: SemanticsSpec | undefined;
-  /** Gets every action before it is done: for recording. */
+  /** Receives each action just before it is performed. */
   readonly record?: ((action: WalkAction) => void) | null;
 }
 
 const pick = (random: RandomStream, ...choices: readonly number[]): number =>
   choices[random.integer(choices.length)];
 
-/** Draws what is likely in the walk of a seed. */
+/** Draws the action weights and other parameters of one walk. */
 function drawProfile(random: RandomStream, world: WalkWorld): WalkProfile {
   const cutOff = random.integer(4) === 0 ? drawPart(random, world.nodes) : 0;
   return {
@@ -85,11 +91,14 @@ function drawProfile(random: RandomStream, world: WalkWorld): WalkProfile {
   };
 }
 
-/** Walks of one protocol on one group; the world is reused, so a campaign allocates little. */
+/** Runs random walks of one protocol and cluster size. It reuses one world to minimize allocation. */
 export class Walker {
   readonly world: WalkWorld;
   private readonly weights = new Float64Array(KINDS);
-  /** Sums of the weights of what is possible, for each of what that may be; those of this walk are marked. */
+  /**
+   * Cumulative weights for each combination of enabled action kinds. `summed` flags those computed for this
+   * walk.
+   */
   private readonly sums: Float64Array[];
   private readonly summed: Uint8Array;
   private mostDown = 0;
@@ -115,7 +124,10 @@ export class Walker {
     this.semantics = options.semantics === undefined ? null : semanticsOf(options.semantics);
   }
 
-  /** One walk; null when nothing went wrong. `world.seen` then tells which `sometimes` events happened. */
+  /**
+   * Runs one walk and returns its violation, or null. Afterward, `world.seen` lists the `sometimes`
+   * conditions that occurred.
+   */
   run(seed: number): Violation | null {
     const { world, choice } = this;
     choice.restart(2 * seed + 1);
@@ -168,7 +180,7 @@ export class Walker {
     world.checkAll();
   }
 
-  /** Does one of the things that can happen now. */
+  /** Performs one random enabled action. */
   private act(profile: WalkProfile, cutOff: number): void {
     const kind = this.kindOfAction();
     switch (kind) {
@@ -192,7 +204,7 @@ export class Walker {
     }
   }
 
-  /** Clients, operators and crashes: of moments between the actions, as `perform` counts too. */
+  /** Performs a client request, an operator command, a crash, or a restart, with the step count one ahead. */
   private intervene(kind: number, profile: WalkProfile): void {
     const { world, choice } = this;
     world.step++;
@@ -215,7 +227,7 @@ export class Walker {
     world.step--;
   }
 
-  /** Draws the kind of the next action from the weights of what is possible now. */
+  /** Draws the kind of the next action, by weight, from the kinds that are enabled. */
   private kindOfAction(): number {
     const { world } = this;
     const up = world.up.length;
@@ -230,7 +242,7 @@ export class Walker {
     return up > 0 ? REQUEST : RESTART;
   }
 
-  /** Sums of the weights of what is possible. */
+  /** Computes the cumulative weights for one combination of enabled action kinds. */
   private sumUp(possible: number): void {
     const { world, weights } = this;
     this.summed[possible] = 1;
@@ -256,7 +268,7 @@ export class Walker {
     const { world } = this;
     const flight = this.choice.integer(world.flights.count);
     const crosses = ((cutOff >> world.flights.from[flight]) ^ (cutOff >> world.flights.to[flight])) & 1;
-    if (crosses === 1) return; // it waits until the partition heals
+    if (crosses === 1) return; // The message stays in flight until the partition heals.
     this.record?.(messageAction(world, verb, flight));
     if (verb === "lose") world.flights.drop(flight);
     else world.deliver(flight, verb === "repeat");
@@ -339,7 +351,9 @@ export class Walker {
     world.request(node, verb, at, client, call);
   }
 
-  /** Few keys, so that transactions meet: some that only read, most that also write. */
+  /**
+   * Chooses a transaction's keys from a small set, so that transactions conflict. `reads` makes it read-only.
+   */
   private several(reads: boolean): KeysAskedFor {
     const { choice } = this;
     const key = () => choice.integer(TOGETHER);
@@ -362,17 +376,17 @@ export class Walker {
   }
 }
 
-/** A walk written down: what was likely, what was done, what went wrong. */
+/** A recorded walk: its seed, its actions, and its violation, if any. */
 export interface RecordedWalk {
   readonly seed: number;
   readonly actions: readonly WalkAction[];
   readonly slowDisk: boolean;
   readonly violation: Violation | null;
-  /** Equal when every action and the violation are equal: a reproduction must show the same. */
+  /** Hash of the actions and the violation's name. A faithful reproduction has the same hash. */
   readonly hash: string;
 }
 
-/** Walks again and writes down every action. */
+/** Reruns the walk for a seed and records every action. */
 export function recordWalk(
   protocol: AnyProtocol,
   system: { readonly nodes: number; readonly settings: WalkWorld["settings"] },
@@ -385,7 +399,7 @@ export function recordWalk(
   return { seed, actions, slowDisk: walker.world.slowDisk, violation, hash: traceHash(actions, violation) };
 }
 
-/** FNV-1a of the actions' texts and of what went wrong. */
+/** Returns the FNV-1a hash of the formatted actions and the violation's name. */
 export function traceHash(actions: readonly WalkAction[], violation: Violation | null): string {
   let hash = 0x811c9dc5;
   const text = [...actions.map(formatAction), violation === null ? "" : violation.name].join("\n");

@@ -1,14 +1,15 @@
 /**
- * Nodes that do not follow the protocol: they run one of its known bugs, or lie as their handlers choose while `context.lies` is true.
+ * Byzantine nodes. Such a node either runs one of the protocol's known bugs or runs the normal handlers with
+ * `context.lies` set, which lets them equivocate.
  *
- * The protocol is wrapped only in runs with such a fault. What a node says once it has deviated counts for nothing any more: neither
- * its claims nor its state, from which invariants and moments are asked.
+ * The protocol is wrapped only in runs that have such a fault. Once a node has been Byzantine, its claims are
+ * ignored, and its state is excluded from invariants and recovery conditions.
  */
 import type { FaultSpec } from "../../../core/fault-types.ts";
 import type { NodeId } from "../../../core/system.ts";
 import type { AnyProtocol, Context, MessageShape } from "../../protocol.ts";
 
-/** The context of an engine, of which a deviating node sees other rules. */
+/** The context fields that are read or overridden while a Byzantine node's handler runs. */
 type Acting = {
   -readonly [K in keyof Pick<Context<never, MessageShape>, "self" | "rules" | "lies">]: Context<
     never,
@@ -19,7 +20,10 @@ type Handler = (...given: readonly unknown[]) => unknown;
 type Handlers = Readonly<Record<string, Handler>>;
 
 export class Deviants {
-  /** By node: the bug that it runs, or null while it lies. */
+  /**
+   * The nodes that are currently Byzantine, each with the buggy protocol that it runs, or null if it
+   * equivocates.
+   */
   private readonly now = new Map<NodeId, AnyProtocol | null>();
   private readonly ever = new Set<NodeId>();
   private readonly protocol: AnyProtocol;
@@ -28,7 +32,7 @@ export class Deviants {
     this.protocol = protocol;
   }
 
-  /** Whether a node has deviated so far. */
+  /** Returns whether a node has been Byzantine at any point in the run. */
   has(node: NodeId): boolean {
     return this.ever.has(node);
   }
@@ -42,7 +46,7 @@ export class Deviants {
     this.now.delete(node);
   }
 
-  /** The protocol, of which each node runs its own version. */
+  /** Returns a protocol that dispatches each handler to the version that the current node is running. */
   played(): AnyProtocol {
     const { protocol } = this;
     const table = (name: "messages" | "timers" | "commands", context: number): never =>
@@ -79,6 +83,6 @@ export class Deviants {
   }
 }
 
-/** The deviating nodes of a run; null where faults make none. */
+/** Creates the tracker of Byzantine nodes. Returns null if there is no Byzantine fault. */
 export const deviantsOf = (protocol: AnyProtocol, faults: readonly FaultSpec[] = []): Deviants | null =>
   faults.some((spec) => spec.fault === "lying") ? new Deviants(protocol) : null;

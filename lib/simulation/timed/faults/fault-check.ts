@@ -1,14 +1,15 @@
-/** What a list of faults may ask of a protocol and a group; refused before a run begins. */
+/** Validates a list of faults before a run starts. */
 import { DomainError, unknownName } from "../../../core/errors.ts";
 import type { FaultSpec } from "../../../core/fault-types.ts";
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 
 /**
- * Checks faults against the protocol, its settings and the number of nodes.
+ * Checks faults against the protocol, its settings, and the number of nodes.
  *
- * @throws DomainError on nodes that are not there, on crashes of a protocol that cannot recover and on clocks that drift
- * beyond what the settings assume; UsageError on an unknown command
+ * @throws DomainError if a fault names a nonexistent node, crashes a protocol that cannot recover, or exceeds
+ *   the protocol's clock drift bound
+ * @throws UsageError if a command or a bug is unknown
  */
 export function checkFaults(
   protocol: AnyProtocol,
@@ -60,7 +61,7 @@ function checkGroups(where: string, groups: readonly (readonly number[])[], node
     if (seen.has(node)) throw new DomainError(`${where}: node ${node} must be in one group, got it twice`);
     seen.add(node);
   }
-  // Nodes that are in no group form one more.
+  // Nodes that are not in any group form one additional group.
   const sides = groups.filter((group) => group.length > 0).length + (seen.size < nodes ? 1 : 0);
   if (sides < 2) throw new DomainError(`${where}: groups must part the ${nodes} nodes, got all in one`);
 }

@@ -1,8 +1,8 @@
 /**
- * The timed engine with faults: nodes that crash and come back (faulty-nodes.ts), links that lose, machines that slow
- * down. Messages for a node that is down come to nothing.
+ * The timed engine with fault injection. It adds link faults, slow machines, and client retries to the node
+ * faults in `faulty-nodes.ts`. Messages to a node that is down are dropped.
  *
- * A client stands with its site: where a partition cuts the first node there from another, it cuts the client too.
+ * Partitions also affect clients. `ClientLinks` decides which side they are on.
  */
 import type { Distribution } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
@@ -29,23 +29,24 @@ const { CORE_FREE, DEAD, FAULT, FROM, INTS, MESSAGE, REFUSAL, REQUEST, RETRY, TA
   slotColumns;
 
 /**
- * Invariants are looked at every 32 events: what is wrong between two faults must not pass unseen. Of more nodes once for about
- * as many events as there are nodes, and of each that changes.
+ * Number of events between invariant checks in a run with faults. It is short so that a transient violation
+ * between two faults is not missed. In larger clusters, the interval is about the number of nodes, and
+ * changed nodes are checked incrementally.
  */
 export const LOOK_EVERY_WITH_FAULTS = 32;
 
-/** Runs one protocol on one system in which things go wrong. */
+/** Runs one protocol on one system, with faults. */
 export class FaultEngine extends FaultyNodes implements Victim {
   private readonly nemesis: Nemesis;
   private readonly faults: RandomStream;
   private readonly clientLinks: ClientLinks;
   private readonly retries: Retries;
-  /** Nodes whose process was killed and whose machine lives. */
+  /** Nodes whose process was killed while the machine stayed up, so that peers see closed connections. */
   private readonly closing = new Set<NodeId>();
-  /** Arrivals of the message last sent: none when it was lost, two when it was copied. */
+  /** Arrival times of the last message sent: none if it was lost, and two if it was duplicated. */
   private readonly arrivals: number[] = [];
   private arrivalCount = 0;
-  /** Events between two looks: one less than a power of two. */
+  /** Bit mask for the invariant check interval, which is a power of two. */
   private readonly betweenLooks: number;
 
   constructor(
@@ -79,14 +80,16 @@ export class FaultEngine extends FaultyNodes implements Victim {
     return reachOf(this.isUp, links, alone, (from, to) => this.isCut(from, to));
   }
 
-  // ---- what the nemesis does
+  // ---- Actions for the nemesis
 
   callAt(time: number, instance: number): void {
     if (time <= 0) this.nemesis.due(instance, 0);
     else this.queue.push(time, this.slots.take(FAULT, instance, 0, null, 0, 0));
   }
 
-  /** Of several that take themselves for the leader, the one who became it last. */
+  /**
+   * Returns the current leader, or -1. If several nodes believe that they lead, prefers the one elected last.
+   */
   leader(): NodeId {
     const { leader } = this.log;
     if (leader >= 0 && this.isUp[leader] && this.protocol.leads?.(this.states[leader]) === true)
@@ -122,7 +125,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
     span.to = this.now;
   }
 
-  /** The others learn that a process was killed as fast as its machine can tell them. */
+  /** Notifies the peers that a node's process was killed. They find out after one network delay. */
   close(node: NodeId): void {
     if (this.protocol.closed === undefined) return;
     this.closing.add(node);
@@ -144,7 +147,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
     super.restart(node);
   }
 
-  // ---- events
+  // ---- Events
 
   protected override handle(slot: number): void {
     this.happen(slot);
@@ -174,18 +177,18 @@ export class FaultEngine extends FaultyNodes implements Victim {
       this.loseJob(slot, type);
       this.slots.give(slot);
     } else if ((type === TAKEN_IN || type === CORE_FREE) && (this.cores as Cores).ends[slot] > this.now) {
-      this.queue.push((this.cores as Cores).ends[slot], slot); // the process stood still meanwhile
+      this.queue.push((this.cores as Cores).ends[slot], slot); // The process was paused during the job.
     } else if (isOfNode(type) && this.now < this.pausedUntil[to]) {
       this.queue.push(this.pausedUntil[to], slot);
     } else if (type === REFUSAL && ints[slot * INTS + FROM] < 0 && this.retries.on) {
       this.slots.body[slot] = null;
-      this.slots.give(slot); // no leader is known yet: the client asks again when its patience ends
+      this.slots.give(slot); // No leader is known yet. The client resends when its retry timeout expires.
     } else {
       super.handle(slot);
     }
   }
 
-  /** A client beside a node that is down finds nobody, and beside one that stands still waits. */
+  /** Drops a job if its node is down, or defers it if the node is paused. Colocated clients enter here. */
   protected override reachCpu(slot: number, node: NodeId, arrived: number): void {
     if (this.isUp[node]) {
       if (this.now < this.pausedUntil[node]) this.queue.push(this.pausedUntil[node], slot);
@@ -196,7 +199,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
     this.slots.give(slot);
   }
 
-  /** Messages under way when a link is cut do not arrive. */
+  /** Returns whether a message's link is cut at the time of arrival, in which case the message is dropped. */
   private cutOnArrival(type: number, to: NodeId, from: number): boolean {
     if (!this.nemesis.linksFail || (type !== MESSAGE && type !== REQUEST)) return false;
     return from < this.nodes
@@ -208,14 +211,14 @@ export class FaultEngine extends FaultyNodes implements Victim {
     return from >= 0 && to >= 0 && this.nemesis.isCut(from, to);
   }
 
-  // ---- what handlers see
+  // ---- Context methods
 
-  /** When the message last sent will arrive, and its copy if the network makes one: for the recorder. */
+  /** Arrival times of the last message sent and of its duplicate, if any. Used by the recorder. */
   get arrivalsOfLast(): readonly number[] {
     return this.arrivals.slice(0, this.arrivalCount);
   }
 
-  /** Whether a link carries nothing now. */
+  /** Returns whether a link is currently cut. */
   isCutNow(from: NodeId, to: NodeId): boolean {
     return this.nemesis.isCut(from, to);
   }
@@ -236,7 +239,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
     let arrival = this.network.send(self, to, bytes, this.clock, late);
     const wait = this.heldBack(to, message, bytes);
     arrival += wait;
-    // A copy leaves with the message, not before it.
+    // A duplicate leaves at the same time as the original, so it includes the Nagle delay.
     const left = arrival - this.network.propagation + wait;
     this.sent++;
     const isCut = nemesis.isCut(self, to);
@@ -278,7 +281,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
     return this.nemesis.cpuFactor[this.self];
   }
 
-  /** Claims of a node that has deviated count for nothing. */
+  /** Records a claim, unless the node has been Byzantine. */
   override claim(what: string, slot: number, value: number): void {
     if (this.options.deviants?.has(this.self)) return;
     super.claim(what, slot, value);
@@ -304,9 +307,9 @@ export class FaultEngine extends FaultyNodes implements Victim {
     return super.takeInTime(slot) * this.nemesis.cpuFactor[node];
   }
 
-  // ---- clients
+  // ---- Clients
 
-  /** When an operation was last asked: for the recorder. */
+  /** Returns when the operation's latest attempt was sent. Used by the recorder. */
   askedAt = (operation: Operation): number => this.retries.askedAt(operation);
 
   protected override ask(operation: Operation, time: number): void {
@@ -318,7 +321,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
       this.queue.push(time + retries.patience, this.slots.take(RETRY, node, attempt, operation, 0, 0));
   }
 
-  /** Patience has ended: the same operation goes to the next node, unless it was asked elsewhere since. */
+  /** Handles a retry timeout by resending the operation, unless it has ended or was already resent. */
   private retryDue(slot: number): void {
     const operation = this.slots.body[slot] as Operation;
     const attempt = this.slots.ints[slot * INTS + FROM];

@@ -1,8 +1,11 @@
-/** What the nemesis did, for charts and traces: spans at nodes and links, marks, lost messages. */
+/** A log of the faults, leader changes, and lost messages in a run, for charts and traces. */
 import type { FaultSpec } from "../../../core/fault-types.ts";
 import type { NodeId } from "../../../core/system.ts";
 
-/** One fault in force, from begin to end; `node` −1 for faults of links, `to` Infinity while it lasts. */
+/**
+ * The interval during which a fault was active. `node` is -1 for a link fault. `to` is Infinity until it
+ * ends.
+ */
 export interface FaultSpan {
   readonly spec: FaultSpec;
   readonly node: NodeId;
@@ -10,7 +13,7 @@ export interface FaultSpan {
   to: number;
 }
 
-/** A crash, restart or command. */
+/** An instantaneous fault event: a crash, a restart, or an operator command. */
 export interface FaultMark {
   readonly node: NodeId;
   readonly time: number;
@@ -18,31 +21,31 @@ export interface FaultMark {
   readonly label: string;
 }
 
-/** A node that claimed to lead ("leader" of a term), what it made of it, and until when. Times in seconds. */
+/** One node's time as leader, starting from its "leader" claim for a term. Times are in seconds. */
 export interface LeaderSpan {
   readonly node: NodeId;
   readonly term: number;
   readonly from: number;
-  /** When it first claimed something committed: from then on it serves. Infinity until it has. */
+  /** When the leader started serving, measured by its first commit. Infinity until then. */
   serves: number;
-  /** When it crashed, stepped down or was replaced; Infinity while it leads. */
+  /** When the leader crashed, stepped down, or was replaced. Infinity while it still leads. */
   to: number;
 }
 
-/** Spans kept; a run with more keeps counting but not remembering. */
+/** Maximum length of each list in the log. Later entries are dropped. */
 const MOST = 100_000;
 
-/** Faults of a run as they happened. */
+/** Records the faults of a run as they occur. */
 export class FaultLog {
   readonly spans: FaultSpan[] = [];
   readonly marks: FaultMark[] = [];
-  /** Who led when, in order. */
+  /** The leaders, in chronological order. */
   readonly leaders: LeaderSpan[] = [];
   private leading: LeaderSpan | null = null;
-  /** Messages lost, by reason. */
+  /** Number of lost messages, by cause. */
   readonly losses = { cut: 0, lost: 0 };
 
-  /** A fault begins: whoever ends it sets the span's `to`. */
+  /** Records the start of a fault. The caller sets the span's `to` when the fault ends. */
   begins(spec: FaultSpec, node: NodeId, time: number): FaultSpan {
     const span = { spec, node, from: time, to: Number.POSITIVE_INFINITY };
     if (this.spans.length < MOST) this.spans.push(span);
@@ -53,7 +56,7 @@ export class FaultLog {
     if (this.marks.length < MOST) this.marks.push({ node, time, kind, label });
   }
 
-  /** The node that leads by the last claim, or −1. */
+  /** The node that made the latest "leader" claim, or -1 if it no longer leads. */
   get leader(): NodeId {
     return this.leading === null ? -1 : this.leading.node;
   }
@@ -74,7 +77,7 @@ export class FaultLog {
     }
   }
 
-  /** The leader leads no more. */
+  /** Ends the current leader's span. */
   ceased(time: number): void {
     if (this.leading !== null) this.leading.to = time;
     this.leading = null;

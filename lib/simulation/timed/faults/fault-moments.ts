@@ -1,8 +1,10 @@
 /**
- * When moments come that begin at a fault: "until a leader stands", "until everyone is served again".
+ * Measures recovery times: how long after a fault it takes until there is a leader, until all clients are
+ * served, and so on.
  *
- * From the first fault of its kind on, the states of the nodes that are up are looked at after every handler until what is
- * waited for holds; before and after that the watch costs next to nothing. A state that already held at the fault gives 0 s.
+ * Each metric starts at the first fault of its kind. From then until the condition holds, it is evaluated on
+ * the live nodes after every handler. At other times the overhead is negligible. A condition that already
+ * holds at the fault gives 0 s.
  */
 import type { NodeId } from "../../../core/system.ts";
 import { aroundHandlers } from "../../around-handlers.ts";
@@ -13,25 +15,28 @@ import { OK } from "../history.ts";
 import { FaultEngine } from "./fault-engine.ts";
 import { Recovery } from "./recovery.ts";
 
-/** When it came, asked at a time; Infinity while it has not. */
+/** Given the current time, returns when the condition was met, or Infinity if it has not been. */
 type Until = (now: number) => number;
 
-/** One moment whose fault has come. */
+/** A recovery condition whose fault has occurred. */
 interface Awaited {
   readonly name: string;
   readonly begun: number;
   readonly until: Until;
 }
 
-/** Watches for the moments of one run that begin at a fault. */
+/** Measures the recovery metrics of one run. */
 export class FaultMoments {
-  /** Seconds from the fault until each came; Infinity where it has not, NaN where there was no fault. */
+  /**
+   * Seconds from the fault to each condition. Infinity if it was not met, and NaN if the fault never
+   * occurred.
+   */
   readonly times: Record<string, number> = {};
   private readonly protocol: AnyProtocol;
-  /** Those whose fault has not come. */
+  /** Metrics whose fault has not occurred yet. */
   private asked: readonly (MomentName & { readonly name: string })[];
   private awaited: readonly Awaited[] = [];
-  /** Since when something is other than when it was last looked at, without a handler; NaN: nothing is. */
+  /** Time of the earliest unchecked state change that happened outside a handler, or NaN if there is none. */
   private changed = Number.NaN;
   private engine: FaultEngine | null = null;
   private clients: Clients | null = null;
@@ -44,12 +49,12 @@ export class FaultMoments {
     for (const name of names) this.times[name] = Number.NaN;
   }
 
-  /** The protocol with the watch around every handler; the protocol itself where nothing is asked. */
+  /** Returns the protocol with every handler wrapped, or unchanged if no recovery metric was requested. */
   watched(protocol: AnyProtocol): AnyProtocol {
     if (this.asked.length === 0) return protocol;
     const after = (): void => {
       const { isUp, self, reached } = this.engine as FaultEngine;
-      // A node that has only just started counts once the engine has its state.
+      // A restarting node is not marked as up until its `boot` returns, so defer the check.
       if (isUp[self]) this.look(reached);
       else this.hasChanged();
     };
@@ -57,9 +62,9 @@ export class FaultMoments {
   }
 
   /**
-   * Puts itself before an engine's faults.
+   * Attaches to an engine and intercepts the start and end of each fault.
    *
-   * @param onLast called when the last moment has come
+   * @param onLast called once every condition has been met
    */
   listenTo(engine: object, clients: Clients | null, onLast: () => void): void {
     if (this.asked.length === 0 || !(engine instanceof FaultEngine)) return;
@@ -84,7 +89,7 @@ export class FaultMoments {
     };
   }
 
-  /** The run has ended. */
+  /** Finalizes the metrics at the end of the run. */
   end(): void {
     this.catchUp();
     for (const { name, begun } of this.awaited)
@@ -95,7 +100,7 @@ export class FaultMoments {
         );
   }
 
-  /** A fault begins or ends: what it changes is seen when the next handler runs. */
+  /** Handles the start or end of a fault. Its effects are checked just before the next handler runs. */
   private happened(fault: MomentName["fault"], ends: boolean): void {
     this.catchUp();
     const begun = (this.engine as FaultEngine).eventTime;
@@ -141,18 +146,21 @@ export class FaultMoments {
       return (now) => Math.max(standsSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
     if (name === "someoneServed" || name === "everyoneServed")
       return servedSince(this.clients as Clients, begun, name === "everyoneServed");
-    if (name === "recovered") return () => Number.POSITIVE_INFINITY; // known when the run has ended
+    if (name === "recovered") return () => Number.POSITIVE_INFINITY; // `end` computes this one after the run.
     const { moments = {}, sometimes } = this.protocol;
     const holds = Object.hasOwn(moments, name) ? moments[name](engine.up) : sometimes[name];
     return (now) => (holds(engine.up) ? now : Number.POSITIVE_INFINITY);
   }
 }
 
-/** Since when, from `begun` on, a node leads that is up and reaches a majority: one that is cut off leads nobody. */
+/**
+ * Returns since when (no earlier than `begun`) there has been a live leader that can reach a majority, or
+ * Infinity if there is none.
+ */
 function standsSince(engine: FaultEngine, begun: number, now: number): number {
   const leader = engine.leader();
   if (leader < 0 || !reachesMajority(engine, leader)) return Number.POSITIVE_INFINITY;
-  // Claimed at its own time, before whatever else the handler then took time for.
+  // Prefer the time of the claim, which excludes CPU time that the handler used afterward.
   const claim = engine.log.leaders.at(-1);
   return claim?.node === leader && claim.from >= begun ? claim.from : now;
 }
@@ -168,7 +176,10 @@ function reachesMajority(engine: FaultEngine, node: NodeId): boolean {
   return 2 * reached > engine.nodes;
 }
 
-/** When clients that asked after the fault had their answer: the first of them, or those at the last place of all. */
+/**
+ * Tracks the first success at each client location among the requests issued after the fault. The result is
+ * the earliest of these times or, if `all` is true, the latest.
+ */
 function servedSince(clients: Clients, begun: number, all: boolean): Until {
   const first = new Map(clients.source.placesThatAsk.map((place) => [place, Number.POSITIVE_INFINITY]));
   const end = clients.end.bind(clients);

@@ -1,12 +1,15 @@
 /**
- * Timed schedules: a group under load while faults drawn from a seed come and go, and what must hold meanwhile.
+ * Fault schedules: timed runs under load with random faults drawn from a seed.
  *
- * Three things are asked of every schedule: no invariant or claim is violated; the history of the clients is one that a
- * correct store could give; and once everything has healed, some operation succeeds within `PROGRESS` seconds.
- * A system that never answers is safe, so the last is what makes the first two worth anything.
+ * Every schedule checks three properties:
  *
- * Where any node serves, a client that is not answered would move on, and nobody would notice a node that never serves
- * again: in every fourth schedule clients stay where they are, one at each node, and all of them must be served.
+ * 1. No invariant or claim is violated.
+ * 2. The client history is one that a correct store could produce.
+ * 3. Once all faults have healed, some operation succeeds within `PROGRESS` seconds. Without this check, a
+ *    system that never replies would pass.
+ *
+ * If any node can serve requests, client failover would hide a node that never recovers. So every fourth
+ * schedule pins one client to each node and requires that all of them be served.
  */
 import { DomainError } from "../../../core/errors.ts";
 import { RandomStream } from "../../../core/random.ts";
@@ -18,32 +21,35 @@ import type { HistoryRow } from "../history.ts";
 import { type RunResult, simulateRun } from "../run.ts";
 import { drawSwarm } from "./swarm.ts";
 
-/** Seconds after which everything has healed. */
+/** Time by which all faults have healed, in seconds. */
 export const HEALED = 8;
-/** Seconds of load, at least. */
+/** Minimum duration of the workload, in seconds. */
 const LENGTH = 10;
-/** Seconds within which a healed group must serve somebody. */
+/** Time within which a healed cluster must complete an operation, in seconds. */
 export const PROGRESS = 15;
-/** Operations a second. */
+/** Operations per second. */
 const RATE = 12;
-/** Of how many schedules one is of clients that stay at their node. */
+/** One in this many schedules pins clients to their nodes. */
 const STAY_EVERY = 4;
 
-/** Judges a history; a text says what is wrong with it. */
+/** Checks a history. Returns a description of the violation, or null if there is none. */
 export type RowJudge = (history: readonly HistoryRow[]) => string | null;
 
-/** What came of one schedule. */
+/** The result of one fault schedule. */
 export interface ScheduleResult {
   readonly violation: Violation | null;
-  /** False: nobody was served in time after everything had healed; or not everybody, where clients stay. */
+  /** Whether some client was served in time after the faults healed. With pinned clients, all must be. */
   readonly progressed: boolean;
   readonly run: RunResult | null;
-  /** What was run: the system with its faults, and its clients. */
+  /** The system that was run, including the generated faults. */
   readonly system: SystemSpec;
   readonly workload: WorkloadSpec;
 }
 
-/** The load of a schedule: a few clients that ask again (at the next node, unless they stay), give up, and meet on few keys. */
+/**
+ * Builds the workload: a few clients with timeouts that contend on a few keys. Unless `stay` pins them, they
+ * retry at the next node.
+ */
 function loadOf(nodes: number, stay: boolean, semantics: SemanticsSpec | undefined): WorkloadSpec {
   const places = stay ? nodes : Math.min(nodes, 3);
   const clients = Array.from({ length: places }, (_, node) => ({ at: `node ${node}`, share: 0 }));
@@ -59,7 +65,7 @@ function loadOf(nodes: number, stay: boolean, semantics: SemanticsSpec | undefin
   };
 }
 
-/** Runs the schedule of a seed: `system` with the faults that the seed draws. */
+/** Runs `system` with the faults generated from `seed`. */
 export function runSchedule(
   protocol: AnyProtocol,
   system: SystemSpec,
@@ -82,7 +88,8 @@ export function runSchedule(
   const load = loadOf(nodes, stay, semantics);
   const first = attempt(protocol, faulty, load, seed, LENGTH, judge);
   if (first.violation !== null || first.progressed) return first;
-  return attempt(protocol, faulty, load, seed, HEALED + PROGRESS, judge); // the same run, longer
+  // Repeat the same run, with more time to make progress.
+  return attempt(protocol, faulty, load, seed, HEALED + PROGRESS, judge);
 }
 
 function attempt(
@@ -113,7 +120,7 @@ function attempt(
         : null;
   const served = new Set<number>();
   for (const row of run.history) if (row.outcome === "ok" && row.invoked >= HEALED) served.add(row.client);
-  // Clients that stay at a lying node are not served by anybody else.
+  // A client that is pinned to a Byzantine node cannot expect to be served.
   const liars = new Set(
     (system.faults ?? []).flatMap((spec) => (spec.fault === "lying" ? (spec.nodes ?? []) : [])),
   );
@@ -124,7 +131,7 @@ function attempt(
   return { violation, progressed, run, system, workload: load };
 }
 
-/** What an error thrown by a run says of the protocol. */
+/** Converts an error thrown by a run into a violation. */
 function violationOf(error: unknown): Violation {
   const detail = error instanceof Error ? error.message : String(error);
   if (!(error instanceof DomainError)) return { kind: "exception", name: "exception", detail };

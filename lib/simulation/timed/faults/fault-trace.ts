@@ -1,11 +1,11 @@
-/** From the log of a run's faults to what a diagram draws: spans at nodes, windows in which links fail. */
+/** Converts a run's fault log into diagram elements: spans on nodes and windows of link failure. */
 import { distributionFrom } from "../../../core/distributions.ts";
 import type { ClockFault, FaultSpec } from "../../../core/fault-types.ts";
 import type { TraceCut, TraceSpan } from "../../../core/trace.ts";
 import { formatQuantity } from "../../../core/units.ts";
 import type { FaultLog, FaultSpan } from "./fault-log.ts";
 
-/** How each kind of fault is seen: as a span at its node, as a window over links, or by the marks that it leaves. */
+/** How each kind of fault is drawn: as a span on its node, as a window over links, or only as marks. */
 const SEEN: Readonly<Record<FaultSpec["fault"], TraceSpan["kind"] | "window" | "marks">> = {
   crash: "marks",
   command: "marks",
@@ -26,7 +26,10 @@ const SEEN: Readonly<Record<FaultSpec["fault"], TraceSpan["kind"] | "window" | "
 
 const share = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
 
-/** When nodes were down (from their crashes and restarts, whatever caused them), paused, slow, or had a wrong clock or a bad disk. */
+/**
+ * Returns the spans during which nodes were down, paused, or slow, or had a faulty clock or disk. Down spans
+ * are derived from the crash and restart marks, regardless of their cause.
+ */
 export function nodeSpansOf(log: FaultLog, end: number): TraceSpan[] {
   const spans: TraceSpan[] = log.spans.flatMap(({ spec, node, from, to }) => {
     const kind = SEEN[spec.fault];
@@ -44,13 +47,16 @@ export function nodeSpansOf(log: FaultLog, end: number): TraceSpan[] {
   return [...spans, ...down.reverse()];
 }
 
-/** A clock drifts while its fault lasts; one that was set stays so, until it is set again. */
+/**
+ * Returns the spans of clock faults. Drift ends with its fault, but an offset lasts until the clock is set
+ * again.
+ */
 function clockSpansOf(log: FaultLog): TraceSpan[] {
   const spans: TraceSpan[] = [];
   const set = new Map<number, { readonly ahead: number; readonly from: number }>();
   const close = (process: number, to: number): number => {
     const { ahead, from } = set.get(process) ?? { ahead: 0, from: 0 };
-    // Offsets that cancel leave rounding errors.
+    // Offsets that cancel out can leave floating-point error.
     if (Math.abs(ahead) < 1e-9) return 0;
     const label = `clock ${formatQuantity(Math.abs(ahead), "time")} ${ahead > 0 ? "ahead" : "behind"}`;
     spans.push({ process, kind: "clock", from, to, label });
@@ -70,12 +76,12 @@ const driftText = ({ drift }: ClockFault): string =>
 
 type Link = readonly [from: number, to: number];
 
-/** Nodes of which a diagram tells every link that is cut. */
+/** Largest cluster for which a diagram lists every cut link. */
 const MOST_PAIRED = 256;
 
 /**
- * Which links carried nothing, or were disturbed, and when. Of many nodes, whose pairs no memory holds, only links are told
- * that a message took.
+ * Returns the windows during which links were cut or degraded. In large clusters, where listing all pairs
+ * would exhaust memory, only links that carried a message are included.
  */
 export function cutsOf(
   log: FaultLog,
@@ -98,14 +104,14 @@ export function cutsOf(
 const allPairs = (nodes: number): Link[] =>
   Array.from({ length: nodes * nodes }, (_, i) => [Math.floor(i / nodes), i % nodes]);
 
-/** Links between nodes that some message took, each once. */
+/** Returns the distinct node-to-node links that the messages used. */
 function waysOf(messages: readonly { from: number; to: number }[], nodes: number): Link[] {
   const between = messages.filter(({ from, to }) => from < nodes && to < nodes);
   const ways = new Set(between.map(({ from, to }) => from * nodes + to));
   return Array.from(ways, (way) => [Math.floor(way / nodes), way % nodes]);
 }
 
-/** What a fault does to the messages of links that carry them all the same; null for every other fault. */
+/** Describes a fault that degrades links without cutting them. Returns null for other faults. */
 function disturbanceText(spec: FaultSpec): string | null {
   if (!("links" in spec) || spec.fault === "cut") return null;
   const much =

@@ -1,10 +1,12 @@
 /**
- * Nodes that die, come back, stand still, and whose clocks are wrong.
+ * Adds node faults to the timed engine: crashes, restarts, pauses, and clock faults.
  *
- * A crash takes everything a node had not made durable: jobs waiting and under way, timers, writes that had not ended
- * and what was held for them. What a handler had handed to its port has left. A process that stands still does no work;
- * what it was at goes on afterwards. Processors run with their events here (never booked ahead): a crash must not come
- * after its consequences.
+ * A crash discards everything that is not durable: queued and running jobs, timers, unfinished writes, and
+ * the messages waiting for those writes. Messages already handed to the NIC are still delivered. A paused
+ * process does no work and later resumes where it stopped.
+ *
+ * All CPUs go through the event queue here. If handlers ran ahead of the event clock, a node could act after
+ * the time of its crash.
  */
 import type { RandomStreams } from "../../../core/random.ts";
 import type { NodeId, SystemSpec } from "../../../core/system.ts";
@@ -24,18 +26,19 @@ import { FaultLog, type FaultSpan } from "./fault-log.ts";
 
 const { CORE_FREE, DEAD, MESSAGE, PASSED, TAKEN_IN, TIMERS, WRITTEN } = slotColumns;
 
-/** Runs one protocol on nodes that may fail. */
+/** The timed engine with nodes that can fail. */
 export class FaultyNodes extends TimedEngine {
   readonly isUp: boolean[];
-  private standing: object[] | null = null; // of the nodes that are up; null: to be listed anew
+  private standing: object[] | null = null; // Cache for `up`. Null when stale.
   readonly log = new FaultLog();
   private readonly durable: DurableStates;
   protected readonly pausedUntil: Float64Array;
-  /** Seconds each process has stood still, a pause that lasts counted to its end. */
+  /** Total seconds that each process has been paused, including the remainder of a current pause. */
   private readonly stood: Float64Array;
   private readonly clocks: NodeClocks;
-  /** When each node started, and what the clocks of those that are down showed when they went down. */
+  /** When each node last started. */
   private readonly started: Float64Array;
+  /** The clock readings of each crashed node at the time of its crash. */
   private readonly ends = new Map<NodeId, EndOfNode>();
 
   constructor(
@@ -56,7 +59,7 @@ export class FaultyNodes extends TimedEngine {
   }
 
   override get up(): readonly object[] {
-    if (this.states.length < this.nodes) return this.states; // they are starting
+    if (this.states.length < this.nodes) return this.states; // The nodes are still booting.
     const { deviants } = this.options;
     this.standing ??= this.states.filter((_, node) => this.isUp[node] && !deviants?.has(node));
     return this.standing;
@@ -103,7 +106,7 @@ export class FaultyNodes extends TimedEngine {
       slots.setType(slot, DEAD);
       if (type === TAKEN_IN && cores?.waitsInOrder(slot)) early.push(slot);
     }
-    for (const slot of early) slots.give(slot); // no event will
+    for (const slot of early) slots.give(slot); // These slots have no pending event to free them.
     for (const slot of cores?.reset(node) ?? []) {
       this.loseJob(slot, cores?.type[slot] ?? TAKEN_IN);
       slots.give(slot);
@@ -123,14 +126,14 @@ export class FaultyNodes extends TimedEngine {
     const before = this.states[node];
     this.states[node] = this.protocol.boot(this, this.durable.held[node]);
     this.protocol.countOn?.(this.states[node], before);
-    this.isUp[node] = true; // not before: until then its state is the one it died with
+    this.isUp[node] = true; // Only now, because `states` held the pre-crash state during `boot`.
     this.ends.delete(node);
     this.started[node] = this.now;
     this.standing = null;
     this.finish(node);
   }
 
-  /** A process stands still, and with it all that it works at: this goes on where it stood. */
+  /** Pauses a process until the given time. Its work in progress is delayed by the length of the pause. */
   pause(node: NodeId, until: number): void {
     if (!this.isUp[node] || until <= this.pausedUntil[node]) return;
     const longer = until - Math.max(this.now, this.pausedUntil[node]);
@@ -151,7 +154,7 @@ export class FaultyNodes extends TimedEngine {
     this.clocks.set(node, offset, rate, this.now);
   }
 
-  /** Busy seconds of a node's processor without what its jobs under way still have to do after a moment. */
+  /** Returns a node's CPU busy seconds, excluding the part of its running jobs that lies after `moment`. */
   private busyBefore(node: NodeId, here: readonly number[], moment: number): number {
     const { slots, cores } = this;
     let busy = this.cpuBusy[node];
@@ -169,7 +172,7 @@ export class FaultyNodes extends TimedEngine {
     this.slots.body[slot] = null;
   }
 
-  /** A paused process finds at its end what came meanwhile, in order. Of one that is down no timer runs. */
+  /** Defers a paused node's timer to the end of the pause. A crashed node's timers were already cleared. */
   protected override timerDue(timer: number): void {
     const until = this.pausedUntil[this.timers.nodeOf(timer)];
     if (this.now >= until) {
@@ -182,17 +185,19 @@ export class FaultyNodes extends TimedEngine {
   }
 
   override setTimer(name: string, delay: number, kind?: "adaptive"): void {
-    // A clock that is behind has finer steps than the true one: a node that waits for such a step must not wait for ever.
+    // A clock that is behind has finer floating-point resolution than the true time. Round tiny delays up so
+    // that time advances, or a node could wait forever.
     const step = delay > 0 ? this.clock * Number.EPSILON : delay;
     super.setTimer(name, Math.max(step, delay / this.clocks.rate[this.self]), kind);
   }
 
   override setWorkTimer(name: string, seconds: number): void {
     const { rate } = this.clocks;
-    super.setWorkTimer(name, seconds * rate[this.self]); // work is not timed by the node's clock, however wrong that is
+    // Work takes true time, so cancel the drift that `setTimer` applies.
+    super.setWorkTimer(name, seconds * rate[this.self]);
   }
 
-  /** Who is down has no clock. */
+  /** Reads the clocks, with null for nodes that are down. */
   protected override readClocks(): (TimeInterval | null)[] {
     return super.readClocks().map((read, node) => (this.isUp[node] ? read : null));
   }
@@ -215,7 +220,7 @@ export class FaultyNodes extends TimedEngine {
     else this.holding.record = record;
   }
 
-  /** What a write made durable is taken in by what the disk holds, before anything goes on. */
+  /** Applies the records of a completed write to the durable state, before any held messages are released. */
   protected override durableNow(node: NodeId, groups: readonly Held[]): void {
     for (const { record } of groups) if (record !== undefined) this.durable.store(node, record);
   }

@@ -1,19 +1,19 @@
 /**
- * What is wrong with links now.
+ * Active link faults.
  *
- * Kept as the faults in force, and asked for one link at a time: a table by pair of nodes would take 10 GB for 100,000 nodes
- * that are parted in two.
+ * Faults are kept as a list and evaluated for one link at a time. A table indexed by pair of nodes would take
+ * 10 GB for a partition of 100,000 nodes.
  */
 import type { Distribution } from "../../../core/distributions.ts";
 import type { FaultSpec } from "../../../core/fault-types.ts";
 import type { NodeId } from "../../../core/system.ts";
 
-/** The links that a fault strikes: all, those listed, or those between groups. */
+/** The links that a fault affects: all links, a list of links, or the links between groups. */
 export class LinkSet {
   private readonly nodes: number;
-  /** By sender · nodes + receiver; null where none is listed. */
+  /** The listed links, encoded as `from * nodes + to`. Null if the fault has no list. */
   private readonly listed: ReadonlySet<number> | null;
-  /** By node; null where there are no groups. */
+  /** The group of each node. Null unless the fault is a partition. */
   private readonly groupOf: Int32Array | null;
 
   constructor(spec: FaultSpec, nodes: number) {
@@ -21,7 +21,7 @@ export class LinkSet {
     const links = "links" in spec ? spec.links : null;
     this.listed = links === null ? null : new Set(links.map(([from, to]) => from * nodes + to));
     this.groupOf = spec.fault === "partition" ? new Int32Array(nodes) : null;
-    // Nodes that are in no group form one more: group 0.
+    // Nodes that are not in any group form group 0.
     if (spec.fault === "partition")
       for (const [i, group] of spec.groups.entries())
         for (const node of group) (this.groupOf as Int32Array)[node] = i + 1;
@@ -32,25 +32,27 @@ export class LinkSet {
     return this.listed === null || this.listed.has(from * this.nodes + to);
   }
 
-  /** Nodes of one class are alike to this fault: a number of each node's, the same for those. */
+  /**
+   * Returns a node's equivalence class. The fault treats nodes in one class alike, except those in `ends`.
+   */
   classOf(node: NodeId): number {
     return this.groupOf === null ? 0 : this.groupOf[node];
   }
 
-  /** Nodes that a listed link leads from or to: each is a class of its own. */
+  /** The endpoints of the listed links. Each needs its own equivalence class. */
   get ends(): readonly NodeId[] {
     return [...(this.listed ?? [])].flatMap((link) => [Math.floor(link / this.nodes), link % this.nodes]);
   }
 }
 
-/** What happens to a message on these links: how likely, and how long it takes besides. */
+/** A fault on a set of links, with its probability per message and any delay that it adds. */
 export interface LinkFault {
   readonly links: LinkSet;
   readonly probability: number;
   readonly extra: Distribution | null;
 }
 
-/** The chance that one of several independent faults strikes a message. */
+/** Returns the probability that at least one of several independent faults affects a message on this link. */
 export function chanceOn(faults: readonly LinkFault[], from: NodeId, to: NodeId): number {
   let chance = 0;
   for (const { links, probability } of faults)
@@ -59,11 +61,13 @@ export function chanceOn(faults: readonly LinkFault[], from: NodeId, to: NodeId)
 }
 
 /**
- * By node: how many nodes it can exchange messages with, itself included; 0 of one that is down.
+ * Returns, for each node, the number of nodes that it can exchange messages with, including itself. A node
+ * that is down gets 0.
  *
- * Nodes that no fault tells apart reach equally many, so classes are compared and not nodes.
+ * Nodes that every fault treats alike have the same count, so this compares classes of nodes rather than all
+ * pairs.
  *
- * @param alone nodes with a fault of their own
+ * @param alone the isolated nodes, each of which forms its own class
  */
 export function reachOf(
   isUp: readonly boolean[],

@@ -1,10 +1,11 @@
 /**
- * The nemesis: from faults as data to what is wrong at each moment.
+ * The nemesis, as in Jepsen: starts and ends faults according to their specs, and tracks which are active.
  *
- * Every fault is one or more instances that alternate between begun and ended. Beginning and ending a crash, a pause or
- * a command is an act on the engine; everything else changes what the engine reads: which links carry nothing, how
- * likely a loss is, how slow a node. Whenever a fault begins or ends, this is made anew from the faults in force at the node
- * or at links: nothing can be left over, and no fault costs more for other nodes being there.
+ * Each spec expands to one or more instances that alternate between active and inactive. Crashes, pauses,
+ * clock faults, commands, and Byzantine faults call into the engine. The other faults set state that the
+ * engine reads, such as cut links, loss probabilities, and slowdown factors. When one of those starts or
+ * ends, the affected node's or links' state is recomputed from the active faults. This leaves no stale
+ * effects and does not scan the other nodes.
  */
 import { type Distribution, distributionFrom } from "../../../core/distributions.ts";
 import type { FaultSpec } from "../../../core/fault-types.ts";
@@ -13,43 +14,44 @@ import type { NodeId } from "../../../core/system.ts";
 import type { FaultSpan } from "./fault-log.ts";
 import { chanceOn, type LinkFault, LinkSet } from "./link-faults.ts";
 
-/** What the nemesis may do to the engine. */
+/** The operations that the nemesis can perform on the engine. */
 export interface Victim {
-  /** Calls `due` with the instance at that time. */
+  /** Schedules a call to `Nemesis.due` for an instance. */
   callAt(time: number, instance: number): void;
-  /** A node that is up and leads, or −1. */
+  /** Returns a live leader, or -1 if there is none. */
   leader(): NodeId;
   isUp: readonly boolean[];
   crash(node: NodeId): void;
   restart(node: NodeId): void;
-  /** The machine of a process that was killed closes its connections. */
+  /** Closes the connections of a killed process. */
   close(node: NodeId): void;
   pause(node: NodeId, until: number): void;
   setClock(node: NodeId, offset: number, rate: number): void;
-  /** A node begins to run a known bug, or to lie; and follows the protocol again. */
+  /** Makes a node Byzantine: it runs the named bug or, without one, equivocates. `conform` undoes this. */
   deviate(node: NodeId, bug: string | undefined): void;
   conform(node: NodeId): void;
   order(node: NodeId, command: string, argument: number): void;
-  /** A fault begins at a node (−1: at links): the span to end with it, for the trace. */
+  /** Logs the start of a fault and returns its span. `node` is -1 for a link fault. */
   note(spec: FaultSpec, node: NodeId): FaultSpan;
-  /** That fault ends. */
+  /** Logs the end of a fault. */
   noteEnd(span: FaultSpan): void;
 }
 
-/** One fault as it is stated, which may strike each node on its own. */
+/** A fault spec with its distributions resolved. All instances of the fault share it. */
 interface Stated {
   readonly spec: FaultSpec;
-  /** How long until it begins and until it ends, where that is drawn. */
+  /** Distribution of the time to failure. Null unless the fault occurs at random times. */
   readonly toBegin: Distribution | null;
+  /** Distribution of the time to repair. Null unless the fault occurs at random times. */
   readonly toEnd: Distribution | null;
-  /** What it does to messages, of a fault of links. */
+  /** The effect on messages. Null unless this is a link fault. */
   readonly onLinks: LinkFault | null;
 }
 
 interface Instance {
   readonly stated: Stated;
   readonly index: number;
-  /** Index in `each`, or −1 to resolve when it begins. */
+  /** The target node, or -1 if the target is chosen each time the fault starts. */
   readonly fixed: NodeId;
   node: NodeId;
   active: boolean;
@@ -57,7 +59,7 @@ interface Instance {
   span: FaultSpan | null;
 }
 
-/** Faults that are acts on the engine and change nothing that it reads. */
+/** Faults that call into the engine instead of setting per-node state here. */
 const ACTS: readonly string[] = ["crash", "pause", "clock", "command", "lying"];
 
 function statedFault(spec: FaultSpec, nodes: number): Stated {
@@ -77,7 +79,7 @@ function statedFault(spec: FaultSpec, nodes: number): Stated {
   };
 }
 
-/** The nodes that a fault strikes one by one, −1 for each that is found when it begins. */
+/** Returns one target per instance of a fault: a node ID, or -1 if it is chosen when the fault starts. */
 function fixedTargets(spec: FaultSpec, nodes: number): readonly NodeId[] {
   if (!("node" in spec)) return [-1];
   if (spec.share !== undefined)
@@ -89,31 +91,31 @@ function fixedTargets(spec: FaultSpec, nodes: number): readonly NodeId[] {
 const drawn = (time: Distribution | null, random: RandomStream): number =>
   time === null ? Number.POSITIVE_INFINITY : time.sample(random);
 
-/** Ways of a node that carry nothing, as bits. */
+/** Bit flags for the directions in which a node is isolated. */
 const [IN, OUT] = [1, 2];
 const WAYS = { in: IN, out: OUT, both: IN | OUT } as const;
 
-/** What is wrong now. */
+/** Schedules faults and holds their current effects. */
 export class Nemesis {
   readonly cpuFactor: Float64Array;
   readonly diskFactor: Float64Array;
   readonly diskFails: Uint8Array;
-  /** Faults of links in force, by what they do. */
+  /** Active link faults, grouped by effect. */
   cuts: readonly LinkFault[] = [];
   losses: readonly LinkFault[] = [];
   repeats: readonly LinkFault[] = [];
   reordered: readonly LinkFault[] = [];
   delayed: readonly LinkFault[] = [];
-  /** True when any link is cut, lossy, repeating or slow. */
+  /** True while any link fault or isolation is active. */
   linksFail = false;
-  /** By node: which of its ways carry nothing. */
+  /** For each node, the directions in which it is isolated, as bit flags. */
   private readonly isolated: Uint8Array;
-  /** Nodes of which that is so. */
+  /** The nodes that are isolated in at least one direction. */
   readonly alone = new Set<NodeId>();
   private readonly downBy: Int32Array;
   private readonly instances: Instance[] = [];
   private readonly ofLinks: readonly Instance[];
-  /** Faults in force at each node that has any. */
+  /** Active faults by node. Nodes without faults have no entry. */
   private readonly atNode = new Map<NodeId, Instance[]>();
   private readonly nodes: number;
   private readonly random: RandomStream;
@@ -138,7 +140,7 @@ export class Nemesis {
     this.ofLinks = this.instances.filter(({ stated }) => stated.onLinks !== null);
   }
 
-  /** Whether a link carries nothing. */
+  /** Returns whether a link is cut. */
   isCut(from: NodeId, to: NodeId): boolean {
     if (!this.linksFail || from === to) return false;
     if ((this.isolated[from] & OUT) !== 0 || (this.isolated[to] & IN) !== 0) return true;
@@ -146,7 +148,9 @@ export class Nemesis {
     return false;
   }
 
-  /** How likely a message of a link is lost, and how likely it arrives twice. */
+  /**
+   * Returns the probability that a message on this link is lost. `repeatOn` does the same for duplication.
+   */
   lossOn(from: NodeId, to: NodeId): number {
     return chanceOn(this.losses, from, to);
   }
@@ -155,7 +159,7 @@ export class Nemesis {
     return chanceOn(this.repeats, from, to);
   }
 
-  /** Schedules the first beginning of every fault. */
+  /** Schedules the first occurrence of every fault. */
   start(): void {
     this.instances.forEach(({ stated: { spec, toBegin } }, i) => {
       const { when } = spec;
@@ -164,7 +168,7 @@ export class Nemesis {
     });
   }
 
-  /** An instance's moment has come: it begins, or ends. */
+  /** Handles an instance's scheduled event, which either starts or ends it. */
   due(index: number, now: number): void {
     const instance = this.instances[index];
     if (instance.active) this.end(instance, index, now);
@@ -174,7 +178,7 @@ export class Nemesis {
     else if (!ACTS.includes(spec.fault) && instance.node >= 0) this.sumUp(instance.node);
   }
 
-  /** A write failed: the node stops until its disk works again. */
+  /** Crashes a node after a failed write. It restarts when its disk is repaired. */
   diskFailed(node: NodeId): void {
     this.take(node);
   }
@@ -187,7 +191,8 @@ export class Nemesis {
     const end = this.endOf(instance, now);
     if (Number.isFinite(end)) this.victim.callAt(end, index);
     const { node } = instance;
-    if ("node" in spec && node < 0) return; // nobody to strike: a fault of the leader while none stands
+    // There is no target, as with a leader fault while there is no leader.
+    if ("node" in spec && node < 0) return;
     if (node >= 0) this.enter(instance);
     if (spec.fault !== "command") instance.span = this.victim.note(spec, node);
     if (spec.fault === "crash") {
@@ -231,7 +236,7 @@ export class Nemesis {
     return when.lasts === null ? last : Math.min(last, now + when.lasts);
   }
 
-  /** Nodes stay down while any fault keeps them down. */
+  /** Takes a node down. It stays down until every fault that took it down has ended. */
   private take(node: NodeId): void {
     if (this.downBy[node]++ === 0) this.victim.crash(node);
   }
@@ -240,7 +245,7 @@ export class Nemesis {
     if (--this.downBy[node] === 0) this.victim.restart(node);
   }
 
-  /** The disk works again: a node that stopped for it comes back. */
+  /** Ends a disk failure. Restarts the node unless a crash fault is also keeping it down. */
   private repair(node: NodeId): void {
     const here = this.atNode.get(node) ?? [];
     const crashes = here.filter(({ stated }) => stated.spec.fault === "crash").length;
@@ -257,14 +262,14 @@ export class Nemesis {
     if (typeof spec.node === "number") return spec.node;
     if (spec.node === "leader") return this.victim.leader();
     if (spec.share === undefined) return this.randomNode(this.victim.isUp);
-    // Of a share of the nodes each is struck once.
+    // When a fault targets a fraction of the nodes, each instance must pick a different node.
     const struck = this.instances
       .filter((one) => one.stated === stated && one.active)
       .map(({ node }) => node);
     return this.randomNode(this.victim.isUp.map((isUp, node) => isUp && !struck.includes(node)));
   }
 
-  /** One of the nodes that may be struck, or −1. */
+  /** Picks a random node among those flagged in `isUp`. Returns -1 if there is none. */
   private randomNode(isUp: readonly boolean[]): NodeId {
     let up = 0;
     for (let node = 0; node < this.nodes; node++) if (isUp[node]) up++;
@@ -286,13 +291,13 @@ export class Nemesis {
     else this.atNode.set(node, rest);
   }
 
-  /** What the faults in force do to a node together. */
+  /** Recomputes the combined effect of the active faults on a node. */
   private sumUp(node: NodeId): void {
     this.cpuFactor[node] = 1;
     this.diskFactor[node] = 1;
     this.diskFails[node] = 0;
     this.isolated[node] = 0;
-    // As they are stated, so that a product is the same to its last digit.
+    // Multiply in declaration order, so that the floating-point product is reproducible.
     const here = [...(this.atNode.get(node) ?? [])].sort((a, b) => a.index - b.index);
     for (const { stated } of here) {
       const { spec } = stated;
@@ -306,7 +311,7 @@ export class Nemesis {
     this.tellFailing();
   }
 
-  /** Sorts the faults of links in force by what they do. */
+  /** Regroups the active link faults by effect. */
   private sortLinks(): void {
     const active = this.ofLinks.filter((instance) => instance.active);
     const which = (...names: readonly FaultSpec["fault"][]): LinkFault[] =>

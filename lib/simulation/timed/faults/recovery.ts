@@ -1,27 +1,33 @@
 /**
- * When a system is back at its service level: `recoveredAfterPause` and the like, for every protocol with clients.
+ * Detects when a system has returned to its pre-fault service level, for metrics such as
+ * `recoveredAfterPause`.
  *
- * Before the first fault, the watch notes how long requests take. A request is *good* if it is answered within twice the time
- * that 99 % of them took. An outage is when fewer than nine tenths as many requests are good as before. The system has recovered
- * when the first outage after the fault is over: an overload that begins later, or stays after its cause has gone, counts.
+ * Requests before the first fault set the baseline. A request is good if it succeeds within twice the
+ * baseline p99 latency. An outage is a period in which the fraction of good requests is below 90% of the
+ * baseline. The system has recovered when the first outage after the fault ends. This includes an overload
+ * that starts late or outlasts its trigger (a metastable failure).
  *
- * Begin and end are found by a cumulative sum (Page, "Continuous inspection schemes", Biometrika 41, 1954) over the requests in
- * the order in which clients made them. An outage is a sum three times as high as any before the fault, and at least that of nine
- * bad requests in a row. It is over when as many good requests followed as there were bad ones.
+ * Outages are detected with CUSUM (Page, "Continuous inspection schemes", Biometrika 41, 1954) over the
+ * requests in issue order. An outage starts when the sum reaches three times its pre-fault maximum, and at
+ * least the sum for nine consecutive bad requests. It ends once it has been followed by as many good requests
+ * as it had bad ones.
  */
 import { UsageError } from "../../../core/errors.ts";
 import type { Operation } from "../../protocol.ts";
 import type { Clients } from "../clients.ts";
 import { OK } from "../history.ts";
 
-/** Requests before the first fault that the level rests on: the latest ones, and how many there must be. */
+/** Maximum number of pre-fault requests in the baseline. The latest ones are kept. */
 const MOST_BEFORE = 10_000;
 const LEAST_BEFORE = 100;
-/** Times as long as 99 % of the requests before. */
+/** Latency limit for a good request, as a multiple of the baseline p99. */
 const PATIENCE = 2;
-/** Part of the good requests before that is enough. */
+/** Fraction of the baseline rate of good requests that still counts as healthy. */
 const ENOUGH = 0.9;
-/** Times the highest sum before: queues make bad requests come in groups, without any fault. */
+/**
+ * Outage threshold, as a multiple of the highest pre-fault sum. Queueing causes bursts of slow requests even
+ * without a fault.
+ */
 const MARGIN = 3;
 
 interface Ended {
@@ -30,19 +36,22 @@ interface Ended {
   readonly isOk: boolean;
 }
 
-/** Follows the requests of one run. */
+/** Tracks the requests of one run and finds the time of recovery. */
 export class Recovery {
   private readonly clients: Clients;
   private readonly before: Ended[] = [];
   private count = 0;
-  /** Requests that were open at the first fault, and the next one after them; null before that. */
+  /**
+   * IDs still to be scored: those in flight at the first fault, then `next` onward. Null before the fault.
+   */
   private due: { readonly open: number[]; next: number } | null = null;
   private readonly early = new Map<number, Ended>();
   private limit = 0;
-  /** Requests that a closed-loop client makes per second. */
+  /** Baseline request rate of one closed-loop client, per second. 0 for an open-loop workload. */
   private pace = 0;
-  /** Share of bad requests that is allowed, and the sum at which it is certain that there are more. */
+  /** The tolerated fraction of bad requests. */
   private allowed = 0;
+  /** The value of the cumulative sum at which an outage is declared. */
   private bound = 0;
   private sum = 0;
   private peak = 0;
@@ -61,7 +70,7 @@ export class Recovery {
     };
   }
 
-  /** A fault begins: after the first one, requests are compared with those before. */
+  /** Handles the start or end of a fault. The first call fixes the baseline. */
   struck(name: string, now: number): void {
     if (this.due !== null) return;
     if (this.count < LEAST_BEFORE)
@@ -80,14 +89,14 @@ export class Recovery {
     this.since = now;
   }
 
-  /** When the system had recovered; Infinity if it had not by the end of the run, which is `now`. */
+  /** Returns the time of recovery, or Infinity if the outage lasted until `now`, the end of the run. */
   at(now: number): number {
     const { due, early } = this;
     const open = new Map(this.clients.openRows().map(({ id, invoked }) => [id, invoked]));
     while (due !== null && (due.open.length > 0 || due.next < this.clients.issued)) {
       const id = due.open.pop() ?? due.next++;
       const invoked = open.get(id) ?? now;
-      // A request that is still open counts once it is late.
+      // A request that is still in flight counts as bad once it exceeds the latency limit.
       const request = early.get(id) ?? { invoked, latency: now - invoked, isOk: now - invoked <= this.limit };
       early.delete(id);
       this.judge(request);
@@ -126,7 +135,7 @@ export class Recovery {
 
   private judge(request: Ended): void {
     if (this.isOver) return;
-    // The first request after the last bad one shows when the outage was over.
+    // The outage ends when the first request after the last bad one was issued.
     if (this.lastWasPeak) this.since = request.invoked;
     this.lastWasPeak = false;
     const { allowed, bound } = this;
@@ -137,7 +146,7 @@ export class Recovery {
       else this.sum = Math.max(0, this.sum);
       return;
     }
-    // A client that waits makes no further requests: one long wait counts as the requests that it would have made.
+    // Correct for coordinated omission: a blocked closed-loop client would have sent more requests.
     this.sum += (1 - allowed) * Math.max(1, this.pace * request.latency);
     if (this.sum < Math.max(this.peak, bound)) return;
     [this.isOut, this.lastWasPeak, this.peak] = [true, true, this.sum];

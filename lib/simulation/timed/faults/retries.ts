@@ -1,30 +1,34 @@
 /**
- * Clients that ask again: without an answer for so long, the same operation goes to the next node.
+ * Client retries: if no reply arrives within the retry timeout, the client resends the operation to the next
+ * node.
  *
- * Where any node serves, clients belong to the nearest. Having had to turn away from it, they try it again with one
- * operation every `AGAIN` patiences, and its answer brings them all back: a fault that is over leaves no trace.
+ * If any node can serve requests, clients prefer the nearest one. After failing over, they periodically probe
+ * it with one operation. A successful reply moves them all back, so a healed fault has no lasting effect.
  */
 
 import type { NodeId, Operation } from "../../protocol.ts";
 import type { Clients } from "../clients.ts";
 
-/** Patiences between two tries: while the nearest node is down, few operations wait for it in vain. */
+/**
+ * Interval between probes of the nearest node, in retry timeouts. Keeps down the number of operations that
+ * wait on a dead node.
+ */
 const AGAIN = 5;
 
 export class Retries {
   readonly patience: number;
   private readonly clients: Clients | null;
   private readonly group: number;
-  /** By handle of an operation: how often it was asked, when last, and which node. */
+  /** Number, send time, and target node of the latest attempt, by operation handle. */
   private readonly attempts: number[] = [];
   private readonly times: number[] = [];
   private readonly nodes: NodeId[] = [];
-  /** By place: when to try the nearest node again. */
+  /** By client location: when to probe the nearest node next. */
   private readonly triesAt: number[];
 
   /**
    * @param group number of nodes
-   * @param patience in seconds, Infinity for clients that only wait
+   * @param patience the retry timeout in seconds, or Infinity to disable retries
    */
   constructor(clients: Clients | null, group: number, patience: number) {
     this.clients = clients;
@@ -37,7 +41,7 @@ export class Retries {
     return this.patience < Number.POSITIVE_INFINITY;
   }
 
-  /** Whom an operation asked now goes to: mostly the node its place turns to. */
+  /** Picks the node for an attempt: the location's current target, or its nearest node if a probe is due. */
   choose(operation: Operation, time: number): NodeId {
     const clients = this.clients as Clients;
     const place = clients.placeOf(operation);
@@ -47,7 +51,7 @@ export class Retries {
     return home;
   }
 
-  /** Notes that an operation is asked; returns how often it was by now. */
+  /** Records an attempt and returns its number. Numbers keep increasing when a handle is reused. */
   asks(operation: Operation, node: NodeId, time: number): number {
     const { handle } = operation;
     while (handle >= this.attempts.length) {
@@ -64,20 +68,24 @@ export class Retries {
     return this.times[operation.handle];
   }
 
-  /** Patience with an attempt has ended: whether the operation is to be asked again, of whom its place then turns to. */
+  /**
+   * Handles an attempt's retry timeout. Returns whether to resend, and fails over to the next node if needed.
+   */
   isDue(operation: Operation, attempt: number, asked: NodeId, time: number): boolean {
     const clients = this.clients as Clients;
     if (!clients.isOpen(operation) || attempt !== this.attempts[operation.handle]) return false;
     const place = clients.placeOf(operation);
     const { home, target } = clients.places[place];
-    // Another operation of this place may have found a better node meanwhile.
+    // Another operation from this location may already have failed over.
     if (target !== asked) return true;
     clients.turnTo(operation, (asked + 1) % this.group);
     if (asked === home) this.triesAt[place] = time + AGAIN * this.patience;
     return true;
   }
 
-  /** An operation is answered: if the nearest node was asked last, it has its clients back. */
+  /**
+   * Handles a successful reply. If the latest attempt probed the nearest node, moves the clients back to it.
+   */
   answered(operation: Operation): void {
     const clients = this.clients as Clients;
     const { home, target } = clients.places[clients.placeOf(operation)];

@@ -1,9 +1,9 @@
 /**
- * Swarms of faults: from one seed the list of faults of one run.
+ * Generates a random set of faults for one run.
  *
- * Each kind of fault is in or out of a run by the toss of a coin (Groce et al., "Swarm testing", ISSTA 2012): runs in
- * which everything happens at once hide bugs that need one thing to go wrong and all else to go well. All of them end
- * at `until`, so that what follows shows whether the system recovers.
+ * Each kind of fault is included with probability 1/2 (Groce et al., "Swarm testing", ISSTA 2012). Enabling
+ * every fault at once would hide bugs that need one thing to fail while everything else works. All faults
+ * except Byzantine ones end by `until`, so the rest of the run shows whether the system recovers.
  */
 
 import { exponential as exponentialDelay } from "../../../core/distributions.ts";
@@ -16,17 +16,19 @@ import type { AnyProtocol } from "../../protocol.ts";
 
 export interface SwarmOptions {
   readonly nodes: number;
-  /** When everything has healed, in seconds. */
+  /** Time by which the faults have healed, in seconds. */
   readonly until: number;
-  /** About how long the protocol takes to notice a failure: the scale of faults' lengths, in seconds. */
+  /** Approximate failure-detection time of the protocol, in seconds. Fault durations are multiples of it. */
   readonly patience: number;
-  /** Of the protocol, where it keeps clocks: how far they may drift follows from them. */
+  /**
+   * The protocol's settings, which determine the clock drift and the number of Byzantine nodes it tolerates.
+   */
   readonly settings?: ValuesOf<ParameterTable>;
 }
 
 const exponential = (mean: number) => exponentialDelay(mean).spec;
 
-/** A clock that drifts, by what the protocol can bear at the most, and is set. */
+/** Draws a clock fault with a random offset and a drift within the protocol's bound. */
 function drawClock(
   protocol: AnyProtocol,
   random: RandomStream,
@@ -35,12 +37,12 @@ function drawClock(
   const node = random.integer(nodes);
   const most = protocol.clocks?.driftBound(node, settings) ?? 0.1;
   const drift = (random.uniform() - 0.5) * (2 * most);
-  // Whose clock may not drift shows the true time, and is not set.
+  // A clock with a drift bound of 0 is a reference clock, so it gets no offset either.
   const offset = (random.uniform() - 0.5) * (most === 0 ? 0 : patience);
   return { fault: "clock", node, offset, drift };
 }
 
-/** In half of the runs some nodes lie, up to as many as the protocol bears. */
+/** With probability 1/2, makes some nodes Byzantine, up to the number that the protocol tolerates. */
 function drawLiars(
   protocol: AnyProtocol,
   random: RandomStream,
@@ -54,7 +56,13 @@ function drawLiars(
   return [{ fault: "lying", node: "each", nodes: struck, when: always }];
 }
 
-/** Draws the faults of a run. */
+/**
+ * Draws a random set of faults for one run, for swarm testing. Each kind of fault that the protocol supports
+ * is included with probability 1/2.
+ *
+ * @throws UsageError if an option is unknown
+ * @example drawSwarm(protocolNamed("raft"), randomStreams(1).stream("faults"), { nodes: 3, until: 8, patience: 0.3 }).length > 0; // => true
+ */
 export function drawSwarm(protocol: AnyProtocol, random: RandomStream, options: SwarmOptions): FaultSpec[] {
   refuseMisplaced("swarm", "option", options, ["nodes", "until", "patience", "settings"]);
   const { nodes, until, patience } = options;
