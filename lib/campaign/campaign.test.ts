@@ -9,13 +9,13 @@ import type { Mutant } from "../simulation/mutant.ts";
 import { hasSlowDisk, replay } from "../simulation/untimed/shrink.ts";
 import { recordWalk, traceHash, Walker } from "../simulation/untimed/walk.ts";
 import { formatAction, parseAction } from "../simulation/untimed/walk-action.ts";
-import { wrongClock } from "../simulation/untimed/walk-clocks.ts";
+import { clockViolation } from "../simulation/untimed/walk-clocks.ts";
 import { WalkWorld } from "../simulation/untimed/walk-world.ts";
 import {
   campaign,
   campaignSystem,
   type FailureReport,
-  joined,
+  mergeResults,
   reportWalk,
   runsFor95,
   walkJudge,
@@ -29,7 +29,7 @@ const p5 = mutantNamed("paxos", "P5").protocol;
 test("parts of a campaign join to the whole", () => {
   const part = (from: number, count: number) => campaign(p5, { from, walks: count, schedules: count / 10 });
   const whole = part(0, 1000);
-  const { walks, schedules } = joined(
+  const { walks, schedules } = mergeResults(
     { walks: part(0, 400).walks, schedules: part(0, 400).schedules },
     { walks: part(400, 600).walks, schedules: part(40, 600).schedules },
   );
@@ -109,7 +109,8 @@ thorough(
       world.check = () => {
         const holds = check();
         const broken =
-          Object.entries(protocol.always).find(([, always]) => !always(world.up))?.[0] ?? wrongClock(world);
+          Object.entries(protocol.always).find(([, always]) => !always(world.up))?.[0] ??
+          clockViolation(world);
         if (broken !== null) violations++;
         if (world.violation?.kind !== "claim" && (world.violation?.name ?? null) !== broken)
           missed.push(`${protocol.name} ${id} ${broken}`);

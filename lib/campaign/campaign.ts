@@ -196,7 +196,7 @@ class Counter {
 }
 
 /** Merges the results of two batches of the same fuzzing run. `a` must have the lower seeds. */
-export function joined(a: CampaignResult, b: CampaignResult): CampaignResult {
+export function mergeResults(a: CampaignResult, b: CampaignResult): CampaignResult {
   const both = <T extends Tally>(x: T, y: T): T => ({
     ...x,
     tried: x.tried + y.tried,
@@ -233,16 +233,16 @@ export function runsFor95(rate: number): number {
 // ---- Checking histories
 
 /** Checks a register history for linearizability. A history with no successful read passes trivially. */
-function judgeRows(history: readonly CheckedOperation[]): string | null {
+function checkRegisterHistory(history: readonly CheckedOperation[]): string | null {
   if (!history.some((row) => row.kind === "read" && row.outcome === "ok")) return null;
-  const judged = linearizable(history);
-  if (judged.verdict === "linearizable") return null;
-  return judged.witness === undefined
+  const result = linearizable(history);
+  if (result.verdict === "linearizable") return null;
+  return result.witness === undefined
     ? "undecided within the limit of steps"
-    : describeWitness(judged.witness);
+    : describeWitness(result.witness);
 }
 
-function judgeSessions(history: readonly CheckedOperation[]): string | null {
+function checkSessionHistory(history: readonly CheckedOperation[]): string | null {
   const monitor = new SessionMonitor();
   for (const operation of history) monitor.take(operation);
   return monitor.finish().violation?.message ?? null;
@@ -255,9 +255,9 @@ function judgeSessions(history: readonly CheckedOperation[]): string | null {
 const CALL_STEPS = 200_000;
 
 /** Receives, for each history of calls, whether the checker reached a verdict within its step limit. */
-type Judged = (isDecided: boolean) => void;
+type VerdictListener = (isDecided: boolean) => void;
 
-function judgeCalls(history: readonly CheckedOperation[], judged?: Judged): string | null {
+function checkCallHistory(history: readonly CheckedOperation[], judged?: VerdictListener): string | null {
   if (history.length === 0) return null;
   const { verdict, witness, operations } = linearizableCalls(history as readonly CalledOperation[], {
     steps: CALL_STEPS,
@@ -271,7 +271,7 @@ export function rowsJudge(
   protocol: AnyProtocol,
   settings: SystemSpec["settings"],
   semantics?: CampaignOptions["semantics"],
-  judged?: Judged,
+  judged?: VerdictListener,
 ) {
   const answers = answersOf(protocol, settings);
   if (semantics === "transaction") {
@@ -279,9 +279,9 @@ export function rowsJudge(
     return (history: readonly CheckedOperation[]) => isolationViolation(history, level);
   }
   if (semantics !== undefined && answers === "register")
-    return (history: readonly CheckedOperation[]) => judgeCalls(history, judged);
+    return (history: readonly CheckedOperation[]) => checkCallHistory(history, judged);
   if (answers === "timestamps") return timeOrderViolation;
-  return answers === "register" ? judgeRows : answers === "sessions" ? judgeSessions : null;
+  return answers === "register" ? checkRegisterHistory : answers === "sessions" ? checkSessionHistory : null;
 }
 
 /** Returns the checker for a walk's operations, or null if the protocol's replies have no checker. */
@@ -289,7 +289,7 @@ export function walkJudge(
   protocol: AnyProtocol,
   settings: SystemSpec["settings"],
   semantics?: CampaignOptions["semantics"],
-  judged?: Judged,
+  judged?: VerdictListener,
 ): ((operations: readonly WalkOperation[]) => string | null) | null {
   const judge = rowsJudge(protocol, settings, semantics, judged);
   if (judge === null) return null;
@@ -300,7 +300,7 @@ export function walkJudge(
     let reads = 0;
     for (const { operation, outcome } of operations)
       if (operation.kind === "read" && outcome === "ok") reads++;
-    return reads === 0 ? null : judge(operations.map(judge === judgeSessions ? sessionRowOf : rowOf));
+    return reads === 0 ? null : judge(operations.map(judge === checkSessionHistory ? sessionRowOf : rowOf));
   };
 }
 

@@ -59,7 +59,7 @@ export function playScript(
     slowDisk,
     judge: walkJudge(protocol, shape.settings),
   });
-  const drawn = settled(traceOfActions(protocol, shape, done, { slowDisk, title }));
+  const drawn = withoutInFlight(traceOfActions(protocol, shape, done, { slowDisk, title }));
   return {
     violation,
     skipped: violation === null ? actions.filter((one) => !done.includes(one)).map(formatAction) : [],
@@ -71,14 +71,14 @@ export function playScript(
 }
 
 /** Removes the messages that are still in flight at the end, which would only clutter the diagram. */
-function settled(trace: SpaceTime): SpaceTime {
+function withoutInFlight(trace: SpaceTime): SpaceTime {
   const keep = trace.messages.map(({ arrived, fate }) => arrived !== null || fate !== undefined);
-  const place = new Map<number, number>();
-  for (const [i, kept] of keep.entries()) if (kept) place.set(i, place.size);
+  const newIndex = new Map<number, number>();
+  for (const [i, kept] of keep.entries()) if (kept) newIndex.set(i, newIndex.size);
   return {
     ...trace,
     messages: trace.messages.filter((_, i) => keep[i]),
-    quorumEdges: trace.quorumEdges.flatMap((edge) => place.get(edge) ?? []),
+    quorumEdges: trace.quorumEdges.flatMap((edge) => newIndex.get(edge) ?? []),
     note: "no clock: one second is one action; messages that no node received are not drawn",
   };
 }

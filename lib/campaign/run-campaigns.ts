@@ -8,7 +8,7 @@ import { inThisThread } from "../runs/executor.ts";
 import { raiseUsualBudget } from "../runs/long-runs.ts";
 import { type Piece, pieceOf } from "../runs/piece.ts";
 import { runPieces } from "../runs/run-pieces.ts";
-import { type CampaignResult, joined } from "./campaign.ts";
+import { type CampaignResult, mergeResults } from "./campaign.ts";
 import { campaignParts, type Part } from "./campaign-part.ts";
 
 /** Runs per batch: enough to amortize the overhead, but few enough for smooth progress reports. */
@@ -62,8 +62,8 @@ export async function runCampaigns(
     const { task, slot } = queue[index];
     counts[task][slot] = result;
     progress?.(++count / queue.length, tasks[task]);
-    for (let i = results.length; i < tasks.length && isWhole(counts[i]); i++) {
-      results.push((counts[i] as CampaignResult[]).reduce(joined));
+    for (let i = results.length; i < tasks.length && isComplete(counts[i]); i++) {
+      results.push((counts[i] as CampaignResult[]).reduce(mergeResults));
       done?.(tasks[i], results[i]);
     }
   };
@@ -79,7 +79,7 @@ export async function runCampaigns(
   return results;
 }
 
-const isWhole = (parts: readonly (CampaignResult | undefined)[]): boolean => !parts.includes(undefined);
+const isComplete = (parts: readonly (CampaignResult | undefined)[]): boolean => !parts.includes(undefined);
 
 function partsOf(task: CampaignTask): Piece<Part>[] {
   const { from = 0, walks, schedules } = task;

@@ -46,9 +46,9 @@ export const inThisThread: Executor = {
  * Milliseconds for which tasks may block the current thread. Short jobs finish within it, even on a busy
  * machine.
  */
-const MOMENT = 2000;
+const INLINE_BUDGET_MS = 2000;
 /** Event limit for a run on the current thread, chosen to fit within that time. */
-const EVENTS_OF_A_MOMENT = 1e6;
+const INLINE_MAX_EVENTS = 1e6;
 
 /**
  * Returns an executor for work that is expected to be short. It runs tasks on the current thread until its
@@ -58,19 +58,19 @@ const EVENTS_OF_A_MOMENT = 1e6;
  * @param later returns the other executor. It is called only when needed.
  */
 export function atFirstInThisThread(later: () => Executor): Executor {
-  let left = MOMENT;
+  let left = INLINE_BUDGET_MS;
   return {
     workers: 1,
     async run(work, task, signal) {
       await nextTurn();
       signal?.throwIfAborted();
       if (left > 0) {
-        const { maxEvents = EVENTS_OF_A_MOMENT } = task;
+        const { maxEvents = INLINE_MAX_EVENTS } = task;
         const begun = performance.now();
-        const outcomes = work.run({ ...task, maxEvents: Math.min(maxEvents, EVENTS_OF_A_MOMENT) });
+        const outcomes = work.run({ ...task, maxEvents: Math.min(maxEvents, INLINE_MAX_EVENTS) });
         left -= performance.now() - begun;
         const isLimited = outcomes[outcomes.length - 1].is === "limit";
-        if (!isLimited || maxEvents <= EVENTS_OF_A_MOMENT) return outcomes;
+        if (!isLimited || maxEvents <= INLINE_MAX_EVENTS) return outcomes;
         left = 0;
       }
       return later().run(work, task, signal);
@@ -82,7 +82,7 @@ export function atFirstInThisThread(later: () => Executor): Executor {
 const isFinal = (error: unknown): boolean => error instanceof NotDoneError || error instanceof WorkerError;
 
 /** Returns the word that error messages use for one run of a task. */
-const calledIn = ({ kind }: Task): string => (kind === "measure" ? "replication" : kind);
+const runLabel = ({ kind }: Task): string => (kind === "measure" ? "replication" : kind);
 
 /**
  * Runs a task. If its worker is lost, retries it once, one run at a time.
@@ -111,7 +111,7 @@ export async function runRetrying<Given extends Task, Value>(
       if (isFinal(error)) throw error;
       const reason = error instanceof Error ? error.message : String(error);
       throw new WorkerError(
-        `${work.where}: worker failed twice at point ${task.point}, ${calledIn(task)} ${single.first}, seed ${seed}: ${reason}`,
+        `${work.where}: worker failed twice at point ${task.point}, ${runLabel(task)} ${single.first}, seed ${seed}: ${reason}`,
         { cause: error },
       );
     }

@@ -7,10 +7,10 @@ import { DataError } from "../core/errors.ts";
 /**
  * Reference counts by lock path. Studies in one process share a lock, because their writes cannot interleave.
  */
-const open = new Map<string, number>();
+const lockCounts = new Map<string, number>();
 
 /** Returns whether a process is running on this machine. */
-function runs(pid: number): boolean {
+function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0); // Signal 0 only tests for existence.
     return true;
@@ -27,14 +27,14 @@ function runs(pid: number): boolean {
  */
 export function lockJournal(path: string): () => void {
   const lock = `${resolve(path)}.lock`;
-  const count = open.get(lock) ?? 0;
+  const count = lockCounts.get(lock) ?? 0;
   if (count === 0 && !takeLock(path, lock)) return () => {};
-  open.set(lock, count + 1);
+  lockCounts.set(lock, count + 1);
   return () => {
-    const left = (open.get(lock) ?? 1) - 1;
-    if (left > 0) open.set(lock, left);
+    const left = (lockCounts.get(lock) ?? 1) - 1;
+    if (left > 0) lockCounts.set(lock, left);
     else {
-      open.delete(lock);
+      lockCounts.delete(lock);
       rmSync(lock, { force: true });
     }
   };
@@ -54,13 +54,13 @@ function takeLock(path: string, lock: string): boolean {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") return false;
     }
-    refuseUsed(path, lock);
+    throwIfLocked(path, lock);
     rmSync(lock, { force: true });
   }
   return false;
 }
 
-function refuseUsed(path: string, lock: string): void {
+function throwIfLocked(path: string, lock: string): void {
   let text = "";
   try {
     text = readFileSync(lock, "utf8");
@@ -68,7 +68,7 @@ function refuseUsed(path: string, lock: string): void {
     return; // The lock was just released.
   }
   const [, pid, host] = /^(\d+) (.*)\n$/.exec(text) ?? [];
-  if (pid === undefined || (host === hostname() && !runs(Number(pid)))) return;
+  if (pid === undefined || (host === hostname() && !isRunning(Number(pid)))) return;
   const where = host === hostname() ? "" : ` on ${host}`;
   throw new DataError(
     `${path}: journal must have one study at a time, got it in use by process ${pid}${where}; if that is no study, delete ${path}.lock`,

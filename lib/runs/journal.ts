@@ -28,12 +28,12 @@ import { reasonOf } from "./file-error.ts";
 import type { Outcome, Outcomes, Task } from "./task.ts";
 import { keyOf } from "./task-key.ts";
 
-type One = Outcome<unknown>;
+type StoredOutcome = Outcome<unknown>;
 
 const TITLE = "protolab journal ";
 const HEADER = /^protolab journal (\d+), code (\S+)$/;
 /** Matches the start of a run's line. */
-const REPLICATION = /^[\w-]{43} [\w+/]/;
+const RUN_LINE = /^[\w-]{43} [\w+/]/;
 /** Terminates a line that a killed process left incomplete, so that the next entry starts on a new line. */
 const CUT = " cut\n";
 /** Bytes to read at a time. A journal can exceed the maximum length of a string. */
@@ -46,7 +46,7 @@ interface Section {
 }
 
 /** The position of a line in the file. */
-interface Place {
+interface LinePosition {
   readonly at: number;
   readonly length: number;
   readonly section: Section;
@@ -55,7 +55,7 @@ interface Place {
 /** An index of a journal. The outcomes themselves stay on disk. */
 interface Contents {
   /** Positions of the runs with the requested code version, by the hash of their task and seed. */
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, LinePosition>;
   /** Number of runs from other code versions. */
   readonly foreign: number;
   /** Number of corrupt lines. */
@@ -74,22 +74,22 @@ const keyOfRun = (task: Task, seed: number): string => keyOf({ ...task, seeds: [
 const checksum = (code: string, key: string, data: string): string =>
   crc32(`${code} ${key} ${data}`).toString(16).padStart(8, "0");
 
-function lineOf(code: string, key: string, one: One): string {
+function lineOf(code: string, key: string, one: StoredOutcome): string {
   const data = serialize(one).toString("base64");
   return `${key} ${checksum(code, key, data)} ${data}\n`;
 }
 
 /** Copies a substring, which would otherwise keep its entire parent string in memory. */
-const alone = (text: string): string => Buffer.from(text, "latin1").toString("latin1");
+const detach = (text: string): string => Buffer.from(text, "latin1").toString("latin1");
 
 /** Parses a run's line in the given section's format. Returns undefined if the line is corrupt. */
 function readLine(
   line: string,
   { format, code }: Section,
-): { readonly key: string; readonly one: () => One } | undefined {
+): { readonly key: string; readonly one: () => StoredOutcome } | undefined {
   const [key, ...rest] = line.split(" ");
   const data = rest[rest.length - 1] ?? "";
-  const one = (): One => deserialize(Buffer.from(data, "base64")) as One;
+  const one = (): StoredOutcome => deserialize(Buffer.from(data, "base64")) as StoredOutcome;
   if (format >= 2)
     return rest.length === 2 && rest[0] === checksum(code, key, data) ? { key, one } : undefined;
   try {
@@ -134,7 +134,7 @@ function isJournal(path: string): boolean {
   closeSync(file);
   const lines = text.split("\n", 2);
   const isBegun = lines.length === 1 && (TITLE.startsWith(text) || text.startsWith(TITLE));
-  return isBegun || lines.some((line) => HEADER.test(line) || REPLICATION.test(line));
+  return isBegun || lines.some((line) => HEADER.test(line) || RUN_LINE.test(line));
 }
 
 /**
@@ -146,7 +146,7 @@ function isJournal(path: string): boolean {
 export function readJournal(path: string, code: string | null): Contents {
   if (!isJournal(path))
     throw new DataError(`${path}:1: journal must be a journal of a study; name another file, or delete it`);
-  const places = new Map<string, Place>();
+  const places = new Map<string, LinePosition>();
   let [foreign, damaged, number, isCut, header] = [0, 0, 0, false, ""];
   const wanted = code === null ? undefined : { format: FILE_FORMATS.journal, code };
   let section: Section | undefined;
@@ -159,10 +159,12 @@ export function readJournal(path: string, code: string | null): Contents {
       section = { format: Number(format), code: by };
       header = text;
     } else if (ends && !text.endsWith(CUT.trimEnd())) {
-      const its = [wanted, section].find((one) => one !== undefined && readLine(text, one) !== undefined);
-      if (its === undefined) damaged++;
-      else if (code === null || its.code === code)
-        places.set(alone(text.split(" ", 1)[0]), { at, length: text.length, section: its });
+      const lineSection = [wanted, section].find(
+        (one) => one !== undefined && readLine(text, one) !== undefined,
+      );
+      if (lineSection === undefined) damaged++;
+      else if (code === null || lineSection.code === code)
+        places.set(detach(text.split(" ", 1)[0]), { at, length: text.length, section: lineSection });
       else foreign++;
     }
   }
@@ -170,7 +172,7 @@ export function readJournal(path: string, code: string | null): Contents {
 }
 
 /** Reads the outcome of one run from a journal. */
-export function replicationAt(path: string, { at, length, section }: Place): One {
+export function replicationAt(path: string, { at, length, section }: LinePosition): StoredOutcome {
   const bytes = Buffer.alloc(length);
   const file = openSync(path, "r");
   try {
@@ -232,22 +234,23 @@ export function journalled(
   warn: (line: string) => void = (line) => console.error(line),
 ): Executor {
   const places = open(path, code, warn);
-  let isWhole = true;
+  let lastWriteOk = true;
   /** Appends lines. If the disk is full, the journal misses some runs, but the study continues. */
   const keep = (lines: string): void => {
     try {
-      append(path, isWhole ? lines : CUT + lines);
-      isWhole = true;
+      append(path, lastWriteOk ? lines : CUT + lines);
+      lastWriteOk = true;
     } catch (error) {
-      if (isWhole) warn(`${path}: cannot be written (${reasonOf(error)}); the study continues without it`);
-      isWhole = false;
+      if (lastWriteOk)
+        warn(`${path}: cannot be written (${reasonOf(error)}); the study continues without it`);
+      lastWriteOk = false;
     }
   };
-  const find = (key: string): One | undefined => {
+  const find = (key: string): StoredOutcome | undefined => {
     const place = places.get(key);
     return place && replicationAt(path, place);
   };
-  return recalling(executor, find, (task, seeds, fresh) =>
+  return withStoredOutcomes(executor, find, (task, seeds, fresh) =>
     keep(fresh.map((one, i) => lineOf(code, keyOfRun(task, seeds[i]), one)).join("")),
   );
 }
@@ -258,9 +261,9 @@ export function journalled(
  * @param find looks up a stored outcome by the run's key
  * @param keep receives the newly computed outcomes
  */
-function recalling(
+function withStoredOutcomes(
   executor: Executor,
-  find: (key: string) => One | undefined,
+  find: (key: string) => StoredOutcome | undefined,
   keep: (task: Task, seeds: readonly number[], fresh: Outcomes<unknown>) => void,
 ): Executor {
   return {
@@ -302,16 +305,16 @@ export interface Recalled {
  * @throws DataError if a file is not a journal, or a newer version of Protolab wrote it
  */
 export function recallJournals(paths: readonly string[], code: string): Recalled {
-  const found = new Map<string, { readonly path: string; readonly place: Place }>();
+  const found = new Map<string, { readonly path: string; readonly place: LinePosition }>();
   let foreign = 0;
   for (const path of paths) {
     const contents = readJournal(path, code);
     foreign += contents.foreign;
     for (const [key, place] of contents.places) found.set(key, { path, place });
   }
-  const find = (key: string): One | undefined => {
+  const find = (key: string): StoredOutcome | undefined => {
     const one = found.get(key);
     return one && replicationAt(one.path, one.place);
   };
-  return { count: found.size, foreign, over: (executor) => recalling(executor, find, () => {}) };
+  return { count: found.size, foreign, over: (executor) => withStoredOutcomes(executor, find, () => {}) };
 }

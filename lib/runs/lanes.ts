@@ -1,7 +1,7 @@
 /** Runs asynchronous jobs in order with limited concurrency. */
 
 /** Milliseconds between polls of the concurrency limit, which changes as remote workers join and leave. */
-const LOOK = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /**
  * Starts jobs in order, keeping up to `lanes` of them running.
@@ -16,12 +16,12 @@ export async function inLanes(
 ): Promise<void> {
   const errors: unknown[] = [];
   const width = typeof lanes === "number" ? () => lanes : lanes;
-  let [running, isLeft] = [0, true];
+  let [running, hasMore] = [0, true];
   await new Promise<void>((end) => {
     const fill = (): void => {
-      while (isLeft && errors.length === 0 && running < width()) {
+      while (hasMore && errors.length === 0 && running < width()) {
         const one = next();
-        isLeft = one !== undefined;
+        hasMore = one !== undefined;
         if (one === undefined) break;
         running++;
         one
@@ -35,7 +35,7 @@ export async function inLanes(
       clearInterval(timer);
       end();
     };
-    const timer = typeof lanes === "number" ? undefined : setInterval(fill, LOOK);
+    const timer = typeof lanes === "number" ? undefined : setInterval(fill, POLL_INTERVAL_MS);
     fill();
   });
   if (errors.length > 0) throw errors[0];

@@ -16,31 +16,31 @@ import { setEngineFlags } from "./builtin.ts";
  * Number of events, across all of a thread's runs, after which the budget is raised. By this break-even
  * point, the time lost is at most twice the minimum possible.
  */
-const LONG = 2e7;
+const LONG_RUN_EVENTS = 2e7;
 /**
  * The lower threshold for when much more work is known to follow. It allows the loop's callees to be compiled
  * first.
  */
-const SOON = 1e6;
+const EXPECTED_LONG_RUN_EVENTS = 1e6;
 
 /** V8 flags for every run: a larger inlining budget, and inline caches for 12 message shapes instead of 4. */
-const USUAL = ["--max-inlined-bytecode-size-cumulative=2500", "--max-valid-polymorphic-map-count=12"];
+const DEFAULT_FLAGS = ["--max-inlined-bytecode-size-cumulative=2500", "--max-valid-polymorphic-map-count=12"];
 
 /** V8 flags for long runs: the bytecode limits per inlined function, per caller, and overall. */
-const BUDGET = [
+const LONG_RUN_FLAGS = [
   "--max-inlined-bytecode-size=800",
   "--max-inlined-bytecode-size-cumulative=20000",
   "--max-inlined-bytecode-size-absolute=30000",
 ];
 
 /** Events per loop call when a run first becomes long. Few enough not to trigger on-stack replacement. */
-const PIECE = 500;
+const SMALL_BATCH = 500;
 /** Events per loop call in later runs, which is more than almost any run has. */
-const WHOLE = 1e9;
+const LARGE_BATCH = 1e9;
 
-let left = LONG;
+let eventsUntilLong = LONG_RUN_EVENTS;
 let raised = false;
-let isNoting = false;
+let isCollectingFeedback = false;
 
 /** Whether this thread has warmed up the rarely taken code paths. */
 let exercised = false;
@@ -51,14 +51,14 @@ let exercised = false;
  * event loop takes a third of a second.
  */
 export function noting<Result>(run: () => Result): Result {
-  if (isNoting) return run();
-  isNoting = true;
+  if (isCollectingFeedback) return run();
+  isCollectingFeedback = true;
   setEngineFlags("--no-lazy-feedback-allocation");
   try {
     return run();
   } finally {
     setEngineFlags("--lazy-feedback-allocation");
-    isNoting = false;
+    isCollectingFeedback = false;
   }
 }
 
@@ -87,20 +87,22 @@ export function simulateOneOfMany(
     noting(exercise);
   }
   // During warm-up, use the long-run loop, so that it has type feedback before the first long run.
-  const long = isNoting ? { from: 1, begins: () => PIECE } : { from: left, begins: raiseBudget };
+  const long = isCollectingFeedback
+    ? { from: 1, begins: () => SMALL_BATCH }
+    : { from: eventsUntilLong, begins: raiseBudget };
   const run = simulateRun(protocol, system, workload, { ...options, long });
-  left = Math.max(0, left - run.events);
+  eventsUntilLong = Math.max(0, eventsUntilLong - run.events);
   return run;
 }
 
 /** Sets the inlining budget that every run of a study uses. */
 export function raiseUsualBudget(): void {
-  setEngineFlags(...USUAL);
+  setEngineFlags(...DEFAULT_FLAGS);
 }
 
 /** Lowers the threshold for raising the budget, because this thread has long runs ahead. */
 export function expectLongRuns(): void {
-  left = Math.min(left, SOON);
+  eventsUntilLong = Math.min(eventsUntilLong, EXPECTED_LONG_RUN_EVENTS);
 }
 
 /**
@@ -109,8 +111,8 @@ export function expectLongRuns(): void {
  * V8 would also compile the outer loop and inline this one into it.
  */
 function raiseBudget(): number {
-  if (raised) return WHOLE;
+  if (raised) return LARGE_BATCH;
   raised = true;
-  setEngineFlags(...BUDGET);
-  return PIECE;
+  setEngineFlags(...LONG_RUN_FLAGS);
+  return SMALL_BATCH;
 }

@@ -13,7 +13,7 @@ import type { Work } from "./task.ts";
 import { codeOf, onThreads } from "./threads.ts";
 
 /** The properties of a job that determine its backend. */
-export interface Need {
+export interface BackendOptions {
   /** The work to run. Its module identifies the code version for journals and Redis queues. */
   readonly work: Pick<Work<never, unknown>, "module" | "where">;
   /** The backend: `threads` (the default) or a Redis URL. */
@@ -40,7 +40,7 @@ export interface Place {
  * thread, even if only one is allowed. That keeps this thread free for signals and avoids the TypeScript
  * loader's `import` hooks, which slow runs by 10%.
  */
-function executorFor({ workers, isShort }: Need): Executor {
+function executorFor({ workers, isShort }: BackendOptions): Executor {
   const count = workers ?? (isShort ? 1 : processors());
   return count === 1 && isShort ? atFirstInThisThread(() => onThreads(1)) : onThreads(count);
 }
@@ -51,7 +51,7 @@ function executorFor({ workers, isShort }: Need): Executor {
  * @param given an executor to use instead of the one that `need` selects
  * @throws DataError if the journal is unusable or Redis is unreachable
  */
-export async function openPlace(need: Need, given: Executor | null = null): Promise<Place> {
+export async function openPlace(need: BackendOptions, given: Executor | null = null): Promise<Place> {
   const { on = THREADS, work, journal, warn } = need;
   const unlock = journal === null ? () => {} : lockJournal(journal);
   let remote: RemoteExecutor | undefined;

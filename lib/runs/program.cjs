@@ -53,9 +53,9 @@ const GIVEN = "exports, require, module, __address, __import";
 async function bundleProgram(root, ending) {
   // In the built package, the formulas are already compiled.
   const formulas = ending === "ts" ? await preparedFormulas(root) : { inputs: [] };
-  const doors = { main: "scripts/cli", library: "lib/index", kernel: "lib/notebook/kernel-door" };
+  const entryPoints = { main: "scripts/cli", library: "lib/index", kernel: "lib/notebook/kernel-door" };
   // Each entry point is a function, so its modules are not evaluated until it is called.
-  const entry = Object.entries(doors)
+  const entry = Object.entries(entryPoints)
     .filter(([, path]) => fs.existsSync(join(root, `${path}.${ending}`)))
     .map(([name, path]) => `export const ${name} = () => require("./${path}.${ending}");`);
   const { text, inputs } = await bundle(root, entry.join("\n"), formulas.text);
@@ -71,12 +71,12 @@ async function bundleProgram(root, ending) {
  *   the paths of its sources
  */
 async function preparedFormulas(root) {
-  const room = join(root, "lib", "formula", "prepared-source.ts");
-  if (!fs.existsSync(room)) return { inputs: [] };
+  const sourcePath = join(root, "lib", "formula", "prepared-source.ts");
+  if (!fs.existsSync(sourcePath)) return { inputs: [] };
   const entry = `export { preparedSource } from "./lib/formula/prepared-source.ts";
 export { modelIndex } from "./lib/models/index.ts";`;
   const { text, inputs } = await bundle(root, entry);
-  const { preparedSource, modelIndex } = runText(vm.runInThisContext(text), room);
+  const { preparedSource, modelIndex } = runText(vm.runInThisContext(text), sourcePath);
   return { text: preparedSource([...modelIndex.values()], "when asked"), inputs };
 }
 

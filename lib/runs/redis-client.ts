@@ -5,9 +5,9 @@ import type { Redis } from "ioredis";
 import { DataError } from "../core/errors.ts";
 
 /** Timeout for establishing a connection, in milliseconds. */
-const FIRST_ANSWER = 10_000;
+const CONNECT_TIMEOUT_MS = 10_000;
 /** Milliseconds between attempts to reconnect. */
-const RETRY = 500;
+const RECONNECT_DELAY_MS = 500;
 
 /** BullMQ, which implements the queue, and the Redis client that it uses. */
 export interface RedisPackages {
@@ -60,17 +60,17 @@ export async function connectRedis(
   url: string,
   { ioredis }: RedisPackages,
 ): Promise<Connection> {
-  let stood = false;
+  let wasConnected = false;
   const client = new ioredis.Redis(url, {
     lazyConnect: true,
-    connectTimeout: FIRST_ANSWER,
+    connectTimeout: CONNECT_TIMEOUT_MS,
     maxRetriesPerRequest: null,
-    retryStrategy: () => (stood ? RETRY : null),
+    retryStrategy: () => (wasConnected ? RECONNECT_DELAY_MS : null),
     // The ready check runs INFO and prints a warning if the user lacks permission. `checkRedis` waits for a
     // loading server instead.
     enableReadyCheck: false,
     // After a failover, this connection may be stuck on the old primary, so reconnect to the address.
-    reconnectOnError: ({ message }) => stood && message.startsWith("READONLY"),
+    reconnectOnError: ({ message }) => wasConnected && message.startsWith("READONLY"),
   });
   let reason: Error | undefined;
   client.on("error", (error: Error) => {
@@ -82,9 +82,9 @@ export async function connectRedis(
     if (/DB index/.test(reason?.message ?? "")) throw reason;
   } catch (error) {
     client.disconnect();
-    throw new DataError(`${where}: ${shownUrl(url)} ${refusal(reason ?? (error as Error))}`);
+    throw new DataError(`${where}: ${shownUrl(url)} ${describeFailure(reason ?? (error as Error))}`);
   }
-  stood = true;
+  wasConnected = true;
   const clients = [client];
   const duplicate = client.duplicate.bind(client);
   client.duplicate = (options) => {
@@ -93,14 +93,14 @@ export async function connectRedis(
     return copy;
   };
   const end = (): void => {
-    stood = false;
+    wasConnected = false;
     for (const one of clients) one.disconnect();
   };
   return { client, end };
 }
 
 /** Describes why a connection attempt failed. */
-function refusal(error: Error): string {
+function describeFailure(error: Error): string {
   const { message } = error;
   if (/WRONGPASS|NOAUTH|invalid password|without any password/i.test(message))
     return `must be given the right password (redis://:PASSWORD@HOST:PORT), got ${message.split(" ")[0]}`;

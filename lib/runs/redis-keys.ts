@@ -7,9 +7,9 @@ import type { Redis } from "ioredis";
 /** Prefix of every key. */
 export const PREFIX = "protolab";
 /** TTL of a result, in seconds. It is long enough to resume a study the next morning. */
-export const KEPT = 86_400;
+export const RESULT_TTL = 86_400;
 /** TTL of a worker's registration, in seconds. */
-const PRESENT = 15;
+const WORKER_TTL = 15;
 /** Milliseconds between renewals of a worker's registration. */
 export const HEARTBEAT = 5000;
 
@@ -38,7 +38,7 @@ export interface Presence {
 
 /** Registers a worker, or renews its registration. */
 export async function announce(client: Redis, id: string, presence: Presence): Promise<void> {
-  await client.set(workerKey(id), JSON.stringify(presence), "EX", PRESENT);
+  await client.set(workerKey(id), JSON.stringify(presence), "EX", WORKER_TTL);
   await client.sadd(WORKERS, id);
 }
 
@@ -50,11 +50,11 @@ export async function takeLeave(client: Redis, id: string): Promise<void> {
 
 /** Writes a small key to test whether Redis accepts writes. */
 export async function tryWriting(client: Redis): Promise<void> {
-  await client.set(`${PREFIX}:written`, "", "EX", PRESENT);
+  await client.set(`${PREFIX}:written`, "", "EX", WORKER_TTL);
 }
 
 /** Returns the live workers and removes the IDs of expired ones. */
-export async function present(client: Redis): Promise<Presence[]> {
+export async function liveWorkers(client: Redis): Promise<Presence[]> {
   const ids = await client.smembers(WORKERS);
   if (ids.length === 0) return [];
   const texts = await client.mget(ids.map(workerKey));

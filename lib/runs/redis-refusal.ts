@@ -11,7 +11,7 @@ import type { RedisPackages } from "./redis-client.ts";
 import { PREFIX } from "./redis-keys.ts";
 
 /** Suggested fixes, by Redis error pattern. */
-const HELP: readonly (readonly [RegExp, string])[] = [
+const FIXES: readonly (readonly [RegExp, string])[] = [
   [/^OOM/, "free memory there, or raise maxmemory"],
   [/^READONLY/, "this is a replica: give the address of the primary"],
   [
@@ -28,7 +28,7 @@ export const isRefusal = (error: unknown): error is Error =>
   error instanceof Error && error.name === "ReplyError";
 
 /** Suggests the ACL command that grants a missing permission. Returns undefined for other errors. */
-function permission(message: string, user: string): string | undefined {
+function permissionFix(message: string, user: string): string | undefined {
   if (!message.startsWith("NOPERM")) return undefined;
   const command = /run the '([^']+)' command/.exec(message)?.[1];
   const right = command === undefined ? `~${PREFIX}:*` : `+${command}`;
@@ -45,15 +45,15 @@ export function refusalText({ message }: Error, user = "default"): string {
     .split("\n")[0]
     .replace(/,? *(script: |on @?user_script|Error running script).*$/, "")
     .replace(/[.\s]+$/, "");
-  const help = permission(message, user) ?? HELP.find(([pattern]) => pattern.test(message))?.[1];
+  const help = permissionFix(message, user) ?? FIXES.find(([pattern]) => pattern.test(message))?.[1];
   return help === undefined ? words : `${words}; ${help}`;
 }
 
 /** Timeout for the startup check, in milliseconds. A server that just started must load its data first. */
-const PATIENCE = 60_000;
+const CHECK_TIMEOUT_MS = 60_000;
 
 /** Waits until the server has loaded its data, and returns its INFO output. */
-async function loaded(client: Redis): Promise<string> {
+async function waitUntilLoaded(client: Redis): Promise<string> {
   for (;;) {
     const info = await client.info();
     if (!/^loading:1/m.test(info)) return info;
@@ -76,8 +76,10 @@ export async function checkRedis(
   at: string,
 ): Promise<string[]> {
   const over = new AbortController();
-  const late = wait(PATIENCE, undefined, { signal: over.signal }).then(() => {
-    throw new DataError(`${where}: ${at} must be a Redis that answers, got none for ${PATIENCE / 1000} s`);
+  const late = wait(CHECK_TIMEOUT_MS, undefined, { signal: over.signal }).then(() => {
+    throw new DataError(
+      `${where}: ${at} must be a Redis that answers, got none for ${CHECK_TIMEOUT_MS / 1000} s`,
+    );
   });
   try {
     return await Promise.race([tryRedis(packages, client, where, at), late]);
@@ -96,7 +98,7 @@ async function tryRedis(
   const name = `trial-${randomUUID()}`;
   let queue: InstanceType<typeof bullmq.Queue> | undefined;
   try {
-    const info = await loaded(client);
+    const info = await waitUntilLoaded(client);
     const key = `${PREFIX}:${name}`;
     await client.set(key, "", "EX", 1);
     await client.mget(key);

@@ -8,10 +8,10 @@ import {
   announce,
   HEARTBEAT,
   type JobData,
-  KEPT,
   PREFIX,
   type Presence,
   packed,
+  RESULT_TTL,
   resultKey,
   takeLeave,
   unpacked,
@@ -24,12 +24,12 @@ import { closeWorkers, codeOf, onThreads } from "./threads.ts";
  * Milliseconds after which an unresponsive worker's job is reassigned. Jobs run on other threads, so this
  * thread is free to renew the lock in time.
  */
-const LOCK = 10_000;
+const LOCK_DURATION_MS = 10_000;
 /** Number of times that a job can lose its worker before it fails. */
-const MOST_LOST = 3;
+const MAX_STALLS = 3;
 
 /** Timeout for a graceful shutdown, in milliseconds. */
-const LEAVE = 5000;
+const SHUTDOWN_TIMEOUT_MS = 5000;
 
 const WHERE = "worker";
 
@@ -70,9 +70,9 @@ export async function serveRedis(
   const { Worker, WaitingError } = packages.bullmq;
   const executor = onThreads(threads);
   const presence = { jobs: threads + 1, codes: codes.map(({ code }) => code) };
-  const attendance = new Attendance(client, at, presence, say);
+  const registration = new Registration(client, at, presence, say);
   let jobs = 0;
-  const runs = (module: string, code: string) => async (job: Job<JobData>, token?: string) => {
+  const processorFor = (module: string, code: string) => async (job: Job<JobData>, token?: string) => {
     const key = resultKey(code, job.id as string);
     if ((await client.exists(key)) === 1) return;
     const { name } = job.data;
@@ -80,7 +80,7 @@ export async function serveRedis(
     const work = { module, name, where: WHERE, run: () => [] };
     try {
       const outcomes = packed(await executor.run(work, task, signal));
-      await attendance.untilAccepted(() => client.set(key, outcomes, "EX", KEPT), signal);
+      await registration.untilAccepted(() => client.set(key, outcomes, "EX", RESULT_TTL), signal);
     } catch (error) {
       if (!signal.aborted) throw error;
       await job.moveToWait(token);
@@ -88,7 +88,11 @@ export async function serveRedis(
     }
     finished(++jobs);
   };
-  const lock = { lockDuration: LOCK, stalledInterval: LOCK / 2, maxStalledCount: MOST_LOST };
+  const lock = {
+    lockDuration: LOCK_DURATION_MS,
+    stalledInterval: LOCK_DURATION_MS / 2,
+    maxStalledCount: MAX_STALLS,
+  };
   // Prefetch one extra job, so that no thread idles during a round trip to Redis.
   const options = {
     connection: client,
@@ -98,18 +102,18 @@ export async function serveRedis(
     ...lock,
   };
   const workers: Worker[] = codes.map(
-    ({ module, code }) => new Worker<JobData>(code, runs(module, code), options),
+    ({ module, code }) => new Worker<JobData>(code, processorFor(module, code), options),
   );
-  await attendance.begin(workers);
+  await registration.begin(workers);
   say(`takes work from ${at} (threads: ${threads}); Ctrl-C stops it`);
   if (!signal.aborted)
     await new Promise<void>((stop) => signal.addEventListener("abort", () => stop(), { once: true }));
-  const leave = async (): Promise<void> => {
-    await attendance.end();
+  const shutDown = async (): Promise<void> => {
+    await registration.end();
     await Promise.all(workers.map((worker) => worker.close()));
   };
   // If the connection is down, stop waiting. The locks expire, and other workers take over the jobs.
-  await Promise.race([leave().catch(() => {}), wait(LEAVE, undefined, { ref: false })]);
+  await Promise.race([shutDown().catch(() => {}), wait(SHUTDOWN_TIMEOUT_MS, undefined, { ref: false })]);
   end();
   await closeWorkers();
 }
@@ -118,7 +122,7 @@ export async function serveRedis(
  * Renews this process's registration every few seconds. It pauses the BullMQ workers while Redis rejects
  * commands, because they would otherwise retry thousands of times per second.
  */
-class Attendance {
+class Registration {
   private readonly id = randomUUID();
   private readonly client: Redis;
   private readonly at: string;

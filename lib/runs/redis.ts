@@ -18,10 +18,10 @@ import {
 } from "./redis-client.ts";
 import {
   type JobData,
+  liveWorkers,
   PREFIX,
   type Presence,
   packed,
-  present,
   resultKey,
   tryWriting,
   unpacked,
@@ -32,13 +32,13 @@ import { keyOf } from "./task-key.ts";
 import { codeOf } from "./threads.ts";
 
 /** Milliseconds between polls for live workers and for results whose event was missed. */
-const LOOK = 2000;
+const POLL_INTERVAL_MS = 2000;
 /** Number of consecutive polls that find no worker before a warning is printed. */
-const LOOKS = 4;
+const POLLS_BEFORE_WARNING = 4;
 /** Maximum length of a queue's event stream. Polling picks up any results whose events were trimmed. */
-const EVENTS = 1000;
+const MAX_EVENTS = 1000;
 /** Milliseconds for which a study keeps retrying while Redis is unreachable or rejects commands. */
-const PATIENCE = 60_000;
+const GIVE_UP_AFTER_MS = 60_000;
 
 /** An executor that holds connections, which `close` releases. */
 export interface RemoteExecutor extends Executor {
@@ -46,15 +46,15 @@ export interface RemoteExecutor extends Executor {
 }
 
 /** A caller that is waiting for a job's result. */
-interface Waiting {
+interface Waiter {
   readonly resolve: (result: Buffer) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /** A submitted job and the callers waiting for it. */
-interface Asked {
+interface PendingJob {
   readonly data: JobData;
-  readonly waiting: Set<Waiting>;
+  readonly waiting: Set<Waiter>;
 }
 
 /**
@@ -68,7 +68,7 @@ export async function onRedis(
   url: string,
   work: Pick<Work<never, unknown>, "module" | "where">,
   warn: (line: string) => void = (line) => console.error(line),
-  patience = PATIENCE,
+  patience = GIVE_UP_AFTER_MS,
 ): Promise<RemoteExecutor> {
   const { where } = work;
   const packages = redisPackages(where);
@@ -77,7 +77,7 @@ export async function onRedis(
   const at = shownUrl(url);
   try {
     for (const line of await checkRedis(packages, connection.client, where, at)) warn(`${where}: ${line}`);
-    const place = new RedisPlace(connection, packages, code, { where, at, warn, patience });
+    const place = new RedisExecutor(connection, packages, code, { where, at, warn, patience });
     await place.open();
     return place;
   } catch (error) {
@@ -87,7 +87,7 @@ export async function onRedis(
 }
 
 /** Settings for reporting errors and for giving up. */
-interface Words {
+interface Reporting {
   readonly where: string;
   /** The server's address. */
   readonly at: string;
@@ -95,17 +95,17 @@ interface Words {
   readonly patience: number;
 }
 
-class RedisPlace implements RemoteExecutor {
+class RedisExecutor implements RemoteExecutor {
   /**
    * Number of jobs that the live workers accept at once. At least 1, so that a job is queued even without
    * workers.
    */
   workers = 1;
-  private readonly asked = new Map<string, Asked>();
-  private readonly said = new Set<string>();
-  private readonly leaving: Promise<unknown>[] = [];
+  private readonly pending = new Map<string, PendingJob>();
+  private readonly warned = new Set<string>();
+  private readonly removals: Promise<unknown>[] = [];
   /** Polls left before warning that there is no worker. This gives a disconnected worker time to return. */
-  private looks = 1;
+  private pollsLeft = 1;
   private lost: WorkerError | undefined;
   private patience: NodeJS.Timeout | undefined;
   private isRefused = false;
@@ -116,14 +116,14 @@ class RedisPlace implements RemoteExecutor {
   private readonly connection: Connection;
   private readonly packages: RedisPackages;
   private readonly code: string;
-  private readonly words: Words;
+  private readonly reporting: Reporting;
 
-  constructor(connection: Connection, packages: RedisPackages, code: string, words: Words) {
+  constructor(connection: Connection, packages: RedisPackages, code: string, reporting: Reporting) {
     this.client = connection.client;
     this.connection = connection;
     this.packages = packages;
     this.code = code;
-    this.words = words;
+    this.reporting = reporting;
   }
 
   async open(): Promise<void> {
@@ -131,20 +131,23 @@ class RedisPlace implements RemoteExecutor {
     const { Queue, QueueEvents } = this.packages.bullmq;
     const [seconds, micros] = await client.time();
     const options = { connection: client, prefix: PREFIX, skipVersionCheck: true };
-    this.queue = new Queue(code, { ...options, streams: { events: { maxLen: EVENTS } } });
+    this.queue = new Queue(code, { ...options, streams: { events: { maxLen: MAX_EVENTS } } });
     // Subscribe from the server's current time, so that no event is missed before the first read.
     const lastEventId = `${Number(seconds) * 1000 + Math.floor(Number(micros) / 1000)}-0`;
     this.events = new QueueEvents(code, { ...options, lastEventId });
     this.queue.on("error", () => {});
     this.events.on("error", () => {});
-    this.events.on("completed", ({ jobId }) => void this.look([jobId]));
+    this.events.on("completed", ({ jobId }) => void this.pollResults([jobId]));
     this.events.on("failed", ({ jobId, failedReason }) =>
       this.settle(jobId, ({ reject }) => reject(new Error(failedReason))),
     );
-    client.on("close", () => this.broke());
-    client.on("ready", () => this.stands());
-    await this.meet();
-    this.timer = setInterval(() => void this.meet().then(() => this.look([...this.asked.keys()])), LOOK);
+    client.on("close", () => this.onDisconnect());
+    client.on("ready", () => this.onReconnect());
+    await this.pollWorkers();
+    this.timer = setInterval(
+      () => void this.pollWorkers().then(() => this.pollResults([...this.pending.keys()])),
+      POLL_INTERVAL_MS,
+    );
   }
 
   async run<Given extends Parameters<typeof keyOf>[0], Value>(
@@ -155,19 +158,19 @@ class RedisPlace implements RemoteExecutor {
     signal?.throwIfAborted();
     if (this.lost !== undefined) throw this.lost;
     const id = keyOf(task);
-    const asked = this.asked.get(id) ?? {
+    const job = this.pending.get(id) ?? {
       data: { name, task: packed(task).toString("base64") },
       waiting: new Set(),
     };
-    this.asked.set(id, asked);
+    this.pending.set(id, job);
     let leave = (): void => {};
     try {
       const result = await new Promise<Buffer>((resolve, reject) => {
         const one = { resolve, reject };
-        asked.waiting.add(one);
-        leave = () => this.takeBack(id, one, signal?.reason);
+        job.waiting.add(one);
+        leave = () => this.cancel(id, one, signal?.reason);
         signal?.addEventListener("abort", leave, { once: true });
-        void this.look([id]);
+        void this.pollResults([id]);
       });
       return unpacked(result);
     } finally {
@@ -178,8 +181,8 @@ class RedisPlace implements RemoteExecutor {
   /**
    * Resolves the jobs that have a result, and enqueues those that have neither a result nor a queue entry.
    */
-  private async look(ids: readonly string[]): Promise<void> {
-    const open = ids.filter((id) => this.asked.has(id));
+  private async pollResults(ids: readonly string[]): Promise<void> {
+    const open = ids.filter((id) => this.pending.has(id));
     if (open.length === 0) return;
     try {
       const results = await this.client.mgetBuffer(open.map((id) => resultKey(this.code, id)));
@@ -187,7 +190,7 @@ class RedisPlace implements RemoteExecutor {
         open.map(async (id, i) => {
           const result = results[i];
           if (result !== null) this.settle(id, ({ resolve }) => resolve(result));
-          else if ((await this.client.exists(this.queue.toKey(id))) === 0) await this.put(id);
+          else if ((await this.client.exists(this.queue.toKey(id))) === 0) await this.enqueue(id);
         }),
       );
     } catch (error) {
@@ -196,34 +199,34 @@ class RedisPlace implements RemoteExecutor {
     }
   }
 
-  private async put(id: string): Promise<void> {
-    const asked = this.asked.get(id);
-    if (asked === undefined) return;
-    await this.queue.add("run", asked.data, { jobId: id, removeOnComplete: true, removeOnFail: true });
+  private async enqueue(id: string): Promise<void> {
+    const job = this.pending.get(id);
+    if (job === undefined) return;
+    await this.queue.add("run", job.data, { jobId: id, removeOnComplete: true, removeOnFail: true });
   }
 
-  private settle(id: string, how: (waiting: Waiting) => void): void {
-    const asked = this.asked.get(id);
-    this.asked.delete(id);
-    for (const one of asked?.waiting ?? []) how(one);
+  private settle(id: string, how: (waiting: Waiter) => void): void {
+    const job = this.pending.get(id);
+    this.pending.delete(id);
+    for (const one of job?.waiting ?? []) how(one);
   }
 
   /** Cancels one caller's wait. Dequeues the job unless it is running or another caller is waiting for it. */
-  private takeBack(id: string, one: Waiting, reason: unknown): void {
-    const asked = this.asked.get(id);
+  private cancel(id: string, one: Waiter, reason: unknown): void {
+    const job = this.pending.get(id);
     one.reject(reason);
-    if (asked?.waiting.delete(one) !== true || asked.waiting.size > 0) return;
-    this.asked.delete(id);
-    this.leaving.push(this.queue.remove(id).catch(() => {}));
+    if (job?.waiting.delete(one) !== true || job.waiting.size > 0) return;
+    this.pending.delete(id);
+    this.removals.push(this.queue.remove(id).catch(() => {}));
   }
 
   /** Counts the live workers and warns if none can run this code version. */
-  private async meet(): Promise<void> {
+  private async pollWorkers(): Promise<void> {
     let all: readonly Presence[];
     try {
       // Test writes first. If Redis rejects them, workers cannot register and would appear to be missing.
       await tryWriting(this.client);
-      all = await present(this.client);
+      all = await liveWorkers(this.client);
     } catch (error) {
       if (isRefusal(error)) this.refused(error);
       return;
@@ -234,31 +237,31 @@ class RedisPlace implements RemoteExecutor {
       1,
       ours.reduce((sum, { jobs }) => sum + jobs, 0),
     );
-    if (ours.length > 0) this.looks = LOOKS;
-    else this.looks--;
-    if (this.looks > 0) return;
-    const { at } = this.words;
+    if (ours.length > 0) this.pollsLeft = POLLS_BEFORE_WARNING;
+    else this.pollsLeft--;
+    if (this.pollsLeft > 0) return;
+    const { at } = this.reporting;
     if (all.length === 0)
-      this.say(
+      this.warnOnce(
         `no worker is at ${at}; start some, in a project that has Protolab installed: npx protolab worker --redis ${at}`,
       );
-    else this.say(`all workers at ${at} are of another version; waiting for one of this version`);
+    else this.warnOnce(`all workers at ${at} are of another version; waiting for one of this version`);
   }
 
   /** Prints a warning, unless the same one has already been printed. */
-  private say(line: string): void {
-    if (this.said.has(line)) return;
-    this.said.add(line);
-    this.words.warn(`${this.words.where}: ${line}`);
+  private warnOnce(line: string): void {
+    if (this.warned.has(line)) return;
+    this.warned.add(line);
+    this.reporting.warn(`${this.reporting.where}: ${line}`);
   }
 
-  private broke(): void {
-    const { at } = this.words;
+  private onDisconnect(): void {
+    const { at } = this.reporting;
     this.giveUpLater(`connection to ${at} broke`, `${at} must be a Redis that answers, got none`);
   }
 
   private refused(error: Error): void {
-    const line = `${this.words.at} refuses: ${refusalText(error)}`;
+    const line = `${this.reporting.at} refuses: ${refusalText(error)}`;
     this.isRefused = true;
     this.giveUpLater(line, line);
   }
@@ -266,40 +269,40 @@ class RedisPlace implements RemoteExecutor {
   /** Warns of a problem and starts a timer that fails the study unless the problem clears first. */
   private giveUpLater(line: string, reason: string): void {
     if (this.patience !== undefined) return;
-    const { where, patience } = this.words;
-    this.said.clear();
-    this.say(`${line}; trying again for ${patience / 1000} s`);
+    const { where, patience } = this.reporting;
+    this.warned.clear();
+    this.warnOnce(`${line}; trying again for ${patience / 1000} s`);
     this.patience = setTimeout(() => {
       this.lost = new WorkerError(`${where}: ${reason} for ${patience / 1000} s`);
-      for (const id of [...this.asked.keys()]) this.settle(id, ({ reject }) => reject(this.lost));
+      for (const id of [...this.pending.keys()]) this.settle(id, ({ reject }) => reject(this.lost));
       this.connection.end();
     }, patience);
   }
 
   /** Handles a reconnect. If Redis was rejecting commands, only a successful write counts as recovery. */
-  private stands(): void {
-    if (this.isRefused) void this.meet();
+  private onReconnect(): void {
+    if (this.isRefused) void this.pollWorkers();
     else this.recovered("connected again");
   }
 
   private accepted(): void {
     if (!this.isRefused) return;
     this.isRefused = false;
-    this.recovered(`${this.words.at} accepts work again`);
+    this.recovered(`${this.reporting.at} accepts work again`);
   }
 
   private recovered(line: string): void {
     clearTimeout(this.patience);
     this.patience = undefined;
-    this.say(line);
-    void this.look([...this.asked.keys()]);
+    this.warnOnce(line);
+    void this.pollResults([...this.pending.keys()]);
   }
 
   async close(): Promise<void> {
     clearInterval(this.timer);
     clearTimeout(this.patience);
     this.client.removeAllListeners("close");
-    if (this.client.status === "ready") await Promise.all(this.leaving);
+    if (this.client.status === "ready") await Promise.all(this.removals);
     const closed = Promise.allSettled([this.events.close(), this.queue.close()]);
     // On a broken connection, the close calls never settle.
     if (this.client.status === "ready") await closed;

@@ -11,14 +11,14 @@ import type { Outcomes, Task, Work } from "./task.ts";
  * Target duration of a batch, in milliseconds: long enough to amortize overhead, short enough for a prompt
  * abort.
  */
-const PART = 100;
+const TARGET_BATCH_MS = 100;
 /** Maximum growth factor between consecutive batch sizes. Early timings are skewed by thread startup. */
 const GROWTH = 4;
 
 /**
  * Batches in progress across all tasks. They share one thread pool, so timings are corrected for queueing.
  */
-let underWay = 0;
+let batchesInProgress = 0;
 
 /**
  * Runs all seeds of a task in batches, keeping one more batch in progress than there are workers.
@@ -41,14 +41,14 @@ export async function runInParts<Given extends Task, Value>(
   const run = async (from: number, count: number): Promise<void> => {
     const index = parts.push([]) - 1;
     const part = { ...task, first: task.first + from, seeds: seeds.slice(from, from + count) };
-    const turns = Math.max(1, ++underWay / executor.workers);
+    const turns = Math.max(1, ++batchesInProgress / executor.workers);
     const since = performance.now();
-    const outcomes = await runRetrying(executor, work, part, signal).finally(() => underWay--);
+    const outcomes = await runRetrying(executor, work, part, signal).finally(() => batchesInProgress--);
     const took = (performance.now() - since) / turns;
     parts[index] = outcomes;
     // Stop at a failure. All earlier seeds have already started, so the first failure is still found.
     isOver ||= outcomes.some(({ is }) => is !== "done");
-    size = Math.max(1, Math.floor(count * Math.min(GROWTH, PART / took)));
+    size = Math.max(1, Math.floor(count * Math.min(GROWTH, TARGET_BATCH_MS / took)));
     ended += outcomes.length;
     finished?.(ended);
   };

@@ -18,29 +18,31 @@ export interface ArrayJob {
 }
 
 /** The output of a Slurm command, and its error message if it failed. */
-interface Answer {
+interface CommandResult {
   readonly out: string;
-  readonly complaint: string | undefined;
+  readonly failure: string | undefined;
 }
 
 /** Timeout for a Slurm command, in milliseconds. */
-const PATIENCE = 60_000;
+const COMMAND_TIMEOUT_MS = 60_000;
 
 /**
  * The `SLURM_*` variables needed to reach Slurm. The others describe an enclosing job or alter the output.
  */
-const REACHES = /^SLURM_(CONF|CONF_SERVER|JWT|SACK\w*|UMASK|CLUSTERS)$/;
+const CONNECTION_VARIABLES = /^SLURM_(CONF|CONF_SERVER|JWT|SACK\w*|UMASK|CLUSTERS)$/;
 /**
  * `SBATCH_*` variables that would conflict with Protolab's options or make `sbatch` block. Others, such as
  * the partition and the account, are left to the user.
  */
-const REPLACES =
+const CONFLICTING_VARIABLES =
   /^SBATCH_(ARRAY_INX|DEBUG|ERROR|IGNORE_PBS|INPUT|JOB_NAME|NO_REQUEUE|OPEN_MODE|OUTPUT|REQUEUE|WAIT)$/;
 
 /** Returns the environment without the variables that would change the behavior of `sbatch` or `squeue`. */
 export function slurmEnvironment(given: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   const isKept = (name: string): boolean =>
-    name.startsWith("SLURM_") ? REACHES.test(name) : !name.startsWith("SQUEUE_") && !REPLACES.test(name);
+    name.startsWith("SLURM_")
+      ? CONNECTION_VARIABLES.test(name)
+      : !name.startsWith("SQUEUE_") && !CONFLICTING_VARIABLES.test(name);
   return Object.fromEntries(Object.entries(given).filter(([name]) => isKept(name)));
 }
 
@@ -49,22 +51,22 @@ export function slurmEnvironment(given: NodeJS.ProcessEnv = process.env): NodeJS
  *
  * @param clusters whether to honor `SLURM_CLUSTERS`, as job submission does
  */
-function ask(program: string, words: readonly string[], clusters: boolean): Promise<Answer> {
+function runSlurm(program: string, words: readonly string[], clusters: boolean): Promise<CommandResult> {
   const env = slurmEnvironment();
   if (!clusters) delete env["SLURM_CLUSTERS"];
   return new Promise((resolve, reject) => {
-    execFile(program, words, { env, timeout: PATIENCE, maxBuffer: 2 ** 28 }, (error, out, err) => {
+    execFile(program, words, { env, timeout: COMMAND_TIMEOUT_MS, maxBuffer: 2 ** 28 }, (error, out, err) => {
       if (error?.code === "ENOENT")
         reject(
           new DataError(`slurm: ${program} must be on this machine's PATH, got none; submit where Slurm is`),
         );
-      else resolve({ out, complaint: error === null ? undefined : complaintOf(program, err, error) });
+      else resolve({ out, failure: error === null ? undefined : errorMessageOf(program, err, error) });
     });
   });
 }
 
 /** Extracts Slurm's error message from the last line of its error output, which is the most specific. */
-function complaintOf(program: string, err: string, { message }: Error): string {
+function errorMessageOf(program: string, err: string, { message }: Error): string {
   const lines = err.split("\n").filter((line) => /\S/.test(line) && !/^Try "/.test(line));
   return (lines.at(-1) ?? message.split("\n")[0])
     .replace(`${program}: error: `, "")
@@ -100,15 +102,15 @@ export async function submitArray(
   words: readonly string[],
 ): Promise<ArrayJob> {
   const limit = atOnce === undefined ? "" : `%${atOnce}`;
-  const { out, complaint } = await ask(
+  const { out, failure } = await runSlurm(
     "sbatch",
     ["--parsable", `--array=${arrayOf(tasks)}${limit}`, ...words, script],
     true,
   );
   const job = readJob(out);
-  if (complaint === undefined && job !== undefined) return job;
-  const Refusal = /invalid job array/i.test(complaint ?? "") ? ArraySizeError : DataError;
-  throw new Refusal(`slurm: sbatch refuses: ${complaint ?? `it gave no job, but ${JSON.stringify(out)}`}`);
+  if (failure === undefined && job !== undefined) return job;
+  const Refusal = /invalid job array/i.test(failure ?? "") ? ArraySizeError : DataError;
+  throw new Refusal(`slurm: sbatch refuses: ${failure ?? `it gave no job, but ${JSON.stringify(out)}`}`);
 }
 
 /** Parses the output of `sbatch --parsable`, such as `41` or `41;CLUSTER`. */
@@ -124,7 +126,7 @@ export function readJob(text: string): ArrayJob | undefined {
  */
 export async function stateOfArray({ id, cluster }: ArrayJob): Promise<ArrayState> {
   // `--all` includes jobs in hidden partitions.
-  const { out, complaint } = await ask(
+  const { out, failure } = await runSlurm(
     "squeue",
     [
       "--noheader",
@@ -137,8 +139,8 @@ export async function stateOfArray({ id, cluster }: ArrayJob): Promise<ArrayStat
     false,
   );
   // An invalid job ID is not an error, because Slurm forgets a job a few minutes after it ends.
-  if (complaint !== undefined && !/invalid job id/i.test(complaint))
-    throw new DataError(`slurm: squeue gives no state of job ${id}: ${complaint}`);
+  if (failure !== undefined && !/invalid job id/i.test(failure))
+    throw new DataError(`slurm: squeue gives no state of job ${id}: ${failure}`);
   const tasks = out.split("\n").flatMap((line) => {
     const [, number, state, reason] = /^(\d+)\|(\w+)\|(.*)$/.exec(line) ?? [];
     // In a federation, copies of the job on other clusters are listed as revoked.

@@ -3,12 +3,12 @@ import { createHash } from "node:crypto";
 import type { Task } from "./task.ts";
 
 /** Encodes NaN and the infinities as strings, because JSON would turn them all into null. */
-function plain(_key: string, value: unknown): unknown {
+function encodeNonFinite(_key: string, value: unknown): unknown {
   return typeof value === "number" && !Number.isFinite(value) ? String(value) : value;
 }
 
 /** Returns the hash of a task and its seeds, ignoring the index of its first run. */
 export function keyOf(task: Task): string {
-  const text = JSON.stringify({ ...task, first: 0 }, plain);
+  const text = JSON.stringify({ ...task, first: 0 }, encodeNonFinite);
   return createHash("sha256").update(text).digest("base64url");
 }

@@ -42,7 +42,7 @@ export interface Work<Given extends Task, Value> {
 }
 
 /** Protolab's own error classes, which user input can trigger. */
-const KINDS = [UsageError, DataError, DomainError];
+const USER_ERRORS = [UsageError, DataError, DomainError];
 
 /**
  * Runs a function and captures its result or error as an outcome. Unexpected errors are bugs and are
@@ -53,7 +53,7 @@ export function outcomeOf<Value>(run: () => Value): Outcome<Value> {
     return { is: "done", value: run() };
   } catch (error) {
     if (error instanceof LimitError) return { is: "limit", message: error.message };
-    if (!KINDS.some((kind) => error instanceof kind)) throw error;
+    if (!USER_ERRORS.some((kind) => error instanceof kind)) throw error;
     const { name, message } = error as Error;
     return { is: "error", name, message };
   }
@@ -88,6 +88,6 @@ export function errorOf(
   { name, message }: { readonly name: string; readonly message: string },
   besides = "",
 ): Error {
-  const Kind = KINDS.find((kind) => kind.name === name) ?? DomainError;
+  const Kind = USER_ERRORS.find((kind) => kind.name === name) ?? DomainError;
   return new Kind(message + besides);
 }

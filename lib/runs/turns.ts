@@ -4,7 +4,7 @@
  */
 
 /** Maximum milliseconds to run before yielding. */
-const TURN = 50;
+const TIME_SLICE_MS = 50;
 
 /** Yields to the event loop. */
 export function nextTurn(): Promise<void> {
@@ -26,7 +26,7 @@ export async function inTurns<Result>(
   let begun = performance.now();
   for (let step = work.next(); ; step = work.next()) {
     if (step.done === true) return step.value;
-    if (performance.now() - begun < TURN) continue;
+    if (performance.now() - begun < TIME_SLICE_MS) continue;
     await nextTurn();
     signal?.throwIfAborted();
     begun = performance.now();

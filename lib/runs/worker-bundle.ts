@@ -45,7 +45,7 @@ const FOLDER = join(ROOT, ".protolab", "worker");
 const JUST_CHANGED = 2000;
 const DAY = 86_400_000;
 
-const made = new Map<string, string | null>();
+const bundlePaths = new Map<string, string | null>();
 
 /**
  * Returns the bundle of a worker module, building it if the cache is stale. In the built package, the bundle
@@ -61,14 +61,14 @@ export function workerBundle(source: string, folder = FOLDER): string | null {
     return existsSync(built) ? built : null;
   }
   const key = `${folder} ${source}`;
-  let file = made.get(key);
+  let file = bundlePaths.get(key);
   if (file === undefined) {
     try {
-      file = keptBundle(source, folder) ?? make(source, folder);
+      file = keptBundle(source, folder) ?? buildAndCache(source, folder);
     } catch {
       file = null;
     }
-    made.set(key, file);
+    bundlePaths.set(key, file);
   }
   return file;
 }
@@ -140,7 +140,7 @@ export function bundle(source: string): { readonly contents: Uint8Array; readonl
   return { contents: outputFiles[0].contents, inputs };
 }
 
-function make(source: string, folder: string): string {
+function buildAndCache(source: string, folder: string): string {
   const begun = Date.now();
   return keepBundle(source, folder, { ...bundle(source), begun, ending: "cjs" });
 }
@@ -162,11 +162,11 @@ export function keepBundle(
   const file = `${nameOf(contents)}.${ending}`;
   mkdirSync(folder, { recursive: true });
   prune(folder);
-  writeWhole(join(folder, file), contents);
+  writeAtomically(join(folder, file), contents);
   if (inputs.every((input) => statSync(input).mtimeMs < begun - JUST_CHANGED)) {
     const hashes = Object.fromEntries(inputs.map((input) => [input, hashOf(readFileSync(input))]));
     const manifest: Manifest = { file, inputs: hashes };
-    writeWhole(manifestPath(source, folder), Buffer.from(`${JSON.stringify(manifest, null, 1)}\n`));
+    writeAtomically(manifestPath(source, folder), Buffer.from(`${JSON.stringify(manifest, null, 1)}\n`));
   }
   return join(folder, file);
 }
@@ -175,10 +175,10 @@ export function keepBundle(
  * Writes a file atomically by renaming a temporary file, because other processes may read or write it
  * concurrently.
  */
-function writeWhole(path: string, content: Uint8Array): void {
-  const half = `${path}.${process.pid}`;
-  writeFileSync(half, content);
-  renameSync(half, path);
+function writeAtomically(path: string, content: Uint8Array): void {
+  const tempPath = `${path}.${process.pid}`;
+  writeFileSync(tempPath, content);
+  renameSync(tempPath, path);
 }
 
 /** Deletes cached files older than a day. A study that is still running has already loaded its bundle. */

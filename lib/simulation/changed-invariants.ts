@@ -9,7 +9,7 @@ import { aroundHandlers } from "./around-handlers.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /** The part of the engine that the checker uses. */
-interface Watched {
+interface EngineView {
   /** States of the nodes that are up. */
   readonly up: readonly object[];
   /** Fails the run. */
@@ -18,7 +18,7 @@ interface Watched {
 
 /** After each handler, checks the invariants that can be evaluated for just the node that changed. */
 export class ChangedInvariants {
-  private engine: Watched | null = null;
+  private engine: EngineView | null = null;
   private readonly protocol: AnyProtocol;
   private readonly conditions: readonly [string, AnyProtocol["always"][string]][];
   /** Each node's revision when the invariants last held. */
@@ -30,7 +30,7 @@ export class ChangedInvariants {
     this.conditions = Object.entries(protocol.always).filter(([, holds]) => holds.length > 1);
   }
 
-  listenTo(engine: Watched): void {
+  listenTo(engine: EngineView): void {
     this.engine = engine;
   }
 
@@ -38,23 +38,23 @@ export class ChangedInvariants {
   watched(): AnyProtocol {
     const { protocol, conditions } = this;
     if (conditions.length === 0) return protocol;
-    const asked = new Set(conditions.map(([name]) => name));
-    const rest = Object.entries(protocol.always).filter(([name]) => !asked.has(name));
+    const incremental = new Set(conditions.map(([name]) => name));
+    const rest = Object.entries(protocol.always).filter(([name]) => !incremental.has(name));
     const watched = aroundHandlers(
       protocol,
       () => {},
-      (node) => this.ask(node),
+      (node) => this.checkNode(node),
     );
     return { ...watched, always: Object.fromEntries(rest) };
   }
 
-  private ask(node: object): void {
+  private checkNode(node: object): void {
     const revision = this.protocol.revision?.(node);
     if (revision !== undefined) {
       if (this.revisions.get(node) === revision) return;
       this.revisions.set(node, revision);
     }
-    const engine = this.engine as Watched;
+    const engine = this.engine as EngineView;
     for (const [name, holds] of this.conditions) if (!holds(engine.up, node)) engine.violated(name);
   }
 }

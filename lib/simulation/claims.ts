@@ -39,11 +39,11 @@ export class Claims {
   private lastName = "";
   private lastWindow: Float64Array;
   /** Array length of a full-size table, which holds two numbers per slot. */
-  private readonly full: number;
+  private readonly fullLength: number;
 
   /** @param window maximum number of slots remembered per name; must be a power of two */
   constructor(window: number = DEFAULT_WINDOW) {
-    this.full = 2 * window;
+    this.fullLength = 2 * window;
     this.lastWindow = newWindow(0);
   }
 
@@ -55,7 +55,7 @@ export class Claims {
     const known = window[at];
     if (known === slot) {
       if (window[at + 1] !== value) this.contradict(what, slot, window[at + 1], value);
-    } else if (known >= 0 && window.length < this.full) {
+    } else if (known >= 0 && window.length < this.fullLength) {
       this.grow(what, window);
       this.claim(what, slot, value);
     } else if (known < slot) {
@@ -96,7 +96,7 @@ export class Claims {
   private windowOf(what: string): Float64Array {
     let window = this.windows.get(what);
     if (window === undefined) {
-      window = newWindow(Math.min(FIRST_WINDOW, this.full / 2));
+      window = newWindow(Math.min(FIRST_WINDOW, this.fullLength / 2));
       this.windows.set(what, window);
     }
     this.lastName = what;

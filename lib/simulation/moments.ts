@@ -11,7 +11,7 @@ import type { Moment } from "./own-measures.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /** The part of the engine that the watch uses. */
-interface Clocked {
+interface EngineView {
   readonly self: number;
   /** The virtual time that the current handler has reached. */
   readonly reached: number;
@@ -21,7 +21,7 @@ interface Clocked {
 }
 
 /** A condition that has not been met yet. */
-interface Awaited {
+interface PendingCondition {
   readonly name: string;
   readonly is: Moment["is"];
   readonly needed: number;
@@ -33,8 +33,8 @@ interface Awaited {
 export class MomentWatch {
   /** Seconds from the start of the run until each condition was first met, or NaN if it has not been. */
   readonly times: Record<string, number> = {};
-  private awaited: readonly Awaited[];
-  private engine: Clocked | null = null;
+  private awaited: readonly PendingCondition[];
+  private engine: EngineView | null = null;
   private readonly protocol: AnyProtocol;
   private onLast: () => void = () => {};
 
@@ -53,13 +53,13 @@ export class MomentWatch {
    *
    * @param onLast called once every condition has been met
    */
-  listenTo(engine: Clocked, onLast: () => void): void {
+  listenTo(engine: EngineView, onLast: () => void): void {
     this.engine = engine;
     this.onLast = onLast;
     const crash = engine.crash?.bind(engine);
     if (crash === undefined || this.awaited.length === 0) return;
     engine.crash = (node) => {
-      this.note(engine.states[node], -1);
+      this.updateCounts(engine.states[node], -1);
       crash(node);
     };
   }
@@ -70,22 +70,22 @@ export class MomentWatch {
     if (this.awaited.length === 0) return protocol;
     return aroundHandlers(
       protocol,
-      (node) => this.note(node, -1),
-      (node) => this.note(node, 1),
+      (node) => this.updateCounts(node, -1),
+      (node) => this.updateCounts(node, 1),
     );
   }
 
   /** Removes a node from the counts before a handler runs (-1), or adds it back afterward (+1). */
-  private note(node: object, by: 1 | -1): void {
+  private updateCounts(node: object, by: 1 | -1): void {
     for (const one of this.awaited) {
       if (!one.is(node)) continue;
       one.count += by;
-      if (by === 1 && one.count >= one.needed) this.came(one);
+      if (by === 1 && one.count >= one.needed) this.markReached(one);
     }
   }
 
-  private came(moment: Awaited): void {
-    this.times[moment.name] = (this.engine as Clocked).reached;
+  private markReached(moment: PendingCondition): void {
+    this.times[moment.name] = (this.engine as EngineView).reached;
     this.awaited = this.awaited.filter((one) => one !== moment);
     if (this.awaited.length === 0) this.onLast();
   }

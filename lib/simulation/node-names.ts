@@ -14,9 +14,9 @@ export function nodeNames(
   places: readonly string[],
 ): string[] {
   const roles = places.map((_, node) => protocol.role?.(node, settings) ?? "");
-  const telling = [roles, places].filter((words) => new Set(words).size > 1);
+  const distinguishing = [roles, places].filter((words) => new Set(words).size > 1);
   return places.map((_, node) => {
-    const words = telling.map((list) => list[node]);
+    const words = distinguishing.map((list) => list[node]);
     return `node ${node}${words.length > 0 ? ` (${words.join(", ")})` : ""}`;
   });
 }

@@ -4,13 +4,13 @@
  */
 import type { RandomStream } from "../core/random.ts";
 
-const MOST = 31;
+const MASK_BITS = 31;
 
-const setsOf = (nodes: number): number => 2 ** Math.min(nodes, MOST);
+const subsetCount = (nodes: number): number => 2 ** Math.min(nodes, MASK_BITS);
 
 /** Draws a random subset of the nodes as a bit mask. It may be empty or complete. */
-export const drawSet = (random: RandomStream, nodes: number): number => random.integer(setsOf(nodes));
+export const drawSet = (random: RandomStream, nodes: number): number => random.integer(subsetCount(nodes));
 
 /** Draws one side of a partition: a nonempty proper subset, as a bit mask. Returns 0 for a single node. */
 export const drawPart = (random: RandomStream, nodes: number): number =>
-  nodes < 2 ? 0 : 1 + random.integer(setsOf(nodes) - 2);
+  nodes < 2 ? 0 : 1 + random.integer(subsetCount(nodes) - 2);

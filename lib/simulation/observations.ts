@@ -20,45 +20,45 @@ export type RoleObserver = (role: string, latency: number) => void;
 /**
  * Size of the table of open durations. Must be a power of two. IDs are mostly consecutive and rarely collide.
  */
-const PLACES = 1024;
+const TABLE_SIZE = 1024;
 
 /** Start times of open durations, by ID. Collisions overflow into a `Map`, which is five times slower. */
 class OpenTimes {
-  private readonly ids = new Float64Array(PLACES).fill(Number.NaN);
-  private readonly since = new Float64Array(PLACES);
-  private readonly others = new Map<number, number>();
+  private readonly ids = new Float64Array(TABLE_SIZE).fill(Number.NaN);
+  private readonly since = new Float64Array(TABLE_SIZE);
+  private readonly overflow = new Map<number, number>();
   size = 0;
 
   /** Records a start time, unless the ID already has one. */
   begin(id: number, time: number): void {
-    const place = id & (PLACES - 1);
+    const place = id & (TABLE_SIZE - 1);
     const known = this.ids[place];
-    if (known === id || (this.others.size > 0 && this.others.has(id))) return;
+    if (known === id || (this.overflow.size > 0 && this.overflow.has(id))) return;
     this.size++;
     if (Number.isNaN(known)) {
       this.ids[place] = id;
       this.since[place] = time;
-    } else this.others.set(id, time);
+    } else this.overflow.set(id, time);
   }
 
   /** Removes and returns the start time of an ID, or NaN if it has none. */
   end(id: number): number {
-    const place = id & (PLACES - 1);
+    const place = id & (TABLE_SIZE - 1);
     if (this.ids[place] === id) {
       this.ids[place] = Number.NaN;
       this.size--;
       return this.since[place];
     }
-    const since = this.others.size > 0 ? this.others.get(id) : undefined;
+    const since = this.overflow.size > 0 ? this.overflow.get(id) : undefined;
     if (since === undefined) return Number.NaN;
-    this.others.delete(id);
+    this.overflow.delete(id);
     this.size--;
     return since;
   }
 }
 
 /** Running totals and open durations for one metric. */
-interface Seen {
+interface MetricState {
   count: number;
   sum: number;
   readonly open: OpenTimes;
@@ -67,16 +67,21 @@ interface Seen {
 /** Records the `observed` metrics of one run. */
 export class Observations {
   private readonly protocol: string;
-  private readonly take: Observation | null;
-  private readonly seen = new Map<string, Seen>();
+  private readonly onSample: Observation | null;
+  private readonly seen = new Map<string, MetricState>();
   /** Cache of the last lookup, because consecutive samples usually belong to the same metric. */
   private lastName: string | null = null;
-  private last: Seen | null = null;
+  private last: MetricState | null = null;
   private isMeasuring: boolean;
 
-  constructor(protocol: string, names: readonly string[], isMeasuring: boolean, take: Observation | null) {
+  constructor(
+    protocol: string,
+    names: readonly string[],
+    isMeasuring: boolean,
+    onSample: Observation | null,
+  ) {
     this.protocol = protocol;
-    this.take = take;
+    this.onSample = onSample;
     this.isMeasuring = isMeasuring;
     for (const name of names) this.seen.set(name, { count: 0, sum: 0, open: new OpenTimes() });
   }
@@ -88,27 +93,27 @@ export class Observations {
 
   /** Starts a duration. If the ID is already open, the earlier start time is kept. */
   began(name: string, id: number, time: number): void {
-    const { open } = this.of(name);
+    const { open } = this.stateOf(name);
     if (this.isMeasuring) open.begin(id, time);
   }
 
   /** Ends a duration. Does nothing if no start was recorded. */
   ended(name: string, id: number, time: number): void {
-    const since = this.of(name).open.end(id);
+    const since = this.stateOf(name).open.end(id);
     if (since <= time) this.observed(name, time - since);
   }
 
   /** Discards a duration that will never end. It yields no sample and does not count as unfinished. */
   abandon(name: string, id: number): void {
-    this.of(name).open.end(id);
+    this.stateOf(name).open.end(id);
   }
 
   observed(name: string, value: number): void {
-    const seen = this.of(name);
+    const seen = this.stateOf(name);
     if (!this.isMeasuring) return;
     seen.count++;
     seen.sum += value;
-    this.take?.(name, value);
+    this.onSample?.(name, value);
   }
 
   /** The mean of each metric, or NaN if it has no samples. */
@@ -121,8 +126,8 @@ export class Observations {
     return Object.fromEntries([...this.seen].map(([name, { open }]) => [name, open.size]));
   }
 
-  private of(name: string): Seen {
-    if (name === this.lastName) return this.last as Seen;
+  private stateOf(name: string): MetricState {
+    if (name === this.lastName) return this.last as MetricState;
     const seen = this.seen.get(name);
     if (seen === undefined) throw this.undeclared(name);
     this.lastName = name;

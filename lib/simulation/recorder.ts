@@ -25,9 +25,9 @@ type Span = { -readonly [K in keyof TraceSpan]: TraceSpan[K] };
 type Mark = { -readonly [K in keyof TraceMark]: TraceMark[K] };
 
 /** Claims that do not represent a commit. Every other claim is drawn as one. */
-const NOT_SETTLED: readonly string[] = ["leader", "proposed"];
+const NON_COMMIT_CLAIMS: readonly string[] = ["leader", "proposed"];
 /** Maximum number of messages recorded in a window. */
-const MOST_MESSAGES = 1_000_000;
+const MAX_MESSAGES = 1_000_000;
 
 /** Records one run. */
 export class Recorder {
@@ -37,11 +37,11 @@ export class Recorder {
   private readonly spans: Span[] = [];
   private readonly marks: TraceMark[] = [];
   private readonly quorumEdges = new Set<number>();
-  private readonly settled = new Set<string>();
+  private readonly committed = new Set<string>();
   /** Commits that the current handler has made since its last reply: the claim name and the diagram mark. */
-  private unanswered: { readonly what: string; readonly mark: Mark }[] = [];
+  private commitsSinceReply: { readonly what: string; readonly mark: Mark }[] = [];
   /** Indexes of unhandled messages, by message object and receiver. A broadcast shares one object. */
-  private readonly onTheWay = new Map<MessageShape, Map<number, number[]>>();
+  private readonly inFlight = new Map<MessageShape, Map<number, number[]>>();
   private readonly leading: (Span | null)[] = [];
   private readonly terms = new Map<number, number>();
   /** Index of the message being handled, or -1. */
@@ -80,7 +80,7 @@ export class Recorder {
       messages: Object.fromEntries(messages) as AnyProtocol["messages"],
       timers: Object.fromEntries(timers) as AnyProtocol["timers"],
       request: (node, operation, ctx) => {
-        this.requested(operation);
+        this.recordRequest(operation);
         protocol.request(node, operation, ctx);
         this.endHandling(node);
       },
@@ -96,7 +96,7 @@ export class Recorder {
       const { sent, dropped, duplicated } = engine;
       send(to, message);
       if (engine.sent > sent)
-        this.sentNow(to, message, engine.dropped > dropped, engine.duplicated > duplicated);
+        this.recordSend(to, message, engine.dropped > dropped, engine.duplicated > duplicated);
     };
     engine.broadcast = (message) => {
       for (let to = 0; to < engine.nodes; to++) if (to !== engine.self) engine.send(to, message);
@@ -109,9 +109,9 @@ export class Recorder {
     const reply = engine.reply.bind(engine);
     engine.reply = (operation, value, seen, answer) => {
       const wasOpen = !engine.isHolding && clients?.isOpen(operation) === true;
-      this.nameSettled(operation);
+      this.labelCommit(operation);
       reply(operation, value, seen, answer);
-      if (wasOpen) this.answered(operation);
+      if (wasOpen) this.recordReply(operation);
     };
     engine.disks.forEach((disk, node) => {
       if (disk === null) return;
@@ -134,11 +134,11 @@ export class Recorder {
     return time >= this.window.from && time <= this.window.to;
   }
 
-  private sentNow(to: number, message: MessageShape, dropped: boolean, duplicated: boolean): void {
+  private recordSend(to: number, message: MessageShape, dropped: boolean, duplicated: boolean): void {
     const engine = this.engine as TimedEngine;
     const { network } = engine;
     const sent = this.clock;
-    if (!this.inWindow(sent) || this.messages.length >= MOST_MESSAGES) return;
+    if (!this.inWindow(sent) || this.messages.length >= MAX_MESSAGES) return;
     const left = sent + network.egressWait + network.transmission;
     const arrivals =
       engine instanceof FaultEngine ? engine.arrivalsOfLast : [network.firstBit + network.transmission];
@@ -159,14 +159,14 @@ export class Recorder {
       this.messages.push(draft(null, cut ? "cut" : "lost"));
       return;
     }
-    this.note(message, draft(arrivals[0]));
-    if (duplicated) this.note(message, draft(arrivals[1], "copy"));
+    this.trackInFlight(message, draft(arrivals[0]));
+    if (duplicated) this.trackInFlight(message, draft(arrivals[1], "copy"));
   }
 
-  private note(message: MessageShape, draft: Draft): void {
+  private trackInFlight(message: MessageShape, draft: Draft): void {
     const at = this.messages.push(draft) - 1;
-    const ways = this.onTheWay.get(message) ?? new Map<number, number[]>();
-    this.onTheWay.set(message, ways);
+    const ways = this.inFlight.get(message) ?? new Map<number, number[]>();
+    this.inFlight.set(message, ways);
     const known = ways.get(draft.to);
     if (known === undefined) ways.set(draft.to, [at]);
     else known.push(at);
@@ -174,7 +174,7 @@ export class Recorder {
 
   private beginHandling(message: MessageShape, from: number): void {
     const engine = this.engine as TimedEngine;
-    const ways = this.onTheWay.get(message);
+    const ways = this.inFlight.get(message);
     const here = ways?.get(engine.self);
     this.handling = -1;
     if (ways === undefined || here === undefined || from === engine.self) return;
@@ -190,7 +190,7 @@ export class Recorder {
     this.handling = best;
     here.splice(here.indexOf(best), 1);
     if (here.length === 0) ways.delete(engine.self);
-    if (ways.size === 0) this.onTheWay.delete(message);
+    if (ways.size === 0) this.inFlight.delete(message);
   }
 
   /** Opens or closes a leadership span if the handler changed whether its node is the leader. */
@@ -198,7 +198,7 @@ export class Recorder {
     const { leads } = this.protocol;
     const { self } = this.engine as TimedEngine;
     this.handling = -1;
-    this.unanswered = [];
+    this.commitsSinceReply = [];
     if (leads === undefined) return;
     const now = leads(node);
     const before = this.leading[self] ?? null;
@@ -217,12 +217,12 @@ export class Recorder {
 
   private claimed(what: string, slot: number, value: number): void {
     if (what === "leader") this.terms.set(value, slot);
-    if (NOT_SETTLED.includes(what)) return;
+    if (NON_COMMIT_CLAIMS.includes(what)) return;
     const name = `${what} ${slot}`;
-    if (this.settled.has(name)) return;
-    this.settled.add(name);
+    if (this.committed.has(name)) return;
+    this.committed.add(name);
     const mark = this.mark("commit", name);
-    this.unanswered.push({ what, mark });
+    this.commitsSinceReply.push({ what, mark });
     if (this.handling >= 0) this.quorumEdges.add(this.handling);
   }
 
@@ -230,14 +230,14 @@ export class Recorder {
    * Relabels a commit that is immediately followed by a reply. The reply's operation ID replaces the log
    * index, so that the diagram uses one number for both.
    */
-  private nameSettled(operation: Operation): void {
-    const [settled, another] = this.unanswered;
-    this.unanswered = [];
-    if (settled !== undefined && another === undefined)
-      settled.mark.label = `${settled.what} ${askedFor(operation)}`;
+  private labelCommit(operation: Operation): void {
+    const [committed, another] = this.commitsSinceReply;
+    this.commitsSinceReply = [];
+    if (committed !== undefined && another === undefined)
+      committed.mark.label = `${committed.what} ${operationLabel(operation)}`;
   }
 
-  private requested(operation: Operation): void {
+  private recordRequest(operation: Operation): void {
     const clients = this.clients as Clients;
     const engine = this.engine as TimedEngine;
     this.handling = -1;
@@ -245,29 +245,29 @@ export class Recorder {
     const process = engine.nodes + clients.placeOf(operation);
     const invoked = clients.invoked[operation.handle];
     const arrived = clients.reachedBy(operation, this.clock);
-    const last = engine instanceof FaultEngine ? engine.askedAt(operation) : invoked;
-    const asked = last <= arrived ? last : invoked; // A later retry is still in flight.
-    if (!this.inWindow(asked)) return;
-    const again = asked > invoked ? " again" : "";
+    const last = engine instanceof FaultEngine ? engine.lastSentAt(operation) : invoked;
+    const sentAt = last <= arrived ? last : invoked; // A later retry is still in flight.
+    if (!this.inWindow(sentAt)) return;
+    const again = sentAt > invoked ? " again" : "";
     this.marks.push({
       process,
-      time: asked,
+      time: sentAt,
       kind: "invoke",
-      label: `${askedFor(operation)}${again}`,
+      label: `${operationLabel(operation)}${again}`,
     });
     this.messages.push({
       from: process,
       to: engine.self,
       kind: operation.kind,
       bytes: operation.bytes,
-      sent: asked,
-      left: asked,
+      sent: sentAt,
+      left: sentAt,
       arrived,
       handled: this.clock,
     });
   }
 
-  private answered(operation: Operation): void {
+  private recordReply(operation: Operation): void {
     const engine = this.engine as TimedEngine;
     const clients = this.clients as Clients;
     const place = clients.placeOf(operation);
@@ -289,7 +289,7 @@ export class Recorder {
       arrived,
       handled: arrived,
     });
-    this.marks.push({ process, time: arrived, kind: "answer", label: askedFor(operation) });
+    this.marks.push({ process, time: arrived, kind: "answer", label: operationLabel(operation) });
   }
 
   private mark(kind: TraceMark["kind"], label: string): Mark {
@@ -353,7 +353,7 @@ export class Recorder {
 }
 
 /** Formats an operation, such as `write 7` or `add(1) 7`. */
-const askedFor = ({ id, kind, call }: Operation): string =>
+const operationLabel = ({ id, kind, call }: Operation): string =>
   `${call === undefined ? kind : String(call)} ${id}`;
 
 /** Span kinds that a crash ends. Others, such as a slow CPU or a skewed clock, persist through it. */

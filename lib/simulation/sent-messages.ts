@@ -15,7 +15,7 @@ export function addKind(counts: ByKind, kind: string, messages: number): void {
 }
 
 /** Returns the messages between nodes that have been sent but not yet handled. */
-export function underWay(slots: EventSlots, cores: Cores | null): readonly MessageShape[] {
+export function messagesInFlight(slots: EventSlots, cores: Cores | null): readonly MessageShape[] {
   const found: MessageShape[] = [];
   slots.count((type, slot) => {
     const isMessage = type === MESSAGE || type === PASSED || cores?.isMessage(type, slot) === true;

@@ -33,9 +33,9 @@ export type UsualSettings = Readonly<Partial<Record<SharedSetting, string | numb
 
 /** Resolves a protocol's defaults for the shared settings, given its own settings. */
 export const usualOf = (
-  { defaults = {} }: { readonly defaults?: UsualSettings | ((given: Given) => UsualSettings) },
-  given: Given = {},
+  { defaults = {} }: { readonly defaults?: UsualSettings | ((given: RawSettings) => UsualSettings) },
+  given: RawSettings = {},
 ): UsualSettings => (typeof defaults === "function" ? defaults(given) : defaults);
 
 /** The protocol settings that the user specified, not yet parsed. */
-type Given = Readonly<Record<string, unknown>>;
+type RawSettings = Readonly<Record<string, unknown>>;

@@ -8,7 +8,7 @@ export interface Esbuild {
   }>;
 }
 
-interface Asked {
+interface ResolveArgs {
   readonly path: string;
   readonly resolveDir: string;
   readonly pluginData?: unknown;
@@ -17,13 +17,13 @@ interface Asked {
 export interface PluginBuild {
   onResolve(
     options: { readonly filter: RegExp },
-    resolve: (asked: Asked) => object | undefined | Promise<object | undefined>,
+    resolve: (args: ResolveArgs) => object | undefined | Promise<object | undefined>,
   ): void;
   /** Resolves an import with esbuild's default rules. */
-  resolve(path: string, asked: Omit<Asked, "path">): Promise<{ readonly path: string }>;
+  resolve(path: string, args: Omit<ResolveArgs, "path">): Promise<{ readonly path: string }>;
   onLoad(
     options: { readonly filter: RegExp; readonly namespace?: string },
-    load: (asked: { readonly path: string }) => object | undefined,
+    load: (args: { readonly path: string }) => object | undefined,
   ): void;
 }
 

@@ -38,8 +38,8 @@ const notebook = (): Notebook | undefined => {
 };
 
 /** Returns whether a value is the protocol's builder, or an array that contains it. */
-function holds(value: unknown, own: OwnProtocol): boolean {
-  if (Array.isArray(value)) return value.some((each) => holds(each, own));
+function containsProtocol(value: unknown, own: OwnProtocol): boolean {
+  if (Array.isArray(value)) return value.some((each) => containsProtocol(each, own));
   return typeof value === "function" && (value as Partial<OwnProtocol>).protocol === own.protocol;
 }
 
@@ -63,7 +63,7 @@ function literalOf(value: unknown): string | undefined {
 /** Returns the notebook's cells as modules, or undefined if no notebook variable holds the protocol. */
 export function cellModules(compiler: typeof ts, own: OwnProtocol): CellModules | undefined {
   const { cells, exports } = notebook() ?? { cells: [], exports: {} };
-  const variable = Object.keys(exports).find((name) => holds(exports[name], own));
+  const variable = Object.keys(exports).find((name) => containsProtocol(exports[name], own));
   if (variable === undefined) return undefined;
   const literals = new Map<string, string | undefined>();
   const literal = (name: string): string | undefined => {

@@ -34,7 +34,7 @@ export interface NoCode {
   readonly reason: string;
 }
 
-const known = new WeakMap<OwnProtocol, Promise<ProtocolCode | NoCode>>();
+const cache = new WeakMap<OwnProtocol, Promise<ProtocolCode | NoCode>>();
 
 /**
  * Bundles a protocol. The result is cached for a file, but not for a notebook, whose variables can change.
@@ -42,13 +42,16 @@ const known = new WeakMap<OwnProtocol, Promise<ProtocolCode | NoCode>>();
  * @throws DomainError if a top-level statement modifies a variable that the protocol needs
  */
 export function protocolCode(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
-  if (own.place === undefined) return ofNotebook(own);
-  const code = known.get(own) ?? ofFile(own, own.place);
-  known.set(own, code);
+  if (own.place === undefined) return bundleFromNotebook(own);
+  const code = cache.get(own) ?? bundleFromFile(own, own.place);
+  cache.set(own, code);
   return code;
 }
 
-async function ofFile(own: OwnProtocol, { file: path, line, column }: Place): Promise<ProtocolCode | NoCode> {
+async function bundleFromFile(
+  own: OwnProtocol,
+  { file: path, line, column }: Place,
+): Promise<ProtocolCode | NoCode> {
   const file = path.startsWith("file:") ? fileURLToPath(path) : path;
   const compiler = loadCompiler();
   const source = parse(compiler, basename(file), readFileSync(file, "utf8"));
@@ -56,12 +59,12 @@ async function ofFile(own: OwnProtocol, { file: path, line, column }: Place): Pr
   const where = `${basename(file)}:${line}`;
   if (name === undefined) return { reason: `${where} declares no constant that holds it` };
   const code = await bundled(`export { protocol } from ${JSON.stringify(file)};`, dirname(file), (build) =>
-    takeDeclarations(build, compiler, { file, name }),
+    loadDeclarationsOnly(build, compiler, { file, name }),
   );
-  return checked(own, code, where);
+  return verifyBundle(own, code, where);
 }
 
-async function ofNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
+async function bundleFromNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
   const compiler = loadCompiler();
   const cells = cellModules(compiler, own);
   if (cells === undefined) return { reason: "no constant at the top of a file or a cell holds it" };
@@ -74,13 +77,13 @@ async function ofNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
       loader: "ts",
       resolveDir: process.cwd(),
     }));
-    takeDeclarations(build, compiler);
+    loadDeclarationsOnly(build, compiler);
   });
-  return checked(own, { ...code, text: withValues(code.text, literal) }, entry);
+  return verifyBundle(own, { ...code, text: withValues(code.text, literal) }, entry);
 }
 
 /** Loads the bundle as a worker would, to verify that it defines the protocol. */
-function checked(own: OwnProtocol, code: ProtocolCode, where: string): ProtocolCode | NoCode {
+function verifyBundle(own: OwnProtocol, code: ProtocolCode, where: string): ProtocolCode | NoCode {
   try {
     if (loadProtocols(code.text).has(own.protocol.name)) return code;
   } catch (error) {
@@ -168,7 +171,7 @@ async function bundled(
  * Makes esbuild load only the declarations of each file. The `wanted` file exports one constant, as
  * `protocol`.
  */
-function takeDeclarations(
+function loadDeclarationsOnly(
   build: PluginBuild,
   compiler: typeof ts,
   wanted?: { readonly file: string; readonly name: string },

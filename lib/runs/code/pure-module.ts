@@ -30,7 +30,7 @@ export const DEFAULT = "__default";
  */
 const REFUSE = "/* @__PURE__ */ __refuse";
 
-const CHANGING =
+const MUTATING_METHODS =
   /^(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set|add|delete|clear|assign|define\w*|setPrototypeOf)$/;
 
 /**
@@ -41,7 +41,7 @@ const CHANGING =
 export const parse = (compiler: Compiler, name: string, text: string): ts.SourceFile =>
   compiler.createSourceFile(name, text, compiler.ScriptTarget.ES2022, true, compiler.ScriptKind.TS);
 
-const placeOf = (source: ts.SourceFile, node: ts.Node): string =>
+const locationOf = (source: ts.SourceFile, node: ts.Node): string =>
   `${source.fileName}:${source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1}`;
 
 /** Returns whether a statement declares a value or a type. */
@@ -92,7 +92,8 @@ function changesIn(compiler: Compiler, source: ts.SourceFile, statements: readon
     let root = target;
     while (compiler.isPropertyAccessExpression(root) || compiler.isElementAccessExpression(root))
       root = root.expression;
-    if (compiler.isIdentifier(root) && !changes.has(root.text)) changes.set(root.text, placeOf(source, root));
+    if (compiler.isIdentifier(root) && !changes.has(root.text))
+      changes.set(root.text, locationOf(source, root));
   };
   const { FirstAssignment, LastAssignment, PlusPlusToken, MinusMinusToken } = compiler.SyntaxKind;
   const visit = (node: ts.Node): void => {
@@ -106,7 +107,7 @@ function changesIn(compiler: Compiler, source: ts.SourceFile, statements: readon
     else if (compiler.isCallExpression(node) && compiler.isPropertyAccessExpression(node.expression)) {
       const { expression: owner, name } = node.expression;
       const isObject = compiler.isIdentifier(owner) && owner.text === "Object";
-      if (CHANGING.test(name.text)) note(isObject ? (node.arguments[0] ?? owner) : owner);
+      if (MUTATING_METHODS.test(name.text)) note(isObject ? (node.arguments[0] ?? owner) : owner);
     }
     compiler.forEachChild(node, visit);
   };
@@ -267,7 +268,7 @@ class Purifier {
 
   private value(name: string, node: ts.Expression): void {
     const { compiler, source, edits } = this;
-    const waits = `${placeOf(source, node)}: ${name} must be known without await where workers need it`;
+    const waits = `${locationOf(source, node)}: ${name} must be known without await where workers need it`;
     const reason = this.changed(name) ?? (awaits(compiler, node) ? waits : undefined);
     const start = node.getStart(source);
     if (this.isKnown(name)) edits.replace(start, node.end, valueCall(name));

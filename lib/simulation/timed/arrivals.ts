@@ -67,7 +67,7 @@ class OnOff implements ArrivalProcess {
 }
 
 /** Poisson arrivals whose rate follows a schedule. */
-class Changing implements ArrivalProcess {
+class ScheduledPoisson implements ArrivalProcess {
   private readonly schedule: LoadSchedule;
   private readonly random: RandomStream;
   private expected = 0;
@@ -86,7 +86,7 @@ class Changing implements ArrivalProcess {
 }
 
 /** Replays recorded arrival times. Loops if the run needs more operations than the trace has. */
-class Recorded implements ArrivalProcess {
+class TraceReplay implements ArrivalProcess {
   private readonly instants: readonly number[];
   private readonly between: number;
   private readonly once: boolean;
@@ -123,9 +123,9 @@ export function arrivalProcess(
     case "on-off":
       return new OnOff(spec.rate, spec.onMean, spec.offMean, random);
     case "schedule":
-      return new Changing(spec, random);
+      return new ScheduledPoisson(spec, random);
     case "replay":
-      return new Recorded(spec, wanted);
+      return new TraceReplay(spec, wanted);
     case "closed":
     case "mixed": // Each role has its own arrival process.
       return null;

@@ -9,24 +9,24 @@ import type { Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
 
 export class CallAnswers {
-  private readonly given = new Map<number, Plain[]>();
+  private readonly results = new Map<number, Plain[]>();
 
   /** Stores a result and returns the index for its reply to carry. */
   keep({ id }: Operation, answer: Plain): number {
-    const answers = this.given.get(id);
+    const answers = this.results.get(id);
     if (answers !== undefined) return answers.push(answer) - 1;
-    this.given.set(id, [answer]);
+    this.results.set(id, [answer]);
     return 0;
   }
 
   /** Returns the result for the reply that arrived, and discards the operation's other results. */
   take({ id }: Operation, value: number): Plain | undefined {
-    const answers = this.given.get(id);
-    this.given.delete(id);
+    const answers = this.results.get(id);
+    this.results.delete(id);
     return answers?.[value];
   }
 
   clear(): void {
-    this.given.clear();
+    this.results.clear();
   }
 }

@@ -19,7 +19,7 @@ import { type ArrivalParts, SAMPLED_AT } from "./load-watch.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { RoleSource } from "./role-source.ts";
 import { SamplePath } from "./sample-path.ts";
-import { SessionMarks } from "./session-marks.ts";
+import { SessionVersions } from "./session-marks.ts";
 import type { Attribution } from "./tracer.ts";
 
 /**
@@ -53,7 +53,7 @@ const PARTS = 8;
 export class Clients {
   readonly places: readonly Place[];
   readonly path = new SamplePath();
-  readonly marks = new SessionMarks();
+  readonly marks = new SessionVersions();
   readonly answers = new CallAnswers();
   /**
    * When each operation's latest attempt reaches a node (Infinity before the first), and when an earlier
@@ -95,7 +95,7 @@ export class Clients {
   /** IDs of the requests that trigger a load sample. */
   private sampleIds: number[] = [];
   /** ID of the next request that ends the warm-up or triggers a sample. */
-  private nextMark: number;
+  private nextMilestone: number;
   private readonly warmUpUntil: number;
   /** Sum of latencies and number of successes in each eighth of the measured requests. */
   private readonly partSeconds = new Float64Array(PARTS);
@@ -122,7 +122,7 @@ export class Clients {
     },
   ) {
     this.warmUp = options.warmUp;
-    this.nextMark = options.warmUp;
+    this.nextMilestone = options.warmUp;
     this.warmUpUntil = options.warmUpUntil ?? 0;
     this.measured = options.measured;
     this.measuredLeft = options.measured;
@@ -138,14 +138,14 @@ export class Clients {
         ? new PlainSource(workload, streams, wanted)
         : new RoleSource(workload.roles, streams, wanted);
     this.roles = workload.roles ?? [];
-    this.timeout = leastPatience(workload);
+    this.timeout = shortestTimeout(workload);
     this.places = workload.clients.map((client) => placeOf(system, client.at, entry));
   }
 
   /**
    * Redirects the operation's client location to another node. Clients that follow the leader move with it.
    */
-  turnTo(operation: Operation, leader: NodeId): void {
+  redirect(operation: Operation, leader: NodeId): void {
     const place = this.places[this.placeOf(operation)];
     place.target = leader;
     if (place.followsLeader) place.colocated = leader;
@@ -170,7 +170,7 @@ export class Clients {
     this.reaches[handle] = Number.POSITIVE_INFINITY;
     this.lastInvoked = time;
     this.path.arrive(time);
-    if (id === this.nextMark) this.mark(id, time);
+    if (id === this.nextMilestone) this.onMilestone(id, time);
     return operation;
   }
 
@@ -198,7 +198,7 @@ export class Clients {
   }
 
   /** Records that an attempt sent at `now` will reach a node at time `at`. */
-  onTheWay({ handle }: Operation, at: number, now: number): void {
+  recordAttempt({ handle }: Operation, at: number, now: number): void {
     const last = this.reaches[handle];
     const before = this.reachedBefore[handle];
     if (last === Number.POSITIVE_INFINITY) this.reachedBefore[handle] = at;
@@ -240,13 +240,13 @@ export class Clients {
     const answer = operation.call === undefined ? undefined : this.answers.take(operation, value);
     if (this.history !== null) {
       // An unacknowledged write still has a known value, its ID, although it may not have been applied.
-      const told = outcome === OK || isRead ? value : operation.id;
+      const recordedValue = outcome === OK || isRead ? value : operation.id;
       this.history.record(
         operation.id,
         operation.client,
         isRead,
         operation.key,
-        told,
+        recordedValue,
         invoked,
         time,
         outcome,
@@ -282,10 +282,10 @@ export class Clients {
   }
 
   /** Ends the warm-up or takes a load sample. `issue` triggers both with one comparison to stay fast. */
-  private mark(id: number, time: number): void {
+  private onMilestone(id: number, time: number): void {
     if (time < this.warmUpUntil) {
       this.warmUp = id + 1;
-      this.nextMark = id + 1;
+      this.nextMilestone = id + 1;
       return;
     }
     if (id === this.warmUp) this.beginMeasuring(time);
@@ -293,7 +293,7 @@ export class Clients {
       this.sampleIds.shift();
       this.onSample?.(time);
     }
-    this.nextMark = this.sampleIds[0] ?? -1;
+    this.nextMilestone = this.sampleIds[0] ?? -1;
   }
 
   private beginMeasuring(time: number): void {
@@ -354,7 +354,7 @@ export class Clients {
   }
 }
 
-const leastPatience = ({ timeout, roles }: WorkloadSpec): number =>
+const shortestTimeout = ({ timeout, roles }: WorkloadSpec): number =>
   Math.min(...(roles ?? [{ load: { timeout } }]).map(({ load }) => load.timeout ?? Number.POSITIVE_INFINITY));
 
 /**

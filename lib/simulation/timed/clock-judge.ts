@@ -14,7 +14,7 @@ const WIDTH = Math.log(1.01);
 const ROUNDING = 1e-12;
 
 /** A histogram with logarithmic buckets. */
-class Buckets {
+class LogHistogram {
   private readonly counts = new Map<number, number>();
   private total = 0;
 
@@ -41,7 +41,7 @@ export const holds = ({ earliest, latest }: TimeInterval, time: number): boolean
 };
 
 /** Accumulates clock error, uncertainty, and skew for one run. */
-export class ClockJudge {
+export class ClockChecker {
   private readings = 0;
   private right = 0;
   private secondsOff = 0;
@@ -50,8 +50,8 @@ export class ClockJudge {
   private looks = 0;
   private secondsApart = 0;
   private mostApart = 0;
-  private readonly off = new Buckets();
-  private readonly unsure = new Buckets();
+  private readonly errors = new LogHistogram();
+  private readonly uncertainties = new LogHistogram();
 
   /**
    * Records one sample of all clocks.
@@ -65,7 +65,7 @@ export class ClockJudge {
       const shown = (interval.earliest + interval.latest) / 2;
       first = Math.min(first, shown);
       last = Math.max(last, shown);
-      this.judge(interval, Math.abs(shown - time), time);
+      this.recordReading(interval, Math.abs(shown - time), time);
     }
     if (last < first) return;
     this.looks++;
@@ -73,15 +73,15 @@ export class ClockJudge {
     this.mostApart = Math.max(this.mostApart, last - first);
   }
 
-  private judge(read: TimeInterval, off: number, time: number): void {
-    const unsure = (read.latest - read.earliest) / 2;
+  private recordReading(read: TimeInterval, error: number, time: number): void {
+    const uncertainty = (read.latest - read.earliest) / 2;
     this.readings++;
     if (holds(read, time)) this.right++;
-    this.secondsOff += off;
-    this.mostOff = Math.max(this.mostOff, off);
-    this.secondsUnsure += unsure;
-    this.off.add(off);
-    this.unsure.add(unsure);
+    this.secondsOff += error;
+    this.mostOff = Math.max(this.mostOff, error);
+    this.secondsUnsure += uncertainty;
+    this.errors.add(error);
+    this.uncertainties.add(uncertainty);
   }
 
   /** Returns the counters from which `clockMeasures` are computed. */
@@ -97,14 +97,14 @@ export class ClockJudge {
       looks,
       secondsApart,
       mostApart,
-      offP99: this.off.quantile(0.99),
-      unsureP99: this.unsure.quantile(0.99),
+      offP99: this.errors.quantile(0.99),
+      unsureP99: this.uncertainties.quantile(0.99),
     };
   }
 }
 
 /** Returns the metric `part / whole`, or just `part`, from the clock counters. NaN if no clock was read. */
-const judged =
+const clockMetric =
   (part: string, whole?: string): OwnMeasure["of"] =>
   (counts) => {
     const verdict = counts.find(({ readings = 0 }) => readings > 0);
@@ -123,14 +123,18 @@ export const clockMeasures: Readonly<Record<string, OwnMeasure>> = {
   clockError: time(
     "error of a clock",
     "mean distance of what a node's clock shows from the true time",
-    judged("secondsOff", "readings"),
+    clockMetric("secondsOff", "readings"),
   ),
   clockErrorP99: time(
     "99th percentile of a clock's error",
     "distance from the true time that 99 of 100 readings keep",
-    judged("offP99"),
+    clockMetric("offP99"),
   ),
-  clockErrorMax: time("largest error of a clock", "largest distance from the true time", judged("mostOff")),
+  clockErrorMax: time(
+    "largest error of a clock",
+    "largest distance from the true time",
+    clockMetric("mostOff"),
+  ),
   clockRight: {
     dimension: "one",
     title: "share of time inside the bound",
@@ -140,21 +144,21 @@ export const clockMeasures: Readonly<Record<string, OwnMeasure>> = {
   uncertainty: time(
     "uncertainty of a clock",
     "mean of half the interval in which a node takes the true time to lie",
-    judged("secondsUnsure", "readings"),
+    clockMetric("secondsUnsure", "readings"),
   ),
   uncertaintyP99: time(
     "99th percentile of the uncertainty",
     "uncertainty that 99 of 100 readings keep",
-    judged("unsureP99"),
+    clockMetric("unsureP99"),
   ),
   clockSkew: time(
     "skew of the clocks",
     "mean distance between the clocks that are farthest apart",
-    judged("secondsApart", "looks"),
+    clockMetric("secondsApart", "looks"),
   ),
   clockSkewMax: time(
     "largest skew of the clocks",
     "largest distance that any two clocks had",
-    judged("mostApart"),
+    clockMetric("mostApart"),
   ),
 };

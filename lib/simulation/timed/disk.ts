@@ -26,10 +26,10 @@ export interface HeldAction {
   readonly body: object;
   /** The tracer step of the handler that issued the action, for latency attribution. */
   readonly trace: number;
-  readonly asked: number;
+  readonly issuedAt: number;
 }
 
-interface Waiting {
+interface PendingRecord {
   readonly time: number;
   bytes: number;
   readonly held: Held;
@@ -46,7 +46,7 @@ export class Disk {
   private transfer = 0;
   private lastTransfer = 0;
   private current: Held[] = [];
-  private waiting: Waiting[] = [];
+  private waiting: PendingRecord[] = [];
   private readonly fsync: Distribution;
   readonly perByte: number;
   private readonly random: RandomStream;

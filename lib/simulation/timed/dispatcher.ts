@@ -22,7 +22,7 @@ export class Dispatcher {
   private readonly counts: number[];
   private readonly handlers: readonly Handler[];
   /** Index of each kind, for kinds after the first four. Composite protocols have dozens. */
-  private readonly places: ReadonlyMap<string, number>;
+  private readonly indexOf: ReadonlyMap<string, number>;
   private readonly k0: string;
   private readonly k1: string;
   private readonly k2: string;
@@ -37,7 +37,7 @@ export class Dispatcher {
     this.kinds = Object.keys(protocol.messages);
     this.handlers = this.kinds.map((kind) => (protocol.messages as Record<string, Handler>)[kind]);
     this.counts = this.kinds.map(() => 0);
-    this.places = new Map(this.kinds.map((kind, i) => [kind, i]));
+    this.indexOf = new Map(this.kinds.map((kind, i) => [kind, i]));
     const none: Handler = (_node, message) => {
       throw unknownName(this.name, "message", message.kind, this.kinds);
     };
@@ -73,7 +73,7 @@ export class Dispatcher {
   }
 
   private runRest(node: object, message: MessageShape, from: number, context: AnyContext): void {
-    const i = this.places.get(message.kind);
+    const i = this.indexOf.get(message.kind);
     if (i === undefined) throw unknownName(this.name, "message", message.kind, this.kinds);
     this.counts[i]++;
     const handle = this.handlers[i];

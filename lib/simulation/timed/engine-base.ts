@@ -10,10 +10,10 @@ import type { Busy, EngineOptions } from "../engine-options.ts";
 import { type Observations, observationsOf } from "../observations.ts";
 import { type EndOfNode, type OwnCounts, ownCountsOf } from "../own-measures.ts";
 import { type AnyProtocol, type MessageShape, timersOf } from "../protocol.ts";
-import { addKind, type ByKind, underWay } from "../sent-messages.ts";
+import { addKind, type ByKind, messagesInFlight } from "../sent-messages.ts";
 import { Sightings } from "../sightings.ts";
 import type { Clients } from "./clients.ts";
-import { ClockJudge } from "./clock-judge.ts";
+import { ClockChecker } from "./clock-judge.ts";
 import { Cores } from "./cores.ts";
 import type { Disk, Held } from "./disk.ts";
 import { Dispatcher } from "./dispatcher.ts";
@@ -29,16 +29,16 @@ import type { Tracer } from "./tracer.ts";
  * Number of events between full invariant checks. In a cluster with more nodes than this, the interval is the
  * number of nodes, and `ChangedInvariants` checks each changed node in between.
  */
-export const LOOK_EVERY = 4096;
+export const CHECK_INTERVAL = 4096;
 /** Limit on operations in flight, about 200 MB. Only a hopelessly overloaded system reaches it. */
-const MOST_IN_FLIGHT = 1e6;
+const MAX_IN_FLIGHT = 1e6;
 /**
  * Limit on pending events, about 800 MB. For very large clusters, the per-node limit below applies instead.
  */
-const MOST_PENDING = 4e6;
-const MOST_PENDING_A_NODE = 16;
+const MAX_PENDING = 4e6;
+const MAX_PENDING_PER_NODE = 16;
 /** A run counts as stuck if time does not advance for this many checks, about a million events. */
-const MOST_LOOKS_AT_ONE_TIME = 256;
+const MAX_CHECKS_WITHOUT_PROGRESS = 256;
 
 /** A protocol's settings, with their types erased. */
 export type Settings = ValuesOf<ParameterTable>;
@@ -55,8 +55,8 @@ export abstract class EngineBase {
   readonly lies: boolean = false;
   readonly random: RandomStream;
   /** The stream that `lots` reseeds and returns on each call. */
-  private readonly lot = new RandomStream(1, 2, 3, 4);
-  private readonly lotKey: number;
+  private readonly sharedStream = new RandomStream(1, 2, 3, 4);
+  private readonly sharedStreamKey: number;
   readonly states: object[] = [];
   readonly network: Network;
   readonly disks: readonly (Disk | null)[];
@@ -64,7 +64,7 @@ export abstract class EngineBase {
   /**
    * Dispatches the messages that a node sends to itself, which are counted separately from network traffic.
    */
-  readonly ownDispatcher: Dispatcher;
+  readonly selfDispatcher: Dispatcher;
   /** By kind: dropped messages minus duplicates. Corrects the handled counts in `sentByKind`. */
   protected readonly unhandled: ByKind = new Map();
   readonly cpuBusy: Float64Array;
@@ -92,28 +92,28 @@ export abstract class EngineBase {
   readonly own: OwnCounts | null;
   readonly observations: Observations | null;
   /** Measures the accuracy of the protocol's clocks. Null if it maintains none. */
-  readonly clockJudge: ClockJudge | null;
+  readonly clockChecker: ClockChecker | null;
   /** Busy times at the start of measuring. Null during warm-up. */
   protected before: Busy | null = null;
   /**
    * Time of the last check. Starts as a non-integer, because V8 deoptimizes if an integer field later holds a
    * double.
    */
-  protected lastLook = Number.NEGATIVE_INFINITY;
-  protected looksAtSameTime = 0;
+  protected lastCheckTime = Number.NEGATIVE_INFINITY;
+  protected checksAtSameTime = 0;
   /** The latest time that any handler has reached on a CPU that is simulated through the event queue. */
   protected latest = 0;
   protected nextArrival = Number.POSITIVE_INFINITY;
   /** Events between full checks. At least the number of nodes, so that the amortized cost is constant. */
-  private readonly lookEvery: number;
+  private readonly checkInterval: number;
   /** The event count at which `check` runs next. */
   protected nextCheck = 1;
-  protected open = false;
+  protected workloadStarted = false;
   protected holding: Held | null = null;
   protected readonly queue = new EventQueue();
   protected readonly slots = new slotColumns.EventSlots();
   protected readonly timers: TimerTable;
-  protected readonly whenFired: readonly AnyProtocol["timers"][string][];
+  protected readonly timerHandlers: readonly AnyProtocol["timers"][string][];
   readonly cores: Cores | null;
   readonly cpuFree: Float64Array;
   protected readonly local: MessageShape[] = [];
@@ -145,12 +145,12 @@ export abstract class EngineBase {
   /**
    * True if the fast receive path applies: no ingress limit, one core, constant service time, and no tracing.
    */
-  protected readonly plain: boolean;
+  protected readonly fastReceive: boolean;
   protected readonly sendCosts: boolean;
   /** True if the fast send path also applies: no bandwidth limit, no ordering to enforce, and no CPU cost. */
-  protected readonly light: boolean;
+  protected readonly fastSend: boolean;
   /** Delays small messages under Nagle's algorithm. Null if all messages are sent immediately. */
-  protected readonly small: SmallMessages | null;
+  protected readonly nagle: SmallMessages | null;
   /**
    * True if all CPU costs are 0. Skipping CPU accounting saves two cache misses per event in large clusters.
    */
@@ -167,29 +167,29 @@ export abstract class EngineBase {
     this.protocol = protocol;
     this.own = ownCountsOf(protocol, this.states, (node) => this.endOf(node), system.settings);
     this.observations = observationsOf(protocol, clients, options.observation);
-    this.clockJudge = protocol.clocks === undefined ? null : new ClockJudge();
+    this.clockChecker = protocol.clocks === undefined ? null : new ClockChecker();
     this.invariants = Object.entries(protocol.always);
     this.sightings = new Sightings(protocol);
     this.clients = clients;
     this.options = options;
     this.tracer = options.tracer;
     this.nodes = system.network.placement.length;
-    this.lookEvery = Math.max(LOOK_EVERY, this.nodes);
+    this.checkInterval = Math.max(CHECK_INTERVAL, this.nodes);
     this.settings = system.settings;
     this.headerBytes = Number(system.settings.headerBytes ?? 0);
     this.random = streams.stream("protocol");
-    this.lotKey = streams.stream("lots").nextInt32();
+    this.sharedStreamKey = streams.stream("lots").nextInt32();
     this.cpu = streams.stream("cpu");
     this.network = networkOf(system, clients, streams, options);
     const { network, slots, queue, tracer } = this;
-    this.small = smallMessages(protocol, system.settings, { network, slots, queue, tracer });
+    this.nagle = smallMessages(protocol, system.settings, { network, slots, queue, tracer });
     this.disks = nodeDisks(system, streams);
     this.ownCpus = nodeCpus(system, this.cpu);
     this.dispatcher = new Dispatcher(protocol);
-    this.ownDispatcher = new Dispatcher(protocol);
+    this.selfDispatcher = new Dispatcher(protocol);
     const timers = timersOf(protocol, system.settings);
     this.timers = new TimerTable(this.nodes, Object.keys(timers));
-    this.whenFired = Object.values(timers);
+    this.timerHandlers = Object.values(timers);
     this.rules = protocol.rules;
     this.coresPerNode = system.cpu.cores;
     this.cores = system.cpu.cores > 1 || options.queuedCpu ? new Cores(this.nodes, system.cpu.cores) : null;
@@ -209,7 +209,7 @@ export abstract class EngineBase {
       system.cpu.requestDelay === undefined ? null : distributionFrom(system.cpu.requestDelay);
     this.perByte = system.cpu.perByte;
     this.sendCosts = this.fixedSend !== 0 || this.perByte > 0 || this.ownCpus !== null;
-    this.plain =
+    this.fastReceive =
       !this.network.ingressLimited &&
       this.cores === null &&
       this.ownCpus === null &&
@@ -217,26 +217,30 @@ export abstract class EngineBase {
       this.fixedReceive >= 0 &&
       this.fixedRequest >= 0;
     const costs = [this.fixedReceive, this.fixedRequest, this.fixedSend, this.fixedReply, this.perByte];
-    this.costless = this.plain && costs.every((cost) => cost === 0);
+    this.costless = this.fastReceive && costs.every((cost) => cost === 0);
     if (system.prices?.perByte !== undefined) this.network.countBytes();
     this.sized =
-      this.small !== null ||
+      this.nagle !== null ||
       this.network.limited ||
       this.network.carried !== null ||
       this.perByte > 0 ||
       this.ownCpus !== null;
-    this.light = this.isLight(system);
+    this.fastSend = this.canSendFast(system);
   }
 
-  private isLight({ cpu }: SystemSpec): boolean {
+  private canSendFast({ cpu }: SystemSpec): boolean {
     return (
-      this.plain && !this.sized && !this.sendCosts && this.network.order === null && cpu.delay === undefined
+      this.fastReceive &&
+      !this.sized &&
+      !this.sendCosts &&
+      this.network.order === null &&
+      cpu.delay === undefined
     );
   }
 
   lots(thing: number): RandomStream {
-    this.lot.restart(thing, this.lotKey);
-    return this.lot;
+    this.sharedStream.restart(thing, this.sharedStreamKey);
+    return this.sharedStream;
   }
 
   /** Returns a node's clock readings and its peers' uptimes at the end of the run. */
@@ -333,7 +337,7 @@ export abstract class EngineBase {
 
   /** Number of messages that have been sent but not yet handled. */
   get inFlight(): number {
-    return underWay(this.slots, this.cores).length;
+    return messagesInFlight(this.slots, this.cores).length;
   }
 
   /** Number of messages sent between nodes, by kind. The counts sum to `sent`. */
@@ -341,26 +345,26 @@ export abstract class EngineBase {
     const { kinds, handled } = this.dispatcher;
     const counts: ByKind = new Map(kinds.map((kind, i) => [kind, handled[i]]));
     for (const [kind, messages] of this.unhandled) addKind(counts, kind, messages);
-    for (const { kind } of underWay(this.slots, this.cores)) addKind(counts, kind, 1);
+    for (const { kind } of messagesInFlight(this.slots, this.cores)) addKind(counts, kind, 1);
     return Object.fromEntries(counts);
   }
 
-  protected tooLong(maxEvents: number): never {
+  protected failEventLimit(maxEvents: number): never {
     const reached = `got to ${this.now.toPrecision(4)} s with ${this.clients?.inFlight ?? 0} operations in flight`;
     throw new LimitError(`${this.protocol.name}: run must end within ${maxEvents} events, ${reached}`);
   }
 
   /** Fails a severely overloaded run, which would exhaust memory before its measured operations finished. */
-  private tooMany({ issued, inFlight }: Clients): never {
+  private failInFlightLimit({ issued, inFlight }: Clients): never {
     const perSecond = (count: number): string => `${(count / this.now).toPrecision(3)} 1/s`;
     throw new LimitError(
-      `${this.protocol.name}: operations in flight must be <= ${MOST_IN_FLIGHT}, got ${inFlight} at ${this.now.toPrecision(4)} s: ` +
+      `${this.protocol.name}: operations in flight must be <= ${MAX_IN_FLIGHT}, got ${inFlight} at ${this.now.toPrecision(4)} s: ` +
         `${perSecond(issued)} arrive and ${perSecond(issued - inFlight)} are answered`,
     );
   }
 
   /** Fails a run whose event queue grows without bound, as in a retry storm. */
-  private tooMuch(pending: number, most: number): never {
+  private failPendingLimit(pending: number, most: number): never {
     throw new LimitError(
       `${this.protocol.name}: pending events must be <= ${most}, got ${pending} at ${this.now.toPrecision(4)} s: ` +
         `${this.sent} messages were sent and ${this.delivered} handled`,
@@ -368,47 +372,50 @@ export abstract class EngineBase {
   }
 
   /** Starts the workload once the protocol reports that it is ready. */
-  protected abstract letIn(): void;
+  protected abstract startWorkloadIfReady(): void;
 
   /** Runs the periodic work: enforces limits, checks invariants, and starts the workload when it can. */
   protected check(): void {
     const { maxEvents } = this.options;
-    if (this.events >= maxEvents) this.tooLong(maxEvents);
-    if (!this.open) this.letIn();
-    if (this.events % this.lookEvery === 0) {
-      this.lookIn();
+    if (this.events >= maxEvents) this.failEventLimit(maxEvents);
+    if (!this.workloadStarted) this.startWorkloadIfReady();
+    if (this.events % this.checkInterval === 0) {
+      this.checkHealth();
       this.network.order?.pass(this.now);
       this.slots.renew();
       this.clients?.renew();
     }
-    this.nextCheck = this.checkAfter();
+    this.nextCheck = this.nextCheckAt();
   }
 
   /** Returns the event count of the next check. Until the workload starts, every event is followed by one. */
-  protected checkAfter(): number {
-    if (!this.open) return this.events + 1;
-    return Math.min(this.options.maxEvents, this.events + this.lookEvery - (this.events % this.lookEvery));
+  protected nextCheckAt(): number {
+    if (!this.workloadStarted) return this.events + 1;
+    return Math.min(
+      this.options.maxEvents,
+      this.events + this.checkInterval - (this.events % this.checkInterval),
+    );
   }
 
   /** Checks that backlogs are within their limits, that time is advancing, and that the invariants hold. */
-  protected lookIn(): void {
+  protected checkHealth(): void {
     const { clients } = this;
-    if (clients !== null && clients.inFlight > MOST_IN_FLIGHT) this.tooMany(clients);
-    const mostPending = Math.max(MOST_PENDING, MOST_PENDING_A_NODE * this.nodes);
-    if (this.queue.size > mostPending) this.tooMuch(this.queue.size, mostPending);
-    if (this.now > this.lastLook) {
-      this.lastLook = this.now;
-      this.looksAtSameTime = 0;
-    } else if (++this.looksAtSameTime > MOST_LOOKS_AT_ONE_TIME) {
+    if (clients !== null && clients.inFlight > MAX_IN_FLIGHT) this.failInFlightLimit(clients);
+    const maxPending = Math.max(MAX_PENDING, MAX_PENDING_PER_NODE * this.nodes);
+    if (this.queue.size > maxPending) this.failPendingLimit(this.queue.size, maxPending);
+    if (this.now > this.lastCheckTime) {
+      this.lastCheckTime = this.now;
+      this.checksAtSameTime = 0;
+    } else if (++this.checksAtSameTime > MAX_CHECKS_WITHOUT_PROGRESS) {
       throw new LimitError(
-        `${this.protocol.name}: time must pass, got ${MOST_LOOKS_AT_ONE_TIME * this.lookEvery} events at ${this.now} s (closed-loop clients that neither think nor wait?)`,
+        `${this.protocol.name}: time must pass, got ${MAX_CHECKS_WITHOUT_PROGRESS * this.checkInterval} events at ${this.now} s (closed-loop clients that neither think nor wait?)`,
       );
     }
-    this.look();
+    this.checkInvariants();
   }
 
   /** Checks the claims and invariants, and records which `sometimes` conditions hold. */
-  protected look(): void {
+  protected checkInvariants(): void {
     const { contradiction: wrong } = this.claims;
     if (wrong !== null) {
       throw new DomainError(

@@ -7,7 +7,7 @@
 import type { Operation } from "../protocol.ts";
 import type { ArrivalProcess } from "./arrivals.ts";
 import type { Clients } from "./clients.ts";
-import type { ClockJudge } from "./clock-judge.ts";
+import type { ClockChecker } from "./clock-judge.ts";
 import { EngineContext } from "./engine-context.ts";
 import * as slotColumns from "./event-slots.ts";
 import { FAILED, OK, UNKNOWN } from "./history.ts";
@@ -26,8 +26,8 @@ export abstract class EngineClients extends EngineContext {
 
   protected arrive(): void {
     const clients = this.clients as Clients;
-    if (this.clockJudge !== null) this.lookAtClocks(this.clockJudge);
-    this.ask(clients.issue(this.now, clients.source.drawPlace(), -1), this.now);
+    if (this.clockChecker !== null) this.sampleClocks(this.clockChecker);
+    this.sendRequest(clients.issue(this.now, clients.source.drawPlace(), -1), this.now);
     const { arrivals } = clients.source;
     this.nextArrival = this.now + (arrivals === null ? Number.POSITIVE_INFINITY : arrivals.gap());
   }
@@ -42,18 +42,19 @@ export abstract class EngineClients extends EngineContext {
   /** Replaces the arrival process of an open load from now on. Null stops the arrivals. */
   replaceArrivals(arrivals: ArrivalProcess | null): void {
     (this.clients as Clients).source.arrivals = arrivals;
-    this.nextArrival = this.open && arrivals !== null ? this.now + arrivals.gap() : Number.POSITIVE_INFINITY;
+    this.nextArrival =
+      this.workloadStarted && arrivals !== null ? this.now + arrivals.gap() : Number.POSITIVE_INFINITY;
   }
 
   /** Issues the next operation of a closed-loop client whose think time has ended. */
-  protected thought(user: number): void {
+  protected endThinkTime(user: number): void {
     const clients = this.clients as Clients;
-    if (this.clockJudge !== null) this.lookAtClocks(this.clockJudge);
-    this.ask(clients.issue(this.now, clients.source.placeOfUser(user), user), this.now);
+    if (this.clockChecker !== null) this.sampleClocks(this.clockChecker);
+    this.sendRequest(clients.issue(this.now, clients.source.placeOfUser(user), user), this.now);
   }
 
   /** Samples the protocol's clocks, except during warm-up. */
-  private lookAtClocks(judge: ClockJudge): void {
+  private sampleClocks(judge: ClockChecker): void {
     if (this.before !== null) judge.look(this.readClocks(), this.now);
   }
 
@@ -65,29 +66,29 @@ export abstract class EngineClients extends EngineContext {
   }
 
   /** Sends an operation to `node`, which defaults to the current target of the client's location. */
-  protected ask(operation: Operation, time: number, node = -1): void {
+  protected sendRequest(operation: Operation, time: number, node = -1): void {
     const clients = this.clients as Clients;
     if (this.before === null && clients.measuredFrom >= 0) this.beginMeasuring();
     const place = clients.placeOf(operation);
     const { colocated } = clients.places[place];
     const target = node < 0 ? clients.places[place].target : node;
-    const beside = target === colocated;
-    const bytes = beside ? 0 : this.headerBytes + (operation.kind === "write" ? operation.bytes : 0);
-    let at = beside ? time : this.network.send(this.nodes + place, target, bytes, time);
+    const isColocated = target === colocated;
+    const bytes = isColocated ? 0 : this.headerBytes + (operation.kind === "write" ? operation.bytes : 0);
+    let at = isColocated ? time : this.network.send(this.nodes + place, target, bytes, time);
     if (this.requestDelay !== null) at += this.requestDelay.sample(this.cpu);
-    clients.onTheWay(operation, at, time);
+    clients.recordAttempt(operation, at, time);
     if (clients.timeout < Number.POSITIVE_INFINITY) {
-      const patience = clients.source.patience(place);
-      if (patience < Number.POSITIVE_INFINITY) this.queue.push(time + patience, this.timeoutOf(operation));
+      const timeout = clients.source.patience(place);
+      if (timeout < Number.POSITIVE_INFINITY) this.queue.push(time + timeout, this.timeoutOf(operation));
     }
-    if (beside && at === this.now && this.plain) {
+    if (isColocated && at === this.now && this.fastReceive) {
       this.request(operation, target);
       return;
     }
-    const type = beside ? REQUEST_PASSED : REQUEST;
+    const type = isColocated ? REQUEST_PASSED : REQUEST;
     const slot = this.slots.take(type, target, this.nodes + place, operation, bytes, at);
     if (this.tracer !== null) this.setTrace(slot, this.tracer.request(operation.handle, time, at));
-    if (beside && at === this.now) this.reachCpu(slot, target, at);
+    if (isColocated && at === this.now) this.reachCpu(slot, target, at);
     else this.queue.push(at, slot);
   }
 
@@ -96,7 +97,7 @@ export abstract class EngineClients extends EngineContext {
   }
 
   /** Handles an event at a client: a reply, a rejection, or a timeout. */
-  protected atClient(slot: number): void {
+  protected handleClientEvent(slot: number): void {
     const { slots } = this;
     const clients = this.clients as Clients;
     const type = slots.type(slot);
@@ -106,7 +107,7 @@ export abstract class EngineClients extends EngineContext {
     const commit = slots.reals[slot * REALS + BYTES];
     const value = slots.reals[slot * REALS + FIRST_BIT];
     slots.body[slot] = null;
-    slots.give(slot);
+    slots.release(slot);
     if (!clients.isOpen(operation)) {
       return; // The client already timed out, or this is a duplicate reply.
     } else if (type === ANSWER) {
@@ -116,8 +117,8 @@ export abstract class EngineClients extends EngineContext {
     } else if (from < 0) {
       this.endOperation(operation, this.now, FAILED, -1, Number.NaN, -1);
     } else {
-      clients.turnTo(operation, from);
-      this.ask(operation, this.now);
+      clients.redirect(operation, from);
+      this.sendRequest(operation, this.now);
     }
   }
 }

@@ -10,7 +10,7 @@ import type { NodeId } from "../../core/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
 import type { HandlerContext, MessageShape, Operation, TimeInterval } from "../protocol.ts";
-import { underWay } from "../sent-messages.ts";
+import { messagesInFlight } from "../sent-messages.ts";
 import type { Clients } from "./clients.ts";
 import type { Disk, Held } from "./disk.ts";
 import { EngineBase, type Settings } from "./engine-base.ts";
@@ -32,7 +32,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     time: () => this.now,
     status: (node) => this.statusOf(node),
     reach: () => this.reach,
-    inFlight: () => underWay(this.slots, this.cores),
+    inFlight: () => messagesInFlight(this.slots, this.cores),
     abandon: (metric, id) => this.observations?.abandon(metric, id),
   });
 
@@ -41,17 +41,17 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   send(to: NodeId, message: MessageShape): void {
-    if (this.light && this.holding === null && to !== this.self) {
+    if (this.fastSend && this.holding === null && to !== this.self) {
       this.sent++;
       const slot = this.slots.takeMessage(to, this.self, message);
-      this.queue.push(this.network.fly(this.self, to, this.clock), slot);
+      this.queue.push(this.network.sendFast(this.self, to, this.clock), slot);
       return;
     }
-    this.sendStepwise(to, message);
+    this.sendSlowPath(to, message);
   }
 
   /** The general send path, which models disk holds, CPU cost, bandwidth, and ordering. */
-  private sendStepwise(to: NodeId, message: MessageShape): void {
+  private sendSlowPath(to: NodeId, message: MessageShape): void {
     if (this.holding !== null) {
       this.transfers.recordHeld(this.self, to, this.clock);
       this.hold("send", to, 0, message);
@@ -62,18 +62,30 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
       return;
     }
     const bytes = this.sized ? this.protocol.bytes(message, this.settings) : 0;
-    if (this.sendCosts) this.putOut(bytes);
+    if (this.sendCosts) this.chargeSend(bytes);
     const arrival = this.network.send(this.self, to, bytes, this.clock);
     this.sent++;
-    this.fill(to, message, bytes, arrival + this.heldBack(to, message, bytes), this.network.firstBit);
+    this.scheduleArrival(
+      to,
+      message,
+      bytes,
+      arrival + this.nagleDelay(to, message, bytes),
+      this.network.firstBit,
+    );
   }
 
   /** Schedules a message's arrival event. */
-  protected fill(to: number, message: MessageShape, bytes: number, arrival: number, firstBit: number): void {
+  protected scheduleArrival(
+    to: number,
+    message: MessageShape,
+    bytes: number,
+    arrival: number,
+    firstBit: number,
+  ): void {
     const slot = this.slots.take(MESSAGE, to, this.self, message, bytes, firstBit);
     if (this.tracer !== null) this.setTrace(slot, this.traceSend(false));
     this.queue.push(arrival, slot);
-    this.small?.hold(slot, arrival);
+    this.nagle?.hold(slot, arrival);
     if (bytes === 0) return;
     // With a per-byte CPU cost, allow for the time to copy the message once for every node.
     const delay = this.network.egressWait + this.network.transmission + this.nodes * this.perByte * bytes;
@@ -81,8 +93,8 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   /** Returns the seconds by which Nagle's algorithm delays the message that was just sent. */
-  protected heldBack(to: number, message: MessageShape, bytes: number): number {
-    return this.small?.holdBack(this.self, to, message, bytes, this.clock) ?? 0;
+  protected nagleDelay(to: number, message: MessageShape, bytes: number): number {
+    return this.nagle?.holdBack(this.self, to, message, bytes, this.clock) ?? 0;
   }
 
   protected setTrace(slot: number, trace: number): void {
@@ -91,7 +103,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   broadcast(message: MessageShape): void {
     const { self, nodes } = this;
-    if (!this.light || this.holding !== null) {
+    if (!this.fastSend || this.holding !== null) {
       for (let to = 0; to < nodes; to++) if (to !== self) this.send(to, message);
       return;
     }
@@ -100,14 +112,14 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     for (let to = 0; to < nodes; to++) {
       if (to === self) continue;
       const slot = slots.takeMessage(to, self, message);
-      queue.push(network.fly(self, to, this.clock), slot);
+      queue.push(network.sendFast(self, to, this.clock), slot);
     }
   }
 
   /** Charges the CPU time for sending one message. */
-  protected putOut(bytes: number): void {
+  protected chargeSend(bytes: number): void {
     const own = this.ownCpus?.[this.self];
-    if (own !== undefined) this.spend(own.spends("send", bytes));
+    if (own !== undefined) this.spend(own.cost("send", bytes));
     else
       this.spend(
         (this.fixedSend >= 0 ? this.fixedSend : this.sendTime.sample(this.cpu)) + this.perByte * bytes,
@@ -115,9 +127,9 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
   }
 
   /** Charges the CPU time for sending one reply to a client. */
-  private putOutReply(bytes: number): void {
+  private chargeReply(bytes: number): void {
     const own = this.ownCpus?.[this.self];
-    if (own !== undefined) this.spend(own.spends("reply", bytes));
+    if (own !== undefined) this.spend(own.cost("reply", bytes));
     else
       this.spend(
         (this.fixedReply >= 0 ? this.fixedReply : this.replyTime.sample(this.cpu)) + this.perByte * bytes,
@@ -169,7 +181,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
 
   setWorkTimer(name: string, seconds: number): void {
     const index = this.timers.index(this.self, name);
-    if (index >= 0) this.timers.tellsWork(index);
+    if (index >= 0) this.timers.markAsWork(index);
     this.setTimer(name, seconds);
   }
 
@@ -184,7 +196,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     const end = this.clock + seconds;
     this.workBusy[self] += seconds;
     this.workFree[self] = end;
-    this.timers.tellsWork(index);
+    this.timers.markAsWork(index);
     this.tracer?.work(self, index - self * this.timers.names.length, job, this.clock, end);
     if (this.timers.set(index, end)) this.queue.push(end, TIMERS + index);
   }
@@ -288,7 +300,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
       value,
       body,
       trace: this.tracer?.current ?? -1,
-      asked: this.clock,
+      issuedAt: this.clock,
     });
   }
 
@@ -302,7 +314,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     }
     if (!clients.isOpen(operation)) return;
     const bytes = this.sized ? this.headerBytes + (operation.kind === "read" ? operation.bytes : 0) : 0;
-    this.putOutReply(bytes);
+    this.chargeReply(bytes);
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
     if (clients.places[place].colocated === this.self) {
@@ -321,7 +333,7 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
       return;
     }
     const bytes = this.sized ? this.headerBytes : 0;
-    this.putOutReply(bytes);
+    this.chargeReply(bytes);
     const place = (this.clients as Clients).placeOf(operation);
     this.toClient(REFUSAL, place, leader ?? -1, operation, bytes, -1, Number.NaN);
   }
@@ -335,10 +347,12 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
     value: number,
     commit: number,
   ): void {
-    const beside = (this.clients as Clients).places[place].colocated === this.self;
-    const arrival = beside ? this.clock : this.network.send(this.self, this.nodes + place, bytes, this.clock);
+    const isColocated = (this.clients as Clients).places[place].colocated === this.self;
+    const arrival = isColocated
+      ? this.clock
+      : this.network.send(this.self, this.nodes + place, bytes, this.clock);
     const slot = this.slots.take(type, place, from, operation, commit, value);
-    if (this.tracer !== null) this.setTrace(slot, beside ? this.tracer.current : this.traceSend(true));
+    if (this.tracer !== null) this.setTrace(slot, isColocated ? this.tracer.current : this.traceSend(true));
     this.queue.push(arrival, slot);
   }
 
@@ -359,10 +373,10 @@ export abstract class EngineContext extends EngineBase implements HandlerContext
       this.tracer.forget(handle);
     }
     clients.end(operation, time, outcome, value, commitLatency);
-    if (user >= 0) this.thinkThenAsk(user, time);
+    if (user >= 0) this.startThinkTime(user, time);
   }
 
-  protected thinkThenAsk(user: number, from: number): void {
+  protected startThinkTime(user: number, from: number): void {
     const at = from + (this.clients as Clients).source.drawThink(user);
     this.queue.push(at, THINKING + user);
   }

@@ -48,7 +48,7 @@ export class TimedEngine extends EngineClients {
   /** Runs until every measured operation has ended, no events remain, or a limit is reached. */
   run(): void {
     this.boot();
-    this.nextCheck = this.checkAfter();
+    this.nextCheck = this.nextCheckAt();
     const { long } = this.options;
     const longFrom = long?.from ?? Number.POSITIVE_INFINITY;
     while (this.events < longFrom && this.advance()) this.check();
@@ -56,16 +56,16 @@ export class TimedEngine extends EngineClients {
       // Exercise the check path once before V8 optimizes the loop. An unseen branch would deoptimize it.
       this.nextCheck = this.events + 1;
       const piece = long.begins();
-      while (this.goOn(piece)) {}
+      while (this.advanceLongRun(piece)) {}
     }
-    this.look();
+    this.checkInvariants();
   }
 
   /**
    * Handles up to `events` more events of a long run. Returns false when the run has ended. This duplicates
    * the loop in `advance` so that V8 compiles it afresh after the inlining budget has been raised.
    */
-  private goOn(events: number): boolean {
+  private advanceLongRun(events: number): boolean {
     const { clients, queue, options } = this;
     for (let left = events; left > 0; left--) {
       if (clients !== null && clients.measuredLeft <= 0) return false;
@@ -115,27 +115,27 @@ export class TimedEngine extends EngineClients {
       this.states.push(this.protocol.boot(this, null));
       this.finish(node);
       // Messages sent during boot also use CPU time.
-      this.putBack(node);
+      this.releaseCpu(node);
     }
-    this.letIn();
+    this.startWorkloadIfReady();
   }
 
   /** Starts the workload once the protocol reports that it is ready. */
-  protected letIn(): void {
+  protected startWorkloadIfReady(): void {
     if (!this.protocol.ready(this.up)) return;
-    this.open = true;
+    this.workloadStarted = true;
     const clients = this.clients;
     if (clients === null) return;
     // The handler that made the protocol ready may have run ahead of the event clock.
     const from = Math.max(this.now, this.clock);
     const { arrivals, users } = clients.source;
     if (arrivals !== null) this.nextArrival = from + arrivals.gap();
-    for (let user = 0; user < users; user++) this.thinkThenAsk(user, from);
+    for (let user = 0; user < users; user++) this.startThinkTime(user, from);
   }
 
   protected handle(slot: number): void {
     if (slot >= TIMERS) {
-      if (slot >= THINKING) this.thought(slot - THINKING);
+      if (slot >= THINKING) this.endThinkTime(slot - THINKING);
       else this.timerDue(slot - TIMERS);
       return;
     }
@@ -143,37 +143,37 @@ export class TimedEngine extends EngineClients {
     const node = ints[slot * INTS + TO];
     switch (ints[slot * INTS + TYPE]) {
       case MESSAGE:
-        if (this.plain) this.deliver(slot, node);
-        else this.reachPort(slot, node);
+        if (this.fastReceive) this.deliver(slot, node);
+        else this.reachNic(slot, node);
         return;
       case REQUEST:
-        this.reachPort(slot, node);
+        this.reachNic(slot, node);
         return;
       case PASSED:
       case REQUEST_PASSED:
         this.reachCpu(slot, node, this.slots.reals[slot * REALS + FIRST_BIT]);
         return;
       case TAKEN_IN:
-        this.takenIn(slot, node, this.cores as Cores);
+        this.finishReceive(slot, node, this.cores as Cores);
         return;
       case CORE_FREE:
-        this.slots.give(slot);
+        this.slots.release(slot);
         this.freeCore(node);
         return;
       case WRITTEN:
-        this.written(slot, node);
+        this.completeWrite(slot, node);
         return;
       case DEAD:
-        this.slots.give(slot);
+        this.slots.release(slot);
         return;
       default:
-        this.atClient(slot);
+        this.handleClientEvent(slot);
     }
   }
 
   // ---- Receive path: NIC, CPU, handler
 
-  protected reachPort(slot: number, node: number): void {
+  protected reachNic(slot: number, node: number): void {
     const { slots } = this;
     const at = slot * REALS;
     const passed = this.network.receive(node, slots.reals[at + BYTES], slots.reals[at + FIRST_BIT], this.now);
@@ -192,26 +192,26 @@ export class TimedEngine extends EngineClients {
     const { slots } = this;
     let service = this.fixedReceive;
     if (this.perByte > 0) service += this.perByte * slots.reals[slot * REALS + BYTES];
-    this.takeIn(node, service);
+    this.reserveCpu(node, service);
     this.delivered++;
     const message = slots.body[slot] as MessageShape;
-    slots.give(slot);
+    slots.release(slot);
     this.dispatcher.run(this.states[node], message, slots.ints[slot * INTS + FROM], this);
     this.holding = null;
     if (this.localCount > 0) this.finish(node);
-    this.putBack(node);
+    this.releaseCpu(node);
   }
 
   /** Fast path for a colocated client's request, which needs neither the network nor an event slot. */
   protected request(operation: Operation, node: number): void {
-    this.takeIn(node, this.fixedRequest);
+    this.reserveCpu(node, this.fixedRequest);
     this.protocol.request(this.states[node], operation, this);
     this.finish(node);
-    this.putBack(node);
+    this.releaseCpu(node);
   }
 
   /** Reserves a single-core CPU and advances the handler's clock to the end of the service time. */
-  private takeIn(node: number, service: number): void {
+  private reserveCpu(node: number, service: number): void {
     this.self = node;
     if (this.costless) {
       this.clock = this.now;
@@ -223,32 +223,32 @@ export class TimedEngine extends EngineClients {
   }
 
   /** Extends the CPU reservation to the end of the handler. */
-  private putBack(node: number): void {
+  private releaseCpu(node: number): void {
     if (!this.costless) this.cpuFree[node] = this.clock;
   }
 
   protected reachCpu(slot: number, node: number, arrived: number): void {
     if (this.cores !== null) {
-      this.offer(slot, node, arrived);
+      this.enqueueJob(slot, node, arrived);
       return;
     }
     const free = this.cpuFree[node];
     const begun = free > this.now ? free : this.now;
-    const service = this.takeInTime(slot);
+    const service = this.receiveCost(slot);
     this.cpuBusy[node] += service;
     this.clock = begun + service;
     this.runJob(slot, this.slots.type(slot), node, arrived, this.now, begun);
     this.cpuFree[node] = this.clock;
   }
 
-  protected takeInTime(slot: number): number {
+  protected receiveCost(slot: number): number {
     const type = this.slots.type(slot);
-    const asked = type === REQUEST || type === REQUEST_PASSED;
+    const isRequest = type === REQUEST || type === REQUEST_PASSED;
     const own = this.ownCpus?.[this.slots.ints[slot * INTS + TO]];
     if (own !== undefined)
-      return own.spends(asked ? "request" : "receive", this.slots.reals[slot * REALS + BYTES]);
-    const fixed = asked ? this.fixedRequest : this.fixedReceive;
-    const message = fixed >= 0 ? fixed : (asked ? this.requestTime : this.receiveTime).sample(this.cpu);
+      return own.cost(isRequest ? "request" : "receive", this.slots.reals[slot * REALS + BYTES]);
+    const fixed = isRequest ? this.fixedRequest : this.fixedReceive;
+    const message = fixed >= 0 ? fixed : (isRequest ? this.requestTime : this.receiveTime).sample(this.cpu);
     return message + this.perByte * this.slots.reals[slot * REALS + BYTES];
   }
 
@@ -272,7 +272,7 @@ export class TimedEngine extends EngineClients {
     const from = slots.ints[slot * INTS + FROM];
     if (this.tracer !== null) this.traceJob(slot, type, node, arrived, passed, begun);
     slots.body[slot] = null;
-    slots.give(slot);
+    slots.release(slot);
     this.self = node;
     const state = this.states[node];
     if (type === MESSAGE || type === PASSED) {
@@ -281,7 +281,7 @@ export class TimedEngine extends EngineClients {
     } else if (type === TIMER) {
       // Skip the timer if another job restarted or cleared it while it waited for a core.
       if (this.cores !== null && !this.timers.takeFired(node * this.timers.names.length + from)) return;
-      const fire = this.whenFired[from];
+      const fire = this.timerHandlers[from];
       fire(state, this);
     } else if (type === WRITTEN) {
       this.release(body as Held[], arrived);
@@ -309,7 +309,7 @@ export class TimedEngine extends EngineClients {
         : -1;
     const id = tracer.handler(parent, node, arrived, passed, begun, this.clock);
     if (type === REQUEST || type === REQUEST_PASSED)
-      tracer.tookIn((slots.body[slot] as Operation).handle, id);
+      tracer.setRequestStep((slots.body[slot] as Operation).handle, id);
   }
 
   /** Finishes a handler by delivering, in order, the messages that the node sent to itself. */
@@ -319,7 +319,7 @@ export class TimedEngine extends EngineClients {
     for (let i = 0; i < this.localCount; i++) {
       const message = this.local[i];
       if (this.tracer !== null) this.tracer.local(this.tracer.current, node, this.clock);
-      this.ownDispatcher.run(this.states[node], message, node, this);
+      this.selfDispatcher.run(this.states[node], message, node, this);
       this.holding = null;
     }
     this.localCount = 0;
@@ -327,7 +327,7 @@ export class TimedEngine extends EngineClients {
 
   // ---- Multi-core CPUs
 
-  protected offer(slot: number, node: number, arrived: number): void {
+  protected enqueueJob(slot: number, node: number, arrived: number): void {
     const cores = this.cores as Cores;
     const type = this.slots.type(slot);
     cores.note(slot, type, arrived, this.now);
@@ -340,7 +340,7 @@ export class TimedEngine extends EngineClients {
   protected startJob(slot: number, node: number): void {
     const cores = this.cores as Cores;
     const type = this.slots.type(slot);
-    const service = type === TIMER || type === WRITTEN ? 0 : this.takeInTime(slot);
+    const service = type === TIMER || type === WRITTEN ? 0 : this.receiveCost(slot);
     this.cpuBusy[node] += service;
     this.slots.setType(slot, TAKEN_IN);
     cores.begun[slot] = this.now;
@@ -348,7 +348,7 @@ export class TimedEngine extends EngineClients {
     this.queue.push(this.now + service, slot);
   }
 
-  protected takenIn(slot: number, node: number, cores: Cores): void {
+  protected finishReceive(slot: number, node: number, cores: Cores): void {
     this.clock = this.now;
     if (cores.isEarly(slot)) {
       this.leaveCore(node);
@@ -388,41 +388,41 @@ export class TimedEngine extends EngineClients {
     } else if (due === this.now) {
       if (this.cores !== null) this.timers.fire(timer);
       const node = this.timers.nodeOf(timer);
-      this.freeJob(this.slots.take(TIMER, node, this.timers.nameOf(timer), null, 0, 0), node);
+      this.submitZeroCostJob(this.slots.take(TIMER, node, this.timers.nameOf(timer), null, 0, 0), node);
     }
   }
 
   /** Submits a job that has no CPU cost but still waits in the CPU queue. */
-  protected freeJob(slot: number, node: number): void {
+  protected submitZeroCostJob(slot: number, node: number): void {
     if (this.cores !== null) {
-      this.offer(slot, node, this.now);
+      this.enqueueJob(slot, node, this.now);
       return;
     }
-    this.takeIn(node, 0);
+    this.reserveCpu(node, 0);
     this.runJob(slot, this.slots.type(slot), node, this.now, this.now, this.clock);
-    this.putBack(node);
+    this.releaseCpu(node);
   }
 
-  protected written(slot: number, node: number): void {
+  protected completeWrite(slot: number, node: number): void {
     const disk = this.disks[node] as Disk;
     const groups = disk.finish();
-    this.durableNow(node, groups);
+    this.onDurable(node, groups);
     this.slots.body[slot] = groups;
     this.startWrite(node, disk, this.now);
-    this.freeJob(slot, node);
+    this.submitZeroCostJob(slot, node);
   }
 
   /** Hook that runs when a write completes. The fault engine uses it to update the durable state. */
-  protected durableNow(_node: number, _groups: readonly Held[]): void {}
+  protected onDurable(_node: number, _groups: readonly Held[]): void {}
 
   /** Performs the sends and replies that were waiting for a write that completed at time `written`. */
   protected release(groups: readonly Held[], written: number): void {
     for (const held of groups) {
       for (const action of held.actions) {
         // Another core can process the completion while the original handler is still computing this message.
-        if (action.asked > this.clock) this.clock = action.asked;
+        if (action.issuedAt > this.clock) this.clock = action.issuedAt;
         if (this.tracer !== null) {
-          this.tracer.released(action.trace, this.self, action.asked, held.begun, written, this.clock);
+          this.tracer.released(action.trace, this.self, action.issuedAt, held.begun, written, this.clock);
         }
         if (action.what === "send") this.send(action.to, action.body as MessageShape);
         else if (action.what === "reply") this.reply(action.body as Operation, action.value);

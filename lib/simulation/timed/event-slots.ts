@@ -54,14 +54,14 @@ const NONE = -1;
  * Largest array that `renewed` copies. From 2^14 entries, V8 allocates separate pages for each copy, which
  * took half the time of a run with 10,000 messages in flight.
  */
-const SMALL = 2 ** 12;
+const MAX_COPIED_LENGTH = 2 ** 12;
 
 /**
  * Returns a fresh copy of a small array, or a large array unchanged. Copying periodically keeps the array in
  * V8's young generation. In the old generation, the write barrier on each store costs about 5% of a run.
  */
 export function renewed<Entry>(entries: Entry[]): Entry[] {
-  return entries.length <= SMALL ? entries.slice() : entries;
+  return entries.length <= MAX_COPIED_LENGTH ? entries.slice() : entries;
 }
 
 /** Offsets of a slot's integer fields. They are adjacent so that an event touches one cache line. */
@@ -120,7 +120,7 @@ export class EventSlots {
     return slot;
   }
 
-  give(slot: number): void {
+  release(slot: number): void {
     const at = slot * INTS;
     this.ints[at] = IDLE;
     this.ints[at + TRACE] = this.free;
@@ -170,7 +170,7 @@ export class EventSlots {
 
   /** Adds a range of slots to the free list so that the lowest is allocated first. */
   private addFree(from: number, to: number): void {
-    for (let slot = to - 1; slot >= from; slot--) this.give(slot);
+    for (let slot = to - 1; slot >= from; slot--) this.release(slot);
   }
 }
 

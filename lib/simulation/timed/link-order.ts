@@ -6,7 +6,7 @@
  */
 
 /** Largest number of endpoints that uses the dense table, which then takes 8 MB. */
-const MOST_IN_TABLE = 1024;
+const MAX_DENSE_ENDPOINTS = 1024;
 const FIRST_CAPACITY = 1 << 12;
 const NONE = -1;
 
@@ -21,10 +21,10 @@ export class LinkOrder {
   private passed = 0;
 
   /** @param mostInTable the largest number of endpoints that uses the dense table */
-  constructor(endpoints: number, mostInTable: number = MOST_IN_TABLE) {
+  constructor(endpoints: number, mostInTable: number = MAX_DENSE_ENDPOINTS) {
     this.endpoints = endpoints;
     this.table = endpoints <= mostInTable ? new Float64Array(endpoints * endpoints) : null;
-    if (this.table === null) this.empty(FIRST_CAPACITY);
+    if (this.table === null) this.allocate(FIRST_CAPACITY);
   }
 
   /** Returns the message's arrival time, delayed if necessary so that it does not overtake an earlier one. */
@@ -44,7 +44,7 @@ export class LinkOrder {
   }
 
   private keepHashed(link: number, arrival: number): number {
-    const at = this.placeOf(link);
+    const at = this.findEntry(link);
     const { links, arrivals } = this;
     if (links[at] === link) {
       if (arrival > arrivals[at]) arrivals[at] = arrival;
@@ -52,12 +52,12 @@ export class LinkOrder {
     }
     links[at] = link;
     arrivals[at] = arrival;
-    if (2 * ++this.used > links.length) this.renew();
+    if (2 * ++this.used > links.length) this.rehash();
     return arrival;
   }
 
   /** Returns the index of a link's entry, or of the empty entry where it belongs (linear probing). */
-  private placeOf(link: number): number {
+  private findEntry(link: number): number {
     const { links } = this;
     const last = links.length - 1;
     let at = (Math.imul(link % 0x7fffffff, 0x9e3779b1) >>> 7) & last;
@@ -66,23 +66,23 @@ export class LinkOrder {
   }
 
   /** Rebuilds the hash table with only the links that have a message in flight, at most a quarter full. */
-  private renew(): void {
+  private rehash(): void {
     const { links, arrivals, passed } = this;
     let left = 0;
     for (let i = 0; i < links.length; i++) if (links[i] !== NONE && arrivals[i] > passed) left++;
     let capacity = FIRST_CAPACITY;
     while (capacity < 4 * left) capacity *= 2;
-    this.empty(capacity);
+    this.allocate(capacity);
     for (let i = 0; i < links.length; i++) {
       if (links[i] === NONE || arrivals[i] <= passed) continue;
-      const at = this.placeOf(links[i]);
+      const at = this.findEntry(links[i]);
       this.links[at] = links[i];
       this.arrivals[at] = arrivals[i];
     }
     this.used = left;
   }
 
-  private empty(capacity: number): void {
+  private allocate(capacity: number): void {
     this.links = new Float64Array(capacity).fill(NONE);
     this.arrivals = new Float64Array(capacity);
   }

@@ -68,7 +68,7 @@ export const MACHINE_RESOURCES: readonly string[] = [
   "disk bandwidth",
 ];
 /** Maximum number of resources reported. Keeps results small for systems with hundreds of roles. */
-const MOST_RESOURCES = 8;
+const MAX_RESOURCES = 8;
 
 /**
  * Summarizes the samples of a run.
@@ -106,7 +106,7 @@ export function profileOf(
     from: first.time,
     to: last.time,
     byArrival,
-    resources: resources.slice(0, MOST_RESOURCES),
+    resources: resources.slice(0, MAX_RESOURCES),
     open: Object.fromEntries(open),
   };
 }

@@ -16,12 +16,12 @@ import { LinkOrder } from "./link-order.ts";
 const BITS_PER_BYTE = 8;
 
 /** The distribution of the extra software delay on each message between nodes, with its random stream. */
-interface Software {
+interface SoftwareDelay {
   readonly time: Distribution;
   readonly random: RandomStream;
 }
 
-interface OwnPorts {
+interface PerNodeNics {
   readonly egress: readonly number[];
   readonly ingress: readonly number[];
 }
@@ -67,12 +67,12 @@ export class Network {
   private readonly egressPerByte: number;
   private readonly ingressPerByte: number;
   /** Seconds per byte for each node and direction. Null if all nodes have the same bandwidth. */
-  private readonly own: OwnPorts | null;
+  private readonly perNode: PerNodeNics | null;
   private readonly random: RandomStream;
   /** Bytes sent between each pair of sites. Null unless traffic has a price. */
   carried: Float64Array | null = null;
   /** Extra software delay on each message between nodes, which uses no resource. */
-  private readonly software: Software | null;
+  private readonly software: SoftwareDelay | null;
   /** Payload bytes per packet, or 0 if framing is not modeled. */
   private readonly packet: number;
   /** Header bytes per packet. */
@@ -86,7 +86,7 @@ export class Network {
     spec: NetworkSpec,
     places: readonly number[],
     random: RandomStream,
-    software: Software | null = null,
+    software: SoftwareDelay | null = null,
     inTurn = false,
     machines: readonly NodeMachine[] = [],
   ) {
@@ -101,9 +101,9 @@ export class Network {
     this.rowOf = this.siteOf.map((site) => site * spec.oneWay.length);
     this.egressPerByte = spec.egress === null ? 0 : BITS_PER_BYTE / spec.egress;
     this.ingressPerByte = spec.ingress === null ? 0 : BITS_PER_BYTE / spec.ingress;
-    this.own = ownPorts(this.nodes, [this.egressPerByte, this.ingressPerByte], machines);
-    this.limited = spec.egress !== null || spec.ingress !== null || this.own !== null;
-    this.ingressLimited = spec.ingress !== null || this.own !== null;
+    this.perNode = perNodeNics(this.nodes, [this.egressPerByte, this.ingressPerByte], machines);
+    this.limited = spec.egress !== null || spec.ingress !== null || this.perNode !== null;
+    this.ingressLimited = spec.ingress !== null || this.perNode !== null;
     this.ordered = spec.order === "stream";
     this.random = random;
     const simple = this.links.map(constantAndJitter);
@@ -131,14 +131,14 @@ export class Network {
    *   messages behind it.
    */
   send(from: number, to: number, bytes: number, time: number, extra = 0): number {
-    if (this.carried !== null) this.carried[this.linkOf(from, to)] += this.onTheWire(bytes);
+    if (this.carried !== null) this.carried[this.linkOf(from, to)] += this.wireBytes(bytes);
     let left = time;
     let transmission = 0;
-    const perByte = this.own === null ? this.egressPerByte : this.own.egress[from];
+    const perByte = this.perNode === null ? this.egressPerByte : this.perNode.egress[from];
     if (perByte > 0 && from < this.nodes) {
       const free = this.egressFree[from];
       if (free > left) left = free;
-      transmission = this.onTheWire(bytes) * perByte;
+      transmission = this.wireBytes(bytes) * perByte;
       this.egressWait = left - time;
       left += transmission;
       this.egressFree[from] = left;
@@ -169,13 +169,13 @@ export class Network {
   }
 
   /** Returns the size of a message including packet headers. Every message takes at least one packet. */
-  private onTheWire(bytes: number): number {
+  private wireBytes(bytes: number): number {
     if (this.packet === 0) return bytes;
     return bytes + this.perPacket * Math.max(1, Math.ceil(bytes / this.packet));
   }
 
   /** Fast version of `send` for networks with unlimited bandwidth and no ordering to enforce. */
-  fly(from: number, to: number, time: number): number {
+  sendFast(from: number, to: number, time: number): number {
     const arrival = time + this.delayOn(this.linkOf(from, to));
     this.firstBit = arrival;
     return arrival;
@@ -215,9 +215,9 @@ export class Network {
 
   /** Passes a message through the receiver's NIC and returns when its last bit has been received. */
   receive(to: number, bytes: number, firstBit: number, lastBit: number): number {
-    const perByte = this.own === null ? this.ingressPerByte : this.own.ingress[to];
+    const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
-    const time = this.onTheWire(bytes) * perByte;
+    const time = this.wireBytes(bytes) * perByte;
     const free = this.ingressFree[to];
     const start = free > firstBit ? free : firstBit;
     const passed = start + time;
@@ -228,11 +228,11 @@ export class Network {
   }
 }
 
-function ownPorts(
+function perNodeNics(
   nodes: number,
   [egress, ingress]: readonly [number, number],
   machines: readonly NodeMachine[],
-): OwnPorts | null {
+): PerNodeNics | null {
   if (machines.every(({ bandwidth }) => bandwidth === undefined)) return null;
   const ports = {
     egress: new Array<number>(nodes).fill(egress),

@@ -4,9 +4,9 @@ import * as slotColumns from "./event-slots.ts";
 const { CORE_FREE, MESSAGE, PASSED, REQUEST, REQUEST_PASSED, TAKEN_IN, WRITTEN } = slotColumns;
 
 // A bit set keeps the test cheap, because it runs for every event in a run with faults.
-let OF_NODE = 0;
+let NODE_EVENTS = 0;
 for (const type of [MESSAGE, PASSED, REQUEST, REQUEST_PASSED, TAKEN_IN, CORE_FREE, WRITTEN])
-  OF_NODE |= 1 << type;
+  NODE_EVENTS |= 1 << type;
 
 /** Returns whether an event of this type needs its node to be up and running. */
-export const isOfNode = (type: number): boolean => ((OF_NODE >> type) & 1) === 1;
+export const isNodeEvent = (type: number): boolean => ((NODE_EVENTS >> type) & 1) === 1;

@@ -22,7 +22,7 @@ export class NodeCpu {
   }
 
   /** Draws the CPU seconds needed to receive or send a message, a client request, or a reply. */
-  spends(on: keyof NodeCpu["times"], bytes: number): number {
+  cost(on: keyof NodeCpu["times"], bytes: number): number {
     return this.times[on].sample(this.random) + this.perByte * bytes;
   }
 }

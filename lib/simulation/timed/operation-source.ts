@@ -18,7 +18,7 @@ export interface OperationSource {
   /** Number of closed-loop users. */
   readonly users: number;
   /** The client locations that send at least some requests. */
-  readonly placesThatAsk: readonly number[];
+  readonly activePlaces: readonly number[];
   /** Draws the location of the next open-loop operation, weighted by each location's `share`. */
   drawPlace(): number;
   placeOfUser(user: number): number;
@@ -75,7 +75,7 @@ export class PlainSource implements OperationSource {
     });
   }
 
-  get placesThatAsk(): number[] {
+  get activePlaces(): number[] {
     if (this.arrivals === null)
       return [...new Set(Array.from({ length: this.users }, (_, user) => this.placeOfUser(user)))];
     return this.workload.clients.flatMap(({ share }, place) => (share > 0 ? [place] : []));
@@ -113,10 +113,10 @@ export class PlainSource implements OperationSource {
       seen < 0 ? { id, kind, key, bytes, client, handle } : { id, kind, key, bytes, client, handle, seen };
     const span = isRead && this.scanner !== null ? this.scanner.length(this.keyStream, key) : 1;
     const plain = span > 1 ? { span, ...single } : single;
-    return this.semantics === null ? plain : this.calling(this.semantics, plain, time);
+    return this.semantics === null ? plain : this.withCall(this.semantics, plain, time);
   }
 
-  private calling(semantics: Semantics, operation: Operation, time: number): Operation {
+  private withCall(semantics: Semantics, operation: Operation, time: number): Operation {
     const { id, client, kind } = operation;
     if (!semantics.together)
       return { call: semantics.draw(kind === "read", this.callStream, { id, client, time }), ...operation };

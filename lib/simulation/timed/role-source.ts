@@ -72,9 +72,9 @@ export class RoleSource implements OperationSource {
     this.arrivals = merged.length === 0 ? null : new MergedArrivals(merged);
   }
 
-  get placesThatAsk(): number[] {
+  get activePlaces(): number[] {
     return this.roles.flatMap(({ source, firstPlace }) =>
-      source.placesThatAsk.map((place) => firstPlace + place),
+      source.activePlaces.map((place) => firstPlace + place),
     );
   }
 

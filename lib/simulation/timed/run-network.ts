@@ -7,7 +7,10 @@ import type { Clients } from "./clients.ts";
 import { Network } from "./network.ts";
 
 /** Returns whether every node's sends occur in time order: a single core, no send cost, and no faults. */
-const sendsInTurn = ({ cpu, machines, faults = [] }: SystemSpec, { queuedCpu }: EngineOptions): boolean =>
+const sendsInTimeOrder = (
+  { cpu, machines, faults = [] }: SystemSpec,
+  { queuedCpu }: EngineOptions,
+): boolean =>
   cpu.cores === 1 &&
   machines === undefined &&
   !queuedCpu &&
@@ -35,6 +38,6 @@ export const networkOf = (
     (clients?.places ?? []).map((place) => place.site),
     streams.stream("links"),
     softwareDelay(system, streams),
-    sendsInTurn(system, options),
+    sendsInTimeOrder(system, options),
     system.machines,
   );

@@ -301,7 +301,7 @@ test("the audit of messages notices one that vanishes", () => {
   const deliver = inside.deliver;
   let calls = 0;
   inside.deliver = function (slot, node) {
-    if (++calls === 50) (this as { slots: { give(slot: number): void } }).slots.give(slot);
+    if (++calls === 50) (this as { slots: { release(slot: number): void } }).slots.release(slot);
     else deliver.call(this, slot, node);
   };
   try {

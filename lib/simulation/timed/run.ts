@@ -21,9 +21,9 @@ import { checkCalls } from "../who-serves.ts";
 import { type Audit, auditsOf } from "./audits.ts";
 import { Clients, type Completion } from "./clients.ts";
 import { TimedEngine } from "./engine.ts";
-import { LOOK_EVERY } from "./engine-base.ts";
+import { CHECK_INTERVAL } from "./engine-base.ts";
 import { type Deviants, deviantsOf } from "./faults/deviants.ts";
-import { FaultEngine, LOOK_EVERY_WITH_FAULTS } from "./faults/fault-engine.ts";
+import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.ts";
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
 import { FaultMoments } from "./faults/fault-moments.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
@@ -215,19 +215,25 @@ export function simulateRun(
   const tracer = options.attribution ? new Tracer() : null;
   const retry = workload?.retry ?? null;
   const faulty = (system.faults ?? []).length > 0 || retry !== null;
-  if (faulty) checkPatience(where, system, workload);
+  if (faulty) requireTimeout(where, system, workload);
   const nodes = system.network.placement.length;
   const deviants = deviantsOf(protocol, system.faults);
-  const followed = deviants?.played() ?? protocol;
-  const isLarge = nodes > (faulty ? LOOK_EVERY_WITH_FAULTS : LOOK_EVERY);
+  const baseProtocol = deviants?.wrapProtocol() ?? protocol;
+  const isLarge = nodes > (faulty ? CHECK_INTERVAL_WITH_FAULTS : CHECK_INTERVAL);
   const invariants = isLarge && deviants === null ? new ChangedInvariants(protocol) : null;
-  const moments = new MomentWatch(invariants?.watched() ?? followed, nodes);
+  const moments = new MomentWatch(invariants?.watched() ?? baseProtocol, nodes);
   const afterFaults = new FaultMoments(protocol, checkedMoments(where, protocol, system, workload, options));
   const watched = afterFaults.watched(moments.watched());
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
-  const played = recorder?.listening() ?? watched;
+  const instrumented = recorder?.listening() ?? watched;
   const engineOptions = engineOptionsOf(options, tracer, retry, deviants);
-  const engine = new (faulty ? FaultEngine : TimedEngine)(played, system, clients, streams, engineOptions);
+  const engine = new (faulty ? FaultEngine : TimedEngine)(
+    instrumented,
+    system,
+    clients,
+    streams,
+    engineOptions,
+  );
   invariants?.listenTo(engine);
   // Without clients, stop as soon as every timed condition has been met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
@@ -258,7 +264,7 @@ export function simulateRun(
   };
 }
 
-function historyOf({ history = "stream", sink = refuseDisorder }: SimulateOptions): HistoryRecorder | null {
+function historyOf({ history = "stream", sink = checkRowTimes }: SimulateOptions): HistoryRecorder | null {
   return history === "off" ? null : new HistoryRecorder({ keep: history === "keep", sink });
 }
 
@@ -289,7 +295,7 @@ function checkedMoments(
 }
 
 /** Faults that can lose a request or its reply. */
-const SWALLOWING: readonly string[] = [
+const LOSSY_FAULTS: readonly string[] = [
   "crash",
   "failing disk",
   "partition",
@@ -300,9 +306,9 @@ const SWALLOWING: readonly string[] = [
 ];
 
 /** Requires a timeout or retries if requests can be lost. Otherwise, a client could wait forever. */
-function checkPatience(where: string, system: SystemSpec, workload: WorkloadSpec | null): void {
+function requireTimeout(where: string, system: SystemSpec, workload: WorkloadSpec | null): void {
   if (workload === null || workload.timeout !== null || workload.retry !== undefined) return;
-  const fault = system.faults?.find((spec) => SWALLOWING.includes(spec.fault));
+  const fault = system.faults?.find((spec) => LOSSY_FAULTS.includes(spec.fault));
   if (fault !== undefined)
     throw new UsageError(
       `${where}: workload must have a timeout or a retry where requests can be lost (${fault.fault}), got neither`,
@@ -314,7 +320,7 @@ function count(where: string, name: string, value: number, min: number): number 
 }
 
 /** The default history sink, which checks that no operation ends before it starts. */
-const refuseDisorder: HistorySink = (chunk) => {
+const checkRowTimes: HistorySink = (chunk) => {
   for (let row = 0; row < chunk.rows; row++) {
     if (chunk.completed[row] >= chunk.invoked[row]) continue;
     throw new DomainError(
@@ -352,7 +358,7 @@ function resultOf(
   tracer: Tracer | null,
 ): Omit<RunResult, "trace" | "load"> {
   const end = engine.end;
-  const measured = engine.own?.result(end, engine.clockJudge?.counts());
+  const measured = engine.own?.result(end, engine.clockChecker?.counts());
   const utilisation = engine.utilisation();
   const window = clients === null ? 0 : clients.lastEnd - clients.measuredFrom;
   const [ok, failed, unknown] = clients?.ended ?? [0, 0, 0];
@@ -370,7 +376,7 @@ function resultOf(
       byKind: Object.fromEntries(
         engine.dispatcher.kinds.map((kind, i) => [
           kind,
-          engine.dispatcher.handled[i] + engine.ownDispatcher.handled[i],
+          engine.dispatcher.handled[i] + engine.selfDispatcher.handled[i],
         ]),
       ),
       sentByKind: engine.sentByKind,

@@ -25,14 +25,14 @@ export class SamplePath {
   arrive(time: number): void {
     this.net++;
     this.signedTimes += time - this.base;
-    this.book(time);
+    this.countEvent(time);
   }
 
   depart(time: number, inSystem: number): void {
     this.net--;
     this.signedTimes -= time - this.base;
     this.timeInSystem += inSystem;
-    this.book(time);
+    this.countEvent(time);
   }
 
   /**
@@ -47,7 +47,7 @@ export class SamplePath {
     return { area: this.area, timeInSystem: this.timeInSystem + waiting };
   }
 
-  private book(time: number): void {
+  private countEvent(time: number): void {
     if (++this.events === REBASE_EVERY) this.rebase(time);
   }
 

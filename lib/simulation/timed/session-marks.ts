@@ -8,11 +8,11 @@
 import type { Operation } from "../protocol.ts";
 
 /** The session versions of one run. Protocols that reply without versions pay almost nothing. */
-export class SessionMarks {
+export class SessionVersions {
   /** By operation handle: the highest version in any reply sent for the operation. */
   private readonly sent: number[] = [];
   /** By client: the highest version in any reply that it has received. */
-  private readonly taken: number[] = [];
+  private readonly received: number[] = [];
   private used = false;
 
   /** Records that a server replied to an operation at the given version. */
@@ -26,7 +26,7 @@ export class SessionMarks {
   take({ handle, client }: Operation): void {
     if (!this.used) return;
     const mark = this.sent[handle] ?? 0;
-    if (!(this.taken[client] >= mark)) this.taken[client] = mark;
+    if (!(this.received[client] >= mark)) this.received[client] = mark;
   }
 
   /** Returns the version of an operation's reply, or 0 if it has none. */
@@ -38,12 +38,12 @@ export class SessionMarks {
   issue(handle: number, client: number): number {
     if (!this.used) return -1;
     this.sent[handle] = 0;
-    return this.taken[client] ?? 0;
+    return this.received[client] ?? 0;
   }
 
   clear(): void {
     this.used = false;
     this.sent.length = 0;
-    this.taken.length = 0;
+    this.received.length = 0;
   }
 }

@@ -27,8 +27,8 @@ import type { Tracer } from "./tracer.ts";
 /** TCP payload bytes per Ethernet packet. */
 const PACKET = 1448;
 /** Size of each message's length prefix, in bytes. */
-const LENGTH = 4;
-const NOWHERE = -1;
+const LENGTH_PREFIX = 4;
+const NO_LINK = -1;
 
 /** A delayed message: its event slot and its scheduled arrival time. */
 interface Waiting {
@@ -53,7 +53,7 @@ export class SmallMessages {
   private readonly bytes: Float64Array;
   private readonly waiting: (Waiting[] | undefined)[] = [];
   /** The link of the last message sent if that message was delayed, or -1. */
-  private last = NOWHERE;
+  private last = NO_LINK;
 
   constructor(kinds: readonly string[], engine: Engine) {
     const links = engine.network.nodes ** 2;
@@ -66,7 +66,7 @@ export class SmallMessages {
   /** Returns the seconds by which the message that was just sent is delayed. */
   holdBack(from: number, to: number, { kind }: MessageShape, bytes: number, time: number): number {
     const wait = this.kinds.includes(kind) ? this.wait(from, to, bytes, time) : 0;
-    this.last = wait > 0 ? from * this.engine.network.nodes + to : NOWHERE;
+    this.last = wait > 0 ? from * this.engine.network.nodes + to : NO_LINK;
     if (wait > 0) this.engine.network.holdBack(wait);
     return wait;
   }
@@ -74,7 +74,7 @@ export class SmallMessages {
   /** Records the event slot of the last message sent, if it was delayed, so that it can be released early. */
   hold(slot: number, arrival: number): void {
     const { last, waiting } = this;
-    if (last === NOWHERE) return;
+    if (last === NO_LINK) return;
     const held = waiting[last] ?? [];
     held.push({ slot, arrival });
     waiting[last] = held;
@@ -87,13 +87,13 @@ export class SmallMessages {
     if (bytes[link] > 0 && acknowledged[link] <= time) {
       // The buffered bytes already left as one packet, when the previous packet was acknowledged.
       acknowledged[link] += network.roundTrip(from, to);
-      this.forget(link);
+      this.clearBuffer(link);
     }
-    const all = bytes[link] + size + LENGTH;
+    const all = bytes[link] + size + LENGTH_PREFIX;
     const until = acknowledged[link];
     if (all >= PACKET && bytes[link] > 0) {
-      for (const one of this.waiting[link] ?? []) this.hasten(one, until - time);
-      this.forget(link);
+      for (const one of this.waiting[link] ?? []) this.releaseEarly(one, until - time);
+      this.clearBuffer(link);
     }
     const rest = all % PACKET;
     if (rest === 0) return 0;
@@ -105,14 +105,14 @@ export class SmallMessages {
     return until - time;
   }
 
-  private forget(link: number): void {
+  private clearBuffer(link: number): void {
     this.bytes[link] = 0;
     const waiting = this.waiting[link];
     if (waiting !== undefined) waiting.length = 0;
   }
 
   /** Moves a delayed message's arrival `seconds` earlier, because later messages filled its packet. */
-  private hasten({ slot, arrival }: Waiting, seconds: number): void {
+  private releaseEarly({ slot, arrival }: Waiting, seconds: number): void {
     const { slots, queue, tracer } = this.engine;
     if (slots.type(slot) !== MESSAGE) return;
     const at = slot * INTS;
@@ -124,7 +124,7 @@ export class SmallMessages {
     queue.push(arrival - seconds, moved);
     if (tracer === null) return;
     slots.ints[moved * INTS + TRACE] = trace;
-    tracer.sooner(trace, seconds);
+    tracer.shorten(trace, seconds);
   }
 }
 

@@ -12,7 +12,7 @@ export class TimerTable {
   /** Two entries per timer: its deadline and the time of its queued event. Infinity means none. */
   private readonly times: Float64Array;
   /** 1 for each timer that marks the end of some work. Pausing the process delays these timers. */
-  private readonly works: Uint8Array;
+  private readonly isWork: Uint8Array;
   /** 1 for each timer that has fired and whose handler is waiting for the CPU. */
   private readonly fired: Uint8Array;
 
@@ -20,7 +20,7 @@ export class TimerTable {
     this.names = names;
     this.indexOf = new Map(names.map((name, i) => [name, i]));
     this.times = new Float64Array(2 * nodes * names.length).fill(Number.POSITIVE_INFINITY);
-    this.works = new Uint8Array(nodes * names.length);
+    this.isWork = new Uint8Array(nodes * names.length);
     this.fired = new Uint8Array(nodes * names.length);
   }
 
@@ -54,15 +54,15 @@ export class TimerTable {
   }
 
   /** Marks a timer as a work timer, which pauses delay. */
-  tellsWork(index: number): void {
-    this.works[index] = 1;
+  markAsWork(index: number): void {
+    this.isWork[index] = 1;
   }
 
   /** Delays a node's work timers by the length of a pause. */
-  putOff(node: number, seconds: number): void {
+  delayWork(node: number, seconds: number): void {
     const { length } = this.names;
     for (let index = node * length; index < (node + 1) * length; index++)
-      if (this.works[index] === 1) this.times[2 * index] += seconds;
+      if (this.isWork[index] === 1) this.times[2 * index] += seconds;
   }
 
   /**

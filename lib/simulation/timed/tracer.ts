@@ -36,7 +36,7 @@ export type Attribution = { readonly [P in Part]: number };
 
 /** Initial and maximum size of the ring buffer, in steps. It starts small to keep short runs cheap. */
 const FIRST_CAPACITY = 1 << 12;
-const MOST_CAPACITY = 1 << 18;
+const MAX_CAPACITY = 1 << 18;
 const NONE = -1;
 const [CLIENT, INGRESS, CPU_WAIT, CPU, EGRESS_WAIT, TRANSMISSION, PROPAGATION, , DISK_WAIT, DISK] =
   PARTS.keys();
@@ -77,7 +77,7 @@ export class Tracer {
   private readonly works: (Work | undefined)[] = [];
 
   private step(parent: number, node: number, handler: boolean, start: number, end: number): number {
-    if (this.next === this.capacity && this.capacity < MOST_CAPACITY) this.grow();
+    if (this.next === this.capacity && this.capacity < MAX_CAPACITY) this.grow();
     const id = this.next++;
     const at = id % this.capacity;
     this.id[at] = id;
@@ -140,7 +140,7 @@ export class Tracer {
     this.add(id, INGRESS, passed - arrived);
     this.add(id, CPU_WAIT, begun - passed);
     this.add(id, CPU, takenIn - begun);
-    this.noteReturn(id, node);
+    this.recordFirstResponse(id, node);
     this.current = id;
     return id;
   }
@@ -240,7 +240,7 @@ export class Tracer {
   }
 
   /** Shortens a message's step by `seconds`, because Nagle's algorithm released it early. */
-  sooner(id: number, seconds: number): void {
+  shorten(id: number, seconds: number): void {
     if (!this.has(id)) return;
     this.end[id % this.capacity] -= seconds;
     this.add(id, PROPAGATION, -seconds);
@@ -259,7 +259,7 @@ export class Tracer {
   }
 
   /** Records the handler step that received an operation. */
-  tookIn(handle: number, id: number): void {
+  setRequestStep(handle: number, id: number): void {
     this.requestOf.set(handle, id);
   }
 
@@ -271,7 +271,7 @@ export class Tracer {
    * If this handler receives the first response of a round, records that response's round-trip propagation
    * time.
    */
-  private noteReturn(id: number, node: number): void {
+  private recordFirstResponse(id: number, node: number): void {
     const back = this.parent[id % this.capacity];
     // Walk back from the response to the remote handler, the message that triggered it, and that message's
     // sender. Disk waits and local messages are skipped.

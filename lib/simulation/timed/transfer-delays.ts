@@ -10,7 +10,7 @@
 import { lengthenedTimeout } from "../adaptive-timeout.ts";
 
 /** Shortest delay that is recorded, in seconds. */
-const LEAST_DELAY = 1e-3;
+const MIN_DELAY = 1e-3;
 /** A node's memory of a delay decays linearly to 0 over this multiple of the delay. */
 const MEMORY = 16;
 /** A postponed timer is checked again after this fraction of its length. */
@@ -53,7 +53,7 @@ export class TransferDelays {
 
   /** Records that a message spends `delay` seconds in a queue and in transmission. */
   record(from: number, to: number, delay: number, now: number): void {
-    if (delay < LEAST_DELAY) return;
+    if (delay < MIN_DELAY) return;
     const { fadedAt, longest } = this;
     fadedAt[from] = Math.max(fadedAt[from], now + MEMORY * delay);
     fadedAt[to] = Math.max(fadedAt[to], now + MEMORY * delay);
@@ -92,7 +92,7 @@ export class TransferDelays {
     const length = timers[3 * timer + 1];
     const end = timers[3 * timer] + lengthenedTimeout(length, this.of(node, length, now));
     if (end <= now) return now;
-    timers[3 * timer + 2] = Math.min(end, now + Math.max(LEAST_DELAY, CHECK_AFTER * length));
+    timers[3 * timer + 2] = Math.min(end, now + Math.max(MIN_DELAY, CHECK_AFTER * length));
     return timers[3 * timer + 2];
   }
 }

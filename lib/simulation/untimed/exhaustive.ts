@@ -40,9 +40,9 @@ export interface Explored {
 }
 
 /** A state, represented by the path that leads to it. */
-interface Reached {
+interface SearchNode {
   readonly depth: number;
-  readonly before: Reached | null;
+  readonly before: SearchNode | null;
   readonly action: WalkAction | null;
 }
 
@@ -59,24 +59,24 @@ export function explore(
   const { depth: deepestAllowed = Number.POSITIVE_INFINITY, order = "breadth", mostStates = 1e6 } = bounds;
   checkNumber("explore", "mostStates", mostStates, { dimension: "one", integer: true, min: 1, meaning: "" });
   const world = new BoundedWorld(protocol, system, bounds);
-  const first: Reached = { depth: 0, before: null, action: null };
-  world.redo([]);
+  const first: SearchNode = { depth: 0, before: null, action: null };
+  world.replay([]);
   if (world.violation !== null)
     return { states: 1, transitions: 0, deepest: 0, violation: { violation: world.violation, actions: [] } };
   const seen = new Map<string, number>([[world.key(), 0]]);
-  const open: Reached[] = [first];
+  const open: SearchNode[] = [first];
   let next = 0;
   let transitions = 0;
   let deepest = 0;
   while (order === "breadth" ? next < open.length : open.length > 0) {
-    const reached = order === "breadth" ? open[next++] : (open.pop() as Reached);
-    const way = wayTo(reached);
+    const reached = order === "breadth" ? open[next++] : (open.pop() as SearchNode);
+    const path = pathTo(reached);
     if (reached.depth >= deepestAllowed) continue;
-    world.redo(way);
+    world.replay(path);
     // Depth-first search may since have found a shorter path to this state. If so, skip this one.
     if ((seen.get(world.key()) as number) < reached.depth) continue;
-    for (const action of world.possible()) {
-      world.redo(way);
+    for (const action of world.enabledActions()) {
+      world.replay(path);
       const violation = world.attempt(action);
       transitions++;
       const depth = reached.depth + 1;
@@ -85,7 +85,7 @@ export function explore(
           states: seen.size,
           transitions,
           deepest,
-          violation: { violation, actions: [...way, action] },
+          violation: { violation, actions: [...path, action] },
         };
       const key = world.key();
       const known = seen.get(key);
@@ -100,10 +100,10 @@ export function explore(
   return { states: seen.size, transitions, deepest, violation: null };
 }
 
-function wayTo(reached: Reached): WalkAction[] {
-  const way: WalkAction[] = [];
-  for (let at: Reached | null = reached; at?.action != null; at = at.before) way.push(at.action);
-  return way.reverse();
+function pathTo(reached: SearchNode): WalkAction[] {
+  const path: WalkAction[] = [];
+  for (let at: SearchNode | null = reached; at?.action != null; at = at.before) path.push(at.action);
+  return path.reverse();
 }
 
 /** An untimed world that tracks how much of each bound is used and can hash its state. */
@@ -129,19 +129,19 @@ class BoundedWorld extends WalkWorld {
   }
 
   /** Resets the world and replays a path. */
-  redo(way: readonly WalkAction[]): void {
+  replay(path: readonly WalkAction[]): void {
     this.claimed = [];
     this.spent = {};
     this.reset(0);
-    for (const action of this.bounds.start ?? []) this.mustDo(action);
-    for (const action of way) this.mustDo(action);
+    for (const action of this.bounds.start ?? []) this.performOrThrow(action);
+    for (const action of path) this.performOrThrow(action);
     this.checkAll();
   }
 
   /** Performs one action. Returns the violation that it causes, or null. */
   attempt(action: WalkAction): Violation | null {
     try {
-      this.mustDo(action);
+      this.performOrThrow(action);
       this.checkAll();
     } catch (error) {
       const name = error instanceof Error ? error.name : "error";
@@ -150,7 +150,7 @@ class BoundedWorld extends WalkWorld {
     return this.violation;
   }
 
-  private mustDo(action: WalkAction): void {
+  private performOrThrow(action: WalkAction): void {
     if (!perform(this, action))
       throw new DomainError("explore: action must be possible, got one that is not");
     const what = action.verb === "fire" ? action.timer : action.verb;
@@ -158,7 +158,7 @@ class BoundedWorld extends WalkWorld {
   }
 
   /** Lists the enabled actions. Identical messages on the same link count as one. */
-  possible(): WalkAction[] {
+  enabledActions(): WalkAction[] {
     const { fires = {}, repeats = 0, crashes = 0 } = this.bounds;
     const actions: WalkAction[] = [];
     const known = new Set<string>();

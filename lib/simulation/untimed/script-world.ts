@@ -7,13 +7,13 @@ import { perform } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
 
 /** Maximum number of deliveries and disk writes in one `settle` step. */
-const MOST_SETTLING = 10_000;
+const MAX_SETTLE_ACTIONS = 10_000;
 const TWO_32 = 4294967296;
 
 export class ScriptWorld {
   over = false;
-  private readonly world: TellingWorld;
-  private told: string[];
+  private readonly world: LoggingWorld;
+  private lastStates: string[];
 
   constructor(
     protocol: AnyProtocol,
@@ -24,12 +24,12 @@ export class ScriptWorld {
     },
     settings: WalkWorld["settings"],
   ) {
-    this.world = new TellingWorld(protocol, script.nodes, settings);
+    this.world = new LoggingWorld(protocol, script.nodes, settings);
     this.world.slowDisk = script.slowDisk;
     this.world.clockRates = script.clockRates;
     this.world.reset(0);
-    this.world.told = [];
-    this.told = this.states();
+    this.world.output = [];
+    this.lastStates = this.states();
   }
 
   get violation(): Violation | null {
@@ -39,7 +39,7 @@ export class ScriptWorld {
   /** Performs a step and returns output lines that describe its effects. */
   take(step: ScriptStep): string[] {
     const { world } = this;
-    world.told = [];
+    world.output = [];
     let possible = true;
     try {
       if (step.verb === "wait") world.step += step.steps;
@@ -54,22 +54,22 @@ export class ScriptWorld {
     const lines = possible ? [] : ["not possible"];
     const states = this.states();
     states.forEach((state, node) => {
-      if (state !== this.told[node]) lines.push(`${node} ${state}`);
+      if (state !== this.lastStates[node]) lines.push(`${node} ${state}`);
     });
-    this.told = states;
-    lines.push(...world.told, ...this.wrong());
+    this.lastStates = states;
+    lines.push(...world.output, ...this.violationLines());
     return lines;
   }
 
   /** Checks the client history at the end of the script and returns the final output lines. */
   end(judge: HistoryJudge | null): string[] {
-    const wrong = judge === null || this.over ? null : judge(this.world.operations);
-    if (wrong !== null) this.world.violation = { kind: "history", name: "history", detail: wrong };
+    const problem = judge === null || this.over ? null : judge(this.world.operations);
+    if (problem !== null) this.world.violation = { kind: "history", name: "history", detail: problem };
     if (this.over) return [];
-    return this.world.violation === null ? ["nothing is violated"] : this.wrong();
+    return this.world.violation === null ? ["nothing is violated"] : this.violationLines();
   }
 
-  private wrong(): string[] {
+  private violationLines(): string[] {
     const { violation } = this.world;
     if (violation === null) return [];
     this.over = true;
@@ -91,7 +91,7 @@ export class ScriptWorld {
   private settle(among: readonly number[]): void {
     const { world } = this;
     const includes = (node: number): boolean => among.length === 0 || among.includes(node);
-    for (let i = 0; i < MOST_SETTLING && world.checkAll(); i++) {
+    for (let i = 0; i < MAX_SETTLE_ACTIONS && world.checkAll(); i++) {
       world.step++;
       const writing = world.writes.findIndex((writes, node) => includes(node) && writes.length > 0);
       if (writing >= 0) {
@@ -111,8 +111,8 @@ export class ScriptWorld {
 }
 
 /** An untimed world that logs claims, replies, and rejections. */
-class TellingWorld extends WalkWorld {
-  told: string[] = [];
+class LoggingWorld extends WalkWorld {
+  output: string[] = [];
 
   jump(node: number, steps: number): void {
     this.clockJumps ??= new Array<number>(this.nodes).fill(0);
@@ -122,17 +122,17 @@ class TellingWorld extends WalkWorld {
   override claim(what: string, slot: number, value: number): void {
     const isNew = Number.isNaN(this.claims.valueOf(what, slot));
     super.claim(what, slot, value);
-    if (isNew) this.told.push(`${what} ${slot} is ${shown(value)}`);
+    if (isNew) this.output.push(`${what} ${slot} is ${formatClaim(value)}`);
   }
 
   override reply(operation: Operation, value: number, seen?: number, answer?: Plain): void {
     const before = this.operations[operation.id].outcome;
     super.reply(operation, value, seen, answer);
-    const { outcome, answer: told = value } = this.operations[operation.id];
+    const { outcome, answer: result = value } = this.operations[operation.id];
     const asked = operation.call === undefined ? operation.kind : String(operation.call);
     if (before === "unknown" && outcome === "ok")
-      this.told.push(
-        `operation ${operation.id} answered: ${asked} key ${operation.key} = ${JSON.stringify(told)}`,
+      this.output.push(
+        `operation ${operation.id} answered: ${asked} key ${operation.key} = ${JSON.stringify(result)}`,
       );
   }
 
@@ -140,11 +140,11 @@ class TellingWorld extends WalkWorld {
     const before = this.operations[operation.id].outcome;
     super.refuse(operation, leader);
     if (before === "unknown" && this.operations[operation.id].outcome === "failed")
-      this.told.push(`operation ${operation.id} refused${leader === null ? "" : `, ask ${leader}`}`);
+      this.output.push(`operation ${operation.id} refused${leader === null ? "" : `, ask ${leader}`}`);
   }
 }
 
 /** Formats a claimed value. One that packs two numbers is split, such as `3:7` for term 3, operation 7. */
-function shown(value: number): string {
+function formatClaim(value: number): string {
   return value < TWO_32 ? String(value) : `${Math.floor(value / TWO_32)}:${value % TWO_32}`;
 }

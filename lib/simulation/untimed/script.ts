@@ -179,9 +179,9 @@ export function runScript(script: Script, system: ScriptSystem): ScriptResult {
   for (const { line, step } of script.steps)
     outputs.set(
       line,
-      both(script, correct, broken, (w) => w.take(step)),
+      runOnBoth(script, correct, broken, (w) => w.take(step)),
     );
-  const last = both(script, correct, broken, (w) => w.end(system.judge));
+  const last = runOnBoth(script, correct, broken, (w) => w.end(system.judge));
   return {
     text: withOutput(script, outputs, last),
     violation: correct.violation,
@@ -190,7 +190,7 @@ export function runScript(script: Script, system: ScriptSystem): ScriptResult {
 }
 
 /** Returns a step's output for the correct protocol, followed by the mutant's output if that differs. */
-function both(
+function runOnBoth(
   script: Script,
   correct: ScriptWorld,
   broken: ScriptWorld | null,

@@ -26,7 +26,7 @@ export interface Step {
 }
 
 /** How a step finds its target: by the name in its action, or by its cause. */
-export type Finding = "name" | "cause";
+export type MatchBy = "name" | "cause";
 
 /** Tracks which step created each message, write, and operation during a replay. */
 export class Causes {
@@ -62,7 +62,7 @@ export class Causes {
   }
 
   /** Rewrites a step to name its target in the current world. Returns null if the target does not exist. */
-  find(step: Step, by: Finding): Step | null {
+  find(step: Step, by: MatchBy): Step | null {
     const { action, id, cause } = step;
     const { flights, writes, operations } = this.world;
     switch (action.verb) {

@@ -10,7 +10,7 @@
  * once, and every pair of actions.
  */
 import type { AnyProtocol } from "../protocol.ts";
-import { Causes, type Finding, type Step, UNSEEN } from "./shrink-causes.ts";
+import { Causes, type MatchBy, type Step, UNSEEN } from "./shrink-causes.ts";
 import type { HistoryJudge, RecordedWalk } from "./walk.ts";
 import { perform, type WalkAction } from "./walk-action.ts";
 import { type Violation, WalkWorld } from "./walk-world.ts";
@@ -31,7 +31,7 @@ interface ReplayOptions {
 /** Performs actions in order until a violation occurs, skipping any that are not enabled. */
 export function replay(world: WalkWorld, actions: readonly WalkAction[], options: ReplayOptions): Replay {
   const done: WalkAction[] = [];
-  const violation = judged(world, options, () => {
+  const violation = runAndCheck(world, options, () => {
     for (const action of actions) {
       if (perform(world, action)) done.push(action);
       if (!world.checkAll()) break;
@@ -41,7 +41,7 @@ export function replay(world: WalkWorld, actions: readonly WalkAction[], options
 }
 
 /** Resets the world, runs `act`, and checks the history. Returns the violation, or null. */
-function judged(world: WalkWorld, options: ReplayOptions, act: () => void): Violation | null {
+function runAndCheck(world: WalkWorld, options: ReplayOptions, act: () => void): Violation | null {
   world.slowDisk = options.slowDisk;
   try {
     world.reset(options.seed);
@@ -51,8 +51,8 @@ function judged(world: WalkWorld, options: ReplayOptions, act: () => void): Viol
     world.violation ??= { kind: "exception", name, detail: String(error) };
   }
   if (world.violation === null && options.judge) {
-    const wrong = options.judge(world.operations);
-    if (wrong !== null) world.violation = { kind: "history", name: "history", detail: wrong };
+    const problem = options.judge(world.operations);
+    if (problem !== null) world.violation = { kind: "history", name: "history", detail: problem };
   }
   return world.violation;
 }
@@ -64,7 +64,7 @@ export const hasSlowDisk = (actions: readonly WalkAction[]): boolean =>
 const actionsOf = (steps: readonly Step[]): readonly WalkAction[] => steps.map(({ action }) => action);
 
 /** Maximum number of replays while shrinking. Each takes well under a millisecond. */
-const MOST_REPLAYS = 20_000;
+const MAX_REPLAYS = 20_000;
 
 /**
  * Returns the shortest sequence found whose violation has the same kind and name as the walk's. Unless the
@@ -78,9 +78,9 @@ export function shrink(
   judge: HistoryJudge | null = null,
 ): Replay {
   const shrinker = new Shrinker(new WalkWorld(protocol, system.nodes, system.settings), walk, judge);
-  shrinker.leaveOutDisks();
-  do shrinker.leaveOutParts();
-  while (shrinker.leaveOutDisks() || shrinker.leaveOutTwo());
+  shrinker.removeDiskActions();
+  do shrinker.removeChunks();
+  while (shrinker.removeDiskActions() || shrinker.removePair());
   return { done: actionsOf(shrinker.steps), violation: shrinker.violation };
 }
 
@@ -105,12 +105,12 @@ class Shrinker {
   }
 
   /** Replays the steps. Returns those that were performed if the same failure occurs, or null otherwise. */
-  private fails(steps: readonly Step[], by: Finding): readonly Step[] | null {
+  private fails(steps: readonly Step[], by: MatchBy): readonly Step[] | null {
     const { world, causes, judge } = this;
     const done: Step[] = [];
     this.replays++;
     const slowDisk = hasSlowDisk(actionsOf(steps));
-    const violation = judged(world, { seed: this.walk.seed, slowDisk, judge }, () => {
+    const violation = runAndCheck(world, { seed: this.walk.seed, slowDisk, judge }, () => {
       causes.begin();
       for (const step of steps) {
         const now = causes.find(step, by);
@@ -134,7 +134,7 @@ class Shrinker {
   }
 
   /** Adopts the candidate if it still fails in the same way. Returns whether it did. */
-  private keep(left: readonly Step[]): boolean {
+  private tryCandidate(left: readonly Step[]): boolean {
     for (const by of ["cause", "name"] as const) {
       const done = this.fails(left, by);
       if (done === null) continue;
@@ -145,14 +145,14 @@ class Shrinker {
   }
 
   /** Removes progressively smaller chunks, down to single actions. */
-  leaveOutParts(): void {
+  removeChunks(): void {
     let parts = 2;
-    while (this.steps.length > 1 && this.replays < MOST_REPLAYS) {
+    while (this.steps.length > 1 && this.replays < MAX_REPLAYS) {
       const { steps } = this;
       const length = Math.ceil(steps.length / parts);
       let shorter = false;
       for (let start = 0; start < steps.length && !shorter; start += length)
-        shorter = this.keep([...steps.slice(0, start), ...steps.slice(start + length)]);
+        shorter = this.tryCandidate([...steps.slice(0, start), ...steps.slice(start + length)]);
       if (shorter) parts = Math.max(2, parts - 1);
       else if (length === 1) return;
       else parts = Math.min(steps.length, 2 * parts);
@@ -160,17 +160,17 @@ class Shrinker {
   }
 
   /** Tries removing all `store` actions, which makes writes durable immediately. */
-  leaveOutDisks(): boolean {
+  removeDiskActions(): boolean {
     const left = this.steps.filter(({ action }) => action.verb !== "store");
-    return left.length < this.steps.length && this.keep(left);
+    return left.length < this.steps.length && this.tryCandidate(left);
   }
 
   /** Tries removing pairs of actions that cannot be removed separately, such as a crash and its restart. */
-  leaveOutTwo(): boolean {
+  removePair(): boolean {
     const { steps } = this;
     for (let a = 0; a < steps.length; a++)
-      for (let b = a + 1; b < steps.length && this.replays < MOST_REPLAYS; b++)
-        if (this.keep(steps.filter((_, i) => i !== a && i !== b))) return true;
+      for (let b = a + 1; b < steps.length && this.replays < MAX_REPLAYS; b++)
+        if (this.tryCandidate(steps.filter((_, i) => i !== a && i !== b))) return true;
     return false;
   }
 }

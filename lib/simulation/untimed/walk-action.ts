@@ -88,17 +88,17 @@ export function flightOf(
   world: WalkWorld,
   name: { from: number; to: number; kind: string; nth: number },
 ): number {
-  const fitting: number[] = [];
+  const matches: number[] = [];
   for (let i = 0; i < world.flights.count; i++) {
     if (
       world.flights.from[i] === name.from &&
       world.flights.to[i] === name.to &&
       world.flights.message[i].kind === name.kind
     )
-      fitting.push(i);
+      matches.push(i);
   }
-  if (name.nth >= fitting.length) return -1;
-  return fitting.sort((a, b) => world.flights.serial[a] - world.flights.serial[b])[name.nth];
+  if (name.nth >= matches.length) return -1;
+  return matches.sort((a, b) => world.flights.serial[a] - world.flights.serial[b])[name.nth];
 }
 
 /** Builds an action that names the in-flight message at index `flight`. */

@@ -28,7 +28,7 @@ export function drawRates({ protocol, nodes, settings }: WalkWorld, seed: number
  * Returns the invariant name `clockRight` if a live node's interval excludes the true time, or null
  * otherwise.
  */
-export function wrongClock(world: WalkWorld): "clockRight" | null {
+export function clockViolation(world: WalkWorld): "clockRight" | null {
   const { clocks } = world.protocol;
   if (clocks === undefined) return null;
   const { self } = world;

@@ -7,7 +7,7 @@ import type { WalkWorld } from "./walk-world.ts";
  * Draws between zero and the tolerated number of Byzantine nodes. Returns null if the protocol tolerates
  * none.
  */
-export function drawLiars(
+export function drawByzantineNodes(
   { protocol, nodes, settings }: Pick<WalkWorld, "protocol" | "nodes" | "settings">,
   seed: number,
 ): ReadonlySet<NodeId> | null {

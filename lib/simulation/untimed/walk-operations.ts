@@ -2,7 +2,7 @@
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
 import { CallAnswers } from "../timed/call-answers.ts";
-import { SessionMarks } from "../timed/session-marks.ts";
+import { SessionVersions } from "../timed/session-marks.ts";
 
 /** A client operation in an untimed walk, with its outcome. Times are action counts. */
 export interface WalkOperation {
@@ -20,7 +20,7 @@ export interface WalkOperation {
 export class WalkOperations {
   /** All operations, indexed by ID. */
   readonly all: WalkOperation[] = [];
-  private readonly marks = new SessionMarks();
+  private readonly marks = new SessionVersions();
   private readonly answers = new CallAnswers();
 
   clear(): void {
@@ -45,7 +45,7 @@ export class WalkOperations {
    * Records a node's reply, which may still be waiting for a disk write. Returns the number that the reply
    * carries.
    */
-  give(operation: Operation, value: number, seen: number, answer: Plain | undefined): number {
+  recordReply(operation: Operation, value: number, seen: number, answer: Plain | undefined): number {
     if (seen > 0) this.marks.answer(operation, seen);
     return answer === undefined ? value : this.answers.keep(operation, answer);
   }

@@ -21,28 +21,28 @@ export class WalkTimers {
    *
    * @throws UsageError if the protocol has no timer with that name
    */
-  placeOf(node: NodeId, name: string): number {
+  indexOf(node: NodeId, name: string): number {
     const { names } = this;
     for (let i = 0; i < names.length; i++) if (names[i] === name) return node * names.length + i;
     throw unknownName(this.protocol, "timer", name, names);
   }
 
-  start(place: number): void {
-    if (this.running[place] === 1) return;
-    this.running[place] = 1;
+  start(index: number): void {
+    if (this.running[index] === 1) return;
+    this.running[index] = 1;
     this.count++;
   }
 
-  stop(place: number): void {
-    if (this.running[place] === 0) return;
-    this.running[place] = 0;
+  stop(index: number): void {
+    if (this.running[index] === 0) return;
+    this.running[index] = 0;
     this.count--;
   }
 
   /** Stops all timers of a crashed node. */
   stopAll(node: NodeId): void {
     const { length } = this.names;
-    for (let place = node * length; place < (node + 1) * length; place++) this.stop(place);
+    for (let index = node * length; index < (node + 1) * length; index++) this.stop(index);
   }
 
   clear(): void {

@@ -40,7 +40,7 @@ class Player {
   private readonly leading: (Span | null)[] = [];
   private readonly down: (Span | null)[] = [];
   private readonly terms = new Map<number, number>();
-  private readonly settled = new Set<string>();
+  private readonly committed = new Set<string>();
   private readonly quorum = new Set<number>();
   private handled: Draft | null = null;
 
@@ -159,8 +159,8 @@ class Player {
     if (what === "leader") this.terms.set(value, slot);
     if (what === "leader" || what === "proposed") return;
     const name = `${what} ${slot}`;
-    if (this.settled.has(name)) return;
-    this.settled.add(name);
+    if (this.committed.has(name)) return;
+    this.committed.add(name);
     this.marks.push({ process: this.world.self, time: this.world.step, kind: "commit", label: name });
     if (this.handled !== null) this.quorum.add(this.messages.indexOf(this.handled));
   }

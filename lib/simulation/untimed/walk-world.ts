@@ -23,10 +23,10 @@ import {
 } from "../protocol.ts";
 import { Sightings } from "../sightings.ts";
 import { Dispatcher } from "../timed/dispatcher.ts";
-import { drawRates, wrongClock } from "./walk-clocks.ts";
+import { clockViolation, drawRates } from "./walk-clocks.ts";
 import { Flights } from "./walk-flights.ts";
 import { WalkInvariants } from "./walk-invariants.ts";
-import { drawLiars } from "./walk-liars.ts";
+import { drawByzantineNodes } from "./walk-liars.ts";
 import { type WalkOperation, WalkOperations } from "./walk-operations.ts";
 import { walkOracle } from "./walk-oracle.ts";
 import { WalkTimers } from "./walk-timers.ts";
@@ -66,9 +66,9 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   readonly settings: Settings;
   readonly rules: unknown;
   /** The Byzantine nodes in this walk. Null if the protocol tolerates none. */
-  private liars: ReadonlySet<NodeId> | null = null;
+  private byzantine: ReadonlySet<NodeId> | null = null;
   readonly random = new RandomStream(1, 2, 3, 4);
-  private readonly lot = new RandomStream(1, 2, 3, 4);
+  private readonly sharedStream = new RandomStream(1, 2, 3, 4);
   private seed = 0;
   oracle = walkOracle(this);
   readonly protocol: AnyProtocol;
@@ -77,7 +77,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   /** States of the nodes that are up, in ascending order of node ID. */
   up: object[] = [];
   /** `up` without the Byzantine nodes. Invariants and `sometimes` conditions are evaluated on these. */
-  private judged: readonly object[] = [];
+  private honestUp: readonly object[] = [];
   readonly flights = new Flights();
   readonly timers: WalkTimers;
   readonly writes: Write[][];
@@ -105,7 +105,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   private readonly dispatcher: Dispatcher;
   private readonly invariants: WalkInvariants;
   private readonly sightings: Sightings;
-  private readonly whenFired: readonly ((node: object, context: WalkWorld) => void)[];
+  private readonly timerHandlers: readonly ((node: object, context: WalkWorld) => void)[];
 
   constructor(protocol: AnyProtocol, nodes: number, settings: Settings) {
     this.protocol = protocol;
@@ -120,7 +120,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.invariants = new WalkInvariants(protocol, nodes);
     this.sightings = new Sightings(protocol);
     this.seen = this.sightings.seen;
-    this.whenFired = Object.values(timers);
+    this.timerHandlers = Object.values(timers);
   }
 
   /** Starts a new walk in which every node boots for the first time. Seeds the protocol's random stream. */
@@ -128,7 +128,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.random.restart(seed);
     this.seed = seed;
     this.oracle = walkOracle(this);
-    this.liars = drawLiars(this, seed);
+    this.byzantine = drawByzantineNodes(this, seed);
     this.flights.clear();
     this.timers.clear();
     this.clients.clear();
@@ -145,7 +145,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
       this.isUp[node] = true;
     }
     for (let node = 0; node < this.nodes; node++) this.boot(node);
-    this.listUp();
+    this.updateUpList();
     this.invariants.clear();
   }
 
@@ -168,7 +168,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   fire(node: NodeId, timer: number): void {
     this.timers.stop(node * this.timers.names.length + timer);
     this.self = node;
-    this.whenFired[timer](this.states[node], this);
+    this.timerHandlers[timer](this.states[node], this);
     this.finish(node);
   }
 
@@ -178,13 +178,13 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     if (write === undefined) throw new UsageError(`walk: node ${node} must have a write under way, got none`);
     this.durable.store(node, write.record);
     this.self = node;
-    if (write.held !== null) this.goOn(write.held);
+    if (write.held !== null) this.release(write.held);
     // Releasing messages does not change the node, unless some are addressed to the node itself.
     if (this.localCount > 0) this.finish(node);
   }
 
   /** Performs the sends and replies that were waiting for a write. */
-  private goOn(held: readonly Action[]): void {
+  private release(held: readonly Action[]): void {
     for (const action of held) {
       if (action.what === "send") this.send(action.to, action.body as MessageShape);
       else if (action.what === "reply") this.reply(action.body as Operation, action.value);
@@ -205,15 +205,15 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.writes[node].length = 0;
     this.timers.stopAll(node);
     this.invariants.replace(node);
-    if (!this.liars?.has(node)) this.invariants.touch(node, this.states[node]);
-    this.listUp();
+    if (!this.byzantine?.has(node)) this.invariants.touch(node, this.states[node]);
+    this.updateUpList();
   }
 
   /** Restarts a crashed node from its durable state. */
   restart(node: NodeId): void {
     this.isUp[node] = true;
     this.boot(node);
-    this.listUp();
+    this.updateUpList();
   }
 
   /** Sends a new operation to a node. `client` identifies the session. */
@@ -252,7 +252,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
       this.violation = { kind: "claim", name: what, detail: `${what} of ${slot} was ${before}, now ${now}` };
       return false;
     }
-    const name = this.invariants.broken(this.judged) ?? wrongClock(this);
+    const name = this.invariants.broken(this.honestUp) ?? clockViolation(this);
     if (name !== null) this.violation = { kind: "invariant", name, detail: "does not hold" };
     return name === null;
   }
@@ -265,7 +265,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
 
   /** Records which `sometimes` conditions currently hold. */
   look(): void {
-    this.sightings.look(this.judged);
+    this.sightings.look(this.honestUp);
   }
 
   // ---- Context methods
@@ -285,8 +285,8 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   }
 
   lots(thing: number): RandomStream {
-    this.lot.restart(thing, this.seed);
-    return this.lot;
+    this.sharedStream.restart(thing, this.seed);
+    return this.sharedStream;
   }
 
   broadcast(message: MessageShape): void {
@@ -294,11 +294,11 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   }
 
   setTimer(name: string, _delay: number): void {
-    this.timers.start(this.timers.placeOf(this.self, name));
+    this.timers.start(this.timers.indexOf(this.self, name));
   }
 
   clearTimer(name: string): void {
-    this.timers.stop(this.timers.placeOf(this.self, name));
+    this.timers.stop(this.timers.indexOf(this.self, name));
   }
 
   setWorkTimer(name: string, seconds: number): void {
@@ -328,7 +328,7 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   }
 
   reply(operation: Operation, given: number, seen = 0, answer?: Plain): void {
-    const value = this.clients.give(operation, given, seen, answer);
+    const value = this.clients.recordReply(operation, given, seen, answer);
     if (this.holding === null) this.clients.take(operation, value, this.step);
     else this.hold({ what: "reply", to: -1, value, body: operation });
   }
@@ -375,11 +375,11 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   observed(_name: string, _value: number): void {}
 
   get lies(): boolean {
-    return this.liars?.has(this.self) ?? false;
+    return this.byzantine?.has(this.self) ?? false;
   }
 
   claim(what: string, slot: number, value: number): void {
-    if (this.liars?.has(this.self)) return;
+    if (this.byzantine?.has(this.self)) return;
     this.claims.claim(what, slot, value);
   }
 
@@ -405,12 +405,12 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
     this.localCount = 0;
   }
 
-  private listUp(): void {
+  private updateUpList(): void {
     const { states, isUp } = this;
     const up: object[] = [];
     for (let node = 0; node < states.length; node++) if (isUp[node]) up.push(states[node]);
     this.up = up;
-    const { liars } = this;
-    this.judged = liars === null ? up : states.filter((_, node) => isUp[node] && !liars.has(node));
+    const { byzantine } = this;
+    this.honestUp = byzantine === null ? up : states.filter((_, node) => isUp[node] && !byzantine.has(node));
   }
 }

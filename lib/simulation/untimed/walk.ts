@@ -46,11 +46,11 @@ const [DELIVER, LOSE, REPEAT, STORE, FIRE, CRASH, RESTART, ASK, COMMAND, REQUEST
 ] as const;
 const KINDS = 10;
 
-const LENGTH = 200;
+const DEFAULT_LENGTH = 200;
 const KEYS = 2;
 const CLIENTS = 2;
 /** Number of keys for multi-key calls. */
-const TOGETHER = 3;
+const TRANSACTION_KEYS = 3;
 
 /**
  * Checks the client operations of a walk. Returns a description of the violation, or null if there is none.
@@ -117,7 +117,7 @@ export class Walker {
     this.world = new WalkWorld(protocol, system.nodes, system.settings);
     this.sums = Array.from({ length: 8 * (system.nodes + 1) }, () => new Float64Array(KINDS));
     this.summed = new Uint8Array(this.sums.length);
-    this.actions = options.actions ?? protocol.walkLength ?? LENGTH;
+    this.actions = options.actions ?? protocol.walkLength ?? DEFAULT_LENGTH;
     this.judge = options.judge ?? null;
     this.record = options.record ?? null;
     this.commands = Object.keys(protocol.commands ?? {});
@@ -132,11 +132,11 @@ export class Walker {
     const { world, choice } = this;
     choice.restart(2 * seed + 1);
     const profile = drawProfile(choice, world);
-    this.weigh(profile);
+    this.setWeights(profile);
     world.slowDisk = profile.slowDisk;
     try {
       world.reset(seed);
-      this.wander(profile);
+      this.performActions(profile);
       world.look();
     } catch (error) {
       world.violation ??= {
@@ -146,13 +146,13 @@ export class Walker {
       };
     }
     if (world.violation === null && this.judge !== null) {
-      const wrong = this.judge(world.operations);
-      if (wrong !== null) world.violation = { kind: "history", name: "history", detail: wrong };
+      const problem = this.judge(world.operations);
+      if (problem !== null) world.violation = { kind: "history", name: "history", detail: problem };
     }
     return world.violation;
   }
 
-  private weigh(profile: WalkProfile): void {
+  private setWeights(profile: WalkProfile): void {
     const { weights } = this;
     weights[DELIVER] = profile.deliver;
     weights[LOSE] = profile.lose;
@@ -168,7 +168,7 @@ export class Walker {
     this.summed.fill(0);
   }
 
-  private wander(profile: WalkProfile): void {
+  private performActions(profile: WalkProfile): void {
     const { world, actions } = this;
     for (let step = 0; step < actions; step++) {
       world.step = step + 1;
@@ -216,7 +216,7 @@ export class Walker {
         this.restart(this.nodeDown());
         break;
       case ASK:
-        this.askAgain(choice.integer(world.operations.length));
+        this.retry(choice.integer(world.operations.length));
         break;
       case COMMAND:
         this.command();
@@ -235,7 +235,7 @@ export class Walker {
     if (world.flights.count > 0) possible |= 1;
     if (world.timers.count > 0) possible |= 2;
     if (world.operations.length > 0) possible |= 4;
-    if (this.summed[possible] === 0) this.sumUp(possible);
+    if (this.summed[possible] === 0) this.computeSums(possible);
     const sums = this.sums[possible];
     const u = this.choice.uniform() * sums[KINDS - 1];
     for (let kind = 0; kind < KINDS; kind++) if (u < sums[kind]) return kind;
@@ -243,23 +243,23 @@ export class Walker {
   }
 
   /** Computes the cumulative weights for one combination of enabled action kinds. */
-  private sumUp(possible: number): void {
+  private computeSums(possible: number): void {
     const { world, weights } = this;
     this.summed[possible] = 1;
     const sums = this.sums[possible];
     const up = possible >> 3;
     const down = world.nodes - up;
-    const moving = (possible & 1) !== 0;
+    const hasMessages = (possible & 1) !== 0;
     let sum = 0;
     for (let kind = 0; kind < KINDS; kind++) {
-      let can = up > 0;
-      if (kind <= REPEAT) can = moving;
-      else if (kind === STORE) can = world.slowDisk;
-      else if (kind === FIRE) can = (possible & 2) !== 0;
-      else if (kind === CRASH) can = up > 0 && down < this.mostDown;
-      else if (kind === RESTART) can = down > 0;
-      else if (kind === ASK) can = up > 0 && (possible & 4) !== 0;
-      if (can) sum += weights[kind];
+      let isEnabled = up > 0;
+      if (kind <= REPEAT) isEnabled = hasMessages;
+      else if (kind === STORE) isEnabled = world.slowDisk;
+      else if (kind === FIRE) isEnabled = (possible & 2) !== 0;
+      else if (kind === CRASH) isEnabled = up > 0 && down < this.mostDown;
+      else if (kind === RESTART) isEnabled = down > 0;
+      else if (kind === ASK) isEnabled = up > 0 && (possible & 4) !== 0;
+      if (isEnabled) sum += weights[kind];
       sums[kind] = sum;
     }
   }
@@ -307,7 +307,7 @@ export class Walker {
     this.world.restart(node);
   }
 
-  private askAgain(id: number): void {
+  private retry(id: number): void {
     const { world } = this;
     if (world.operations[id].outcome !== "unknown") return;
     const node = this.nodeUp();
@@ -343,7 +343,7 @@ export class Walker {
     const call = semantics.draw(
       reads,
       this.choice,
-      semantics.together ? { ...asker, keys: this.several(reads) } : asker,
+      semantics.together ? { ...asker, keys: this.transactionKeys(reads) } : asker,
     );
     const verb = call.reads ? "read" : "write";
     const at = semantics.together ? 0 : key;
@@ -354,21 +354,21 @@ export class Walker {
   /**
    * Chooses a transaction's keys from a small set, so that transactions conflict. `reads` makes it read-only.
    */
-  private several(reads: boolean): KeysAskedFor {
+  private transactionKeys(reads: boolean): KeysAskedFor {
     const { choice } = this;
-    const key = () => choice.integer(TOGETHER);
-    return { size: 1 + choice.integer(TOGETHER), reads: reads ? 1 : 0.5, key };
+    const key = () => choice.integer(TRANSACTION_KEYS);
+    return { size: 1 + choice.integer(TRANSACTION_KEYS), reads: reads ? 1 : 0.5, key };
   }
 
   private nodeUp(): number {
-    return this.nodeThat(true);
+    return this.randomNode(true);
   }
 
   private nodeDown(): number {
-    return this.nodeThat(false);
+    return this.randomNode(false);
   }
 
-  private nodeThat(isUp: boolean): number {
+  private randomNode(isUp: boolean): number {
     const { world } = this;
     let node = this.choice.integer(world.nodes);
     while (world.isUp[node] !== isUp) node = (node + 1) % world.nodes;

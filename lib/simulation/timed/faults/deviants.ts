@@ -10,7 +10,7 @@ import type { NodeId } from "../../../core/system.ts";
 import type { AnyProtocol, Context, MessageShape } from "../../protocol.ts";
 
 /** The context fields that are read or overridden while a Byzantine node's handler runs. */
-type Acting = {
+type MutableContext = {
   -readonly [K in keyof Pick<Context<never, MessageShape>, "self" | "rules" | "lies">]: Context<
     never,
     MessageShape
@@ -24,7 +24,7 @@ export class Deviants {
    * The nodes that are currently Byzantine, each with the buggy protocol that it runs, or null if it
    * equivocates.
    */
-  private readonly now = new Map<NodeId, AnyProtocol | null>();
+  private readonly active = new Map<NodeId, AnyProtocol | null>();
   private readonly ever = new Set<NodeId>();
   private readonly protocol: AnyProtocol;
 
@@ -39,22 +39,24 @@ export class Deviants {
 
   begin(node: NodeId, bug: string | undefined): void {
     this.ever.add(node);
-    this.now.set(node, bug === undefined ? null : (this.protocol.bugs?.[bug] ?? null));
+    this.active.set(node, bug === undefined ? null : (this.protocol.bugs?.[bug] ?? null));
   }
 
   end(node: NodeId): void {
-    this.now.delete(node);
+    this.active.delete(node);
   }
 
   /** Returns a protocol that dispatches each handler to the version that the current node is running. */
-  played(): AnyProtocol {
+  wrapProtocol(): AnyProtocol {
     const { protocol } = this;
     const table = (name: "messages" | "timers" | "commands", context: number): never =>
       Object.fromEntries(
         Object.keys(protocol[name] ?? {}).map((key) => [
           key,
           (...given: readonly unknown[]) =>
-            this.act(given[context] as Acting, (own) => ((own[name] ?? {}) as Handlers)[key](...given)),
+            this.dispatch(given[context] as MutableContext, (own) =>
+              ((own[name] ?? {}) as Handlers)[key](...given),
+            ),
         ]),
       ) as never;
     return {
@@ -63,13 +65,14 @@ export class Deviants {
       timers: table("timers", 1),
       ...(protocol.commands === undefined ? {} : { commands: table("commands", 2) }),
       request: (node, operation, context) =>
-        this.act(context as Acting, (own) => own.request(node, operation, context)),
-      boot: (context, durable) => this.act(context as Acting, (own) => own.boot(context, durable)),
+        this.dispatch(context as MutableContext, (own) => own.request(node, operation, context)),
+      boot: (context, durable) =>
+        this.dispatch(context as MutableContext, (own) => own.boot(context, durable)),
     };
   }
 
-  private act<Result>(context: Acting, handle: (own: AnyProtocol) => Result): Result {
-    const bug = this.now.get(context.self);
+  private dispatch<Result>(context: MutableContext, handle: (own: AnyProtocol) => Result): Result {
+    const bug = this.active.get(context.self);
     if (bug === undefined) return handle(this.protocol);
     const { rules } = context;
     context.lies = bug === null;

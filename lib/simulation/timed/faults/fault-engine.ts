@@ -18,11 +18,11 @@ import type { Cores } from "../cores.ts";
 import type { Disk } from "../disk.ts";
 import * as slotColumns from "../event-slots.ts";
 import { OK } from "../history.ts";
-import { isOfNode } from "../node-events.ts";
+import { isNodeEvent } from "../node-events.ts";
 import type { FaultSpan } from "./fault-log.ts";
 import { FaultyNodes } from "./faulty-nodes.ts";
 import { reachOf } from "./link-faults.ts";
-import { Nemesis, type Victim } from "./nemesis.ts";
+import { type FaultTarget, Nemesis } from "./nemesis.ts";
 import { Retries } from "./retries.ts";
 
 const { CORE_FREE, DEAD, FAULT, FROM, INTS, MESSAGE, REFUSAL, REQUEST, RETRY, TAKEN_IN, TIMERS, TO, TYPE } =
@@ -33,10 +33,10 @@ const { CORE_FREE, DEAD, FAULT, FROM, INTS, MESSAGE, REFUSAL, REQUEST, RETRY, TA
  * between two faults is not missed. In larger clusters, the interval is about the number of nodes, and
  * changed nodes are checked incrementally.
  */
-export const LOOK_EVERY_WITH_FAULTS = 32;
+export const CHECK_INTERVAL_WITH_FAULTS = 32;
 
 /** Runs one protocol on one system, with faults. */
-export class FaultEngine extends FaultyNodes implements Victim {
+export class FaultEngine extends FaultyNodes implements FaultTarget {
   private readonly nemesis: Nemesis;
   private readonly faults: RandomStream;
   private readonly clientLinks: ClientLinks;
@@ -47,7 +47,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
   private readonly arrivals: number[] = [];
   private arrivalCount = 0;
   /** Bit mask for the invariant check interval, which is a power of two. */
-  private readonly betweenLooks: number;
+  private readonly checkMask: number;
 
   constructor(
     protocol: AnyProtocol,
@@ -58,7 +58,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
   ) {
     super(protocol, system, clients, streams, options);
     const { placement } = system.network;
-    this.betweenLooks = 2 ** Math.ceil(Math.log2(Math.max(LOOK_EVERY_WITH_FAULTS, placement.length))) - 1;
+    this.checkMask = 2 ** Math.ceil(Math.log2(Math.max(CHECK_INTERVAL_WITH_FAULTS, placement.length))) - 1;
     this.faults = streams.stream("faults");
     this.nemesis = new Nemesis(system.faults ?? [], placement.length, this.faults, this);
     this.clientLinks = new ClientLinks(clients, placement);
@@ -99,7 +99,7 @@ export class FaultEngine extends FaultyNodes implements Victim {
 
   deviate(node: NodeId, bug: string | undefined): void {
     this.options.deviants?.begin(node, bug);
-    this.listAnew();
+    this.invalidateUpCache();
   }
 
   conform(node: NodeId): void {
@@ -129,10 +129,10 @@ export class FaultEngine extends FaultyNodes implements Victim {
   close(node: NodeId): void {
     if (this.protocol.closed === undefined) return;
     this.closing.add(node);
-    for (let other = 0; other < this.nodes; other++) if (other !== node) this.hangUp(node, other);
+    for (let other = 0; other < this.nodes; other++) if (other !== node) this.sendClosed(node, other);
   }
 
-  private hangUp(node: NodeId, other: NodeId): void {
+  private sendClosed(node: NodeId, other: NodeId): void {
     if (!this.isUp[other] || this.isCut(node, other)) return;
     const message = this.protocol.closed as MessageShape;
     const arrival = this.network.send(node, other, 0, this.now);
@@ -150,14 +150,14 @@ export class FaultEngine extends FaultyNodes implements Victim {
   // ---- Events
 
   protected override handle(slot: number): void {
-    this.happen(slot);
+    this.dispatchEvent(slot);
     const { leader } = this.log;
     if (leader >= 0 && leader === this.self && this.protocol.leads?.(this.states[leader]) === false)
-      this.log.ceased(this.clock);
-    if (this.claims.contradiction !== null || (this.events & this.betweenLooks) === 0) this.look();
+      this.log.endLeadership(this.clock);
+    if (this.claims.contradiction !== null || (this.events & this.checkMask) === 0) this.checkInvariants();
   }
 
-  private happen(slot: number): void {
+  private dispatchEvent(slot: number): void {
     if (slot >= TIMERS) {
       super.handle(slot);
       return;
@@ -165,24 +165,27 @@ export class FaultEngine extends FaultyNodes implements Victim {
     const { ints } = this.slots;
     const [type, to] = [ints[slot * INTS + TYPE], ints[slot * INTS + TO]];
     if (type === FAULT) {
-      this.slots.give(slot);
+      this.slots.release(slot);
       this.nemesis.due(to, this.now);
     } else if (type === DEAD) {
-      this.slots.give(slot);
+      this.slots.release(slot);
     } else if (type === RETRY) {
       this.retryDue(slot);
-    } else if (isOfNode(type) && (!this.isUp[to] || this.cutOnArrival(type, to, ints[slot * INTS + FROM]))) {
+    } else if (
+      isNodeEvent(type) &&
+      (!this.isUp[to] || this.cutOnArrival(type, to, ints[slot * INTS + FROM]))
+    ) {
       const from = ints[slot * INTS + FROM];
-      if (type === MESSAGE && this.closing.has(to) && !this.isCut(from, to)) this.hangUp(to, from);
-      this.loseJob(slot, type);
-      this.slots.give(slot);
+      if (type === MESSAGE && this.closing.has(to) && !this.isCut(from, to)) this.sendClosed(to, from);
+      this.dropJob(slot, type);
+      this.slots.release(slot);
     } else if ((type === TAKEN_IN || type === CORE_FREE) && (this.cores as Cores).ends[slot] > this.now) {
       this.queue.push((this.cores as Cores).ends[slot], slot); // The process was paused during the job.
-    } else if (isOfNode(type) && this.now < this.pausedUntil[to]) {
+    } else if (isNodeEvent(type) && this.now < this.pausedUntil[to]) {
       this.queue.push(this.pausedUntil[to], slot);
     } else if (type === REFUSAL && ints[slot * INTS + FROM] < 0 && this.retries.on) {
       this.slots.body[slot] = null;
-      this.slots.give(slot); // No leader is known yet. The client resends when its retry timeout expires.
+      this.slots.release(slot); // No leader is known yet. The client resends when its retry timeout expires.
     } else {
       super.handle(slot);
     }
@@ -195,8 +198,8 @@ export class FaultEngine extends FaultyNodes implements Victim {
       else super.reachCpu(slot, node, arrived);
       return;
     }
-    this.loseJob(slot, this.slots.type(slot));
-    this.slots.give(slot);
+    this.dropJob(slot, this.slots.type(slot));
+    this.slots.release(slot);
   }
 
   /** Returns whether a message's link is cut at the time of arrival, in which case the message is dropped. */
@@ -232,18 +235,18 @@ export class FaultEngine extends FaultyNodes implements Victim {
       return;
     }
     const bytes = this.sized ? this.protocol.bytes(message, this.settings) : 0;
-    if (this.sendCosts) this.putOut(bytes);
+    if (this.sendCosts) this.chargeSend(bytes);
     let late = 0;
     for (const { links, extra } of nemesis.delayed)
       if (links.has(self, to)) late += (extra as Distribution).sample(this.faults);
     let arrival = this.network.send(self, to, bytes, this.clock, late);
-    const wait = this.heldBack(to, message, bytes);
+    const wait = this.nagleDelay(to, message, bytes);
     arrival += wait;
     // A duplicate leaves at the same time as the original, so it includes the Nagle delay.
     const left = arrival - this.network.propagation + wait;
     this.sent++;
     const isCut = nemesis.isCut(self, to);
-    if (isCut || this.strikes(nemesis.lossOn(self, to))) {
+    if (isCut || this.occurs(nemesis.lossOn(self, to))) {
       this.dropped++;
       addKind(this.unhandled, message.kind, 1);
       this.log.lost(isCut ? "cut" : "lost");
@@ -252,20 +255,20 @@ export class FaultEngine extends FaultyNodes implements Victim {
     for (const { links, probability, extra } of nemesis.reordered)
       if (links.has(self, to) && this.faults.uniform() < probability)
         arrival += (extra as Distribution).sample(this.faults);
-    this.put(to, message, bytes, arrival);
-    if (this.strikes(nemesis.repeatOn(self, to))) {
+    this.deliverAt(to, message, bytes, arrival);
+    if (this.occurs(nemesis.repeatOn(self, to))) {
       this.duplicated++;
       addKind(this.unhandled, message.kind, -1);
-      this.put(to, message, bytes, this.network.copyArrival(self, to, left));
+      this.deliverAt(to, message, bytes, this.network.copyArrival(self, to, left));
     }
   }
 
-  private strikes(chance: number): boolean {
+  private occurs(chance: number): boolean {
     return chance > 0 && this.faults.uniform() < chance;
   }
 
-  private put(to: NodeId, message: MessageShape, bytes: number, arrival: number): void {
-    this.fill(to, message, bytes, arrival, arrival - this.network.transmission);
+  private deliverAt(to: NodeId, message: MessageShape, bytes: number, arrival: number): void {
+    this.scheduleArrival(to, message, bytes, arrival, arrival - this.network.transmission);
     this.arrivals[this.arrivalCount++] = arrival;
   }
 
@@ -293,30 +296,30 @@ export class FaultEngine extends FaultyNodes implements Victim {
     super.startWrite(node, disk, time);
   }
 
-  protected override written(slot: number, node: NodeId): void {
+  protected override completeWrite(slot: number, node: NodeId): void {
     if (this.nemesis.diskFails[node] === 1) {
-      this.slots.give(slot);
+      this.slots.release(slot);
       this.nemesis.diskFailed(node);
       return;
     }
-    super.written(slot, node);
+    super.completeWrite(slot, node);
   }
 
-  protected override takeInTime(slot: number): number {
+  protected override receiveCost(slot: number): number {
     const node = this.slots.ints[slot * INTS + TO];
-    return super.takeInTime(slot) * this.nemesis.cpuFactor[node];
+    return super.receiveCost(slot) * this.nemesis.cpuFactor[node];
   }
 
   // ---- Clients
 
   /** Returns when the operation's latest attempt was sent. Used by the recorder. */
-  askedAt = (operation: Operation): number => this.retries.askedAt(operation);
+  lastSentAt = (operation: Operation): number => this.retries.lastSentAt(operation);
 
-  protected override ask(operation: Operation, time: number): void {
+  protected override sendRequest(operation: Operation, time: number): void {
     const { retries } = this;
     const node = retries.choose(operation, time);
-    const attempt = retries.asks(operation, node, time);
-    super.ask(operation, time, node);
+    const attempt = retries.recordAttempt(operation, node, time);
+    super.sendRequest(operation, time, node);
     if (retries.on)
       this.queue.push(time + retries.patience, this.slots.take(RETRY, node, attempt, operation, 0, 0));
   }
@@ -325,10 +328,10 @@ export class FaultEngine extends FaultyNodes implements Victim {
   private retryDue(slot: number): void {
     const operation = this.slots.body[slot] as Operation;
     const attempt = this.slots.ints[slot * INTS + FROM];
-    const asked = this.slots.ints[slot * INTS + TO];
+    const triedNode = this.slots.ints[slot * INTS + TO];
     this.slots.body[slot] = null;
-    this.slots.give(slot);
-    if (this.retries.isDue(operation, attempt, asked, this.now)) this.ask(operation, this.now);
+    this.slots.release(slot);
+    if (this.retries.isDue(operation, attempt, triedNode, this.now)) this.sendRequest(operation, this.now);
   }
 
   protected override endOperation(

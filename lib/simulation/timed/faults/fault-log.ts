@@ -33,7 +33,7 @@ export interface LeaderSpan {
 }
 
 /** Maximum length of each list in the log. Later entries are dropped. */
-const MOST = 100_000;
+const MAX_ENTRIES = 100_000;
 
 /** Records the faults of a run as they occur. */
 export class FaultLog {
@@ -48,12 +48,12 @@ export class FaultLog {
   /** Records the start of a fault. The caller sets the span's `to` when the fault ends. */
   begins(spec: FaultSpec, node: NodeId, time: number): FaultSpan {
     const span = { spec, node, from: time, to: Number.POSITIVE_INFINITY };
-    if (this.spans.length < MOST) this.spans.push(span);
+    if (this.spans.length < MAX_ENTRIES) this.spans.push(span);
     return span;
   }
 
   mark(node: NodeId, time: number, kind: FaultMark["kind"], label: string): void {
-    if (this.marks.length < MOST) this.marks.push({ node, time, kind, label });
+    if (this.marks.length < MAX_ENTRIES) this.marks.push({ node, time, kind, label });
   }
 
   /** The node that made the latest "leader" claim, or -1 if it no longer leads. */
@@ -63,7 +63,7 @@ export class FaultLog {
 
   claimed(what: string, slot: number, node: NodeId, time: number): void {
     if (what === "leader") {
-      this.ceased(time);
+      this.endLeadership(time);
       this.leading = {
         node,
         term: slot,
@@ -71,14 +71,14 @@ export class FaultLog {
         serves: Number.POSITIVE_INFINITY,
         to: Number.POSITIVE_INFINITY,
       };
-      if (this.leaders.length < MOST) this.leaders.push(this.leading);
+      if (this.leaders.length < MAX_ENTRIES) this.leaders.push(this.leading);
     } else if (this.leading !== null && node === this.leading.node && this.leading.serves > time) {
       this.leading.serves = time;
     }
   }
 
   /** Ends the current leader's span. */
-  ceased(time: number): void {
+  endLeadership(time: number): void {
     if (this.leading !== null) this.leading.to = time;
     this.leading = null;
   }

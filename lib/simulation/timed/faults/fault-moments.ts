@@ -19,7 +19,7 @@ import { Recovery } from "./recovery.ts";
 type Until = (now: number) => number;
 
 /** A recovery condition whose fault has occurred. */
-interface Awaited {
+interface PendingCondition {
   readonly name: string;
   readonly begun: number;
   readonly until: Until;
@@ -34,8 +34,8 @@ export class FaultMoments {
   readonly times: Record<string, number> = {};
   private readonly protocol: AnyProtocol;
   /** Metrics whose fault has not occurred yet. */
-  private asked: readonly (MomentName & { readonly name: string })[];
-  private awaited: readonly Awaited[] = [];
+  private notStarted: readonly (MomentName & { readonly name: string })[];
+  private awaited: readonly PendingCondition[] = [];
   /** Time of the earliest unchecked state change that happened outside a handler, or NaN if there is none. */
   private changed = Number.NaN;
   private engine: FaultEngine | null = null;
@@ -45,18 +45,18 @@ export class FaultMoments {
 
   constructor(protocol: AnyProtocol, names: readonly string[]) {
     this.protocol = protocol;
-    this.asked = names.map((name) => ({ name, ...(readMomentName(name) as MomentName) }));
+    this.notStarted = names.map((name) => ({ name, ...(readMomentName(name) as MomentName) }));
     for (const name of names) this.times[name] = Number.NaN;
   }
 
   /** Returns the protocol with every handler wrapped, or unchanged if no recovery metric was requested. */
   watched(protocol: AnyProtocol): AnyProtocol {
-    if (this.asked.length === 0) return protocol;
+    if (this.notStarted.length === 0) return protocol;
     const after = (): void => {
       const { isUp, self, reached } = this.engine as FaultEngine;
       // A restarting node is not marked as up until its `boot` returns, so defer the check.
-      if (isUp[self]) this.look(reached);
-      else this.hasChanged();
+      if (isUp[self]) this.evaluate(reached);
+      else this.markChanged();
     };
     return aroundHandlers(protocol, () => this.catchUp(), after);
   }
@@ -67,25 +67,25 @@ export class FaultMoments {
    * @param onLast called once every condition has been met
    */
   listenTo(engine: object, clients: Clients | null, onLast: () => void): void {
-    if (this.asked.length === 0 || !(engine instanceof FaultEngine)) return;
+    if (this.notStarted.length === 0 || !(engine instanceof FaultEngine)) return;
     this.engine = engine;
     this.clients = clients;
     this.onLast = onLast;
-    if (clients !== null && this.asked.some(({ until }) => until === "recovered"))
+    if (clients !== null && this.notStarted.some(({ until }) => until === "recovered"))
       this.recovery = new Recovery(clients);
     const [note, noteEnd] = [engine.note.bind(engine), engine.noteEnd.bind(engine)];
     engine.note = (spec, node) => {
-      this.happened(spec.fault, false);
+      this.onFault(spec.fault, false);
       return note(spec, node);
     };
     engine.noteEnd = (span) => {
-      this.happened(span.spec.fault, true);
+      this.onFault(span.spec.fault, true);
       noteEnd(span);
     };
     const order = engine.order.bind(engine);
     engine.order = (node, command, argument) => {
       order(node, command, argument);
-      this.happened("command", false);
+      this.onFault("command", false);
     };
   }
 
@@ -101,20 +101,20 @@ export class FaultMoments {
   }
 
   /** Handles the start or end of a fault. Its effects are checked just before the next handler runs. */
-  private happened(fault: MomentName["fault"], ends: boolean): void {
+  private onFault(fault: MomentName["fault"], ends: boolean): void {
     this.catchUp();
     const begun = (this.engine as FaultEngine).eventTime;
-    this.recovery?.struck(this.protocol.name, begun);
+    this.recovery?.onFault(this.protocol.name, begun);
     const isDue = (one: MomentName): boolean => one.fault === fault && one.ends === ends;
-    const due = this.asked.filter(isDue);
-    this.asked = this.asked.filter((one) => !isDue(one));
+    const due = this.notStarted.filter(isDue);
+    this.notStarted = this.notStarted.filter((one) => !isDue(one));
     for (const { name } of due) this.times[name] = Number.POSITIVE_INFINITY;
     const more = due.map(({ name, until }) => ({ name, begun, until: this.untilOf(until, begun) }));
     this.awaited = [...this.awaited, ...more];
-    this.hasChanged();
+    this.markChanged();
   }
 
-  private hasChanged(): void {
+  private markChanged(): void {
     if (this.awaited.length > 0 && Number.isNaN(this.changed))
       this.changed = (this.engine as FaultEngine).eventTime;
   }
@@ -123,27 +123,27 @@ export class FaultMoments {
     if (Number.isNaN(this.changed)) return;
     const since = this.changed;
     this.changed = Number.NaN;
-    this.look(since);
+    this.evaluate(since);
   }
 
-  private look(now: number): void {
+  private evaluate(now: number): void {
     if (this.awaited.length === 0) return;
     const left = this.awaited.filter(({ name, begun, until }) => {
-      const came = until(now);
-      if (came === Number.POSITIVE_INFINITY) return true;
-      this.times[name] = Math.max(0, came - begun);
+      const reachedAt = until(now);
+      if (reachedAt === Number.POSITIVE_INFINITY) return true;
+      this.times[name] = Math.max(0, reachedAt - begun);
       return false;
     });
     if (left.length === this.awaited.length) return;
     this.awaited = left;
-    if (left.length === 0 && this.asked.length === 0) this.onLast();
+    if (left.length === 0 && this.notStarted.length === 0) this.onLast();
   }
 
   private untilOf(name: string, begun: number): Until {
     const engine = this.engine as FaultEngine;
-    if (name === "leaderStands") return (now) => standsSince(engine, begun, now);
+    if (name === "leaderStands") return (now) => leaderSince(engine, begun, now);
     if (name === "leaderServes")
-      return (now) => Math.max(standsSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
+      return (now) => Math.max(leaderSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
     if (name === "someoneServed" || name === "everyoneServed")
       return servedSince(this.clients as Clients, begun, name === "everyoneServed");
     if (name === "recovered") return () => Number.POSITIVE_INFINITY; // `end` computes this one after the run.
@@ -157,7 +157,7 @@ export class FaultMoments {
  * Returns since when (no earlier than `begun`) there has been a live leader that can reach a majority, or
  * Infinity if there is none.
  */
-function standsSince(engine: FaultEngine, begun: number, now: number): number {
+function leaderSince(engine: FaultEngine, begun: number, now: number): number {
   const leader = engine.leader();
   if (leader < 0 || !reachesMajority(engine, leader)) return Number.POSITIVE_INFINITY;
   // Prefer the time of the claim, which excludes CPU time that the handler used afterward.
@@ -181,13 +181,13 @@ function reachesMajority(engine: FaultEngine, node: NodeId): boolean {
  * the earliest of these times or, if `all` is true, the latest.
  */
 function servedSince(clients: Clients, begun: number, all: boolean): Until {
-  const first = new Map(clients.source.placesThatAsk.map((place) => [place, Number.POSITIVE_INFINITY]));
+  const first = new Map(clients.source.activePlaces.map((place) => [place, Number.POSITIVE_INFINITY]));
   const end = clients.end.bind(clients);
   clients.end = (operation, time, outcome, value, commitLatency) => {
     const place = clients.placeOf(operation);
-    const asked = clients.invoked[operation.handle];
+    const invokedAt = clients.invoked[operation.handle];
     end(operation, time, outcome, value, commitLatency);
-    if (outcome === OK && asked >= begun) first.set(place, Math.min(time, first.get(place) ?? time));
+    if (outcome === OK && invokedAt >= begun) first.set(place, Math.min(time, first.get(place) ?? time));
   };
   return () => (all ? Math.max(...first.values()) : Math.min(...first.values()));
 }

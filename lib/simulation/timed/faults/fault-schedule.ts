@@ -30,7 +30,7 @@ export const PROGRESS = 15;
 /** Operations per second. */
 const RATE = 12;
 /** One in this many schedules pins clients to their nodes. */
-const STAY_EVERY = 4;
+const PIN_CLIENTS_EVERY = 4;
 
 /** Checks a history. Returns a description of the violation, or null if there is none. */
 export type RowJudge = (history: readonly HistoryRow[]) => string | null;
@@ -84,7 +84,7 @@ export function runSchedule(
   });
   const faulty = { ...system, faults };
   const stay =
-    isAskedOnce(protocol, system.settings) || (protocol.entry === "any" && seed % STAY_EVERY === 0);
+    isAskedOnce(protocol, system.settings) || (protocol.entry === "any" && seed % PIN_CLIENTS_EVERY === 0);
   const load = loadOf(nodes, stay, semantics);
   const first = attempt(protocol, faulty, load, seed, LENGTH, judge);
   if (first.violation !== null || first.progressed) return first;
@@ -111,22 +111,22 @@ function attempt(
   } catch (error) {
     return { violation: violationOf(error), progressed: false, run: null, system, workload: load };
   }
-  const wrong = judge === null ? null : judge(run.history);
+  const problem = judge === null ? null : judge(run.history);
   const violation: Violation | null =
-    wrong !== null
-      ? { kind: "history", name: "history", detail: wrong }
+    problem !== null
+      ? { kind: "history", name: "history", detail: problem }
       : run.own.clockRight < 1
         ? { kind: "invariant", name: "clockRight", detail: "does not hold" }
         : null;
   const served = new Set<number>();
   for (const row of run.history) if (row.outcome === "ok" && row.invoked >= HEALED) served.add(row.client);
   // A client that is pinned to a Byzantine node cannot expect to be served.
-  const liars = new Set(
+  const byzantine = new Set(
     (system.faults ?? []).flatMap((spec) => (spec.fault === "lying" ? (spec.nodes ?? []) : [])),
   );
   const progressed =
     load.retry === undefined
-      ? load.clients.every((_, node) => liars.has(node) || served.has(node))
+      ? load.clients.every((_, node) => byzantine.has(node) || served.has(node))
       : served.size > 0;
   return { violation, progressed, run, system, workload: load };
 }

@@ -6,7 +6,7 @@ import { formatQuantity } from "../../../core/units.ts";
 import type { FaultLog, FaultSpan } from "./fault-log.ts";
 
 /** How each kind of fault is drawn: as a span on its node, as a window over links, or only as marks. */
-const SEEN: Readonly<Record<FaultSpec["fault"], TraceSpan["kind"] | "window" | "marks">> = {
+const DRAWN_AS: Readonly<Record<FaultSpec["fault"], TraceSpan["kind"] | "window" | "marks">> = {
   crash: "marks",
   command: "marks",
   pause: "paused",
@@ -24,7 +24,7 @@ const SEEN: Readonly<Record<FaultSpec["fault"], TraceSpan["kind"] | "window" | "
   isolation: "window",
 };
 
-const share = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
+const percent = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
 
 /**
  * Returns the spans during which nodes were down, paused, or slow, or had a faulty clock or disk. Down spans
@@ -32,7 +32,7 @@ const share = (value: number): string => `${Number((100 * value).toPrecision(3))
  */
 export function nodeSpansOf(log: FaultLog, end: number): TraceSpan[] {
   const spans: TraceSpan[] = log.spans.flatMap(({ spec, node, from, to }) => {
-    const kind = SEEN[spec.fault];
+    const kind = DRAWN_AS[spec.fault];
     if (kind === "window" || kind === "marks" || spec.fault === "clock") return [];
     return [{ process: node, kind, from, to, label: spec.fault }];
   });
@@ -72,12 +72,12 @@ function clockSpansOf(log: FaultLog): TraceSpan[] {
 }
 
 const driftText = ({ drift }: ClockFault): string =>
-  `clock ${share(Math.abs(drift))} ${drift > 0 ? "fast" : "slow"}`;
+  `clock ${percent(Math.abs(drift))} ${drift > 0 ? "fast" : "slow"}`;
 
 type Link = readonly [from: number, to: number];
 
 /** Largest cluster for which a diagram lists every cut link. */
-const MOST_PAIRED = 256;
+const MAX_NODES_FOR_ALL_PAIRS = 256;
 
 /**
  * Returns the windows during which links were cut or degraded. In large clusters, where listing all pairs
@@ -88,8 +88,8 @@ export function cutsOf(
   nodes: number,
   messages: readonly { from: number; to: number }[],
 ): TraceCut[] {
-  if (!log.spans.some(({ spec }) => SEEN[spec.fault] === "window")) return [];
-  const pairs = nodes <= MOST_PAIRED ? allPairs(nodes) : waysOf(messages, nodes);
+  if (!log.spans.some(({ spec }) => DRAWN_AS[spec.fault] === "window")) return [];
+  const pairs = nodes <= MAX_NODES_FOR_ALL_PAIRS ? allPairs(nodes) : usedLinks(messages, nodes);
   return log.spans.flatMap((span) => {
     const { spec, from, to } = span;
     const links = linksOf(span, pairs);
@@ -105,7 +105,7 @@ const allPairs = (nodes: number): Link[] =>
   Array.from({ length: nodes * nodes }, (_, i) => [Math.floor(i / nodes), i % nodes]);
 
 /** Returns the distinct node-to-node links that the messages used. */
-function waysOf(messages: readonly { from: number; to: number }[], nodes: number): Link[] {
+function usedLinks(messages: readonly { from: number; to: number }[], nodes: number): Link[] {
   const between = messages.filter(({ from, to }) => from < nodes && to < nodes);
   const ways = new Set(between.map(({ from, to }) => from * nodes + to));
   return Array.from(ways, (way) => [Math.floor(way / nodes), way % nodes]);
@@ -114,12 +114,12 @@ function waysOf(messages: readonly { from: number; to: number }[], nodes: number
 /** Describes a fault that degrades links without cutting them. Returns null for other faults. */
 function disturbanceText(spec: FaultSpec): string | null {
   if (!("links" in spec) || spec.fault === "cut") return null;
-  const much =
+  const amount =
     spec.fault === "delay"
       ? `by ${formatQuantity(distributionFrom(spec.extra).mean, "time")}`
-      : `of ${share(spec.probability)}`;
+      : `of ${percent(spec.probability)}`;
   const where = spec.links === null ? "" : ` on ${spec.links.map(([a, b]) => `${a}→${b}`).join(", ")}`;
-  return `${spec.fault} ${much}${where}`;
+  return `${spec.fault} ${amount}${where}`;
 }
 
 function linksOf({ spec, node }: FaultSpan, pairs: readonly Link[]): Link[] {

@@ -29,12 +29,12 @@ const { CORE_FREE, DEAD, MESSAGE, PASSED, TAKEN_IN, TIMERS, WRITTEN } = slotColu
 /** The timed engine with nodes that can fail. */
 export class FaultyNodes extends TimedEngine {
   readonly isUp: boolean[];
-  private standing: object[] | null = null; // Cache for `up`. Null when stale.
+  private upCache: object[] | null = null; // Cache for `up`. Null when stale.
   readonly log = new FaultLog();
   private readonly durable: DurableStates;
   protected readonly pausedUntil: Float64Array;
   /** Total seconds that each process has been paused, including the remainder of a current pause. */
-  private readonly stood: Float64Array;
+  private readonly pausedSeconds: Float64Array;
   private readonly clocks: NodeClocks;
   /** When each node last started. */
   private readonly started: Float64Array;
@@ -53,7 +53,7 @@ export class FaultyNodes extends TimedEngine {
     this.isUp = placement.map(() => true);
     this.durable = new DurableStates(protocol, this.settings, placement.length);
     this.pausedUntil = new Float64Array(placement.length);
-    this.stood = new Float64Array(placement.length);
+    this.pausedSeconds = new Float64Array(placement.length);
     this.clocks = new NodeClocks(placement.length);
     this.started = new Float64Array(placement.length);
   }
@@ -61,12 +61,12 @@ export class FaultyNodes extends TimedEngine {
   override get up(): readonly object[] {
     if (this.states.length < this.nodes) return this.states; // The nodes are still booting.
     const { deviants } = this.options;
-    this.standing ??= this.states.filter((_, node) => this.isUp[node] && !deviants?.has(node));
-    return this.standing;
+    this.upCache ??= this.states.filter((_, node) => this.isUp[node] && !deviants?.has(node));
+    return this.upCache;
   }
 
-  protected listAnew(): void {
-    this.standing = null;
+  protected invalidateUpCache(): void {
+    this.upCache = null;
   }
 
   protected override endOf(node: NodeId): EndOfNode {
@@ -89,30 +89,30 @@ export class FaultyNodes extends TimedEngine {
     this.ends.set(node, this.endOf(node));
     this.isUp[node] = false;
     this.durable.format(node);
-    this.standing = null;
-    const stands = Math.max(0, this.pausedUntil[node] - this.now);
-    this.stood[node] -= stands;
+    this.upCache = null;
+    const pauseLeft = Math.max(0, this.pausedUntil[node] - this.now);
+    this.pausedSeconds[node] -= pauseLeft;
     this.pausedUntil[node] = 0;
     this.log.mark(node, this.now, "crash", "crash");
-    if (node === this.log.leader) this.log.ceased(this.now);
+    if (node === this.log.leader) this.log.endLeadership(this.now);
     const { slots, cores } = this;
     const early: number[] = [];
     const here = slots.sentTo(node);
-    const before = this.busyBefore(node, here, this.now + stands);
+    const before = this.busyBefore(node, here, this.now + pauseLeft);
     for (const slot of here) {
       const type = slots.type(slot);
-      if (type === TAKEN_IN) this.loseJob(slot, cores?.type[slot] ?? TAKEN_IN);
+      if (type === TAKEN_IN) this.dropJob(slot, cores?.type[slot] ?? TAKEN_IN);
       else if (type !== CORE_FREE && type !== WRITTEN) continue;
       slots.setType(slot, DEAD);
       if (type === TAKEN_IN && cores?.waitsInOrder(slot)) early.push(slot);
     }
-    for (const slot of early) slots.give(slot); // These slots have no pending event to free them.
+    for (const slot of early) slots.release(slot); // These slots have no pending event to free them.
     for (const slot of cores?.reset(node) ?? []) {
-      this.loseJob(slot, cores?.type[slot] ?? TAKEN_IN);
-      slots.give(slot);
+      this.dropJob(slot, cores?.type[slot] ?? TAKEN_IN);
+      slots.release(slot);
     }
     this.cpuBusy[node] = before;
-    this.workBusy[node] -= Math.max(0, this.workFree[node] - this.now - stands);
+    this.workBusy[node] -= Math.max(0, this.workFree[node] - this.now - pauseLeft);
     this.workFree[node] = 0;
     this.timers.reset(node);
     this.disks[node]?.lose(this.now);
@@ -129,7 +129,7 @@ export class FaultyNodes extends TimedEngine {
     this.isUp[node] = true; // Only now, because `states` held the pre-crash state during `boot`.
     this.ends.delete(node);
     this.started[node] = this.now;
-    this.standing = null;
+    this.upCache = null;
     this.finish(node);
   }
 
@@ -138,8 +138,8 @@ export class FaultyNodes extends TimedEngine {
     if (!this.isUp[node] || until <= this.pausedUntil[node]) return;
     const longer = until - Math.max(this.now, this.pausedUntil[node]);
     this.pausedUntil[node] = until;
-    this.stood[node] += longer;
-    this.timers.putOff(node, longer);
+    this.pausedSeconds[node] += longer;
+    this.timers.delayWork(node, longer);
     if (this.workFree[node] > this.now) this.workFree[node] += longer;
     const { slots, cores } = this;
     for (const slot of slots.sentTo(node)) {
@@ -164,7 +164,7 @@ export class FaultyNodes extends TimedEngine {
     return Math.max(0, busy);
   }
 
-  protected loseJob(slot: number, type: number): void {
+  protected dropJob(slot: number, type: number): void {
     if (type === MESSAGE || type === PASSED) {
       this.dropped++;
       addKind(this.unhandled, (this.slots.body[slot] as MessageShape).kind, 1);
@@ -207,7 +207,7 @@ export class FaultyNodes extends TimedEngine {
   }
 
   override runTime(): number {
-    return this.clock - this.stood[this.self];
+    return this.clock - this.pausedSeconds[this.self];
   }
 
   override wallTime(): number {
@@ -221,7 +221,7 @@ export class FaultyNodes extends TimedEngine {
   }
 
   /** Applies the records of a completed write to the durable state, before any held messages are released. */
-  protected override durableNow(node: NodeId, groups: readonly Held[]): void {
+  protected override onDurable(node: NodeId, groups: readonly Held[]): void {
     for (const { record } of groups) if (record !== undefined) this.durable.store(node, record);
   }
 }

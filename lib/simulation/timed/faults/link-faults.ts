@@ -53,7 +53,7 @@ export interface LinkFault {
 }
 
 /** Returns the probability that at least one of several independent faults affects a message on this link. */
-export function chanceOn(faults: readonly LinkFault[], from: NodeId, to: NodeId): number {
+export function faultProbability(faults: readonly LinkFault[], from: NodeId, to: NodeId): number {
   let chance = 0;
   for (const { links, probability } of faults)
     if (links.has(from, to)) chance = 1 - (1 - chance) * (1 - probability);

@@ -12,10 +12,10 @@ import type { FaultSpec } from "../../../core/fault-types.ts";
 import type { RandomStream } from "../../../core/random.ts";
 import type { NodeId } from "../../../core/system.ts";
 import type { FaultSpan } from "./fault-log.ts";
-import { chanceOn, type LinkFault, LinkSet } from "./link-faults.ts";
+import { faultProbability, type LinkFault, LinkSet } from "./link-faults.ts";
 
 /** The operations that the nemesis can perform on the engine. */
-export interface Victim {
+export interface FaultTarget {
   /** Schedules a call to `Nemesis.due` for an instance. */
   callAt(time: number, instance: number): void;
   /** Returns a live leader, or -1 if there is none. */
@@ -38,7 +38,7 @@ export interface Victim {
 }
 
 /** A fault spec with its distributions resolved. All instances of the fault share it. */
-interface Stated {
+interface ResolvedFault {
   readonly spec: FaultSpec;
   /** Distribution of the time to failure. Null unless the fault occurs at random times. */
   readonly toBegin: Distribution | null;
@@ -49,7 +49,7 @@ interface Stated {
 }
 
 interface Instance {
-  readonly stated: Stated;
+  readonly stated: ResolvedFault;
   readonly index: number;
   /** The target node, or -1 if the target is chosen each time the fault starts. */
   readonly fixed: NodeId;
@@ -60,9 +60,9 @@ interface Instance {
 }
 
 /** Faults that call into the engine instead of setting per-node state here. */
-const ACTS: readonly string[] = ["crash", "pause", "clock", "command", "lying"];
+const DIRECT_FAULTS: readonly string[] = ["crash", "pause", "clock", "command", "lying"];
 
-function statedFault(spec: FaultSpec, nodes: number): Stated {
+function resolveFault(spec: FaultSpec, nodes: number): ResolvedFault {
   const random = spec.when.times === "random" ? spec.when : null;
   const isOfLinks = "links" in spec || spec.fault === "partition";
   return {
@@ -93,7 +93,7 @@ const drawn = (time: Distribution | null, random: RandomStream): number =>
 
 /** Bit flags for the directions in which a node is isolated. */
 const [IN, OUT] = [1, 2];
-const WAYS = { in: IN, out: OUT, both: IN | OUT } as const;
+const DIRECTIONS = { in: IN, out: OUT, both: IN | OUT } as const;
 
 /** Schedules faults and holds their current effects. */
 export class Nemesis {
@@ -119,19 +119,19 @@ export class Nemesis {
   private readonly atNode = new Map<NodeId, Instance[]>();
   private readonly nodes: number;
   private readonly random: RandomStream;
-  private readonly victim: Victim;
+  private readonly engine: FaultTarget;
 
-  constructor(faults: readonly FaultSpec[], nodes: number, random: RandomStream, victim: Victim) {
+  constructor(faults: readonly FaultSpec[], nodes: number, random: RandomStream, engine: FaultTarget) {
     this.nodes = nodes;
     this.random = random;
-    this.victim = victim;
+    this.engine = engine;
     this.cpuFactor = new Float64Array(nodes).fill(1);
     this.diskFactor = new Float64Array(nodes).fill(1);
     this.diskFails = new Uint8Array(nodes);
     this.isolated = new Uint8Array(nodes);
     this.downBy = new Int32Array(nodes);
     for (const spec of faults) {
-      const stated = statedFault(spec, nodes);
+      const stated = resolveFault(spec, nodes);
       for (const fixed of fixedTargets(spec, nodes)) {
         const index = this.instances.length;
         this.instances.push({ stated, index, fixed, node: -1, active: false, begun: 0, span: null });
@@ -152,11 +152,11 @@ export class Nemesis {
    * Returns the probability that a message on this link is lost. `repeatOn` does the same for duplication.
    */
   lossOn(from: NodeId, to: NodeId): number {
-    return chanceOn(this.losses, from, to);
+    return faultProbability(this.losses, from, to);
   }
 
   repeatOn(from: NodeId, to: NodeId): number {
-    return chanceOn(this.repeats, from, to);
+    return faultProbability(this.repeats, from, to);
   }
 
   /** Schedules the first occurrence of every fault. */
@@ -164,7 +164,7 @@ export class Nemesis {
     this.instances.forEach(({ stated: { spec, toBegin } }, i) => {
       const { when } = spec;
       const first = when.times === "scheduled" ? when.at : drawn(toBegin, this.random);
-      if (when.until === null || first < when.until) this.victim.callAt(first, i);
+      if (when.until === null || first < when.until) this.engine.callAt(first, i);
     });
   }
 
@@ -174,13 +174,13 @@ export class Nemesis {
     if (instance.active) this.end(instance, index, now);
     else this.begin(instance, index, now);
     const { spec, onLinks } = instance.stated;
-    if (onLinks !== null) this.sortLinks();
-    else if (!ACTS.includes(spec.fault) && instance.node >= 0) this.sumUp(instance.node);
+    if (onLinks !== null) this.updateLinkEffects();
+    else if (!DIRECT_FAULTS.includes(spec.fault) && instance.node >= 0) this.updateNodeEffects(instance.node);
   }
 
   /** Crashes a node after a failed write. It restarts when its disk is repaired. */
   diskFailed(node: NodeId): void {
-    this.take(node);
+    this.takeDown(node);
   }
 
   private begin(instance: Instance, index: number, now: number): void {
@@ -189,34 +189,34 @@ export class Nemesis {
     instance.begun = now;
     instance.node = this.targetOf(instance);
     const end = this.endOf(instance, now);
-    if (Number.isFinite(end)) this.victim.callAt(end, index);
+    if (Number.isFinite(end)) this.engine.callAt(end, index);
     const { node } = instance;
     // There is no target, as with a leader fault while there is no leader.
     if ("node" in spec && node < 0) return;
     if (node >= 0) this.enter(instance);
-    if (spec.fault !== "command") instance.span = this.victim.note(spec, node);
+    if (spec.fault !== "command") instance.span = this.engine.note(spec, node);
     if (spec.fault === "crash") {
-      this.take(node);
-      if (spec.killed === true) this.victim.close(node);
-    } else if (spec.fault === "pause") this.victim.pause(node, end);
-    else if (spec.fault === "clock") this.victim.setClock(node, spec.offset, 1 + spec.drift);
-    else if (spec.fault === "lying") this.victim.deviate(node, spec.bug);
-    else if (spec.fault === "command" && this.victim.isUp[node])
-      this.victim.order(node, spec.command, spec.argument);
+      this.takeDown(node);
+      if (spec.killed === true) this.engine.close(node);
+    } else if (spec.fault === "pause") this.engine.pause(node, end);
+    else if (spec.fault === "clock") this.engine.setClock(node, spec.offset, 1 + spec.drift);
+    else if (spec.fault === "lying") this.engine.deviate(node, spec.bug);
+    else if (spec.fault === "command" && this.engine.isUp[node])
+      this.engine.order(node, spec.command, spec.argument);
   }
 
   private end(instance: Instance, index: number, now: number): void {
     const { node } = instance;
     const { spec, toBegin } = instance.stated;
     instance.active = false;
-    if (instance.span !== null) this.victim.noteEnd(instance.span);
+    if (instance.span !== null) this.engine.noteEnd(instance.span);
     instance.span = null;
     if (node >= 0) {
       this.leave(instance);
-      if (spec.fault === "crash") this.giveBack(node);
+      if (spec.fault === "crash") this.bringUp(node);
       else if (spec.fault === "failing disk") this.repair(node);
-      else if (spec.fault === "clock") this.victim.setClock(node, 0, 1);
-      else if (spec.fault === "lying") this.victim.conform(node);
+      else if (spec.fault === "clock") this.engine.setClock(node, 0, 1);
+      else if (spec.fault === "lying") this.engine.conform(node);
     }
     const { when } = spec;
     const next =
@@ -225,7 +225,7 @@ export class Nemesis {
         : when.every === null
           ? Number.POSITIVE_INFINITY
           : instance.begun + when.every;
-    if (Number.isFinite(next) && (when.until === null || next < when.until)) this.victim.callAt(next, index);
+    if (Number.isFinite(next) && (when.until === null || next < when.until)) this.engine.callAt(next, index);
   }
 
   private endOf({ stated }: Instance, now: number): number {
@@ -237,12 +237,12 @@ export class Nemesis {
   }
 
   /** Takes a node down. It stays down until every fault that took it down has ended. */
-  private take(node: NodeId): void {
-    if (this.downBy[node]++ === 0) this.victim.crash(node);
+  private takeDown(node: NodeId): void {
+    if (this.downBy[node]++ === 0) this.engine.crash(node);
   }
 
-  private giveBack(node: NodeId): void {
-    if (--this.downBy[node] === 0) this.victim.restart(node);
+  private bringUp(node: NodeId): void {
+    if (--this.downBy[node] === 0) this.engine.restart(node);
   }
 
   /** Ends a disk failure. Restarts the node unless a crash fault is also keeping it down. */
@@ -251,7 +251,7 @@ export class Nemesis {
     const crashes = here.filter(({ stated }) => stated.spec.fault === "crash").length;
     if (this.downBy[node] > crashes) {
       this.downBy[node] = crashes + 1;
-      this.giveBack(node);
+      this.bringUp(node);
     }
   }
 
@@ -260,13 +260,13 @@ export class Nemesis {
     if (!("node" in spec)) return -1;
     if (fixed >= 0) return fixed;
     if (typeof spec.node === "number") return spec.node;
-    if (spec.node === "leader") return this.victim.leader();
-    if (spec.share === undefined) return this.randomNode(this.victim.isUp);
+    if (spec.node === "leader") return this.engine.leader();
+    if (spec.share === undefined) return this.randomNode(this.engine.isUp);
     // When a fault targets a fraction of the nodes, each instance must pick a different node.
     const struck = this.instances
       .filter((one) => one.stated === stated && one.active)
       .map(({ node }) => node);
-    return this.randomNode(this.victim.isUp.map((isUp, node) => isUp && !struck.includes(node)));
+    return this.randomNode(this.engine.isUp.map((isUp, node) => isUp && !struck.includes(node)));
   }
 
   /** Picks a random node among those flagged in `isUp`. Returns -1 if there is none. */
@@ -292,7 +292,7 @@ export class Nemesis {
   }
 
   /** Recomputes the combined effect of the active faults on a node. */
-  private sumUp(node: NodeId): void {
+  private updateNodeEffects(node: NodeId): void {
     this.cpuFactor[node] = 1;
     this.diskFactor[node] = 1;
     this.diskFails[node] = 0;
@@ -304,15 +304,15 @@ export class Nemesis {
       if (spec.fault === "slow node") this.cpuFactor[node] *= spec.factor;
       else if (spec.fault === "slow disk") this.diskFactor[node] *= spec.factor;
       else if (spec.fault === "failing disk") this.diskFails[node] = 1;
-      else if (spec.fault === "isolation") this.isolated[node] |= WAYS[spec.way];
+      else if (spec.fault === "isolation") this.isolated[node] |= DIRECTIONS[spec.way];
     }
     if (this.isolated[node] === 0) this.alone.delete(node);
     else this.alone.add(node);
-    this.tellFailing();
+    this.updateLinksFail();
   }
 
   /** Regroups the active link faults by effect. */
-  private sortLinks(): void {
+  private updateLinkEffects(): void {
     const active = this.ofLinks.filter((instance) => instance.active);
     const which = (...names: readonly FaultSpec["fault"][]): LinkFault[] =>
       active.flatMap(({ stated: { spec, onLinks } }) =>
@@ -323,10 +323,10 @@ export class Nemesis {
     this.repeats = which("duplication");
     this.reordered = which("reordering");
     this.delayed = which("delay");
-    this.tellFailing();
+    this.updateLinksFail();
   }
 
-  private tellFailing(): void {
+  private updateLinksFail(): void {
     const { cuts, losses, repeats, reordered, delayed } = this;
     this.linksFail =
       this.alone.size > 0 || [cuts, losses, repeats, reordered, delayed].some((faults) => faults.length > 0);

@@ -18,12 +18,12 @@ import type { Clients } from "../clients.ts";
 import { OK } from "../history.ts";
 
 /** Maximum number of pre-fault requests in the baseline. The latest ones are kept. */
-const MOST_BEFORE = 10_000;
-const LEAST_BEFORE = 100;
+const MAX_BASELINE = 10_000;
+const MIN_BASELINE = 100;
 /** Latency limit for a good request, as a multiple of the baseline p99. */
-const PATIENCE = 2;
+const LATENCY_FACTOR = 2;
 /** Fraction of the baseline rate of good requests that still counts as healthy. */
-const ENOUGH = 0.9;
+const HEALTHY_FRACTION = 0.9;
 /**
  * Outage threshold, as a multiple of the highest pre-fault sum. Queueing causes bursts of slow requests even
  * without a fault.
@@ -39,13 +39,13 @@ interface Ended {
 /** Tracks the requests of one run and finds the time of recovery. */
 export class Recovery {
   private readonly clients: Clients;
-  private readonly before: Ended[] = [];
+  private readonly baseline: Ended[] = [];
   private count = 0;
   /**
    * IDs still to be scored: those in flight at the first fault, then `next` onward. Null before the fault.
    */
   private due: { readonly open: number[]; next: number } | null = null;
-  private readonly early = new Map<number, Ended>();
+  private readonly outOfOrder = new Map<number, Ended>();
   private limit = 0;
   /** Baseline request rate of one closed-loop client, per second. 0 for an open-loop workload. */
   private pace = 0;
@@ -55,7 +55,7 @@ export class Recovery {
   private bound = 0;
   private sum = 0;
   private peak = 0;
-  private isOut = false;
+  private inOutage = false;
   private lastWasPeak = false;
   private isOver = false;
   private since = 0;
@@ -71,18 +71,18 @@ export class Recovery {
   }
 
   /** Handles the start or end of a fault. The first call fixes the baseline. */
-  struck(name: string, now: number): void {
+  onFault(name: string, now: number): void {
     if (this.due !== null) return;
-    if (this.count < LEAST_BEFORE)
+    if (this.count < MIN_BASELINE)
       throw new UsageError(
-        `${name}: recovered must have ${LEAST_BEFORE} requests that end before the first fault, got ${this.count}: let the fault come later`,
+        `${name}: recovered must have ${MIN_BASELINE} requests that end before the first fault, got ${this.count}: let the fault come later`,
       );
-    const times = this.before.filter(({ isOk }) => isOk).map(({ latency }) => latency);
+    const times = this.baseline.filter(({ isOk }) => isOk).map(({ latency }) => latency);
     times.sort((a, b) => a - b);
-    this.limit = PATIENCE * (times[Math.floor(0.99 * times.length)] ?? 0);
-    const good = this.before.filter((one) => this.isGood(one)).length / this.before.length;
-    this.allowed = 1 - ENOUGH * good;
-    this.bound = Math.max(9 * (1 - this.allowed), MARGIN * this.highestBefore());
+    this.limit = LATENCY_FACTOR * (times[Math.floor(0.99 * times.length)] ?? 0);
+    const good = this.baseline.filter((one) => this.isGood(one)).length / this.baseline.length;
+    this.allowed = 1 - HEALTHY_FRACTION * good;
+    this.bound = Math.max(9 * (1 - this.allowed), MARGIN * this.highestBaselineSum());
     this.pace = this.clients.source.users === 0 ? 0 : this.count / now / this.clients.source.users;
     const open = this.clients.openRows().map(({ id }) => id);
     this.due = { open: open.sort((a, b) => b - a), next: this.clients.issued };
@@ -91,23 +91,27 @@ export class Recovery {
 
   /** Returns the time of recovery, or Infinity if the outage lasted until `now`, the end of the run. */
   at(now: number): number {
-    const { due, early } = this;
+    const { due, outOfOrder } = this;
     const open = new Map(this.clients.openRows().map(({ id, invoked }) => [id, invoked]));
     while (due !== null && (due.open.length > 0 || due.next < this.clients.issued)) {
       const id = due.open.pop() ?? due.next++;
       const invoked = open.get(id) ?? now;
       // A request that is still in flight counts as bad once it exceeds the latency limit.
-      const request = early.get(id) ?? { invoked, latency: now - invoked, isOk: now - invoked <= this.limit };
-      early.delete(id);
-      this.judge(request);
+      const request = outOfOrder.get(id) ?? {
+        invoked,
+        latency: now - invoked,
+        isOk: now - invoked <= this.limit,
+      };
+      outOfOrder.delete(id);
+      this.score(request);
     }
-    return this.isOut && !this.isOver ? Number.POSITIVE_INFINITY : this.since;
+    return this.inOutage && !this.isOver ? Number.POSITIVE_INFINITY : this.since;
   }
 
-  private highestBefore(): number {
+  private highestBaselineSum(): number {
     let [sum, highest] = [0, 0];
-    for (let i = Math.max(0, this.count - MOST_BEFORE); i < this.count; i++) {
-      sum += this.isGood(this.before[i % MOST_BEFORE]) ? -this.allowed : 1 - this.allowed;
+    for (let i = Math.max(0, this.count - MAX_BASELINE); i < this.count; i++) {
+      sum += this.isGood(this.baseline[i % MAX_BASELINE]) ? -this.allowed : 1 - this.allowed;
       sum = Math.max(0, sum);
       highest = Math.max(highest, sum);
     }
@@ -119,21 +123,21 @@ export class Recovery {
   }
 
   private ended({ id }: Operation, request: Ended): void {
-    const { due, early } = this;
+    const { due, outOfOrder } = this;
     if (due === null) {
-      this.before[this.count++ % MOST_BEFORE] = request;
+      this.baseline[this.count++ % MAX_BASELINE] = request;
       return;
     }
-    early.set(id, request);
-    for (let next = due.open.at(-1) ?? due.next; early.has(next); next = due.open.at(-1) ?? due.next) {
-      this.judge(early.get(next) as Ended);
-      early.delete(next);
+    outOfOrder.set(id, request);
+    for (let next = due.open.at(-1) ?? due.next; outOfOrder.has(next); next = due.open.at(-1) ?? due.next) {
+      this.score(outOfOrder.get(next) as Ended);
+      outOfOrder.delete(next);
       if (due.open.length > 0) due.open.pop();
       else due.next++;
     }
   }
 
-  private judge(request: Ended): void {
+  private score(request: Ended): void {
     if (this.isOver) return;
     // The outage ends when the first request after the last bad one was issued.
     if (this.lastWasPeak) this.since = request.invoked;
@@ -141,7 +145,7 @@ export class Recovery {
     const { allowed, bound } = this;
     if (this.isGood(request)) {
       this.sum -= allowed;
-      if (this.isOut)
+      if (this.inOutage)
         this.isOver = this.peak - this.sum > Math.max(bound, (allowed * this.peak) / (1 - allowed));
       else this.sum = Math.max(0, this.sum);
       return;
@@ -149,6 +153,6 @@ export class Recovery {
     // Correct for coordinated omission: a blocked closed-loop client would have sent more requests.
     this.sum += (1 - allowed) * Math.max(1, this.pace * request.latency);
     if (this.sum < Math.max(this.peak, bound)) return;
-    [this.isOut, this.lastWasPeak, this.peak] = [true, true, this.sum];
+    [this.inOutage, this.lastWasPeak, this.peak] = [true, true, this.sum];
   }
 }

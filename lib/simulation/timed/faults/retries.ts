@@ -13,7 +13,7 @@ import type { Clients } from "../clients.ts";
  * Interval between probes of the nearest node, in retry timeouts. Keeps down the number of operations that
  * wait on a dead node.
  */
-const AGAIN = 5;
+const PROBE_INTERVAL = 5;
 
 export class Retries {
   readonly patience: number;
@@ -24,7 +24,7 @@ export class Retries {
   private readonly times: number[] = [];
   private readonly nodes: NodeId[] = [];
   /** By client location: when to probe the nearest node next. */
-  private readonly triesAt: number[];
+  private readonly nextProbeAt: number[];
 
   /**
    * @param group number of nodes
@@ -34,7 +34,7 @@ export class Retries {
     this.clients = clients;
     this.group = group;
     this.patience = patience;
-    this.triesAt = (clients?.places ?? []).map(() => 0);
+    this.nextProbeAt = (clients?.places ?? []).map(() => 0);
   }
 
   get on(): boolean {
@@ -46,13 +46,13 @@ export class Retries {
     const clients = this.clients as Clients;
     const place = clients.placeOf(operation);
     const { home, target } = clients.places[place];
-    if (home < 0 || home === target || time < this.triesAt[place]) return target;
-    this.triesAt[place] = time + AGAIN * this.patience;
+    if (home < 0 || home === target || time < this.nextProbeAt[place]) return target;
+    this.nextProbeAt[place] = time + PROBE_INTERVAL * this.patience;
     return home;
   }
 
   /** Records an attempt and returns its number. Numbers keep increasing when a handle is reused. */
-  asks(operation: Operation, node: NodeId, time: number): number {
+  recordAttempt(operation: Operation, node: NodeId, time: number): number {
     const { handle } = operation;
     while (handle >= this.attempts.length) {
       this.attempts.push(0);
@@ -64,22 +64,22 @@ export class Retries {
     return ++this.attempts[handle];
   }
 
-  askedAt(operation: Operation): number {
+  lastSentAt(operation: Operation): number {
     return this.times[operation.handle];
   }
 
   /**
    * Handles an attempt's retry timeout. Returns whether to resend, and fails over to the next node if needed.
    */
-  isDue(operation: Operation, attempt: number, asked: NodeId, time: number): boolean {
+  isDue(operation: Operation, attempt: number, triedNode: NodeId, time: number): boolean {
     const clients = this.clients as Clients;
     if (!clients.isOpen(operation) || attempt !== this.attempts[operation.handle]) return false;
     const place = clients.placeOf(operation);
     const { home, target } = clients.places[place];
     // Another operation from this location may already have failed over.
-    if (target !== asked) return true;
-    clients.turnTo(operation, (asked + 1) % this.group);
-    if (asked === home) this.triesAt[place] = time + AGAIN * this.patience;
+    if (target !== triedNode) return true;
+    clients.redirect(operation, (triedNode + 1) % this.group);
+    if (triedNode === home) this.nextProbeAt[place] = time + PROBE_INTERVAL * this.patience;
     return true;
   }
 
@@ -90,6 +90,6 @@ export class Retries {
     const clients = this.clients as Clients;
     const { home, target } = clients.places[clients.placeOf(operation)];
     if (home >= 0 && home !== target && home === this.nodes[operation.handle])
-      clients.turnTo(operation, home);
+      clients.redirect(operation, home);
   }
 }

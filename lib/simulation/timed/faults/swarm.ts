@@ -43,7 +43,7 @@ function drawClock(
 }
 
 /** With probability 1/2, makes some nodes Byzantine, up to the number that the protocol tolerates. */
-function drawLiars(
+function drawByzantine(
   protocol: AnyProtocol,
   random: RandomStream,
   { nodes, settings = {} }: SwarmOptions,
@@ -123,7 +123,7 @@ export function drawSwarm(protocol: AnyProtocol, random: RandomStream, options: 
     faults.push({ fault: "delay", links: null, extra: exponential(some([0.02, 0.2])), when: span() });
   if (protocol.durable !== undefined && coin())
     faults.push({ fault: "failing disk", node: target(), when: alternating(some([5, 20]), some([0.1, 1])) });
-  faults.push(...drawLiars(protocol, random, options));
+  faults.push(...drawByzantine(protocol, random, options));
   for (const command of Object.keys(protocol.commands ?? {})) {
     if (!coin()) continue;
     const every = some([2, 5]);
