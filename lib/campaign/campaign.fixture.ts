@@ -1,4 +1,4 @@
-/** What the tests of every protocol ask of a campaign. */
+/** Fuzzing assertions shared by the tests of all protocols. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { afterEach, type TestContext } from "node:test";
@@ -9,14 +9,14 @@ import type { AnyProtocol } from "../simulation/protocol.ts";
 import { type CampaignOptions, type CampaignResult, campaign, reportWalk } from "./campaign.ts";
 import { partCode } from "./campaign-code.ts";
 
-// As campaigns run it, from one file of plain JavaScript: a tenth less of the tests' processor time.
+// Use the worker bundle, as real fuzzing runs do. It saves a tenth of the tests' CPU time.
 const { runPart } = partCode();
 
-/** Least share of fault schedules in which each event of `sometimes` must happen. */
+/** Minimum fraction of fault schedules in which each `sometimes` condition must occur. */
 const LEAST = 0.01;
 
 const tried: Pick<CampaignOptions, "walks" | "schedules">[] = [];
-// What a test tried stands in the record of campaigns: `scripts/campaign/record.ts`.
+// Report how much each test ran. `scripts/campaign/record.ts` collects these diagnostics.
 afterEach((context) => {
   for (const { walks, schedules } of tried.splice(0))
     (context as TestContext).diagnostic(
@@ -24,7 +24,10 @@ afterEach((context) => {
     );
 });
 
-/** Of a protocol as it stands in the index, asked for its events or fewer, from one file; of others from their sources. */
+/**
+ * Fuzzes a protocol. Uses the faster bundle, unless the protocol adds `sometimes` conditions to the built-in
+ * one.
+ */
 export function campaignOf(protocol: AnyProtocol, options: CampaignOptions): CampaignResult {
   tried.push(options);
   const known = protocolNamed(protocol.name).sometimes;
@@ -35,7 +38,7 @@ export function campaignOf(protocol: AnyProtocol, options: CampaignOptions): Cam
   return runPart({ ...part, ...asked });
 }
 
-/** No violation, nobody left unserved, and everything that should happen now and then does. */
+/** Asserts that there are no violations or stuck schedules, and that every `sometimes` condition occurs. */
 export function assertSafe(protocol: AnyProtocol, options: CampaignOptions): void {
   const { walks, schedules } = campaignOf(protocol, options);
   if (walks.first !== null) {
@@ -53,18 +56,18 @@ export function assertSafe(protocol: AnyProtocol, options: CampaignOptions): voi
   assert.equal(
     schedules.firstStuck,
     null,
-    `${protocol.name}: nobody was served after schedule ${schedules.firstStuck} (${schedules.stuck} such)`,
+    `${protocol.name}: no progress after schedule ${schedules.firstStuck} (${schedules.stuck} stuck in total)`,
   );
   for (const name of Object.keys(protocol.sometimes)) {
     const share = schedules.sometimes[name] / schedules.tried;
-    assert.ok(share >= LEAST, `${protocol.name}: ${name} happened in ${100 * share} % of the schedules only`);
+    assert.ok(share >= LEAST, `${protocol.name}: ${name} occurred in only ${100 * share}% of the schedules`);
   }
 }
 
 /**
- * Seeds by which the committed table says that a bug was caught first, by protocol and id: tried before any other, for what
- * is caught once in 200,000 walks would else be searched for in every run of the tests. A catch is a catch; where a
- * protocol has changed since, the search begins anew.
+ * The seeds that first caught each mutant, from the committed table, by protocol and mutant ID. They are
+ * tried first, because some bugs appear only once in 200,000 walks. If a seed no longer catches its bug, the
+ * search starts from scratch.
  */
 const seedsOf = new Map(
   readFileSync(fileURLToPath(new URL("../../data/golden/mutants.csv", import.meta.url)), "utf8")
@@ -75,7 +78,7 @@ const seedsOf = new Map(
     .map((cells) => [`${cells[0]} ${cells[1]}`, { walks: cells[5], schedules: cells[9] }] as const),
 );
 
-/** Whether the run that the table names goes wrong. */
+/** Returns whether a seed from the table still catches the mutant. */
 function caughtAsBefore({ id, nodes = 3, settings = {}, protocol }: Mutant): boolean {
   const seeds = seedsOf.get(`${protocol.name} ${id}`);
   return (["walks", "schedules"] as const).some((kind) => {
@@ -86,10 +89,13 @@ function caughtAsBefore({ id, nodes = 3, settings = {}, protocol }: Mutant): boo
   });
 }
 
-/** Shares of all runs that are tried before the first catch is looked for again: what shows soon costs little. */
+/** Increasing fractions of the run budget, so that bugs that are easy to find are found cheaply. */
 const SHARES = [0.01, 0.03, 0.1, 0.3, 1];
 
-/** A safety mutant goes wrong within so many runs; an equivalent one never does. Scenarios show the scripted ones. */
+/**
+ * Asserts that a mutant behaves as its class says: a safety mutant is caught, an equivalent one is not, and a
+ * liveness mutant only stalls. Scripted mutants are tested by scenarios instead.
+ */
 export function assertCaught(mutant: Mutant, options: Pick<CampaignOptions, "walks" | "schedules">): void {
   if (mutant.kind === "scripted" || (mutant.kind === "safety" && caughtAsBefore(mutant))) return;
   const few = { walks: Math.min(options.walks, 20_000), schedules: Math.min(options.schedules, 200) };
@@ -100,11 +106,14 @@ export function assertCaught(mutant: Mutant, options: Pick<CampaignOptions, "wal
   if (mutant.kind === "liveness")
     assert.ok(
       caught === null && stuck > 0,
-      `${mutant.id} ${mutant.name} must leave clients unserved, and no more`,
+      `${mutant.id} ${mutant.name} must stall without violating safety`,
     );
 }
 
-/** Walks and schedules by turns until one goes wrong; which, and how many schedules left clients unserved. */
+/**
+ * Alternates walks and schedules until one fails. Returns that run, if any, and the number of stuck
+ * schedules.
+ */
 function triedUntilCaught(
   { id, nodes = 3, settings = {}, protocol }: Mutant,
   all: Pick<CampaignOptions, "walks" | "schedules">,

@@ -1,4 +1,4 @@
-/** Campaigns count what happened, find planted bugs, and tell them so that they can be seen again. */
+/** Tests that fuzzing counts correctly, finds injected bugs, and reports them reproducibly. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../cases.fixture.ts";
@@ -22,11 +22,11 @@ import {
 } from "./campaign.ts";
 
 const paxos = protocolNamed("paxos");
-/** Walks of each mutant in which everything is asked. */
+/** Number of walks per mutant in the test that checks every invariant after every action. */
 const WALKS_ASKED = 12;
 const p5 = mutantNamed("paxos", "P5").protocol;
 
-test("parts of a campaign join to the whole", () => {
+test("merging the results of two batches gives the result of the whole run", () => {
   const part = (from: number, count: number) => campaign(p5, { from, walks: count, schedules: count / 10 });
   const whole = part(0, 1000);
   const { walks, schedules } = mergeResults(
@@ -38,7 +38,7 @@ test("parts of a campaign join to the whole", () => {
   assert.ok(whole.walks.violations > 0);
 });
 
-test("a failing walk is walked again to the same hash, and shrinks to a script that fails alike", () => {
+test("a failing walk reproduces with the same hash, and shrinks to a minimal script with the same failure", () => {
   const first = campaign(p5, { walks: 1000, schedules: 0, stopAtFirst: true }).walks.first;
   assert.ok(first !== null);
   const report = reportWalk(p5, first);
@@ -59,7 +59,7 @@ test("a failing walk is walked again to the same hash, and shrinks to a script t
   for (let i = 0; i < actions.length; i++) assert.equal(again(p5, i), null, `action ${i} can be left out`);
 });
 
-/** What goes wrong when the lines of a report are played on the mutant that it is of. */
+/** Replays a report's actions on its mutant and returns the violation. */
 function playedAgain({ protocol, nodes = 3, settings }: Mutant, { seed, actions }: FailureReport) {
   const system = campaignSystem(protocol, nodes, settings);
   const script = actions.map((line, i) => parseAction(line, `line ${i + 1}`));
@@ -68,7 +68,7 @@ function playedAgain({ protocol, nodes = 3, settings }: Mutant, { seed, actions 
   return replay(world, script, { seed, slowDisk: hasSlowDisk(script), judge }).violation;
 }
 
-/** What a walk reads of a mutant. */
+/** Returns the walk options that a mutant specifies. */
 const optionsOf = ({ nodes, settings, semantics }: ReturnType<typeof mutantNamed>) =>
   ({ nodes, settings, semantics }) as Parameters<typeof reportWalk>[2];
 
@@ -88,7 +88,7 @@ test("the first walk that catches a safety mutant of Raft shrinks to a script of
   assert.ok(shrunk >= 15, `${shrunk} mutants`);
 });
 
-test("a script that ends with an action that throws is shrunk too, and has that action", () => {
+test("a walk that ends in an exception is shrunk and keeps the action that throws", () => {
   const mutant = mutantNamed("mencius", "M9");
   const report = reportWalk(mutant.protocol, 5, optionsOf(mutant));
   assert.equal(report.violation.kind, "exception");
@@ -96,34 +96,31 @@ test("a script that ends with an action that throws is shrunk too, and has that 
   assert.deepEqual(playedAgain(mutant, report), report.violation);
 });
 
-thorough(
-  "what a walk leaves unasked of nodes that did not change would have held: asked in full after every action",
-  () => {
-    let violations = 0;
-    const missed: string[] = []; // a walk takes what is thrown for the protocol's
-    for (const { id, protocol, nodes = 3, settings } of [...mutantIndex.values()].flat()) {
-      const system = campaignSystem(protocol, nodes, settings);
-      const walker = new Walker(protocol, { nodes, settings: system.settings });
-      const { world } = walker;
-      const check = world.check.bind(world);
-      world.check = () => {
-        const holds = check();
-        const broken =
-          Object.entries(protocol.always).find(([, always]) => !always(world.up))?.[0] ??
-          clockViolation(world);
-        if (broken !== null) violations++;
-        if (world.violation?.kind !== "claim" && (world.violation?.name ?? null) !== broken)
-          missed.push(`${protocol.name} ${id} ${broken}`);
-        return holds;
-      };
-      for (let seed = 0; seed < WALKS_ASKED; seed++) walker.run(seed);
-    }
-    assert.deepEqual(missed, []);
-    assert.ok(violations > 50, `${violations} violations met`);
-  },
-);
+thorough("incremental invariant checks agree with a full check after every action", () => {
+  let violations = 0;
+  // Collect instead of throwing, because a walk blames exceptions on the protocol.
+  const missed: string[] = [];
+  for (const { id, protocol, nodes = 3, settings } of [...mutantIndex.values()].flat()) {
+    const system = campaignSystem(protocol, nodes, settings);
+    const walker = new Walker(protocol, { nodes, settings: system.settings });
+    const { world } = walker;
+    const check = world.check.bind(world);
+    world.check = () => {
+      const holds = check();
+      const broken =
+        Object.entries(protocol.always).find(([, always]) => !always(world.up))?.[0] ?? clockViolation(world);
+      if (broken !== null) violations++;
+      if (world.violation?.kind !== "claim" && (world.violation?.name ?? null) !== broken)
+        missed.push(`${protocol.name} ${id} ${broken}`);
+      return holds;
+    };
+    for (let seed = 0; seed < WALKS_ASKED; seed++) walker.run(seed);
+  }
+  assert.deepEqual(missed, []);
+  assert.ok(violations > 50, `${violations} violations found`);
+});
 
-test("a recorded walk replays to the same end, action by action", () => {
+test("a recorded walk replays exactly, action by action", () => {
   const system = campaignSystem(paxos, 5);
   const shape = { nodes: 5, settings: system.settings };
   for (let seed = 0; seed < 50; seed++) {
@@ -138,14 +135,14 @@ test("a recorded walk replays to the same end, action by action", () => {
   }
 });
 
-test("a group may be of one node, or of as many as a protocol takes", () => {
+test("fuzzing works with 1 node and with 31 nodes", () => {
   for (const nodes of [1, 31]) {
     const { walks, schedules } = campaign(paxos, { nodes, walks: 40, schedules: 10 });
     assert.deepEqual([walks.violation, schedules.violation], [null, null], `${nodes} nodes`);
   }
 });
 
-test("runs for 95 %: the probability of seeing it in so many runs is just above 0.95", () => {
+test("runsFor95 returns the fewest runs that find a bug with 95% probability", () => {
   for (const rate of [0.5, 0.03, 0.0003]) {
     const runs = runsFor95(rate);
     assert.ok(1 - (1 - rate) ** runs >= 0.95 && 1 - (1 - rate) ** (runs - 1) < 0.95);
@@ -153,7 +150,7 @@ test("runs for 95 %: the probability of seeing it in so many runs is just above 
   assert.equal(runsFor95(0), Number.POSITIVE_INFINITY);
 });
 
-test("scripts that cannot be read say where and why", () => {
+test("errors for malformed actions give the location and the cause", () => {
   const refuse = (line: string, message: string | RegExp): void => {
     assert.throws(() => parseAction(line, "a.scenario:3"), { message });
   };

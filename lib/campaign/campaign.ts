@@ -365,10 +365,11 @@ export function reportWalk(
   const walk = recordWalk(protocol, shapeOf(system), seed, { judge, semantics });
   if (walk.violation === null)
     throw new UsageError(
-      `walk: ${protocol.name} must go wrong with seed ${seed} to be reported, got no violation`,
+      `walk: nothing to report, because ${protocol.name} has no violation with seed ${seed}`,
     );
   const { done, violation } = shrink(protocol, shapeOf(system), walk, judge);
-  if (violation === null) throw new DomainError(`walk: seed ${seed} must go wrong again, got no violation`);
+  if (violation === null)
+    throw new DomainError(`walk: the violation with seed ${seed} did not reproduce on replay`);
   // An action that throws cannot be drawn.
   const drawn = violation.kind === "exception" ? done.slice(0, -1) : done;
   const trace = traceOfActions(protocol, shapeOf(system), drawn, {

@@ -1,4 +1,4 @@
-/** A script shows a bug where it is planted, passes on the correct protocol, and says which of its lines meant nothing there. */
+/** Tests `playScript`: violations on mutants, traces, skipped actions, and errors. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DataError, UsageError } from "../core/errors.ts";
@@ -8,7 +8,9 @@ import { playScript } from "./play-script.ts";
 
 const paxos = protocolNamed("paxos");
 
-/** Node 0 has node 2's promise for ballot 3; node 2 promises the higher ballot 5 to itself and gets node 1's too. */
+/**
+ * Nodes 0 and 2 each get node 1's promise, node 2 for a higher ballot. Node 0 then sends its stale accept.
+ */
 const BELOW_PROMISE = `
 # Lamport 2001, §2.2: an acceptor that has promised 5 must not accept 3.
 write 0; deliver 0>1 prepare; deliver 1>0 promise
@@ -17,7 +19,7 @@ deliver 2>1 accept; deliver 1>2 accepted
 deliver 0>1 accept; deliver 1>0 accepted
 `;
 
-test("a script shows a planted bug and passes on the correct protocol", () => {
+test("a script exposes an injected bug and passes on the correct protocol", () => {
   const broken = playScript(mutantNamed("paxos", "P5").protocol, BELOW_PROMISE);
   assert.equal(broken.violation?.name, "learnedHasQuorum");
   assert.match(String(broken.trace.warning), /learnedHasQuorum/);
@@ -26,7 +28,7 @@ test("a script shows a planted bug and passes on the correct protocol", () => {
   assert.match(right.states[2], /learned 1/);
 });
 
-test("a picture holds what the script moved, and its edges point at messages that are there", () => {
+test("the trace omits undelivered messages, and its quorum edges refer to the right messages", () => {
   const { trace } = playScript(
     paxos,
     "write 0; deliver 0>1 prepare; lose 1>0 promise; crash 2; deliver 0>2 prepare",
@@ -45,20 +47,20 @@ test("a picture holds what the script moved, and its edges point at messages tha
   for (const edge of whole.quorumEdges) assert.equal(whole.messages[edge].kind, "accepted");
 });
 
-test("a script that says when writes are stored loses those that were not", () => {
+test("with explicit store actions, a crash loses the writes that were not stored", () => {
   const at = (more: string) => playScript(paxos, `write 0; ${more} crash 0; restart 0`).states[0];
   assert.match(at("deliver 0>1 prepare;"), /promised 3/);
   assert.match(at("store 0; write 1;"), /promised 3/);
   assert.match(playScript(paxos, "write 0; write 1; store 1; crash 0; restart 0").states[0], /promised -1/);
 });
 
-test("lines that are not possible are told, in order", () => {
+test("actions that are not enabled are reported as skipped, in order", () => {
   const { skipped, states } = playScript(paxos, "crash 1; write 1\ndeliver 0>2 accept; write 0");
   assert.deepEqual(skipped, ["write 1 key 0 client 0", "deliver 0>2 accept"]);
   assert.equal(states[1], "down");
 });
 
-test("histories are judged: a value that a retry brought back", () => {
+test("the history check detects a retried write that is applied twice", () => {
   const script = `
     fire 0 election; deliver 0>1 requestVote; deliver 1>0 vote
     deliver 0>1 append; deliver 1>0 appended; deliver 0>2 append; write 0; deliver 0>1 append; crash 0
@@ -72,10 +74,10 @@ test("histories are judged: a value that a retry brought back", () => {
   assert.equal(playScript(protocolNamed("raft"), script).violation, null);
 });
 
-test("what is no script is refused with its line", () => {
+test("invalid scripts are rejected, with the line if it is malformed", () => {
   assert.throws(() => playScript(paxos, "# nothing"), {
     name: DataError.name,
-    message: "script: must hold an action, got none",
+    message: "script: must contain at least one action, got none",
   });
   assert.throws(() => playScript(paxos, "write 0\ndeliver 0 accept"), {
     name: DataError.name,

@@ -49,7 +49,7 @@ export function playScript(
   refuseMisplaced("script", "option", options, ["nodes", "settings", "title"]);
   const { nodes = 3, settings, title = protocol.name } = options;
   const actions = linesOf(script).map(({ text, line }) => parseAction(text, `script:${line}`));
-  if (actions.length === 0) throw new DataError("script: must hold an action, got none");
+  if (actions.length === 0) throw new DataError("script: must contain at least one action, got none");
   const shape = { nodes, settings: campaignSystem(protocol, nodes, settings).settings };
   for (const action of actions) checkAction(protocol, action, shape);
   const world = new WalkWorld(protocol, nodes, shape.settings);
@@ -79,7 +79,7 @@ function withoutInFlight(trace: SpaceTime): SpaceTime {
     ...trace,
     messages: trace.messages.filter((_, i) => keep[i]),
     quorumEdges: trace.quorumEdges.flatMap((edge) => newIndex.get(edge) ?? []),
-    note: "no clock: one second is one action; messages that no node received are not drawn",
+    note: "untimed: each second on the axis is one action; undelivered messages are not drawn",
   };
 }
 

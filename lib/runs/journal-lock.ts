@@ -71,6 +71,6 @@ function throwIfLocked(path: string, lock: string): void {
   if (pid === undefined || (host === hostname() && !isRunning(Number(pid)))) return;
   const where = host === hostname() ? "" : ` on ${host}`;
   throw new DataError(
-    `${path}: journal must have one study at a time, got it in use by process ${pid}${where}; if that is no study, delete ${path}.lock`,
+    `${path}: journal is in use by process ${pid}${where}, and only one study can use it at a time; if that process is not running a study, delete ${path}.lock`,
   );
 }

@@ -145,7 +145,7 @@ function isJournal(path: string): boolean {
  */
 export function readJournal(path: string, code: string | null): Contents {
   if (!isJournal(path))
-    throw new DataError(`${path}:1: journal must be a journal of a study; name another file, or delete it`);
+    throw new DataError(`${path}:1: file is not a Protolab journal; choose another path or delete the file`);
   const places = new Map<string, LinePosition>();
   let [foreign, damaged, number, isCut, header] = [0, 0, 0, false, ""];
   const wanted = code === null ? undefined : { format: FILE_FORMATS.journal, code };
@@ -181,7 +181,7 @@ export function replicationAt(path: string, { at, length, section }: LinePositio
     closeSync(file);
   }
   const line = readLine(bytes.toString("latin1"), section);
-  if (line === undefined) throw new DataError(`${path}: journal must stay as it is while a study uses it`);
+  if (line === undefined) throw new DataError(`${path}: journal was modified while a study was using it`);
   return line.one();
 }
 
@@ -205,10 +205,10 @@ function open(path: string, code: string, warn: (line: string) => void): Content
     if (header !== wanted) append(path, `${wanted}\n`);
     if (foreign > 0)
       warn(
-        `${path}: ${counted(foreign, "replication")} of another version of the simulator ${foreign === 1 ? "is" : "are"} simulated again, since numbers may differ; the file keeps both`,
+        `${path}: ${counted(foreign, "run")} from another version of the simulator will be repeated, because results may differ; the journal keeps both versions`,
       );
     if (damaged > 0)
-      warn(`${path}: ${counted(damaged, "line")} damaged: those replications are simulated again`);
+      warn(`${path}: found ${counted(damaged, "damaged line")}; the affected runs will be repeated`);
     return places;
   } catch (error) {
     if (error instanceof DataError) throw error;

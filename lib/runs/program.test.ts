@@ -1,4 +1,4 @@
-/** The command as one file: made of these very sources, kept, and the same program as they are. */
+/** Tests that the CLI bundle is cached, is rebuilt when its sources change, and behaves like the sources. */
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import {
@@ -24,7 +24,7 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), "protolab-program-")));
 after(() => rmSync(folder, { recursive: true, force: true }));
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** A checkout of a few lines with the real `program.cjs`. */
+/** Writes a backdated file into a minimal checkout, which uses the real `program.cjs`. */
 function write(path: string, text: string): void {
   const file = join(folder, path);
   mkdirSync(dirname(file), { recursive: true });
@@ -59,13 +59,13 @@ function use(environment: Readonly<Record<string, string>> = {}): string {
 const kept = (): string[] =>
   readdirSync(join(folder, ".protolab", "program")).sort((a, b) => (a < b ? -1 : 1));
 
-test("is kept with what the engine has compiled, and made again when a source has changed", () => {
+test("the bundle and its code cache are kept, and rebuilt when a source changes", () => {
   assert.equal(use(), "1 lib/index.ts");
   const files = kept();
   const [cache, program, manifest] = files;
   assert.deepEqual([files.length, manifest], [3, "program.json"]);
   assert.ok(cache?.endsWith("-help.cache") && program?.endsWith(".cjs"), files.join(" "));
-  // What is kept is believed: another text under its name is what runs.
+  // The cache is trusted, so replacing the bundle's contents changes the output.
   writeFileSync(
     join(folder, ".protolab", "program", program),
     '(function (exports) { exports.main = async () => ({ main: () => 7 }); exports.library = async () => ({ where: "kept" }); })',
@@ -76,7 +76,7 @@ test("is kept with what the engine has compiled, and made again when a source ha
   assert.equal(kept().length, 3);
 });
 
-test("half a file does no harm: the next start has a whole one", () => {
+test("a truncated cache file is replaced by the next start", () => {
   assert.equal(use(), "20 lib/index.ts");
   const place = join(folder, ".protolab", "program");
   const half = (ending: string): void => {
@@ -96,7 +96,7 @@ test("half a file does no harm: the next start has a whole one", () => {
   assert.equal(kept().length, 3);
 });
 
-test("is made by several processes at once, and where nothing can be kept", async () => {
+test("concurrent builds succeed, and an unwritable cache falls back to the sources", async () => {
   rmSync(join(folder, ".protolab"), { recursive: true });
   const printed = await Promise.all(
     [1, 2, 3].map(async () => {
@@ -107,19 +107,19 @@ test("is made by several processes at once, and where nothing can be kept", asyn
   assert.deepEqual(new Set(printed), new Set([`20 file://${folder}/lib/index.ts`]));
   assert.equal(kept().length, 3, kept().join(" "));
   rmSync(join(folder, ".protolab"), { recursive: true });
-  // A file where the folder would be: nobody may write there, whoever runs this test.
+  // A file in place of the directory makes it unwritable, even for root.
   writeFileSync(join(folder, ".protolab"), "");
   assert.equal(use(), "none");
   rmSync(join(folder, ".protolab"));
 });
 
-test("gives way to the sources where it cannot be made, and where errors are to tell their places", () => {
+test("the sources are used if bundling fails or PROTOLAB_DEBUG is set", () => {
   assert.equal(use({ PROTOLAB_DEBUG: "1" }), "none");
   write("lib/value.ts", "export const value: number = ;\n");
   assert.equal(use(), "none");
 });
 
-test("the command gives a user's file the library that it runs itself", () => {
+test("a user's file imports the same library instance as the CLI", () => {
   const file = join(folder, "study.ts");
   writeFileSync(
     file,
@@ -135,7 +135,7 @@ export const nothing = 1;
   assert.match(stderr, /must export one study/);
 });
 
-test("its formulas are prepared: same numbers, same LaTeX, same derivatives", async () => {
+test("precompiled formulas give the same numbers, LaTeX, and derivatives", async () => {
   const { loadProgram } = createRequire(import.meta.url)("./program.cjs") as {
     loadProgram(command: string): Promise<{ library(): Promise<{ models: typeof models }> }>;
   };

@@ -29,7 +29,7 @@ export function redisPackages(where: string): RedisPackages {
       if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
     }
   }
-  throw new DataError(`${where}: Redis needs two packages more: npm install bullmq ioredis`);
+  throw new DataError(`${where}: the Redis backend needs two more packages: npm install bullmq ioredis`);
 }
 
 /** Returns a server's URL without the username and password, for display. */
@@ -103,7 +103,7 @@ export async function connectRedis(
 function describeFailure(error: Error): string {
   const { message } = error;
   if (/WRONGPASS|NOAUTH|invalid password|without any password/i.test(message))
-    return `must be given the right password (redis://:PASSWORD@HOST:PORT), got ${message.split(" ")[0]}`;
+    return `requires a valid password (redis://:PASSWORD@HOST:PORT), got ${message.split(" ")[0]}`;
   const { code } = error as NodeJS.ErrnoException;
-  return `must be a Redis that answers, got ${code ?? message}`;
+  return `must be a reachable Redis server, got ${code ?? message}`;
 }

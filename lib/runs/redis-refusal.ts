@@ -12,15 +12,12 @@ import { PREFIX } from "./redis-keys.ts";
 
 /** Suggested fixes, by Redis error pattern. */
 const FIXES: readonly (readonly [RegExp, string])[] = [
-  [/^OOM/, "free memory there, or raise maxmemory"],
-  [/^READONLY/, "this is a replica: give the address of the primary"],
-  [
-    /^(MOVED|ASK|CROSSSLOT|CLUSTERDOWN)/,
-    "a Redis Cluster cannot keep the queue: use a Redis without Cluster",
-  ],
-  [/^MISCONF/, "make room on its disk, or turn saving off: CONFIG SET save ''"],
-  [/^(NOREPLICAS|MASTERDOWN)/, "start its other servers again"],
-  [/unknown command/i, "use Redis 6.2 or newer, with all its commands"],
+  [/^OOM/, "free memory on the server, or raise maxmemory"],
+  [/^READONLY/, "this server is a replica, so use the address of the primary"],
+  [/^(MOVED|ASK|CROSSSLOT|CLUSTERDOWN)/, "Redis Cluster is not supported, so use a standalone server"],
+  [/^MISCONF/, "free disk space on the server, or disable snapshots: CONFIG SET save ''"],
+  [/^(NOREPLICAS|MASTERDOWN)/, "restart the server's replicas or its primary"],
+  [/unknown command/i, "use Redis 6.2 or newer, with no commands disabled"],
 ];
 
 /** Returns whether an error is a reply from Redis, as opposed to a connection failure. */
@@ -32,7 +29,7 @@ function permissionFix(message: string, user: string): string | undefined {
   if (!message.startsWith("NOPERM")) return undefined;
   const command = /run the '([^']+)' command/.exec(message)?.[1];
   const right = command === undefined ? `~${PREFIX}:*` : `+${command}`;
-  return `allow ${command === undefined ? "them" : "it"}: ACL SETUSER ${user} ${right}`;
+  return `grant ${command === undefined ? "access to the keys" : "the permission"}: ACL SETUSER ${user} ${right}`;
 }
 
 /**
@@ -77,9 +74,7 @@ export async function checkRedis(
 ): Promise<string[]> {
   const over = new AbortController();
   const late = wait(CHECK_TIMEOUT_MS, undefined, { signal: over.signal }).then(() => {
-    throw new DataError(
-      `${where}: ${at} must be a Redis that answers, got none for ${CHECK_TIMEOUT_MS / 1000} s`,
-    );
+    throw new DataError(`${where}: ${at} did not respond for ${CHECK_TIMEOUT_MS / 1000} s`);
   });
   try {
     return await Promise.race([tryRedis(packages, client, where, at), late]);
@@ -110,12 +105,12 @@ async function tryRedis(
     return policy === "noeviction"
       ? []
       : [
-          `${at} deletes data when its memory is full, and work with it: CONFIG SET maxmemory-policy noeviction`,
+          `${at} evicts keys when its memory is full, which can lose jobs; to prevent this: CONFIG SET maxmemory-policy noeviction`,
         ];
   } catch (error) {
     if (isRefusal(error))
       throw new DataError(
-        `${where}: ${at} refuses: ${refusalText(error, client.options.username ?? undefined)}`,
+        `${where}: ${at} rejected a command: ${refusalText(error, client.options.username ?? undefined)}`,
       );
     throw error;
   } finally {

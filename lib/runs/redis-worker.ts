@@ -105,7 +105,7 @@ export async function serveRedis(
     ({ module, code }) => new Worker<JobData>(code, processorFor(module, code), options),
   );
   await registration.begin(workers);
-  say(`takes work from ${at} (threads: ${threads}); Ctrl-C stops it`);
+  say(`accepting jobs from ${at} (threads: ${threads}); press Ctrl-C to stop`);
   if (!signal.aborted)
     await new Promise<void>((stop) => signal.addEventListener("abort", () => stop(), { once: true }));
   const shutDown = async (): Promise<void> => {
@@ -148,12 +148,12 @@ class Registration {
     await this.announce();
     this.timer = setInterval(() => void this.announce(), HEARTBEAT);
     this.client.on("close", () => {
-      if (!this.isBroken && !this.isPaused) this.say("connection broke; trying again");
+      if (!this.isBroken && !this.isPaused) this.say("connection lost; retrying");
       this.isBroken = true;
     });
     this.client.on("ready", () => {
       this.isBroken = false;
-      if (!this.isPaused) this.say("connected again");
+      if (!this.isPaused) this.say("reconnected");
       void this.announce();
     });
   }
@@ -196,7 +196,7 @@ class Registration {
    */
   private failed(error: unknown): void {
     if (!isRefusal(error)) return;
-    const line = `${this.at} refuses: ${refusalText(error)}; trying again every ${HEARTBEAT / 1000} s`;
+    const line = `${this.at} rejected a command: ${refusalText(error)}; retrying every ${HEARTBEAT / 1000} s`;
     if (line !== this.reported) this.say(line);
     this.reported = line;
     if (this.isPaused) return;

@@ -1,24 +1,24 @@
-/** A Redis of a test's own: on loopback, in memory, ended with the test. */
+/** Starts a private, in-memory Redis server on loopback for a test. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Why tests that need a server are skipped here; false where they are not. */
+/** The reason for skipping tests that need a server, or false if one is available. */
 export const NO_REDIS: string | false =
   spawnSync("redis-server", ["--version"]).status !== 0 && "redis-server is not installed";
 
 export interface TestRedis {
   readonly url: string;
-  /** Starts it again on its port, empty, after `kill`. */
+  /** Restarts the server on the same port after `kill`, with no data. */
   start(): Promise<void>;
   kill(): Promise<void>;
-  /** Ends it and removes its folder. */
+  /** Stops the server and removes its directory. */
   end(): Promise<void>;
 }
 
-/** A port that nobody uses. */
+/** Finds an unused TCP port. */
 function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {
@@ -28,7 +28,7 @@ function freePort(): Promise<number> {
   });
 }
 
-/** @param settings further words for the server: `--maxmemory`, `2mb` */
+/** @param settings additional server arguments, such as `["--maxmemory", "2mb"]` */
 export async function testRedis(password = "", settings: readonly string[] = []): Promise<TestRedis> {
   const folder = mkdtempSync(join(tmpdir(), "protolab-redis-"));
   const port = await freePort();

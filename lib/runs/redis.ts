@@ -243,9 +243,12 @@ class RedisExecutor implements RemoteExecutor {
     const { at } = this.reporting;
     if (all.length === 0)
       this.warnOnce(
-        `no worker is at ${at}; start some, in a project that has Protolab installed: npx protolab worker --redis ${at}`,
+        `no workers are connected to ${at}; to start one, run this in a project that has Protolab installed: npx protolab worker --redis ${at}`,
       );
-    else this.warnOnce(`all workers at ${at} are of another version; waiting for one of this version`);
+    else
+      this.warnOnce(
+        `all workers at ${at} run a different version of Protolab; waiting for one with this version`,
+      );
   }
 
   /** Prints a warning, unless the same one has already been printed. */
@@ -257,11 +260,11 @@ class RedisExecutor implements RemoteExecutor {
 
   private onDisconnect(): void {
     const { at } = this.reporting;
-    this.giveUpLater(`connection to ${at} broke`, `${at} must be a Redis that answers, got none`);
+    this.giveUpLater(`connection to ${at} lost`, `${at} did not respond`);
   }
 
   private refused(error: Error): void {
-    const line = `${this.reporting.at} refuses: ${refusalText(error)}`;
+    const line = `${this.reporting.at} rejected a command: ${refusalText(error)}`;
     this.isRefused = true;
     this.giveUpLater(line, line);
   }
@@ -271,9 +274,9 @@ class RedisExecutor implements RemoteExecutor {
     if (this.patience !== undefined) return;
     const { where, patience } = this.reporting;
     this.warned.clear();
-    this.warnOnce(`${line}; trying again for ${patience / 1000} s`);
+    this.warnOnce(`${line}; retrying for ${patience / 1000} s`);
     this.patience = setTimeout(() => {
-      this.lost = new WorkerError(`${where}: ${reason} for ${patience / 1000} s`);
+      this.lost = new WorkerError(`${where}: ${reason}; gave up after ${patience / 1000} s`);
       for (const id of [...this.pending.keys()]) this.settle(id, ({ reject }) => reject(this.lost));
       this.connection.end();
     }, patience);
@@ -282,13 +285,13 @@ class RedisExecutor implements RemoteExecutor {
   /** Handles a reconnect. If Redis was rejecting commands, only a successful write counts as recovery. */
   private onReconnect(): void {
     if (this.isRefused) void this.pollWorkers();
-    else this.recovered("connected again");
+    else this.recovered("reconnected");
   }
 
   private accepted(): void {
     if (!this.isRefused) return;
     this.isRefused = false;
-    this.recovered(`${this.reporting.at} accepts work again`);
+    this.recovered(`${this.reporting.at} is accepting jobs again`);
   }
 
   private recovered(line: string): void {

@@ -1,4 +1,4 @@
-/** Tasks run in parts: every seed once and in order, parts of a tenth of a second, the first failure by number. */
+/** Tests batched execution: seed order, batch sizes, and the handling of failures. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -23,7 +23,7 @@ const work: Work<Task, number> = {
   },
 };
 
-/** Takes so long for a run, and a little more for some parts than for others. */
+/** Returns an executor that takes `milliseconds` per run, plus a little jitter per batch. */
 function slow(workers: number, milliseconds: number, sizes: number[] = []): Executor {
   return {
     workers,
@@ -38,7 +38,7 @@ function slow(workers: number, milliseconds: number, sizes: number[] = []): Exec
 const taskOf = (seeds: readonly number[]): Task => ({ kind: "run", point: "p", first: 0, seeds });
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
-test("all seeds are run once, in parts that grow to a tenth of a second, with the outcomes in order", async () => {
+test("every seed runs once, batches grow to about 0.1 s, and outcomes are in order", async () => {
   const sizes: number[] = [];
   const told: number[] = [];
   const finished = (runs: number) => told.push(runs);
@@ -48,7 +48,7 @@ test("all seeds are run once, in parts that grow to a tenth of a second, with th
     upTo(600).map((seed) => ({ is: "done", value: 2 * seed })),
   );
   assert.equal(told.at(-1), 600);
-  // Three are under way for two workers: here none waits for another, as it is taken to.
+  // The batcher assumes that three batches queue for two workers. Here they do not, so batches are larger.
   assert.ok(Math.max(...sizes) > 30 && Math.max(...sizes) <= 150, sizes.join(" "));
   assert.ok(sizes.length < 25, sizes.join(" "));
   const long: number[] = [];
@@ -56,7 +56,7 @@ test("all seeds are run once, in parts that grow to a tenth of a second, with th
   assert.deepEqual(long, [1, 1, 1, 1, 1]);
 });
 
-test("of several failures the first by number is given, whichever came first, and the rest is not run", async () => {
+test("the failure with the lowest index is returned, and the remaining seeds are skipped", async () => {
   const seeds = upTo(400).map((i) => (i === 30 || i === 35 || i === 60 ? FAILS + i : i));
   for (const workers of [1, 3]) {
     const sizes: number[] = [];
@@ -67,7 +67,7 @@ test("of several failures the first by number is given, whichever came first, an
   }
 });
 
-test("lanes begin things in order, so many at a time; after an error none is begun, and all that run have ended", async () => {
+test("inLanes limits concurrency, starts no job after an error, and waits for running jobs", async () => {
   let [next, running, most] = [0, 0, 0];
   const ended: number[] = [];
   const one = async (i: number): Promise<void> => {
@@ -82,10 +82,10 @@ test("lanes begin things in order, so many at a time; after an error none is beg
     { message: "4" },
   );
   assert.deepEqual([running, most], [0, 3]);
-  assert.ok(ended.includes(0) && next < 10, `${next} begun`);
+  assert.ok(ended.includes(0) && next < 10, `${next} started`);
 });
 
-test("on a machine of many cores a signal has many listeners, and nobody is warned of them", async () => {
+test("many listeners on one signal cause no leak warning", async () => {
   const warnings: Error[] = [];
   const warned = (warning: Error) => warnings.push(warning);
   process.on("warning", warned);

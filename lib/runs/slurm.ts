@@ -58,7 +58,9 @@ function runSlurm(program: string, words: readonly string[], clusters: boolean):
     execFile(program, words, { env, timeout: COMMAND_TIMEOUT_MS, maxBuffer: 2 ** 28 }, (error, out, err) => {
       if (error?.code === "ENOENT")
         reject(
-          new DataError(`slurm: ${program} must be on this machine's PATH, got none; submit where Slurm is`),
+          new DataError(
+            `slurm: ${program} was not found on PATH; submit from a machine that has Slurm installed`,
+          ),
         );
       else resolve({ out, failure: error === null ? undefined : errorMessageOf(program, err, error) });
     });
@@ -110,7 +112,7 @@ export async function submitArray(
   const job = readJob(out);
   if (failure === undefined && job !== undefined) return job;
   const Refusal = /invalid job array/i.test(failure ?? "") ? ArraySizeError : DataError;
-  throw new Refusal(`slurm: sbatch refuses: ${failure ?? `it gave no job, but ${JSON.stringify(out)}`}`);
+  throw new Refusal(`slurm: sbatch failed: ${failure ?? `expected a job ID, got ${JSON.stringify(out)}`}`);
 }
 
 /** Parses the output of `sbatch --parsable`, such as `41` or `41;CLUSTER`. */
@@ -140,7 +142,7 @@ export async function stateOfArray({ id, cluster }: ArrayJob): Promise<ArrayStat
   );
   // An invalid job ID is not an error, because Slurm forgets a job a few minutes after it ends.
   if (failure !== undefined && !/invalid job id/i.test(failure))
-    throw new DataError(`slurm: squeue gives no state of job ${id}: ${failure}`);
+    throw new DataError(`slurm: squeue could not get the state of job ${id}: ${failure}`);
   const tasks = out.split("\n").flatMap((line) => {
     const [, number, state, reason] = /^(\d+)\|(\w+)\|(.*)$/.exec(line) ?? [];
     // In a federation, copies of the job on other clusters are listed as revoked.

@@ -39,7 +39,7 @@ export function codeOf({ module, where }: Pick<Work<never, unknown>, "module" | 
   const name = bundleName(modulePath(module));
   if (name === null)
     throw new DataError(
-      `${where}: journals and other machines need the code in one file, and none could be made in .protolab/worker`,
+      `${where}: journals and remote workers need a code bundle, but it could not be built in .protolab/worker`,
     );
   return name;
 }

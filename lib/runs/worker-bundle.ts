@@ -90,7 +90,7 @@ export function bundleName(source: string): string | null {
 export function bundledCode<Code>(where: string, source: string): Code {
   const bundle = workerBundle(source);
   if (bundle === null)
-    throw new DataError(`${where}: ${basename(source)} must bundle, got no file in .protolab/worker`);
+    throw new DataError(`${where}: could not bundle ${basename(source)} into .protolab/worker`);
   return createRequire(import.meta.url)(bundle) as Code;
 }
 
@@ -135,7 +135,7 @@ export function bundle(source: string): { readonly contents: Uint8Array; readonl
     write: false,
     logLevel: "silent",
   });
-  if (warnings.length > 0) throw new DataError(`study: ${source} must bundle, got ${warnings[0].text}`);
+  if (warnings.length > 0) throw new DataError(`study: could not bundle ${source}: ${warnings[0].text}`);
   const inputs = Object.keys(metafile.inputs).map((input) => join(ROOT, input));
   return { contents: outputFiles[0].contents, inputs };
 }

@@ -56,7 +56,7 @@ function firingTimes(machines: Machines, bytes: number, period = 1e3, adaptive =
   return times;
 }
 
-test("an adaptive timer fires one timeout after a slow transfer ends, and on time at a node that sees none", () => {
+test("an adaptive timer fires one timeout after a slow transfer ends, and on time at an uninvolved node", () => {
   assert.deepEqual(firingTimes(LINKS, 3e6), [4, 4, 1]);
   assert.deepEqual(firingTimes(LINKS, 3e6, 1e3, false), [1, 1, 1]);
 });

@@ -1,4 +1,6 @@
-/** The parts of every operation's latency add up to it, for every protocol under settings and loads drawn at random. */
+/**
+ * Property test: latency components sum to the latency, for every protocol under random settings and loads.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isData } from "../core/data-settings.ts";
@@ -17,14 +19,17 @@ import type { AnyProtocol } from "./protocol.ts";
 import { OK } from "./timed/history.ts";
 import { type RunResult, simulateRun } from "./timed/run.ts";
 
-/** Systems of each protocol that are run: all protocols share what the test may take. */
+/** Number of systems per protocol. All protocols share a fixed budget. */
 const SYSTEMS = Math.ceil(120 / protocolIndex.size);
-/** Draws after which a protocol that refuses all settings has failed. */
+/** The test fails if a protocol rejects this many random settings in a row. */
 const DRAWS = 2000;
 
 const one = <T>(random: RandomStream, ...choices: readonly T[]): T => choices[random.integer(choices.length)];
 
-/** A value near the default of a setting: the words and switches, small numbers, times of this network's order. */
+/**
+ * Draws a plausible value for a setting: any choice or flag, a small integer, or a time on this network's
+ * scale.
+ */
 function value(random: RandomStream, parameter: Parameter): unknown {
   if (parameter.kind === "boolean") return random.integer(2) === 1;
   if (parameter.kind === "choice") return one(random, ...parameter.choices);
@@ -71,7 +76,7 @@ function randomLoad(random: RandomStream, decidesOnce: boolean): WorkloadSpec {
     : workload.poisson(one(random, 20, 200), options);
 }
 
-/** Draws until the protocol takes the settings; those that cannot be together are refused by name. */
+/** Draws settings until the protocol accepts them. Invalid combinations must throw `DomainError`. */
 function randomSystem(random: RandomStream, protocol: AnyProtocol): SystemSpec {
   for (let draw = 0; draw < DRAWS; draw++) {
     const chosen = Object.entries(protocol.parameters).filter(() => random.integer(4) === 0);
@@ -84,10 +89,10 @@ function randomSystem(random: RandomStream, protocol: AnyProtocol): SystemSpec {
       assert.ok(error instanceof DomainError, String(error));
     }
   }
-  throw new Error(`${protocol.name} took none of ${DRAWS} systems`);
+  throw new Error(`${protocol.name} rejected all ${DRAWS} random systems`);
 }
 
-/** A run, or null where its settings never let it end: duelling proposers, more load than is served. */
+/** Returns a run's result, or null if it cannot finish, as with dueling proposers or overload. */
 function finished(...given: Parameters<typeof simulateRun>): RunResult | null {
   try {
     return simulateRun(...given);
@@ -98,7 +103,7 @@ function finished(...given: Parameters<typeof simulateRun>): RunResult | null {
 }
 
 for (const protocol of protocolIndex.values())
-  test(`${protocol.name}: the parts add up within 1e-9 under ${SYSTEMS} random systems and loads`, () => {
+  test(`${protocol.name}: latency components sum to within 1e-9 on ${SYSTEMS} random systems and loads`, () => {
     const random = randomStreams(11).child(protocol.name).stream("systems");
     let checked = 0;
     for (let i = 0; i < SYSTEMS; i++) {
@@ -125,7 +130,8 @@ for (const protocol of protocolIndex.values())
       });
       if (run === null) continue;
       assert.equal(run.untraced, ok - traced, told);
-      // The tracer remembers 2^18 steps: in a longer queue (heartbeats faster than a port takes them) a path is forgotten.
+      // The tracer keeps 2^18 steps, so a very long queue, such as heartbeats on a saturated link, can evict
+      // a path.
       if (run.events < 50_000) assert.equal(run.untraced, 0, told);
       checked += traced;
     }

@@ -1,4 +1,4 @@
-/** Where the time of each operation went adds up to its latency, whatever the protocol; `engine.test.ts` has the log's. */
+/** Tests latency attribution across protocols. `engine.test.ts` has more cases for replicated logs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../core/distributions.ts";
@@ -28,7 +28,7 @@ const SYSTEMS: readonly (readonly [name: string, given: Readonly<Record<string, 
 ];
 
 for (const [name, given] of SYSTEMS)
-  test(`${name}: the parts of every operation's latency add up to it within 1e-9`, () => {
+  test(`${name}: latency components sum to each operation's latency within 1e-9`, () => {
     const protocol = protocolNamed(name);
     let checked = 0;
     const load = name === "paxos" ? workload.closed(1) : workload.poisson(100, { payload: 2000 });
@@ -50,7 +50,10 @@ for (const [name, given] of SYSTEMS)
     assert.ok(checked > 0 && checked === run.operations.ok, `${checked} of ${run.operations.ok}`);
   });
 
-/** A worker of 10 ms a request, constant, behind a router: half an RTT each way, and 100 µs in and 20 µs out a message. */
+/**
+ * A worker with a constant 10 ms service time behind a router. Each message costs 100 µs to receive and 20 µs
+ * to send.
+ */
 const WORKERS = {
   network: networks.lan({ nodes: 2, rtt: ms(2) }),
   cpu: cpu({ receive: us(100), send: us(20) }),
@@ -63,7 +66,7 @@ const AT_WORK: readonly (readonly [name: string, given: Readonly<Record<string, 
 ];
 
 for (const [name, given] of AT_WORK)
-  test(`${name}: a worker's time is processor time, and an operation's wait for it is a wait`, () => {
+  test(`${name}: service at a worker counts as cpu, and queueing for it as cpuWait`, () => {
     let waited = 0;
     const run = simulateRun(
       protocolNamed(name),
@@ -74,10 +77,11 @@ for (const [name, given] of AT_WORK)
         operations: 300,
         attribution: true,
         completion: (_commit, latency, _read, _outcome, parts) => {
-          assert.ok(parts !== null, "no operation is lost");
+          assert.ok(parts !== null, "every operation is attributed");
           const near = (part: number, seconds: number): void =>
             assert.ok(Math.abs(part - seconds) < 1e-9, JSON.stringify(parts));
-          // The request in, the job out and in, the service, the answer out and in, the client's answer out.
+          // The service time, plus three receives (request, job, result) and three sends (job, result,
+          // reply).
           near(parts.cpu, 0.01 + 3 * 100e-6 + 3 * 20e-6);
           near(parts.propagation, 0.002);
           near(parts.batchWait, 0);
@@ -86,23 +90,27 @@ for (const [name, given] of AT_WORK)
         },
       },
     );
-    // M/D/1 at a load of 0.7: 0.7 · 10 ms / (2 · 0.3) = 11.7 ms, for 300 requests within a factor of two.
+    // M/D/1 at 70% utilization waits 0.7 · 10 ms / (2 · 0.3) = 11.7 ms. Allow a factor of two for 300
+    // requests.
     const mean = waited / run.operations.ok;
     assert.ok(mean > 0.0058 && mean < 0.0233, `${mean}`);
   });
 
-/** Two stations of 10 ms a write and 5 ms a read, constant; the client stands beside the first. */
+/**
+ * Variants of two stations with constant service times of 10 ms per write and 5 ms per read. The client is at
+ * the first.
+ */
 const STATIONS: readonly (readonly [what: string, given: Readonly<Record<string, unknown>>])[] = [
   ["first come, first served", {}],
   ["two servers", { servers: 2, serviceTime: ms(20), readTime: ms(10) }],
   ["shared", { discipline: "sharing" }],
   ["reads before writes", { discipline: "priority" }],
-  ["reads that interrupt writes", { discipline: "preemptive" }],
-  ["on to the next station", { onward: 0.5 }],
+  ["reads preempt writes", { discipline: "preemptive" }],
+  ["forwarding to the next station", { onward: 0.5 }],
 ];
 
 for (const [what, given] of STATIONS)
-  test(`station, ${what}: what a request needed is processor time, and the rest of its stay a wait`, () => {
+  test(`station, ${what}: service counts as cpu, and the remaining time as cpuWait`, () => {
     const protocol = protocolNamed("station");
     const system = buildSystem(protocol, {
       network: networks.lan({ nodes: 2, rtt: ms(2) }),
@@ -119,9 +127,9 @@ for (const [what, given] of STATIONS)
       operations: 400,
       attribution: true,
       completion: (_commit, latency, isRead, _outcome, parts) => {
-        assert.ok(parts !== null, "no operation is lost");
+        assert.ok(parts !== null, "every operation is attributed");
         const needed = Number(isRead ? readTime : serviceTime);
-        // As often as it was served; each way to the next station takes a millisecond, and so does the answer from the second.
+        // Count the visits. Each hop to the next station takes 1 ms, as does a reply from the second station.
         const served = Math.round(parts.cpu / needed);
         assert.ok(served >= 1 && (onward !== 0 || served === 1), `served ${served} times`);
         assert.ok(Math.abs(parts.cpu - served * needed) < 1e-9, JSON.stringify(parts));
@@ -142,7 +150,7 @@ for (const [what, given] of STATIONS)
     assert.ok(stays === 400 && waited / stays > 1e-3, `${waited / stays} s of waiting`);
   });
 
-test("a read that the front cache answers has the time of the router's worker as processor time", () => {
+test("a front-cache hit counts the router's service time as cpu", () => {
   const protocol = protocolNamed("sharded-store");
   const settings = { ...WORKERS, keySpace: 1, frontKeys: 1, frontTime: ms(4) };
   let hits = 0;
@@ -151,7 +159,7 @@ test("a read that the front cache answers has the time of the router's worker as
     operations: 100,
     attribution: true,
     completion: (_commit, _latency, _read, _outcome, parts) => {
-      if (parts === null || parts.propagation > 0) return; // asked the server: the cache was still empty
+      if (parts === null || parts.propagation > 0) return; // A cache miss.
       hits++;
       assert.ok(Math.abs(parts.cpu - (0.004 + 100e-6 + 20e-6)) < 1e-9, JSON.stringify(parts));
       assert.ok(parts.batchWait === 0, JSON.stringify(parts));
@@ -160,7 +168,7 @@ test("a read that the front cache answers has the time of the router's worker as
   assert.ok(hits > 90, `${hits}`);
 });
 
-test("a worker whose node is paused meanwhile: the pause is a wait, and the work goes on after it", () => {
+test("a pause during a worker's job counts as cpuWait, and the job then resumes", () => {
   const protocol = protocolNamed("balancer");
   const faults = [fault.pause({ node: 1, at: "0.5 s", lasts: "3 s" })];
   const system = buildSystem(protocol, { ...WORKERS, serviceTime: 1, policy: "random", faults });

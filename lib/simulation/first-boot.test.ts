@@ -1,4 +1,4 @@
-/** What a node starts from: nothing the first time, and after a crash its disk, though it never wrote to it. */
+/** Tests that `boot` receives null on first boot, and an empty disk after a crash that preceded any write. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../core/faults.ts";
@@ -13,7 +13,7 @@ import { simulateRun } from "./timed/run.ts";
 import { parseScript, runScript } from "./untimed/script.ts";
 import { WalkWorld } from "./untimed/walk-world.ts";
 
-/** A store of which only what is asked for is written, and the disks that its nodes started from. */
+/** Returns ABD, which writes to disk only on request, wrapped to log the disk state passed to each boot. */
 function noting(): { protocol: AnyProtocol; disks: string[] } {
   const disks: string[] = [];
   const store = protocolNamed("abd");
@@ -42,7 +42,7 @@ for (const [name, wrap] of [
     assert.deepEqual(disks, EXPECTED);
   });
 
-  test(`${name}: and in a walk`, () => {
+  test(`${name}: a node that crashes before its first write starts from an empty disk in a walk`, () => {
     const { protocol, disks } = noting();
     const whole = wrap(protocol);
     const { settings } = buildSystem(whole, { network: networks.lan({ nodes: 3, rtt: 0.001 }) });
@@ -52,11 +52,11 @@ for (const [name, wrap] of [
     world.restart(1);
     assert.deepEqual(disks, EXPECTED);
     world.reset(2);
-    assert.deepEqual(disks.slice(4), ["none", "none", "none"], "the next walk begins anew");
+    assert.deepEqual(disks.slice(4), ["none", "none", "none"], "the next walk starts with first boots");
   });
 }
 
-test("and in a script", () => {
+test("a node that crashes before its first write starts from an empty disk in a script", () => {
   const { protocol, disks } = noting();
   const { settings } = buildSystem(protocol, { network: networks.lan({ nodes: 3, rtt: 0.001 }) });
   const script = parseScript("protocol abd\nnodes 3\ncrash 1\nrestart 1\n", "test.scenario");

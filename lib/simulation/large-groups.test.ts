@@ -18,25 +18,25 @@ function spread(faults: readonly FaultSpec[], protocol = protocolNamed("gossip")
   return simulateRun(protocol, system, null, { seed: 1, maxSeconds: 20 });
 }
 
-test("a rumour among tens of thousands waits for the end of a partition, and loses what the links lose", () => {
+test("gossip among 20,000 nodes completes only after a partition heals, and drops the expected messages", () => {
   const { own, messages } = spread([
     fault.partition({ groups: [half], at: 0, lasts: 12 }),
     fault.loss({ probability: 0.01 }),
   ]);
   assert.ok(own.untilAllKnow > 12 && own.untilAllKnow < 19, `${own.untilAllKnow} s`);
-  // Half of all calls go over to the other side for 12 s; of the rest one in a hundred is lost.
+  // For 12 s, half of all messages cross the partition. Of the rest, 1% are lost.
   const cut = 0.5 * 12 * MANY;
   assert.ok(Math.abs(messages.dropped - cut) < 0.05 * cut, `${messages.dropped} lost, ${cut} expected`);
 });
 
-test("hundreds of crashed nodes learn the rumour when they are back", () => {
+test("hundreds of crashed nodes learn the rumor after they restart", () => {
   const crashes = half.slice(1, 301).map((node) => fault.crash({ node, at: 1, lasts: 14 }));
   const { own, faults } = spread(crashes);
   assert.ok(own.untilAllKnow > 15 && own.untilAllKnow < 19, `${own.untilAllKnow} s`);
   assert.equal(faults.marks.length, 600);
 });
 
-test("an invariant of many nodes is asked of the node that changed, at the event that changed it", () => {
+test("in a large cluster, an invariant is checked on each node as it changes", () => {
   const protocol = protocolNamed("gossip");
   const wrong = MANY - 7;
   let asked = 0;
@@ -46,7 +46,7 @@ test("an invariant of many nodes is asked of the node that changed, at the event
     always: {
       neverThere: (nodes, changed) => {
         asked++;
-        assert.ok(changed !== undefined, "all nodes were asked");
+        assert.ok(changed !== undefined, "a full check ran instead of an incremental one");
         const { id, knows } = changed as { id?: number; knows: number };
         return nodes.length > MANY || id !== wrong || knows === 0;
       },
@@ -56,7 +56,7 @@ test("an invariant of many nodes is asked of the node that changed, at the event
   assert.ok(asked > MANY);
 });
 
-test("whom a node reaches is what asking every pair gives", () => {
+test("reachOf agrees with a brute-force check of every pair", () => {
   const random = randomStreams(7).stream("test");
   for (let round = 0; round < 200; round++) {
     const nodes = 2 + random.integer(8);

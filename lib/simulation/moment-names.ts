@@ -72,13 +72,13 @@ export function momentInfo(
   return moment.never
     ? {
         dimension: "one",
-        title: `never after ${from}: ${until}`,
-        meaning: `share of the runs that ended before, after the first ${from}: ${until}`,
+        title: `not reached after ${from}: ${until}`,
+        meaning: `fraction of runs that never reached "${until.trim()}" after the first ${from}`,
       }
     : {
         dimension: "time",
         title: `time from ${from} until ${until}`,
-        meaning: `from the first ${from} of a run until: ${until}`,
+        meaning: `time from the first ${from} in a run until "${until.trim()}" holds`,
       };
 }
 

@@ -1,11 +1,11 @@
-/** Observed times are those of a plain map, whichever ids are under way together. */
+/** Compares `Observations` with a plain map of start times. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random.ts";
 import { Observations } from "./observations.ts";
 
-test("times between marks are right for ids that share a place, come again, or never ended", () => {
+test("durations are correct for IDs that collide, are reused, or never end", () => {
   for (const seed of few([1, 2, 3, 4, 5])) {
     const draw = randomStreams(seed).stream("ids");
     const seen: number[] = [];

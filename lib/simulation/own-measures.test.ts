@@ -1,4 +1,4 @@
-/** A protocol's own measures: of the measured window alone, and whole in spite of crashes. */
+/** Tests that protocol-specific metrics exclude the warm-up and survive crashes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../core/faults.ts";
@@ -31,7 +31,7 @@ const counting = {
   },
 } as unknown as AnyProtocol;
 
-test("what was counted before measuring began is left out, what a crash forgot is kept", () => {
+test("counters exclude the warm-up and are preserved across crashes", () => {
   const nodes: Counter[] = [
     { done: 10, tried: 10 },
     { done: 0, tried: 10 },
@@ -40,22 +40,22 @@ test("what was counted before measuring began is left out, what a crash forgot i
   own.begin(2);
   nodes[0].done += 3;
   nodes[0].tried += 4;
-  own.keep(0); // it starts again
+  own.keep(0); // First restart.
   nodes[0] = { done: 1, tried: 4 };
-  own.keep(0); // and again
+  own.keep(0); // Second restart.
   nodes[0] = { done: 2, tried: 2 };
   nodes[1] = { done: 2, tried: 16 };
   assert.deepEqual(own.measures(6), { share: 8 / 16, done: 8, most: 6 / 8, rate: 2 });
 });
 
-test("nothing to measure is no number, not a share of 0", () => {
+test("a fraction with no data is NaN, not 0", () => {
   const own = new OwnCounts(counting, [{ done: 0, tried: 0 }]);
   const { share, most, done } = own.measures(1);
   assert.ok(Number.isNaN(share) && Number.isNaN(most));
   assert.equal(done, 0);
 });
 
-test("a run's own measures are what its history says of the measured operations", () => {
+test("a run's protocol-specific metrics agree with its history of measured operations", () => {
   const system = station({
     network: networks.lan({ nodes: 1, rtt: 0 }),
     serviceTime: 1e-3,
@@ -73,13 +73,13 @@ test("a run's own measures are what its history says of the measured operations"
   const refused = measured.filter(({ outcome }) => outcome === "failed");
   assert.ok(refused.length > 100);
   assert.equal(run.own.refusedShare, refused.length / measured.length);
-  // Those let in before measuring began leave after it: a few requests at the edge.
+  // Allow for a few requests that were admitted during warm-up and finished after it.
   const reads = measured.filter(({ kind, outcome }) => kind === "read" && outcome === "ok");
   const mean = reads.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / reads.length;
   assert.ok(Math.abs(run.own.readResponseTime / mean - 1) < 0.01);
 });
 
-test("measures of one name mean one thing in every protocol that has them", () => {
+test("metrics with the same name have the same definition in every protocol", () => {
   const known = new Map<string, string>();
   for (const { measures = {} } of protocolIndex.values()) {
     for (const [name, { dimension, title, meaning }] of Object.entries(measures)) {
@@ -93,14 +93,14 @@ test("measures of one name mean one thing in every protocol that has them", () =
     assert.ok(!known.has(general));
 });
 
-test("a leader that crashes and comes back: each change of leader is counted, and none that was before", () => {
+test("leader changes are counted across crashes, excluding those during warm-up", () => {
   const system = raft({
     network: networks.lan({ nodes: 3, rtt: 1e-3 }),
     faults: [fault.crash({ node: 0, at: 1, lasts: 0.5 }), fault.crash({ node: 1, at: 3, lasts: 0.5 })],
   });
   const load = workload.poisson(100, { timeout: 5, retry: 0.2 });
   const run = simulateRun(protocolNamed("raft"), system, load, { seed: 3, warmUp: 50, operations: 500 });
-  // Node 0 led when measuring began, at half a second.
+  // Node 0 was the leader when measuring started, at 0.5 s.
   const later = run.faults.leaders.filter(({ from }) => from > 0.6);
   assert.ok(later.length >= 1);
   assert.equal(run.own.leaderChanges, later.length);

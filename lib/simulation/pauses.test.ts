@@ -1,4 +1,4 @@
-/** A process that stands still does no work: what was under way goes on where it stood. */
+/** Tests that a paused process does no work and then resumes where it stopped. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../core/faults.ts";
@@ -17,15 +17,15 @@ function run(system: SystemSpec, rate: number, operations: number, seed = 1): Ru
   return simulateRun(protocolNamed(system.protocol), system, load, { seed, operations, history: "keep" });
 }
 
-/** When each operation ended, in order. */
+/** Returns the sorted completion times of the successful operations. */
 function ends(system: SystemSpec, rate: number, operations: number): number[] {
   const { history } = run(system, rate, operations);
   const answered = history.filter(({ outcome }) => outcome === "ok");
   return answered.map(({ completed }) => Number(completed.toFixed(9))).sort((a, b) => a - b);
 }
 
-test("a pause puts off what the processor, its cores, a station and a worker are at", () => {
-  // Asked at 1, 2 and 3 s, 0.4 s of work each; the process stands from 1.1 to 1.3 and from 2.2 to 3.5 s.
+test("a pause delays work in progress on a CPU, multiple cores, a station, and a worker", () => {
+  // Requests arrive at 1, 2, and 3 s and take 0.4 s each. The pauses are 1.1–1.3 s and 2.2–3.5 s.
   const faults = [
     fault.pause({ node: 0, at: 1.1, lasts: 0.2 }),
     fault.pause({ node: 0, at: 2.2, lasts: 1.3 }),
@@ -47,7 +47,7 @@ test("a pause puts off what the processor, its cores, a station and a worker are
   );
 });
 
-test("pauses that overlap count once", () => {
+test("overlapping pauses count once", () => {
   const overlapping = [
     fault.pause({ node: 0, at: 1.1, lasts: 1 }),
     fault.pause({ node: 0, at: 1.6, lasts: 1 }),
@@ -58,13 +58,13 @@ test("pauses that overlap count once", () => {
   );
 });
 
-test("a node that runs a tenth of its time serves a tenth: 0.5 a second of 1 that arrives", () => {
+test("a node that is paused 90% of the time has a tenth of its capacity", () => {
   const faults = [fault.pause({ node: 0, at: 0.05, lasts: 0.9, every: 1 })];
   const { throughput } = run(station({ network, faults, cpu: cpu({ receive: 0.2 }) }), 1, 500);
   assert.ok(Math.abs(throughput - 0.5) < 0.005, `${throughput}`);
 });
 
-test("under pauses stations of every discipline end each job once, whatever comes at a pause's end", () => {
+test("with pauses, every queueing discipline completes each job exactly once", () => {
   const faults = [fault.pause({ node: 0, mttf: 2, mttr: 0.5 })];
   for (const discipline of ["fcfs", "sharing", "priority", "preemptive"] as const)
     for (let seed = 1; seed <= 5; seed++) {

@@ -1,4 +1,6 @@
-/** Popularity in a workload: keys come by its law, arrivals stay what they were, and plain data is checked. */
+/**
+ * Tests key popularity in workloads: the key distribution, its independence from arrivals, and validation.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keySampler, type PopularitySpec, popularity } from "../core/key-popularity.ts";
@@ -16,7 +18,7 @@ function run(law: PopularitySpec | undefined, operations: number, reads = 0): Ru
   return simulateRun(protocolNamed("station"), system, load, { seed: 5, operations, history: "keep" });
 }
 
-test("popularity: keys are touched by their law, within four standard deviations", () => {
+test("popularity: key frequencies match the distribution within four standard deviations", () => {
   const operations = 20_000;
   for (const law of [popularity.zipf(20, 1.2), popularity.hot(20, { share: 0.7, hotKeys: 2 })]) {
     const counts = new Array<number>(20).fill(0);
@@ -29,7 +31,7 @@ test("popularity: keys are touched by their law, within four standard deviations
   }
 });
 
-test("popularity: a hot spot that shifts moves with operations and with time", () => {
+test("popularity: a shifting hot spot moves by operation count or by time", () => {
   const hot = popularity.hot(20, { share: 1 });
   const byCount = run(popularity.shifting(hot, { every: 100, step: 3 }), 400).history;
   for (const row of byCount) assert.equal(row.key, (3 * Math.floor(row.id / 100)) % 20);
@@ -37,7 +39,7 @@ test("popularity: a hot spot that shifts moves with operations and with time", (
   for (const row of byTime) assert.equal(row.key, Math.floor(row.invoked / 0.1) % 20);
 });
 
-test("popularity: arrivals, and reads under two uneven laws, are the same random numbers", () => {
+test("popularity: changing the distribution leaves arrivals and the read/write mix unchanged", () => {
   const [plain, zipf, hot] = [undefined, popularity.zipf(20, 1), popularity.zipf(20, 3)].map(
     (law) => run(law, 500, 0.5).history,
   );
@@ -57,7 +59,7 @@ test("popularity: arrivals, and reads under two uneven laws, are the same random
   assert.deepEqual(uniform, plain);
 });
 
-test("popularity: part of the spec and its hash, uniform is the absence of another, nonsense is refused", () => {
+test("popularity: is serialized in the spec unless uniform, and invalid specs are rejected", () => {
   const law = popularity.zipf(20);
   const load = workload.poisson(10, { popularity: law });
   assert.equal(load.keys, 20);

@@ -1,4 +1,4 @@
-/** What a recorded window holds, worked out by hand. */
+/** Compares recorded traces with hand-computed ones. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../core/networks.ts";
@@ -13,7 +13,7 @@ interface Word {
   readonly kind: "word";
 }
 
-/** Node 0 says one word at the start and, the very same object, again 0.05 s later. */
+/** Node 0 sends this same object twice: at the start and 0.05 s later. */
 const WORD: Word = { kind: "word" };
 const repeater: Protocol<Record<never, never>, object, Word> = {
   name: "repeater",
@@ -40,7 +40,7 @@ const repeater: Protocol<Record<never, never>, object, Word> = {
   sometimes: {},
 };
 
-test("a message sent again is handled when it has come, not when the one before the window has", () => {
+test("a resent message is not confused with a copy that was sent before the window", () => {
   const system = buildSystem(erased(repeater), { network: networks.lan({ nodes: 2, rtt: 0.2 }) });
   const { trace } = simulateRun(erased(repeater), system, workload.deterministic(1, { clients: "node 0" }), {
     seed: 1,
@@ -54,7 +54,7 @@ test("a message sent again is handled when it has come, not when the one before 
   assert.deepEqual(rounded, [[50, 150, 150]]);
 });
 
-test("what is committed has the number of the write that is answered, not of its place in the log", () => {
+test("a commit is labeled with its write's ID rather than its log index", () => {
   const system = raft({ network: networks.lan({ nodes: 3, rtt: 0.001 }) });
   const { trace } = simulateRun(protocolNamed("raft"), system, workload.poisson(100), {
     seed: 1,
@@ -64,7 +64,7 @@ test("what is committed has the number of the write that is answered, not of its
   const labels = (kind: string): string[] =>
     (trace?.marks ?? []).filter((mark) => mark.kind === kind).map(({ label }) => label);
   const answered = labels("answer");
-  assert.ok(answered.length > 10, `${answered.length} answers`);
+  assert.ok(answered.length > 10, `${answered.length} replies`);
   assert.deepEqual(
     labels("commit").filter((label) => label.includes("write")),
     answered.map((write) => `committed ${write}`),

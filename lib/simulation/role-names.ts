@@ -31,6 +31,6 @@ export function roleInfo(
   return {
     dimension: "time",
     title: `latency of ${role}`,
-    meaning: `time that the clients of the role ${role} wait for an answer; successful operations only`,
+    meaning: `time that clients with the role ${role} wait for a reply; successful operations only`,
   };
 }

@@ -1,4 +1,6 @@
-/** Messages by kind add up to the total: nothing that a node sends to itself, and everything that was lost or is under way. */
+/**
+ * Tests that `sentByKind` sums to `sent`: it excludes local messages and includes lost and in-flight ones.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../core/faults.ts";
@@ -20,12 +22,12 @@ function run(name: string, given: object): RunResult["messages"] {
   return simulateRun(protocol, system, load, { seed: 1, operations: 100, maxSeconds: 10 }).messages;
 }
 
-test("atomic commit whose coordinator is a participant, too", () => {
+test("counts by kind sum to the total when the commit coordinator is also a participant", () => {
   const { sent, sentByKind } = run("atomic-commit", { colocated: true });
   assert.equal(sum(sentByKind), sent);
 });
 
-test("every protocol, with one processor and with several, and while messages are lost and repeated", () => {
+test("counts by kind sum to the total for every protocol, with one or two cores and with faults", () => {
   const two = cpu({ receive: us(50), send: us(50), cores: 2 });
   const faults = [
     fault.loss({ probability: 0.02 }),

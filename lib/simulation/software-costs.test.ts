@@ -1,4 +1,4 @@
-/** What real software does besides sending messages: times by hand, and what each leaves alone. */
+/** Compares software delays, request costs, and packet framing with hand calculations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../core/distributions.ts";
@@ -22,7 +22,7 @@ interface Measured {
   readonly commit: number;
   readonly client: number;
   readonly throughput: number;
-  /** Share of its time that the leader's processor works. */
+  /** Utilization of the leader's CPU. */
   readonly busy: number;
 }
 
@@ -53,8 +53,8 @@ function measure(
 const near = (value: number, expected: number, within = 1e-3): void =>
   assert.ok(Math.abs(value / expected - 1) < within, `${value} must be ${expected}`);
 
-test("time that delays adds to latency and takes no capacity: 10 ms of it, and 5,000 a second on one core", () => {
-  // A request takes 1 ms more, and each of the two messages of the round 0.5 ms.
+test("software delays add latency but use no capacity", () => {
+  // The request is delayed by 1 ms, and each of the round's two messages by 0.5 ms.
   const delayed = systemOf({ receive: 10 * us, delay: 0.0005, requestDelay: 0.001 });
   const plain = measure(systemOf({ receive: 10 * us }), 1);
   const slow = measure(delayed, 1);
@@ -64,28 +64,29 @@ test("time that delays adds to latency and takes no capacity: 10 ms of it, and 5
   near(measure(late, 5000, {}, 20_000).throughput, 5000, 0.05);
 });
 
-test("a client's request and its answer cost what they cost, and peers' messages what theirs do", () => {
+test("client requests and replies have CPU costs separate from those of peer messages", () => {
   const alike = measure(systemOf({ receive: 10 * us, send: 10 * us }), 1);
   const dear = measure(systemOf({ receive: 10 * us, send: 10 * us, request: 60 * us, reply: 40 * us }), 1);
   near(dear.commit - alike.commit, 80 * us);
-  // 60 + 40 for the client, two sends and two answers of 10.
+  // The client costs 60 + 40 µs. Two sends and two receives cost 10 µs each.
   const costs = { receive: 10 * us, send: 10 * us, request: 60 * us, reply: 40 * us };
   near(measure(systemOf(costs), 1000, {}, 20_000).busy, 1000 * 140 * us, 0.03);
 });
 
-test("packets: 1 MiB over 1 Gbit/s takes 8.91 ms with its headers, 8.39 without", () => {
+test("1 MiB over 1 Gbit/s takes 8.91 ms with packet headers and 8.39 ms without", () => {
   const payload = 2 ** 20;
   const time = (ports: PortOptions): number =>
     measure(systemOf({}, { egress: "1 Gbit/s", ...ports }), 0.01, { payload }, 100).commit - 0.01;
   near(time({}), (8 * payload) / 1e9);
-  near(time({ framing: "ethernet" }), (8 * (payload + 90 * (725 + 1))) / 1e9); // the answer is a packet, too
+  // The acknowledgment is also a packet.
+  near(time({ framing: "ethernet" }), (8 * (payload + 90 * (725 + 1))) / 1e9);
   near(time({ framing: { payload: 8948, overhead: 90 } }), (8 * (payload + 90 * (118 + 1))) / 1e9);
   assert.throws(() => networks.lan({ nodes: 3, rtt: 0, framing: "ethernet" }), {
     message: "network.lan: framing must have a bandwidth to have an effect, got none",
   });
 });
 
-test("the leader's formula reads all of them", () => {
+test("the leader's latency model accounts for software costs, delays, and framing", () => {
   const costs = { receive: 20 * us, send: 10 * us, request: 60 * us, reply: 40 * us };
   const delays = { delay: exponential(0.0005), requestDelay: exponential(0.001) };
   const system = systemOf({ ...costs, ...delays }, { bandwidth: "100 Mbit/s", framing: "ethernet" });

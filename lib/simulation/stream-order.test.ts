@@ -1,4 +1,4 @@
-/** A connection has one reader: what comes over a stream link is handled in order, on any number of cores. */
+/** Tests that messages on a stream link are handled in order, regardless of the number of cores. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../core/distributions.ts";
@@ -18,7 +18,7 @@ interface Numbered {
   readonly number: number;
 }
 
-/** Nodes 0 and 1 send a number every millisecond to node 2, which notes what it hears. */
+/** Nodes 0 and 1 each send a sequence number to node 2 every millisecond, and node 2 logs them. */
 const counting: Protocol<Record<never, never>, { sent: number; heard: number[][] }, Numbered> = {
   name: "counting",
   title: "numbers",
@@ -52,7 +52,7 @@ const counting: Protocol<Record<never, never>, { sent: number; heard: number[][]
   outcome: (nodes) => ({ heard: JSON.stringify(nodes[2].heard) }),
 };
 
-/** What node 2 has heard in a second from each of the others. */
+/** Returns the numbers that node 2 received from each sender in one second. */
 function heard(order: "stream" | "datagram", faults: readonly FaultSpec[] = []): number[][] {
   const network = networks.lan({ nodes: 3, rtt: 0.001, order });
   const processor = cpu({ receive: exponential(0.001), cores: 4 });
@@ -65,9 +65,9 @@ function heard(order: "stream" | "datagram", faults: readonly FaultSpec[] = []):
 const inOrder = (numbers: readonly number[]): boolean =>
   numbers.every((number, i) => i === 0 || number > numbers[i - 1]);
 
-test("four cores take messages in side by side, and the protocol hears them in order: on streams, not on datagrams", () => {
+test("with four cores, messages are handled in order on streams but not on datagram links", () => {
   for (const numbers of heard("stream")) {
-    assert.ok(numbers.length > 950, "all four cores work");
+    assert.ok(numbers.length > 950, "all four cores are used");
     assert.deepEqual(numbers, [...numbers.keys()]);
   }
   assert.ok(!heard("datagram").every(inOrder));
@@ -78,7 +78,7 @@ test("four cores take messages in side by side, and the protocol hears them in o
   for (const numbers of heard("stream", faults)) assert.ok(numbers.length > 0 && inOrder(numbers));
 });
 
-test("raft with 100 kB values over 50 Mbit/s ports: two cores carry what one does, 13 a second of 15.6", () => {
+test("Raft with 100 kB values over 50 Mbit/s sustains 13/s of a possible 15.6/s on one or two cores", () => {
   for (const cores of [1, 2]) {
     const system = raft({
       network: networks.lan({ nodes: 5, rtt: 0.02, egress: "50 Mbit/s" }),
@@ -92,7 +92,7 @@ test("raft with 100 kB values over 50 Mbit/s ports: two cores carry what one doe
     assert.ok(Math.abs(run.throughput / 13 - 1) < 0.1, `${cores} cores: ${run.throughput}`);
     assert.ok(
       run.messages.sent < 500 * 4 * 5,
-      `${run.messages.sent} messages: nothing is sent again and again`,
+      `${run.messages.sent} messages, which suggests repeated retransmissions`,
     );
   }
 });

@@ -18,7 +18,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 after(closeWorkers);
 const network = networks.lan({ nodes: 3, rtt: 0.001 });
 
-/** A module of a user's, outside the library's folder. */
+/** Writes and loads a user module outside the library's directory. */
 async function written(name: string, text: string): Promise<Readonly<Record<string, OwnSystemBuilder>>> {
   writeFileSync(join(folder, name), text);
   return (await loadUserModule(join(folder, name))) as Readonly<Record<string, OwnSystemBuilder>>;
@@ -32,7 +32,7 @@ const code = async (name: string): Promise<ProtocolCode> => {
   return made;
 };
 
-/** Rows of a small sweep, and the threads they came from. */
+/** Runs a small sweep. Returns its rows and the number of threads used. */
 async function swept(builder: OwnSystemBuilder, workers: number, warn?: (line: string) => void) {
   const system = builder({ network, disk: disk.fsync(0.001) });
   const asked = study({ system, workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [100, 200] });
@@ -42,14 +42,14 @@ async function swept(builder: OwnSystemBuilder, workers: number, warn?: (line: s
   return { rows: JSON.stringify(result.rows), workers: result.facts.workers };
 }
 
-test("a protocol in a file of its user's gives the same bytes on one thread and on two", async () => {
+test("a protocol in a user's file gives identical results on one thread and on two", async () => {
   const { myStore } = await written("far-store.ts", readFileSync(STORE, "utf8"));
   const [one, two] = [await swept(myStore, 1), await swept(myStore, 2)];
   assert.equal(two.workers, 2);
   assert.equal(two.rows, one.rows);
 });
 
-test("workers get the declarations that a protocol needs, and run nothing else of its module", async () => {
+test("the bundle contains only the declarations that the protocol needs", async () => {
   writeFileSync(
     join(folder, "helper.ts"),
     'globalThis.helped = "the helper ran";\nexport const one: number = 1;\nexport const unused = Date.now();\n',
@@ -71,7 +71,7 @@ export const both = ["a", "b"].map((name) => defineProtocol({
   assert.doesNotMatch(text, /ran|helped|unused|study/);
 });
 
-test("a value that its module changes after the declaration is refused by name, unless nobody needs it", async () => {
+test("a variable that is modified after its declaration is an error only if the protocol needs it", async () => {
   await written(
     "changed.ts",
     `import { defineProtocol } from "protolab";
@@ -86,15 +86,15 @@ export const waits = defineProtocol({ ...silent, name: "waits", boot: () => ({ l
   await assert.rejects(code("needs-table"), {
     name: "DomainError",
     message:
-      "changed.ts:6: table must stay as it is declared, since workers run declarations only, got a change",
+      "changed.ts:6: table must not be modified after its declaration, because workers run only declarations",
   });
   await code("needs-none");
   await assert.rejects(code("waits"), {
-    message: "changed.ts:7: later must be known without await where workers need it",
+    message: "changed.ts:7: later must be initialized without await, because workers need its value",
   });
 });
 
-test("a variable beside the protocol begins anew with each run, as if each had a thread of its own", async () => {
+test("module-level variables are reset for each run", async () => {
   const { counts } = await written(
     "counts.ts",
     `import { defineProtocol } from "protolab";
@@ -115,7 +115,7 @@ export const counts = defineProtocol({
   assert.equal(rows[0].replications, 5);
 });
 
-test("a protocol that no declaration holds runs on this thread, and a line says so", async () => {
+test("a protocol that is not in a top-level constant runs on this thread, with a warning", async () => {
   const { make } = (await written(
     "inside.ts",
     `import { defineProtocol } from "protolab";
@@ -129,15 +129,18 @@ export const make = () => {
   const options = { seed: 1, operations: 100, workers: 2, progress: false } as const;
   const { facts } = await study(load).run({ ...options, warn: (line) => lines.push(line) });
   assert.equal(facts.workers, 1);
-  assert.match(lines.join("\n"), /^study: inside runs on this thread alone: protocol-code\.test\.ts:\d+ /);
-  // By its name alone a journal would take a changed protocol for the one before.
+  assert.match(
+    lines.join("\n"),
+    /^study: inside cannot be sent to workers and will run on this thread only: protocol-code\.test\.ts:\d+ /,
+  );
+  // Without the code, a journal could not detect that the protocol had changed.
   await assert.rejects(study(load).run({ ...options, journal: join(folder, "inside.journal") }), {
     name: "DataError",
-    message: /^study: journal needs the code of inside: protocol-code\.test\.ts:\d+ /,
+    message: /^study: cannot use a journal, because inside cannot be bundled: protocol-code\.test\.ts:\d+ /,
   });
 });
 
-test("what a handler throws, and an invariant that breaks, is told with file, line, point and seed", async () => {
+test("handler exceptions and invariant violations are reported with file, line, point, and seed", async () => {
   const { slips, breaks } = await written(
     "slips.ts",
     `import { defineProtocol, type Operation } from "protolab";

@@ -57,7 +57,7 @@ async function bundleFromFile(
   const source = parse(compiler, basename(file), readFileSync(file, "utf8"));
   const name = declaredAt(compiler, source, line, column);
   const where = `${basename(file)}:${line}`;
-  if (name === undefined) return { reason: `${where} declares no constant that holds it` };
+  if (name === undefined) return { reason: `${where} does not assign the protocol to a top-level constant` };
   const code = await bundled(`export { protocol } from ${JSON.stringify(file)};`, dirname(file), (build) =>
     loadDeclarationsOnly(build, compiler, { file, name }),
   );
@@ -67,7 +67,8 @@ async function bundleFromFile(
 async function bundleFromNotebook(own: OwnProtocol): Promise<ProtocolCode | NoCode> {
   const compiler = loadCompiler();
   const cells = cellModules(compiler, own);
-  if (cells === undefined) return { reason: "no constant at the top of a file or a cell holds it" };
+  if (cells === undefined)
+    return { reason: "the protocol is not assigned to a top-level constant in a file or a notebook cell" };
   const { entry, variable, literal } = cells;
   const from = `export { ${variable} as protocol } from ${JSON.stringify(entry)};`;
   const code = await bundled(from, process.cwd(), (build) => {
@@ -90,7 +91,7 @@ function verifyBundle(own: OwnProtocol, code: ProtocolCode, where: string): Prot
     if (error instanceof UsageError) return { reason: error.message };
     throw error;
   }
-  return { reason: `${where} gives it another name each time` };
+  return { reason: `${where} gives the protocol a different name each time it runs` };
 }
 
 /**
@@ -114,10 +115,12 @@ export async function protocolCodes(
     const code = await protocolCode(own);
     if ("text" in code) codes.set(name, code);
     else if (journal !== null)
-      throw new DataError(`${where}: journal needs the code of ${name}: ${code.reason}`);
+      throw new DataError(
+        `${where}: cannot use a journal, because ${name} cannot be bundled: ${code.reason}`,
+      );
     else {
       portable = false;
-      warn(`${where}: ${name} runs on this thread alone: ${code.reason}`);
+      warn(`${where}: ${name} cannot be sent to workers and will run on this thread only: ${code.reason}`);
     }
   }
   return { codes, portable };

@@ -263,12 +263,12 @@ class Purifier {
   private changed(name: string): string | undefined {
     const place = this.changes.get(name);
     if (place === undefined) return undefined;
-    return `${place}: ${name} must stay as it is declared, since workers run declarations only, got a change`;
+    return `${place}: ${name} must not be modified after its declaration, because workers run only declarations`;
   }
 
   private value(name: string, node: ts.Expression): void {
     const { compiler, source, edits } = this;
-    const waits = `${locationOf(source, node)}: ${name} must be known without await where workers need it`;
+    const waits = `${locationOf(source, node)}: ${name} must be initialized without await, because workers need its value`;
     const reason = this.changed(name) ?? (awaits(compiler, node) ? waits : undefined);
     const start = node.getStart(source);
     if (this.isKnown(name)) edits.replace(start, node.end, valueCall(name));

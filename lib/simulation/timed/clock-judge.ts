@@ -121,44 +121,44 @@ const time = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure 
 /** Metrics for every protocol that maintains synchronized clocks. */
 export const clockMeasures: Readonly<Record<string, OwnMeasure>> = {
   clockError: time(
-    "error of a clock",
-    "mean distance of what a node's clock shows from the true time",
+    "clock error",
+    "mean absolute difference between a node's clock and the true time",
     clockMetric("secondsOff", "readings"),
   ),
   clockErrorP99: time(
-    "99th percentile of a clock's error",
-    "distance from the true time that 99 of 100 readings keep",
+    "p99 clock error",
+    "99th percentile of the absolute difference between a node's clock and the true time",
     clockMetric("offP99"),
   ),
   clockErrorMax: time(
-    "largest error of a clock",
-    "largest distance from the true time",
+    "maximum clock error",
+    "largest absolute difference between a node's clock and the true time",
     clockMetric("mostOff"),
   ),
   clockRight: {
     dimension: "one",
-    title: "share of time inside the bound",
-    meaning: "share of the readings whose interval held the true time",
+    title: "fraction of readings within the bound",
+    meaning: "fraction of clock readings whose interval contained the true time",
     of: partOf("right", "readings"),
   },
   uncertainty: time(
-    "uncertainty of a clock",
-    "mean of half the interval in which a node takes the true time to lie",
+    "clock uncertainty",
+    "mean half-width of the interval that a node believes to contain the true time",
     clockMetric("secondsUnsure", "readings"),
   ),
   uncertaintyP99: time(
-    "99th percentile of the uncertainty",
-    "uncertainty that 99 of 100 readings keep",
+    "p99 clock uncertainty",
+    "99th percentile of the half-width of a node's time interval",
     clockMetric("unsureP99"),
   ),
   clockSkew: time(
-    "skew of the clocks",
-    "mean distance between the clocks that are farthest apart",
+    "clock skew",
+    "mean difference between the earliest and the latest clock",
     clockMetric("secondsApart", "looks"),
   ),
   clockSkewMax: time(
-    "largest skew of the clocks",
-    "largest distance that any two clocks had",
+    "maximum clock skew",
+    "largest difference observed between any two clocks",
     clockMetric("mostApart"),
   ),
 };

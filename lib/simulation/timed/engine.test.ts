@@ -1,4 +1,6 @@
-/** The timed engine against cases worked out by hand, and its booked processors against queued ones. */
+/**
+ * Compares the timed engine with hand calculations, and its single-core fast path with the event-driven CPU.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential } from "../../core/distributions.ts";
@@ -18,7 +20,7 @@ const near = (actual: number, expected: number, tolerance = 1e-12): void =>
     `${actual} is not ${expected}`,
   );
 
-/** Node 0 sends `count` messages of 1 MB to node 1 at boot; node 1 notes nothing: times are read from the events. */
+/** Returns a protocol in which node 0 sends `count` messages of `bytes` each to node 1 at boot. */
 function burst(
   count: number,
   bytes: number,
@@ -66,7 +68,7 @@ test("100 messages of 1 MB over 8 Mbit/s arrive at 1, 2 … 100 s", () => {
   }
 });
 
-test("a slower ingress port is what counts; an equal one adds nothing (cut-through)", () => {
+test("slower ingress limits throughput, and equal ingress adds no delay (cut-through)", () => {
   const seconds = (egress: number, ingress: number): number =>
     simulateRun(
       erased(burst(10, 1e6).protocol),
@@ -75,10 +77,11 @@ test("a slower ingress port is what counts; an equal one adds nothing (cut-throu
       { seed: 1 },
     ).seconds;
   near(seconds(Mbps(8), Mbps(8)), 10.1);
-  near(seconds(Mbps(8), Mbps(4)), 1.1 - 1 + 20); // first bit at 0.1 s, then 2 s a message
+  // The first bit arrives at 0.1 s, then each message takes 2 s.
+  near(seconds(Mbps(8), Mbps(4)), 1.1 - 1 + 20);
 });
 
-test("sender and receiver processors take their times per message and per byte, in FIFO order", () => {
+test("sender and receiver CPUs charge per message and per byte, in FIFO order", () => {
   const machine = cpu({ receive: ms(3), send: ms(1), perByte: 1e-6 });
   const run = simulateRun(
     erased(burst(5, 1000).protocol),
@@ -86,7 +89,7 @@ test("sender and receiver processors take their times per message and per byte, 
     null,
     { seed: 1 },
   );
-  // Sends leave every 1 + 1 ms, the first at 2 ms, arrive 10 ms later, and each takes 3 + 1 ms.
+  // A message leaves every 1 + 1 ms, starting at 2 ms. It arrives 10 ms later and takes 3 + 1 ms to receive.
   near(run.seconds, 0.002 + 0.01 + 5 * 0.004);
   near(run.utilisation.cpu[0], (5 * 0.002) / run.seconds);
   near(run.utilisation.cpu[1], (5 * 0.004) / run.seconds);
@@ -114,15 +117,16 @@ for (const name of ["raft", "multi-paxos"]) {
     for (const latency of latencies(build({}), workload.deterministic(1))) near(latency, 0.02, 1e-9);
   });
 
-  test(`${name}: quorum 4 commits at the third shortest, and all costs add up as stated`, () => {
+  test(`${name}: a quorum of 4 commits at the third shortest round trip, and CPU and disk costs add up`, () => {
     for (const latency of latencies(build({ quorum: 4 }), workload.deterministic(1)))
       near(latency, 0.03, 1e-9);
-    // Leader takes the request in (3 ms), puts out 4 messages (1 ms each); the deciding one is the second.
+    // The leader receives the request (3 ms) and sends 4 messages (1 ms each). The second completes the
+    // quorum.
     const machine = cpu({ receive: ms(3), send: ms(1) });
     const system = build({ cpu: machine, disk: disk.fsync(ms(5)) });
     for (const latency of latencies(system, workload.deterministic(1))) {
-      // 3 + 2 + 10 (there) + 3 + 5 (fsync) + 1 + 10 (back) + 3 (ack in) + 1 (answer out); the leader's own fsync
-      // and the nearer follower (done at 3 + 1 + 5 + 3 + 5 + 1 + 5 = 23) are over by then.
+      // In ms: 3 + 2 + 10 (outbound) + 3 + 5 (fsync) + 1 + 10 (return) + 3 (receive ack) + 1 (reply). The
+      // leader's own fsync and the nearer follower (3 + 1 + 5 + 3 + 5 + 1 + 5 = 23) finish earlier.
       near(latency, 0.038, 1e-9);
     }
   });
@@ -140,7 +144,7 @@ for (const name of ["raft", "multi-paxos"]) {
     }
   });
 
-  test(`${name}: booked and queued processors give the same latencies`, () => {
+  test(`${name}: the single-core fast path and the event-driven CPU give the same latencies`, () => {
     const system = build({
       cpu: cpu({ receive: us(400), send: us(50) }),
       disk: disk.fsync(ms(1)),
@@ -155,7 +159,7 @@ for (const name of ["raft", "multi-paxos"]) {
     for (const [i, x] of a.entries()) near(x, b[i], 1e-9);
   });
 
-  test(`${name}: clients at a site add their round trip, and nothing else`, () => {
+  test(`${name}: remote clients add exactly their round trip to the latency`, () => {
     const system = build({});
     const at = (place: string): number[] => {
       const found: number[] = [];
@@ -170,7 +174,7 @@ for (const name of ["raft", "multi-paxos"]) {
     for (const latency of at("leader")) near(latency, 0.02, 1e-9);
   });
 
-  test(`${name}: bandwidth, payload, fsync and pipelining each move the result`, () => {
+  test(`${name}: bandwidth, payload, fsync, pipelining, and batching each affect latency`, () => {
     const mean = (given: Record<string, unknown>, payload = 1000, rate = 20): number => {
       const found = latencies(build(given), workload.poisson(rate, { payload }), { operations: 200 });
       return found.reduce((a, b) => a + b, 0) / found.length;
@@ -181,7 +185,7 @@ for (const name of ["raft", "multi-paxos"]) {
     assert.ok(mean({ network: limited }, 100_000) > mean({ network: limited }) + 5e-3);
     assert.ok(mean({ disk: disk.fsync(ms(2)) }) > base + 1.9e-3);
     assert.ok(mean({ pipeline: 1 }, 1000, 40) > base + 2e-3, "stop-and-wait queues behind the round trip");
-    assert.ok(mean({ batchDelay: ms(3), batchMax: 10 }) > base + 1e-3, "waiting for a batch costs");
+    assert.ok(mean({ batchDelay: ms(3), batchMax: 10 }) > base + 1e-3, "waiting for a batch adds latency");
   });
 
   test(`${name}: attribution adds up to each operation's latency`, () => {
@@ -226,7 +230,7 @@ for (const name of ["raft", "multi-paxos"]) {
   });
 }
 
-test("attribution names the parts: second shortest link beyond the shortest is quorum wait", () => {
+test("attribution counts the deciding follower's extra round-trip time as quorum wait", () => {
   const system = buildSystem(protocolNamed("raft"), {
     network: networks.star({ rtts: RTTS, egress: Mbps(8) }),
     disk: disk.fsync(ms(5)),
@@ -241,13 +245,13 @@ test("attribution names the parts: second shortest link beyond the shortest is q
       near(parts.propagation, 0.01, 1e-9);
       near(parts.quorumWait, 0.01, 1e-9);
       near(parts.egressTransmission, 0.001, 1e-9);
-      near(parts.egressWait, 0.001, 1e-9); // behind the copy for node 1
+      near(parts.egressWait, 0.001, 1e-9); // Queued behind the copy for node 1.
       near(parts.disk, 0.005, 1e-9);
     },
   });
 });
 
-test("utilisation is that of the measured window, elections and warm-up left out", () => {
+test("utilization covers only the measured window, excluding elections and warm-up", () => {
   const network = networks.lan({ nodes: 3, rtt: ms(500), bandwidth: Mbps(80) });
   const system = buildSystem(protocolNamed("raft"), {
     network,
@@ -261,7 +265,7 @@ test("utilisation is that of the measured window, elections and warm-up left out
     warmUp: 100,
     operations: 1000,
   });
-  // Each operation: one request and two votes taken in at 1 ms each; two copies of 1 ms each leave the port.
+  // Per operation, the leader receives one request and two acks, and transmits two copies, at 1 ms each.
   near(run.utilisation.cpu[0], 0.3, 0.01);
   near(run.utilisation.cpu[1], 0.1, 0.01);
   near(run.utilisation.egress[0], 0.2, 0.01);
@@ -273,19 +277,19 @@ test("utilisation is that of the measured window, elections and warm-up left out
   near(over.utilisation.cpu[0], 1, 0.01);
 });
 
-test("group commit: what arrives during a write goes into the next one together", () => {
+test("group commit batches the records that arrive during a write into the next write", () => {
   const system = buildSystem(protocolNamed("multi-paxos"), {
     network: networks.lan({ nodes: 1, rtt: 0 }),
     disk: disk.fsync(ms(10.5)),
   });
-  // Arrivals every 1 ms from 1 ms on. The leader's ballot is written until 10.5 ms, the ten operations of
-  // 1 … 10 ms together until 21 ms, those of 11 … 20 ms until 31.5 ms.
+  // Operations arrive every 1 ms, starting at 1 ms. The leader's ballot is written by 10.5 ms, the operations
+  // from 1–10 ms by 21 ms, and those from 11–20 ms by 31.5 ms.
   const found = latencies(system, workload.deterministic(1000), { operations: 20 });
   for (let i = 0; i < 10; i++) near(found[i], 0.021 - (i + 1) * 0.001, 1e-9);
   for (let i = 10; i < 20; i++) near(found[i], 0.0315 - (i + 1) * 0.001, 1e-9);
 });
 
-test("the same seed gives the same run, another seed another", () => {
+test("the same seed gives the same run, and a different seed gives a different run", () => {
   const system = buildSystem(protocolNamed("raft"), {
     network: networks.lan({ nodes: 3, rtt: deterministic(ms(1)), jitter: 0.3, bandwidth: Gbps(1) }),
   });

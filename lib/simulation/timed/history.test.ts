@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HistoryRecorder } from "./history.ts";
 
-/** The rows of each chunk that a recorder hands on while it records `operations`, with `open` of them open throughout. */
+/** Returns the size of each chunk that the sink receives while `open` operations stay in flight. */
 function chunksWith(open: number, operations: number): number[] {
   const chunks: number[] = [];
   const recorder = new HistoryRecorder({ keep: false, sink: (chunk) => chunks.push(chunk.rows) });
@@ -12,7 +12,7 @@ function chunksWith(open: number, operations: number): number[] {
   return chunks;
 }
 
-test("a chunk holds at least as many operations as are open, so that finding the earliest of those costs a step each", () => {
+test("a chunk has at least as many rows as there are open operations, to amortize scanning them", () => {
   const few = chunksWith(10, 40_000);
   const many = chunksWith(10_000, 40_000);
   for (const rows of few.slice(0, -1)) assert.ok(rows >= 10 && rows <= 4096, `chunk of ${rows}`);

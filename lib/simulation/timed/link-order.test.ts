@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
 import { LinkOrder } from "./link-order.ts";
 
-test("links found by hashing hold messages back as a table of all pairs does, however many are forgotten", () => {
+test("the hash table delays messages exactly as the dense table does, despite evictions", () => {
   const random = randomStreams(1).stream("test");
   const endpoints = 300;
   const [table, hashed] = [new LinkOrder(endpoints), new LinkOrder(endpoints, 0)];
@@ -19,7 +19,7 @@ test("links found by hashing hold messages back as a table of all pairs does, ho
   assert.ok(held > 1000, `${held} messages held back`);
 });
 
-test("a million endpoints take no room by pairs", () => {
+test("a million endpoints need no table of all pairs", () => {
   const order = new LinkOrder(1e6);
   assert.equal(order.keep(999_999, 999_998, 5), 5);
   assert.equal(order.keep(999_999, 999_998, 4), 5);

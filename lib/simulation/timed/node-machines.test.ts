@@ -1,4 +1,4 @@
-/** Machines that differ by node and by role: a slow follower is not waited for, a slow leader is; each latency by hand. */
+/** Tests per-node and per-role machines against hand-computed latencies. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -10,7 +10,7 @@ import { pbft, raft, shardedStore } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "./run.ts";
 
-/** Seconds: a round trip, and what a usual node and a slow one take to take in or put out a message. */
+/** In seconds: the round-trip time, and the CPU cost per message on a normal and on a slow node. */
 const RTT = 1e-3;
 const USUAL = 1e-5;
 const SLOW = 2e-4;
@@ -18,7 +18,7 @@ const network = networks.lan({ nodes: 5, rtt: RTT });
 const fast = cpu({ receive: USUAL, send: USUAL });
 const slow = { cpu: cpu({ receive: SLOW, send: SLOW }) };
 
-/** The commit latencies of writes that come one at a time: those of one run are all the same. */
+/** Returns the commit latency of sequential writes, and asserts that it is the same for all of them. */
 function latencyOf(machines: Parameters<typeof raft>[0]["machines"]): number {
   const system = raft({
     network,
@@ -41,26 +41,27 @@ function latencyOf(machines: Parameters<typeof raft>[0]["machines"]): number {
 }
 
 /**
- * The leader takes in the request and puts out one append after the other; the second answer makes three of five, is taken
- * in, and the client's answer put out. `second` is the place in the leader's order of the follower that gives it.
+ * Computes the expected commit latency. The leader receives the request and sends the appends in order. The
+ * second ack completes the quorum of three, and the leader then replies. `second` is the position, in send
+ * order, of the follower that sends that ack.
  */
 const byHand = (leader: number, second: number): number =>
   leader + second * leader + RTT + 2 * USUAL + leader + leader;
 
-test("Raft's commit latency ignores a slow follower and follows a slow leader: as by hand, exactly", () => {
+test("Raft's commit latency is unaffected by one slow follower but grows with a slow leader", () => {
   const near = (simulated: number, expected: number): void =>
     assert.ok(Math.abs(simulated - expected) < 1e-9, `simulated ${simulated}, by hand ${expected}`);
   near(latencyOf(undefined), byHand(USUAL, 2));
   near(latencyOf({ "node 4": slow }), byHand(USUAL, 2));
-  // The first that is written to is slow: the third gives the second answer, one append later.
+  // The first follower is slow, so the third sends the second ack, one append later.
   near(latencyOf({ "node 1": slow }), byHand(USUAL, 3));
   near(latencyOf({ "node 0": slow }), byHand(SLOW, 2));
-  // Three slow followers of four: one of them is needed. The last one alone is fast.
+  // Three of the four followers are slow, so the quorum must include one of them.
   const three = { "node 1": slow, "node 2": slow, "node 3": slow };
   near(latencyOf(three), byHand(USUAL, 1) + 2 * (SLOW - USUAL));
 });
 
-test("a role's machines are those of all its nodes; what is said of one node goes before it", () => {
+test("a role's machine applies to all of its nodes, and a per-node machine overrides it", () => {
   const system = shardedStore({
     network,
     disk: disk.fsync(0.001),
@@ -76,12 +77,12 @@ test("a role's machines are those of all its nodes; what is said of one node goe
   });
   const [router, first, second] = run.utilisation.disk;
   assert.equal(router, 0);
-  // Every key is asked alike, and each server has two of eight.
+  // Keys are uniformly distributed, and each server owns two of the eight.
   assert.ok(second / first > 1.4 && second / first < 2.6, `${second} against ${first}`);
   assert.ok(run.utilisation.cpu[1] > 0 && run.utilisation.cpu[0] === 0);
 });
 
-test("a fault of a role strikes each of its nodes", () => {
+test("a fault that targets a role affects each node with that role", () => {
   const crash = fault.crash({ node: "each", role: "server", at: 1, lasts: 1 });
   const system = shardedStore({ network, routers: 2, faults: [crash] });
   assert.deepEqual(
@@ -96,7 +97,7 @@ test("a fault of a role strikes each of its nodes", () => {
   });
 });
 
-test("no model represents machines that differ, and each says so", () => {
+test("models report unequal machines as a feature that they do not represent", () => {
   const plain = { id: "plain", ignores: allFeaturesBut("cpu") };
   const system = raft({ network, cpu: fast, machines: { "node 4": slow } });
   assert.ok(unrepresented(plain, system, workload.poisson(1)).includes("unequal machines"));
@@ -106,7 +107,7 @@ test("no model represents machines that differ, and each says so", () => {
   );
 });
 
-test("machines that cannot be are refused by name", () => {
+test("invalid machines are rejected with a specific message", () => {
   const refused = (machines: object, message: string): void =>
     assert.throws(() => raft({ network, machines: machines as never }), { message });
   refused({ server: slow }, 'raft: machines: unknown node or role "server" (known: node 0)');
@@ -121,7 +122,7 @@ test("machines that cannot be are refused by name", () => {
   );
 });
 
-test("a slow port is not waited for, unless it is the primary's", () => {
+test("a slow NIC delays PBFT only if it is the primary's", () => {
   const size = 1e6;
   const time = (machines: Parameters<typeof pbft>[0]["machines"] = {}): number => {
     const lan = networks.lan({ nodes: 4, rtt: RTT, bandwidth: "1 Gbit/s" });
@@ -131,7 +132,7 @@ test("a slow port is not waited for, unless it is the primary's", () => {
       "batchTime"
     ];
   };
-  // Copies of 8 ms each: two of the three others are enough. At a tenth of the speed each takes 80 ms.
+  // Each copy takes 8 ms, or 80 ms at a tenth of the bandwidth. Two of the three backups are enough.
   assert.ok(Math.abs(time() - 0.0175) < 1e-3, `${time()} s`);
   assert.ok(Math.abs(time({ "node 3": { bandwidth: "100 Mbit/s" } }) - time()) < 1e-3);
   assert.ok(Math.abs(time({ "node 0": { bandwidth: "100 Mbit/s" } }) - 0.1615) < 2e-3);

@@ -1,4 +1,4 @@
-/** Runs as a whole: audits that can fail, outcomes, arrivals, streams, limits. */
+/** Tests of whole runs: audits, outcomes, arrivals, random streams, and limits. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../core/distributions.ts";
@@ -49,7 +49,7 @@ function demo(request: Demo["request"], more: Partial<Demo> = {}): Demo {
 const run = (protocol: Demo, load: WorkloadSpec, options: Partial<SimulateOptions> = {}, system = one) =>
   simulateRun(erased(protocol), system, load, { seed: 1, operations: 10, ...options });
 
-test("operations never answered stay in progress, and the run ends at its limit", () => {
+test("operations without a reply stay in progress, and the run ends at its limit", () => {
   const silent = demo((node, operation) => node.kept.push(operation));
   const result = run(silent, workload.deterministic(10), { maxSeconds: 5.05 });
   assert.deepEqual(result.operations, { issued: 50, ok: 0, failed: 0, unknown: 0, inProgress: 50 });
@@ -60,7 +60,7 @@ test("operations never answered stay in progress, and the run ends at its limit"
   });
 });
 
-test("a client that gives up leaves an unknown outcome, and the late answer changes nothing", () => {
+test("a client timeout gives an unknown outcome, and the late reply is ignored", () => {
   const late = demo((_node, operation, ctx) => ctx.reply(operation, operation.id));
   const slow = { ...one, cpu: cpu({ receive: 0.3 }) };
   const result = run(
@@ -74,7 +74,7 @@ test("a client that gives up leaves an unknown outcome, and the late answer chan
     assert.ok(row.outcome === "unknown" && Math.abs(row.completed - row.invoked - 0.2) < 1e-12);
 });
 
-test("a second answer is ignored; a refusal without a leader fails for certain", () => {
+test("a second reply is ignored, and a rejection without a leader is a definite failure", () => {
   const twice = demo((_node, operation, ctx) => {
     ctx.reply(operation, 1);
     ctx.reply(operation, 2);
@@ -86,7 +86,7 @@ test("a second answer is ignored; a refusal without a leader fails for certain",
   assert.equal(run(refusing, workload.deterministic(1)).operations.failed, 10);
 });
 
-test("a violated invariant refuses the run; events that must be reachable are reported", () => {
+test("a violated invariant fails the run, and the sometimes conditions that occurred are reported", () => {
   const ok: Demo["request"] = (node, operation, ctx) => {
     node.kept.push(operation);
     ctx.reply(operation, 0);
@@ -104,7 +104,7 @@ test("a violated invariant refuses the run; events that must be reachable are re
   assert.deepEqual(run(demo(ok, { sometimes }), workload.deterministic(1)).seen, ["served"]);
 });
 
-test("Little's law on the sample path notices a lost, a doubled and a misdated operation", () => {
+test("the Little's law audit detects duplicated and mistimed operations", () => {
   const path = (change: (at: number) => { departs: number[]; reports: number }): [number, number] => {
     const p = new SamplePath();
     const open: number[] = [];
@@ -121,7 +121,7 @@ test("Little's law on the sample path notices a lost, a doubled and a misdated o
   assert.ok(equal(path((i) => ({ departs: [i + 2.5], reports: 2.5 }))));
   assert.ok(
     equal(path((i) => ({ departs: i % 7 === 0 ? [] : [i + 2.5], reports: 2.5 }))),
-    "open ones count until the end",
+    "open operations count until the end",
   );
   assert.ok(!equal(path((i) => ({ departs: [i + 2.5], reports: i === 77 ? 2.6 : 2.5 }))), "misdated");
   assert.ok(
@@ -130,7 +130,7 @@ test("Little's law on the sample path notices a lost, a doubled and a misdated o
   );
 });
 
-test("arrivals: Poisson, paced and bursty have their rates; bursts are burstier", () => {
+test("Poisson, paced, and bursty arrivals have the expected rates and variability", () => {
   const echo = demo((_node, operation, ctx) => ctx.reply(operation, 0));
   const gaps = (load: WorkloadSpec): { mean: number; scv: number } => {
     const times = run(echo, load, { operations: 40_000, history: "keep" }).history.map((row) => row.invoked);
@@ -151,7 +151,7 @@ test("arrivals: Poisson, paced and bursty have their rates; bursts are burstier"
   assert.ok(Math.abs(bursty.scv / expected - 1) < 0.15, `${bursty.scv} against ${expected}`);
 });
 
-test("closed-loop users wait for their answer: N users with think time Z and response R give N/(Z + R)", () => {
+test("N closed-loop users with think time Z and response time R have throughput N/(Z + R)", () => {
   const echo = demo((_node, operation, ctx) => ctx.reply(operation, 0));
   const system = { ...one, network: networks.lan({ nodes: 1, rtt: 0.02 }) };
   const load = workload.closed(8, { think: 0.08, clients: "LAN" });
@@ -159,7 +159,7 @@ test("closed-loop users wait for their answer: N users with think time Z and res
   assert.ok(Math.abs(result.throughput - 8 / 0.1) < 1, `${result.throughput}`);
 });
 
-test("every closed-loop user asks, one operation at a time and after its own thought, also where nodes fail", () => {
+test("each closed-loop user sends one operation at a time after its think time, even with faults", () => {
   const load = workload.closed(40, { think: 0.01, retry: "1 s", timeout: "5 s" });
   const crash = fault.crash({ node: 0, at: 0.05, lasts: 0.05 });
   const station = protocolNamed("station");
@@ -185,7 +185,7 @@ test("every closed-loop user asks, one operation at a time and after its own tho
   }
 });
 
-test("a load that nobody could serve ends with its rate and what is answered, instead of filling the memory", () => {
+test("extreme overload fails with the arrival and reply rates instead of exhausting memory", () => {
   const silent = demo(() => {});
   assert.throws(
     () => run(silent, workload.poisson(1e9), { operations: 10 ** 7, history: "off" }),
@@ -197,7 +197,7 @@ test("a load that nobody could serve ends with its rate and what is answered, in
   );
 });
 
-test("overload from the start: what nodes send at boot takes time, and no port is busy before its messages leave", () => {
+test("under immediate overload, boot messages use CPU time, and a NIC is not busy before its messages leave", () => {
   const overloaded = (name: string, nodes: number, rate: number) => {
     const protocol = protocolNamed(name);
     const network = networks.lan({ nodes, rtt: ms(0.5), bandwidth: 1e9 });
@@ -210,12 +210,12 @@ test("overload from the start: what nodes send at boot takes time, and no port i
   };
   const [primary] = overloaded("primary-backup", 3, 2e5).cpu;
   assert.ok(Math.abs(primary - 1) < 1e-9, `${primary}`);
-  // The first node sends nearly everything to the second one, through whose port it comes in.
+  // Almost all of node 0's egress traffic is node 1's ingress traffic.
   const { egress, ingress } = overloaded("two-phase-commit", 3, 1e5);
   assert.ok(Math.abs(egress[0] / ingress[1] - 1) < 0.1, `${egress[0]}, ${ingress[1]}`);
 });
 
-test("messages that multiply end the run with what was sent and handled, instead of filling the memory", () => {
+test("a message storm fails with the sent and handled counts instead of exhausting memory", () => {
   const shout = (ctx: { send(to: number, m: { kind: "none" }): void; self: number }): void => {
     for (let i = 0; i < 1000; i++) ctx.send(1 - ctx.self, { kind: "none" });
   };
@@ -230,7 +230,7 @@ test("messages that multiply end the run with what was sent and handled, instead
   });
 });
 
-test("users who neither think nor wait are found out instead of spinning for ever", () => {
+test("closed-loop users with zero think time and zero latency fail instead of looping forever", () => {
   const first = demo((node, operation, ctx) => {
     if (node.kept.length === 0) node.kept.push(operation);
     else ctx.reply(operation, 0);
@@ -242,7 +242,7 @@ test("users who neither think nor wait are found out instead of spinning for eve
   });
 });
 
-test("separate streams: another protocol, payload or link leaves the arrivals as they were", () => {
+test("changing the protocol, payload, or links leaves the arrivals unchanged", () => {
   const invoked = (protocol: string, jitter: number, payload: number): string => {
     const system = buildSystem(protocolNamed(protocol), {
       network: networks.lan({ nodes: 3, rtt: 0, jitter }),
@@ -266,7 +266,7 @@ test("separate streams: another protocol, payload or link leaves the arrivals as
   assert.equal(invoked("station", 0, 0), base);
 });
 
-test("a log larger than its window does not keep memory: slots and logs follow what is in flight", () => {
+test("a run longer than the log window completes and accounts for every message", () => {
   const system = buildSystem(protocolNamed("multi-paxos"), {
     network: networks.lan({ nodes: 3, rtt: ms(1) }),
   });
@@ -278,7 +278,7 @@ test("a log larger than its window does not keep memory: slots and logs follow w
   assert.equal(result.messages.sent, result.messages.delivered + result.messages.inFlight);
 });
 
-test("options outside their domain are refused", () => {
+test("out-of-range options are rejected", () => {
   const echo = demo((_node, operation, ctx) => ctx.reply(operation, 0));
   assert.throws(() => run(echo, workload.poisson(1), { operations: 0 }), {
     message: "simulate demo: operations must be an integer >= 1, got 0",
@@ -294,7 +294,7 @@ test("options outside their domain are refused", () => {
   });
 });
 
-test("the audit of messages notices one that vanishes", () => {
+test("the message audit detects a message that vanishes", () => {
   const inside = TimedEngine.prototype as unknown as {
     deliver(this: object, slot: number, node: number): void;
   };
@@ -321,13 +321,13 @@ test("the audit of messages notices one that vanishes", () => {
   }
 });
 
-test("a barrier holds an answer until the records before it are durable", () => {
+test("a barrier holds a reply until earlier records are durable", () => {
   const mixed = demo((_node, operation, ctx) => {
     if (operation.id === 0) ctx.persist({});
     else ctx.barrier();
     ctx.reply(operation, operation.id);
   });
-  // Asked for at 1, 2, … 20 s; the one write lasts from 1 s to 11.5 s.
+  // Requests arrive at 1, 2, … 20 s. The only write lasts from 1 s to 11.5 s.
   const system = { ...one, disk: disk.fsync(10.5) };
   const { history } = run(mixed, workload.deterministic(1), { operations: 20, history: "keep" }, system);
   for (const { invoked, completed } of history) {

@@ -1,4 +1,4 @@
-/** Small messages that wait for one another, by hand: 100 ms from node to node, so that an acknowledgement takes 200 ms. */
+/** Compares Nagle's algorithm with hand calculations. The one-way delay is 100 ms, so an ACK takes 200 ms. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FaultSpec } from "../../core/fault-types.ts";
@@ -16,7 +16,7 @@ interface Node {
   readonly got: [size: number, at: number][];
 }
 
-/** Node 0 sends messages of these sizes, at these milliseconds. */
+/** Sends messages from node 0 at the planned times (ms) and sizes. Returns their sizes and arrival times. */
 const sender = (
   plan: readonly (readonly [at: number, size: number, kind?: "other"])[],
   faults: readonly FaultSpec[] = [],
@@ -58,14 +58,14 @@ const sender = (
   return JSON.parse(String(run.outcome.got)) as [number, number][];
 };
 
-test("a small message waits until the last small one is acknowledged; what waits leaves together", () => {
+test("small messages wait for the previous one's ACK and are then sent together", () => {
   const got = sender([
     [10, 100],
     [20, 200],
     [30, 300],
     [500, 400],
   ]);
-  // The first leaves at 10 ms and is acknowledged at 210 ms.
+  // The first message leaves at 10 ms and is acknowledged at 210 ms.
   assert.deepEqual(got, [
     [100, 110],
     [200, 310],
@@ -74,14 +74,15 @@ test("a small message waits until the last small one is acknowledged; what waits
   ]);
 });
 
-test("a full packet leaves at once, and takes along what waits; its rest waits itself", () => {
+test("a full packet is sent immediately with the buffered bytes, and the remainder waits", () => {
   const got = sender([
     [10, 100],
     [20, 200],
     [30, 2000],
     [40, 1444],
   ]);
-  // Of 200 + 2000 bytes one packet leaves at 30 ms. With the 1444 of the last there is another, whose end completes the 2000.
+  // The 200 and 2000 bytes fill one packet at 30 ms. The last 1444 bytes fill another, which completes the
+  // 2000.
   assert.deepEqual(got, [
     [100, 110],
     [200, 130],
@@ -90,7 +91,7 @@ test("a full packet leaves at once, and takes along what waits; its rest waits i
   ]);
 });
 
-test("other kinds of messages have connections of their own", () => {
+test("other message kinds are not delayed", () => {
   const got = sender([
     [10, 100],
     [20, 200, "other"],
@@ -101,13 +102,13 @@ test("other kinds of messages have connections of their own", () => {
   ]);
 });
 
-test("a copy that the network makes of a message leaves with it, and not before", () => {
+test("a duplicate leaves at the same time as the original", () => {
   const plan = [
     [10, 100],
     [20, 200],
     [30, 1300],
   ] as const;
-  // The 1300 fill the packet at 30 ms, so that the 200 and their copy leave then.
+  // The 1300 bytes fill the packet at 30 ms, which releases the 200-byte message and its duplicate.
   assert.deepEqual(
     sender(plan, [fault.duplication({ probability: 1 })]).filter(([size]) => size === 200),
     [

@@ -1,9 +1,9 @@
-/** Following an operation's path back must not cost more the longer a server has been busy. */
+/** Tests that the cost of tracing does not grow with the length of a busy period. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Tracer } from "./tracer.ts";
 
-/** Steps that are looked at for each of `rounds` requests to a server that continues from one piece of work to the next. */
+/** Returns the mean number of steps visited per request on a server that is never idle. */
 function looksPerRound(rounds: number): number {
   const tracer = new Tracer();
   const { has } = tracer as unknown as { has(id: number): boolean };
@@ -24,7 +24,7 @@ function looksPerRound(rounds: number): number {
   return looks / rounds;
 }
 
-test("a reply from a server that is never idle is traced in a few steps, however long it has been busy", () => {
+test("tracing a reply takes a constant number of steps, however long the server has been busy", () => {
   const [short, long] = [looksPerRound(100), looksPerRound(3000)];
-  assert.ok(long < 2 * short, `${short} steps a request, then ${long}`);
+  assert.ok(long < 2 * short, `${short} steps per request, then ${long}`);
 });

@@ -1,4 +1,4 @@
-/** Every state that Paxos can reach from two proposals: none is wrong. */
+/** Checks every state that Paxos can reach from two proposals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { campaignSystem } from "../../campaign/campaign.ts";
@@ -8,11 +8,11 @@ import type { WalkAction } from "./walk-action.ts";
 
 const write = (node: number): WalkAction => ({ verb: "write", node, key: 0, client: node });
 
-test("Paxos, 2 proposers and 3 acceptors: all states, none wrong", () => {
+test("Paxos with 2 proposers and 3 acceptors has no violation in any reachable state", () => {
   const paxos = protocolNamed("paxos");
   const system = { nodes: 3, settings: campaignSystem(paxos, 3).settings };
   for (const order of ["breadth", "depth"] as const) {
     const { states, transitions, violation } = explore(paxos, system, { start: [write(0), write(1)], order });
-    assert.deepEqual([states, transitions, violation], [26_990, 114_573, null]); // found by both orders
+    assert.deepEqual([states, transitions, violation], [26_990, 114_573, null]); // Both orders agree.
   }
 });

@@ -1,4 +1,6 @@
-/** Exhaustive search: counts known beforehand, two orders that agree, known bugs found by the shortest way. */
+/**
+ * Tests the model checker: known state counts, agreement between search orders, and shortest counterexamples.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { campaignSystem } from "../../campaign/campaign.ts";
@@ -14,7 +16,9 @@ interface Collector {
   got: number;
 }
 
-/** Node 0 sends `parcels` different messages to node 1, which notes which have come. */
+/**
+ * Returns a protocol in which node 0 sends `count` distinct messages to node 1, which records their arrival.
+ */
 function parcels(count: number): AnyProtocol {
   const protocol: Protocol<Record<string, never>, Collector, Parcel> = {
     name: "parcels",
@@ -46,7 +50,7 @@ function parcels(count: number): AnyProtocol {
 
 const ORDERS = ["breadth", "depth"] as const;
 
-/** What searches in these orders find alike. */
+/** Searches in each order, asserts that the results agree, and returns the first. */
 function both(
   search: (order: "breadth" | "depth") => Explored,
   orders: readonly (typeof ORDERS)[number][] = ORDERS,
@@ -57,12 +61,12 @@ function both(
   return first;
 }
 
-test("k messages that may come in any order: 2^k states, k · 2^(k − 1) transitions; half the states within a depth", () => {
+test("k unordered messages give 2^k states and k · 2^(k − 1) transitions, and a depth bound limits them", () => {
   const system = { nodes: 2, settings: {} };
   const k = 9;
   const whole = both((order) => explore(parcels(k), system, { order }));
   assert.deepEqual([whole.states, whole.transitions, whole.deepest], [2 ** k, k * 2 ** (k - 1), k]);
-  // Subsets of at most 4 of 9: half of all, since 9 is odd.
+  // Exactly half of the subsets of 9 elements have at most 4 members.
   assert.equal(both((order) => explore(parcels(k), system, { order, depth: 4 })).states, 2 ** (k - 1));
   const found = explore(parcels(4), system, {});
   assert.equal(found.violation?.violation.name, "notAll");
@@ -76,28 +80,28 @@ function search(protocol: AnyProtocol, bounds: Bounds): Explored {
   return explore(protocol, { nodes: 3, settings: campaignSystem(protocol, 3).settings }, bounds);
 }
 
-test("Paxos, 2 proposers and 3 acceptors: the states within 10 actions, none wrong", () => {
+test("Paxos with 2 proposers and 3 acceptors has the known number of states within 10 actions", () => {
   const bounds: Bounds = { ...twoProposers, depth: 10 };
   const { states, transitions } = both(
     (order) => search(protocolNamed("paxos"), { ...bounds, order }),
     few(ORDERS),
   );
-  assert.deepEqual([states, transitions], [7706, 23_456]); // found by both orders
+  assert.deepEqual([states, transitions], [7706, 23_456]); // Both orders agree.
 });
 
-test("Paxos mutants of that size are found", () => {
+test("the search finds Paxos mutants with 2 proposers and 3 acceptors", () => {
   for (const id of ["P1", "P7", "P10", "P11"]) {
     const { violation } = search(mutantNamed("paxos", id).protocol, twoProposers);
     assert.ok(violation !== null, `${id} must be found`);
   }
 });
 
-test("Raft elections of 3 nodes, 3 timeouts, 6 actions deep; a double vote is found in six", () => {
+test("3-node Raft elections have the known number of states, and a double vote is found in 6 actions", () => {
   const bounds: Bounds = { fires: { election: 3 }, depth: 6 };
   const { states } = both((order) => search(protocolNamed("raft"), { ...bounds, order }), few(ORDERS));
-  assert.equal(states, 4921); // found by both orders
+  assert.equal(states, 4921); // Both orders agree.
   const { violation } = search(mutantNamed("raft", "R8").protocol, { fires: { election: 2 }, depth: 6 });
-  // Two stand, one node votes for both: two timeouts, two requests and two answers.
+  // One node votes for both candidates: two timeouts, two vote requests, and two replies.
   assert.equal(violation?.violation.name, "leader");
   assert.equal(violation?.actions.length, 6);
 });

@@ -94,7 +94,9 @@ export function explore(
       if (depth > deepest) deepest = depth;
       open.push({ depth, before: reached, action });
       if (seen.size > mostStates)
-        throw new LimitError(`explore ${protocol.name}: states must be <= ${mostStates}, got more`);
+        throw new LimitError(
+          `explore ${protocol.name}: search exceeded the limit of ${mostStates} states; tighten the bounds or raise mostStates`,
+        );
     }
   }
   return { states: seen.size, transitions, deepest, violation: null };
@@ -151,8 +153,7 @@ class BoundedWorld extends WalkWorld {
   }
 
   private performOrThrow(action: WalkAction): void {
-    if (!perform(this, action))
-      throw new DomainError("explore: action must be possible, got one that is not");
+    if (!perform(this, action)) throw new DomainError("explore: action is not enabled in the current state");
     const what = action.verb === "fire" ? action.timer : action.verb;
     this.spent[what] = (this.spent[what] ?? 0) + 1;
   }

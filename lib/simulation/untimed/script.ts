@@ -88,7 +88,7 @@ export function parseScript(text: string, file: string): Script {
   });
   const { protocol, nodes } = header;
   if (protocol === undefined) throw new DataError(`${file}: header must name a protocol, got none`);
-  if (nodes === undefined) throw new DataError(`${file}: header must give nodes, got none`);
+  if (nodes === undefined) throw new DataError(`${file}: header must specify the number of nodes, got none`);
   const clockRates =
     header.rates.length === 0 ? null : Array.from({ length: nodes }, (_, i) => header.rates[i] ?? 1);
   const { settings, mutant = null, slowDisk = false } = header;
@@ -230,6 +230,6 @@ export function expectUnchanged(script: Script, result: ScriptResult): void {
   if (at < 0 && now.length === script.lines.length) return;
   const line = at < 0 ? script.lines.length : at;
   throw new UsageError(
-    `${script.file}:${line + 1}: output must be "${script.lines[line] ?? "nothing more"}", got "${now[line] ?? "nothing more"}"`,
+    `${script.file}:${line + 1}: output must be "${script.lines[line] ?? "end of output"}", got "${now[line] ?? "end of output"}"`,
   );
 }

@@ -128,7 +128,7 @@ function callOf(name: string | undefined, call: string, given: string): { readon
     return { call: semanticsOf(name).call(call, ...JSON.parse(`[${given}]`)) };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    throw new DataError(`script: ${call} of ${name} must be given JSON, got ${show(given)}`);
+    throw new DataError(`script: arguments of ${name} ${call} must be JSON, got ${show(given)}`);
   }
 }
 

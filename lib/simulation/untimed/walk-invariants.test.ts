@@ -9,7 +9,7 @@ interface Node {
   revision: number;
 }
 
-/** One timer, which spoils the node that it fires at. What invariants read is told by `revision` as far as it is true. */
+/** Returns a protocol whose only timer breaks the invariant on its node without updating the revision. */
 function spoiling(revision: ((node: object) => number) | null): AnyProtocol {
   const protocol = {
     name: "spoiling",
@@ -42,7 +42,7 @@ function spoiling(revision: ((node: object) => number) | null): AnyProtocol {
 
 const told = (node: object): number => (node as Node).revision;
 
-/** Two nodes, of which everything has been asked. */
+/** Returns a checker and two nodes whose revisions it has already recorded. */
 function settled(): { invariants: WalkInvariants; nodes: Node[] } {
   const invariants = new WalkInvariants(spoiling(told), 2);
   const nodes = [0, 1].map(() => ({ sound: true, revision: 0 }));
@@ -54,7 +54,7 @@ function settled(): { invariants: WalkInvariants; nodes: Node[] } {
   return { invariants, nodes };
 }
 
-test("what did not change is not asked; a revision that moves, a restart, two nodes at once and a new walk are", () => {
+test("invariants are rechecked only after a new revision, a restart, a change to two nodes, or a reset", () => {
   const ways: Readonly<Record<string, (invariants: WalkInvariants, nodes: Node[]) => string | null>> = {
     untouched: () => null,
     "touched, but as it was": (invariants, nodes) => {
@@ -89,7 +89,7 @@ test("what did not change is not asked; a revision that moves, a restart, two no
   }
 });
 
-test("once two nodes have changed at a time, the revision of neither is relied on", () => {
+test("after two nodes change at once, neither cached revision is trusted", () => {
   const { invariants, nodes } = settled();
   invariants.touch(0, nodes[0]);
   invariants.touch(1, nodes[1]);
@@ -99,7 +99,7 @@ test("once two nodes have changed at a time, the revision of neither is relied o
   assert.equal(invariants.broken(nodes), "allSound");
 });
 
-test("a revision that says too little is seen at the end of the walk, one that is absent at once", () => {
+test("a violation hidden by a stale revision is found at the end of the walk, or at once without revisions", () => {
   const steps = [null, () => 0].map((revision) => {
     const walker = new Walker(spoiling(revision), { nodes: 3, settings: {} });
     const found = [];

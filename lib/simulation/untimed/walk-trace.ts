@@ -128,7 +128,7 @@ class Player {
     for (const { operation, completed, outcome, value } of world.operations) {
       if (completed !== time || outcome !== "ok") continue;
       const text =
-        operation.kind === "read" ? `read ${operation.id} gave ${value}` : `write ${operation.id} done`;
+        operation.kind === "read" ? `read ${operation.id} returned ${value}` : `write ${operation.id} done`;
       marks.push({ process: world.self, time, kind: "answer", label: text });
     }
     this.noteLeaders(time);
@@ -204,7 +204,7 @@ class Player {
       marks: this.marks,
       cuts: [],
       quorumEdges: [...this.quorum].sort((a, b) => a - b),
-      note: "no clock: one second is one action",
+      note: "untimed: each second on the axis is one action",
       ...(violation === null ? {} : { warning: `${violation.kind} ${violation.name}: ${violation.detail}` }),
     };
   }

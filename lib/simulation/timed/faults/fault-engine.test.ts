@@ -1,4 +1,4 @@
-/** Faults against cases that can be worked out by hand, with a protocol made for it: every node echoes and notes. */
+/** Compares fault injection with hand calculations, using a small echo protocol. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../../core/distributions.ts";
@@ -18,9 +18,9 @@ interface Beat {
 }
 interface Node {
   readonly id: number;
-  /** What was received, from whom, and when the handler ran by both of the node's clocks. */
+  /** Each message received, with its sender and both of the node's clock readings. */
   readonly got: { number: number; from: number; at: number; wall: number }[];
-  /** Numbers read back from the disk at the last start. */
+  /** The numbers recovered from disk at the last boot. */
   readonly found: readonly number[];
   beats: number;
   readonly since: number;
@@ -29,7 +29,7 @@ interface Durable {
   readonly numbers: number[];
 }
 
-/** Node 0 beats ten times a second (by its own clock); every node persists each number and then answers node 0. */
+/** Node 0 broadcasts a beat every 0.1 s of its own clock. Each other node persists it and echoes it back. */
 const echo: Protocol<Record<never, never>, Node, Beat, Durable> = {
   name: "echo",
   title: "beats",
@@ -91,37 +91,37 @@ const numbers = (node: Node): number[] => node.got.map(({ number }) => number);
 const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) < 1e-9, `${value} must be ${expected}`);
 
-test("a crash takes what was not durable; a restart finds the rest on the disk", () => {
-  // Beats reach node 1 at 0.11, 0.21, 0.31 …; each write takes 50 ms; node 1 dies at 0.34 during its third write.
+test("a crash loses unfinished writes, and a restart recovers the durable ones", () => {
+  // Beats reach node 1 at 0.11, 0.21, 0.31 s, …. Each write takes 50 ms, so the crash interrupts the third.
   const { nodes } = run([fault.crash({ node: 1, at: 0.34, lasts: 0.2 })], 0.65, {
     disk: disk.fsync(deterministic(0.05)),
   });
   assert.deepEqual(nodes[1].found, [1, 2]);
-  assert.deepEqual(numbers(nodes[1]), [6]); // 0.41 and 0.51 came to nothing: it was up again at 0.54
+  assert.deepEqual(numbers(nodes[1]), [6]); // The beats at 0.41 and 0.51 s were dropped.
   assert.deepEqual(numbers(nodes[0]), [1, 2]);
 });
 
-test("a pause holds everything back, in order, and loses nothing", () => {
+test("a pause delays messages without losing or reordering them", () => {
   const { nodes } = run([fault.pause({ node: 1, at: 0.15, lasts: 0.3 })], 0.7);
   assert.deepEqual(numbers(nodes[1]), [1, 2, 3, 4, 5, 6]);
   for (const [i, at] of [0.11, 0.45, 0.45, 0.45, 0.51, 0.61].entries()) near(nodes[1].got[i].at, at);
 });
 
-test("a paused node's own timer fires when it wakes, once", () => {
+test("a paused node's timer fires once, when the node resumes", () => {
   const { nodes } = run([fault.pause({ node: 0, at: 0.15, lasts: 0.3 })], 0.6);
   assert.deepEqual(numbers(nodes[1]), [1, 2, 3]);
   for (const [i, at] of [0.11, 0.46, 0.56].entries()) near(nodes[1].got[i].at, at);
 });
 
-test("a clock that runs 25 % fast fires early and counts more seconds", () => {
+test("a clock that runs 25% fast fires timers early and reads ahead", () => {
   const { nodes } = run([fault.clock({ node: 0, at: 0, drift: 0.25 })], 0.42);
-  assert.equal(nodes[0].beats, 5); // every 0.08 s
+  assert.equal(nodes[0].beats, 5); // One beat every 0.08 s.
   near(nodes[1].got[0].at, 0.09);
-  near(nodes[0].got[0].at, 1.25 * 0.1); // answered at 0.08 + 2 · 0.01
+  near(nodes[0].got[0].at, 1.25 * 0.1); // The echo arrives at 0.08 + 2 · 0.01 s.
   near(nodes[0].got[0].wall, 1.25 * 0.1);
 });
 
-test("a clock that is set makes the wall clock jump, forward and back, and no other", () => {
+test("a clock offset steps the wall clock in either direction, but not the monotonic clock", () => {
   const set = [
     fault.clock({ node: 0, at: 0.15, offset: 5, lasts: 0.01 }),
     fault.clock({ node: 0, at: 0.25, offset: -7 }),
@@ -129,22 +129,22 @@ test("a clock that is set makes the wall clock jump, forward and back, and no ot
   const { nodes } = run(set, 0.45);
   for (const [i, ahead] of [0, 5, -2, -2].entries()) {
     near(nodes[0].got[i].at, 0.12 + 0.1 * i);
-    near(nodes[0].got[i].wall, 0.12 + 0.1 * i + ahead); // stays as it was set, also when the fault is over
+    near(nodes[0].got[i].wall, 0.12 + 0.1 * i + ahead); // The offset outlasts the fault.
   }
   for (const { at, wall } of nodes[1].got) assert.equal(wall, at);
 });
 
-test("both clocks run on through a change of rate and a crash", () => {
+test("both clocks stay continuous through a rate change and a crash", () => {
   const clocks = [fault.clock({ node: 1, at: 0.2, lasts: 0.2, drift: 0.5, offset: 3 })];
   const { nodes } = run([...clocks, fault.crash({ node: 1, at: 0.32, lasts: 0.02 })], 0.65);
-  const at = 0.2 + 1.5 * 0.2 + 0.11; // by its own clock, at 0.51 s
+  const at = 0.2 + 1.5 * 0.2 + 0.11; // Node 1's clock reading at 0.51 s.
   const beat = nodes[1].got.find(({ number }) => number === 5);
   assert.ok(beat !== undefined);
   near(beat.at, at);
   near(beat.wall, at + 3);
 });
 
-test("loss, cuts and partitions stop exactly their links, one way where asked", () => {
+test("loss, cuts, partitions, and one-way isolation affect exactly their links", () => {
   for (const spec of [
     fault.loss({ links: [[0, 1]], probability: 1 }),
     fault.cut({ links: [[0, 1]], at: 0 }),
@@ -157,37 +157,37 @@ test("loss, cuts and partitions stop exactly their links, one way where asked", 
   const parted = run([fault.partition({ groups: [[0, 1]], at: 0.25, lasts: 0.3 })], 1.05, { nodes: 3 });
   assert.deepEqual(numbers(parted.nodes[2]), [1, 2, 6, 7, 8, 9, 10]);
   assert.equal(numbers(parted.nodes[1]).length, 10);
-  // Out only: node 1 hears every beat, and nobody hears its answers.
+  // With outbound isolation, node 1 receives every beat, but its echoes are lost.
   const { nodes } = run([fault.isolation({ node: 1, way: "out", at: 0 })], 1.05, { nodes: 2 });
   assert.equal(numbers(nodes[1]).length, 10);
   assert.equal(numbers(nodes[0]).length, 0);
 });
 
-test("a message under way when its link is cut does not arrive", () => {
+test("a message in flight is dropped if its link is cut", () => {
   const { nodes } = run([fault.cut({ links: [[0, 1]], at: 0.105, lasts: 0.01 })], 0.35);
   assert.deepEqual(numbers(nodes[1]), [2, 3]);
 });
 
-test("duplication gives every message twice, and the books still balance", () => {
+test("duplication delivers every message twice, and the message audit still holds", () => {
   const { nodes, result } = run([fault.duplication({ links: [[0, 1]], probability: 1 })], 1.05);
   assert.deepEqual(numbers(nodes[1]), [1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10]);
   assert.equal(result.messages.duplicated, 10);
   assert.ok(result.audits[0].holds);
 });
 
-test("a delay keeps the order of a stream; reordering does not", () => {
-  const late = fault.delay({ extra: 0.5, at: 0.15, lasts: 0.1 }); // the second beat only
+test("a delay fault preserves stream order, but a reordering fault does not", () => {
+  const late = fault.delay({ extra: 0.5, at: 0.15, lasts: 0.1 }); // Affects only the second beat.
   assert.deepEqual(numbers(run([late], 1).nodes[1]).slice(0, 4), [1, 2, 3, 4]);
   near(run([late], 1).nodes[1].got[1].at, 0.71);
-  near(run([late], 1).nodes[1].got[2].at, 0.71); // what follows waits behind it
-  // Each is late by itself, and not by those before it.
+  near(run([late], 1).nodes[1].got[2].at, 0.71); // The next beat waits behind it.
+  // Delays do not accumulate from one message to the next.
   const all = run([fault.delay({ extra: 0.5 })], 2).nodes[1].got;
   for (const [i, { at }] of all.slice(0, 10).entries()) near(at, 0.1 * (i + 1) + 0.51);
   const apart = fault.reordering({ probability: 1, extra: 0.35, at: 0.15, lasts: 0.1 });
   assert.deepEqual(numbers(run([apart], 1).nodes[1]).slice(0, 6), [1, 3, 4, 5, 2, 6]);
 });
 
-test("slow nodes and slow disks take their factor longer", () => {
+test("slow nodes and slow disks take longer by their factor", () => {
   const machines = { cpu: cpu({ receive: 0.001 }), disk: disk.fsync(deterministic(0.002)) };
   const { nodes } = run(
     [fault.slowNode({ node: 1, factor: 3, at: 0 }), fault.slowDisk({ node: 1, factor: 4, at: 0 })],
@@ -198,19 +198,19 @@ test("slow nodes and slow disks take their factor longer", () => {
   near(nodes[0].got[0].at, 0.113 + 0.008 + 0.01 + 0.001);
 });
 
-test("a node whose write fails stops, and starts again with what it held when the disk works", () => {
+test("a node stops when a write fails, and restarts from its durable state once the disk is repaired", () => {
   const { nodes, result } = run([fault.failingDisk({ node: 1, at: 0.15, lasts: 0.3 })], 0.65, {
     disk: disk.fsync(deterministic(0.01)),
   });
   assert.deepEqual(nodes[1].found, [1]);
-  assert.deepEqual(numbers(nodes[1]), [5, 6]); // down from 0.22 to 0.45
+  assert.deepEqual(numbers(nodes[1]), [5, 6]); // Down from 0.22 to 0.45 s.
   assert.deepEqual(
     result.faults.marks.map(({ kind }) => kind),
     ["crash", "restart"],
   );
 });
 
-test("a schedule repeats every period until it is over; a command reaches the leader", () => {
+test("a scheduled fault repeats until its end time, and a command reaches the leader", () => {
   const { result } = run([fault.crash({ node: 1, at: 0.2, lasts: 0.1, every: 0.5, until: 1.4 })], 3);
   assert.deepEqual(
     result.faults.spans.map(({ from, to }) => [from, to].map((time) => Number(time.toFixed(6)))),
@@ -224,14 +224,14 @@ test("a schedule repeats every period until it is over; a command reaches the le
   assert.deepEqual(numbers(nodes[1]), [1, 1007, 2]);
 });
 
-test("random faults: the share of time down is mttr / (mttf + mttr)", () => {
+test("with random crashes, the fraction of time down is mttr / (mttf + mttr)", () => {
   const { result } = run([fault.crash({ node: 1, mttf: 3, mttr: 1 })], 4000);
   const down = result.faults.spans.reduce((sum, { from, to }) => sum + Math.min(to, 4000) - from, 0) / 4000;
-  // About 1,000 cycles; the share's standard error is near 0.0084 (renewal reward), so 4 of them.
+  // Over about 1000 cycles, the standard error is about 0.0084 (renewal-reward). Allow four times that.
   assert.ok(Math.abs(down - 0.25) < 0.034, `${down}`);
 });
 
-test("faults leave arrivals alone, and the same seed gives the same run", () => {
+test("faults do not change arrivals, and the same seed gives the same run", () => {
   const network = networks.lan({ nodes: 3, rtt: 0.02 });
   const load = workload.poisson(50, { timeout: 1, retry: 0.2, clients: "node 1" });
   const times = (faults: readonly FaultSpec[]): number[] =>
@@ -249,7 +249,7 @@ test("faults leave arrivals alone, and the same seed gives the same run", () => 
   assert.deepEqual(times(faults), times([fault.loss({ probability: 0 })]));
 });
 
-test("clients beside a crashed node ask the next one and are served", () => {
+test("clients of a crashed node fail over to the next node and are served", () => {
   const network = networks.lan({ nodes: 2, rtt: 0.02 });
   const system = buildSystem(erased(echo), {
     network,
@@ -264,16 +264,16 @@ test("clients beside a crashed node ask the next one and are served", () => {
   assert.equal(operations.failed + operations.unknown, 0);
   const ended = history.filter((row) => row.outcome === "ok");
   const slowest = Math.max(...ended.map((row) => row.completed - row.invoked));
-  near(slowest, 0.1 + 0.02); // patience, then a round trip to node 0
+  near(slowest, 0.1 + 0.02); // The retry timeout plus a round trip to node 0.
 });
 
-test("clients that had to turn away try their own node with one operation in a while, and come back to it", () => {
+test("clients that failed over periodically probe their nearest node and return to it", () => {
   const faults = [fault.crash({ node: 1, at: 0.35, lasts: 1 })];
   const system = buildSystem(erased(echo), { network: networks.lan({ nodes: 2, rtt: 0.02 }), faults });
   const load = workload.deterministic(10, { timeout: 5, retry: 0.07, clients: "node 1" });
   const { history } = simulateRun(erased(echo), system, load, { seed: 1, operations: 24, history: "keep" });
-  // Beside node 1 an answer takes no time. It is down from 0.35 to 1.35 s: found out by the operation of 0.4 s, whose
-  // patience ends at 0.47 s; tried in vain at 0.9 and 1.3 s, after five patiences each, and with success at 1.7 s.
+  // Node 1 is colocated, so it replies instantly, and it is down from 0.35 to 1.35 s. The operation at 0.4 s
+  // times out at 0.47 s. Probes, five timeouts apart, fail at 0.9 and 1.3 s and succeed at 1.7 s.
   for (const { invoked, completed } of history) {
     const tenth = Math.round(invoked * 10);
     const waits = tenth === 4 || tenth === 9 || tenth === 13;
@@ -282,7 +282,7 @@ test("clients that had to turn away try their own node with one operation in a w
   }
 });
 
-test("a client that asks again while it is answered: the commit latency counts from the request that had come", () => {
+test("if a retry is in flight during the reply, commit latency counts from the original request", () => {
   const network = networks.fromMatrix({
     sites: ["nodes", "clients"],
     rtt: [
@@ -291,7 +291,8 @@ test("a client that asks again while it is answered: the commit latency counts f
     ],
     place: { nodes: 1 },
   });
-  // There at 20 ms, answered at 25 ms, asked again at 21 ms, which is there at 41 ms; the answer at 45 ms.
+  // The request arrives at 20 ms. The reply leaves at 25 ms and arrives at 45 ms. The retry is in flight from
+  // 21 to 41 ms.
   const system = buildSystem(erased(echo), { network, cpu: cpu({ receive: deterministic(0.005) }) });
   const load = workload.deterministic(10, { timeout: 5, retry: 0.021, clients: "clients" });
   const latencies: [commit: number, client: number][] = [];
@@ -307,7 +308,7 @@ test("a client that asks again while it is answered: the commit latency counts f
   }
 });
 
-test("impossible faults are refused by name", () => {
+test("invalid faults are rejected with a specific message", () => {
   const network = networks.lan({ nodes: 3, rtt: 0.02 });
   const refuse = (make: () => FaultSpec, message: string | RegExp): void => {
     assert.throws(() => buildSystem(erased(echo), { network, faults: [make()] }), { message });
@@ -341,7 +342,7 @@ test("impossible faults are refused by name", () => {
   );
 });
 
-test("requests that can be lost need a client that does not wait for ever", () => {
+test("faults that can lose requests require a client timeout or retries", () => {
   const network = networks.lan({ nodes: 3, rtt: 0.02 });
   const system = buildSystem(erased(echo), { network, faults: [fault.crash({ node: 0, at: 1 })] });
   assert.throws(() => simulateRun(erased(echo), system, workload.poisson(1), { seed: 1, operations: 1 }), {

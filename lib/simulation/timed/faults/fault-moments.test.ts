@@ -1,4 +1,4 @@
-/** Moments after a fault in single runs, held against the run's own log of leaders and what was planned. */
+/** Compares recovery metrics with each run's leader log and fault schedule. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -25,7 +25,7 @@ const timesOf = (
     operations: 1000,
   });
 
-test("a name says what is waited for, from which fault, and whether its time or the runs without it are meant", () => {
+test("a recovery metric's name encodes its condition, its fault, and whether it is a time or a fraction", () => {
   const name = "replicasAgreeAfterPartitionEnd";
   assert.deepEqual(readMomentName(name), {
     until: "replicasAgree",
@@ -41,7 +41,7 @@ test("a name says what is waited for, from which fault, and whether its time or 
     assert.equal(readMomentName(other), undefined, other);
 });
 
-test("a leader stands when it claims its term, and serves when it commits there", () => {
+test("leaderStands is met when a leader claims its term, and leaderServes at its first commit", () => {
   const system = raft({ network, faults: [fault.crash({ node: "leader", at: 2 })] });
   const asked = ["leaderStandsAfterCrash", "leaderServesAfterCrash"] as const;
   for (let seed = 0; seed < 20; seed++) {
@@ -50,11 +50,11 @@ test("a leader stands when it claims its term, and serves when it commits there"
     assert.ok(next !== undefined);
     assert.equal(own.leaderStandsAfterCrash, next.from - 2);
     assert.equal(own.leaderServesAfterCrash, next.serves - 2);
-    assert.ok(seconds < next.serves + 0.001, "the run ends with its last moment");
+    assert.ok(seconds < next.serves + 0.001, "the run ends once its last condition is met");
   }
 });
 
-test("a follower's crash leaves the leader standing; a leader that is cut off leads nobody", () => {
+test("leaderStands is 0 after a follower's crash, but an isolated leader does not count", () => {
   const crash = raft({ network, faults: [fault.crash({ node: 3, at: 2 })] });
   assert.equal(timesOf(crash, ["leaderStandsAfterCrash"]).own.leaderStandsAfterCrash, 0);
   const cut = raft({ network, faults: [fault.isolation({ node: "leader", at: 2 })] });
@@ -63,7 +63,7 @@ test("a follower's crash leaves the leader standing; a leader that is cut off le
   assert.ok(own.leaderStandsAfterIsolation > 0.1);
 });
 
-test("what has not come by the end is infinite, and what never began is not a number", () => {
+test("a recovery time is Infinity if the condition is never met, and NaN if the fault never occurs", () => {
   const crashes = [0, 1, 2].map((node) => fault.crash({ node, at: 2 }));
   const { own, seconds } = timesOf(raft({ network, faults: crashes }), ["leaderStandsAfterCrash"]);
   assert.equal(own.leaderStandsAfterCrash, Number.POSITIVE_INFINITY);
@@ -72,7 +72,7 @@ test("what has not come by the end is infinite, and what never began is not a nu
   assert.ok(Number.isNaN(timesOf(late, ["leaderStandsAfterCrash"]).own.leaderStandsAfterCrash));
 });
 
-test("after a partition clients are served at once where a majority is, and everywhere only once it has healed", () => {
+test("in a partition, the majority side is served immediately, and the minority only after healing", () => {
   const groups = [
     [0, 1, 2],
     [3, 4],
@@ -83,22 +83,22 @@ test("after a partition clients are served at once where a majority is, and ever
   const asked = ["someoneServedAfterPartition", "everyoneServedAfterPartition"];
   const { own } = timesOf(system, asked, { load: everywhere });
   assert.ok(own.someoneServedAfterPartition < 0.05);
-  // Those beside node 4 ask every 10 ms, mostly for a key that nobody else is at.
+  // The clients at node 4 send a request every 10 ms, usually for an uncontended key.
   assert.ok(own.everyoneServedAfterPartition > 2 && own.everyoneServedAfterPartition < 2.1);
 });
 
-test("replicas agree once the one that was cut off has all that was committed meanwhile", () => {
+test("replicas agree once the isolated one has caught up", () => {
   const cut = fault.isolation({ node: 4, at: 1, lasts: 2 });
   const asked = ["replicasAgreeAfterIsolation", "replicasAgreeAfterIsolationEnd"];
   const { own } = timesOf(raft({ network, preVote: true, faults: [cut] }), asked, { load });
-  // What was under way when it was cut off waits too.
+  // An entry that was in flight when the isolation began also has to wait.
   assert.ok(own.replicasAgreeAfterIsolation === 0 || own.replicasAgreeAfterIsolation > 2);
-  // The leader tries again with its next entry or heartbeat, every 50 ms, and goes back to where the two logs meet.
+  // The leader retries with its next entry or heartbeat (every 50 ms) and backs up to where the logs match.
   const back = own.replicasAgreeAfterIsolationEnd;
   assert.ok(back > 0.001 && back < 0.2, `${back} s`);
 });
 
-test("data is in place once a new server has its part: what is moved over the rate of the copy, within 5 %", () => {
+test("rebalancing time equals the data moved divided by the copy rate, within 5%", () => {
   const [keySpace, valueBytes, copyRate] = [1000, 10_000, 2e7];
   const system = shardedStore({
     network,
@@ -112,12 +112,12 @@ test("data is in place once a new server has its part: what is moved over the ra
   const { own, outcome } = timesOf(system, ["dataInPlaceAfterCommand"]);
   const lasts = Number(outcome.lastDone) - Number(outcome.firstPlan);
   assert.ok(Math.abs(own.dataInPlaceAfterCommand - lasts) < 1e-9);
-  // Thirds become quarters: the third server gives the last quarter to the fourth, and no other gives as much.
+  // Going from three servers to four, the largest transfer is the last quarter, from the third to the fourth.
   const largest = (0.25 * keySpace * valueBytes * 8) / copyRate;
   assert.ok(Math.abs(lasts / largest - 1) < 0.05, `${lasts} s, by hand ${largest} s`);
 });
 
-test("what cannot be waited for is refused by name", () => {
+test("recovery metrics that cannot be measured are rejected with a specific message", () => {
   const system = raft({ network, faults: [fault.crash({ node: 0, at: 2 })] });
   const refused = (name: string, message: RegExp | string): void =>
     assert.throws(() => timesOf(system, [name]), { name: "UsageError", message });

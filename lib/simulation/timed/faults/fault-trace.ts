@@ -24,7 +24,7 @@ const DRAWN_AS: Readonly<Record<FaultSpec["fault"], TraceSpan["kind"] | "window"
   isolation: "window",
 };
 
-const percent = (value: number): string => `${Number((100 * value).toPrecision(3))} %`;
+const percent = (value: number): string => `${Number((100 * value).toPrecision(3))}%`;
 
 /**
  * Returns the spans during which nodes were down, paused, or slow, or had a faulty clock or disk. Down spans

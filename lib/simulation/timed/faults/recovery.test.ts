@@ -13,7 +13,7 @@ const network = networks.lan({ nodes: 2, rtt: 0 });
 const [service, at, stop] = [0.01, 20, 4];
 type Given = Omit<Parameters<typeof balancer>[0], "network">;
 
-/** One server that takes 10 ms for each request, and stands still from 20 to 24 s. */
+/** Returns the recovery time of one server that takes 10 ms per request and is paused from 20 to 24 s. */
 function recovered(load: WorkloadSpec, given: Given = {}, name = "recoveredAfterPause"): number {
   const system = balancer({
     network,
@@ -28,7 +28,7 @@ function recovered(load: WorkloadSpec, given: Given = {}, name = "recoveredAfter
 
 const even = (rate: number): WorkloadSpec => workload.deterministic(rate);
 
-test("a queue of constant services is back when its wait has fallen to a service: (D − S)/(1 − ρ)", () => {
+test("a constant-service queue recovers once its wait falls to one service time: (D − S)/(1 − ρ)", () => {
   for (const load of [0.2, 0.5, 0.8]) {
     const byHand = (stop - service) / (1 - load);
     const time = recovered(even(load / service));
@@ -47,12 +47,12 @@ test("with one retry, a load of 0.45 recovers and one of 0.55 never does", () =>
   assert.equal(recovered(even(55), retries), Number.POSITIVE_INFINITY);
 });
 
-test("clients that wait for their answer notice a pause by one long request each", () => {
+test("closed-loop clients detect a pause from one slow request each", () => {
   const time = recovered(workload.closed(5, { think: 0.1 }));
   assert.ok(Math.abs(time - stop) < 0.3, `${time} s`);
 });
 
-test("a fault that clients do not notice takes no time to recover from", () => {
+test("a fault that clients do not notice has a recovery time of 0", () => {
   const lan = networks.lan({ nodes: 3, rtt: 0.001 });
   const system = raft({ network: lan, faults: [fault.crash({ node: 2, at: 5 })] });
   const name = "recoveredAfterCrash";
@@ -61,17 +61,17 @@ test("a fault that clients do not notice takes no time to recover from", () => {
   assert.equal(simulateRun(protocolNamed("raft"), system, load, options).own[name], 0);
 });
 
-test("requests that are open when the run ends are not late yet", () => {
+test("requests still in flight at the end of the run do not count as late", () => {
   const lan = networks.lan({ nodes: 101, rtt: 0 });
   const faults = [fault.slowNode({ node: 1, factor: 1, at: 20 })];
-  // 40 requests in hand at any time.
+  // About 40 requests are in flight at any time.
   assert.equal(
     recovered(even(40), { network: lan, serviceTime: 1, faults } as Given, "recoveredAfterSlowNode"),
     0,
   );
 });
 
-test("without enough requests before the fault there is no level to compare with", () => {
+test("too few requests before the fault to form a baseline is an error", () => {
   assert.throws(() => recovered(even(2)), {
     name: "UsageError",
     message:
