@@ -4,6 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Job, Worker } from "bullmq";
 import type { Redis } from "ioredis";
 import { connectRedis, redisPackages, shownUrl } from "./redis-client.ts";
+import { checkRedis, isRefusal, refusalText } from "./redis-errors.ts";
 import {
   announce,
   HEARTBEAT,
@@ -16,7 +17,6 @@ import {
   takeLeave,
   unpacked,
 } from "./redis-keys.ts";
-import { checkRedis, isRefusal, refusalText } from "./redis-refusal.ts";
 import type { Task } from "./task.ts";
 import { closeWorkers, codeOf, onThreads } from "./threads.ts";
 

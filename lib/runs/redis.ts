@@ -16,6 +16,7 @@ import {
   redisPackages,
   shownUrl,
 } from "./redis-client.ts";
+import { checkRedis, isRefusal, refusalText } from "./redis-errors.ts";
 import {
   type JobData,
   liveWorkers,
@@ -26,7 +27,6 @@ import {
   tryWriting,
   unpacked,
 } from "./redis-keys.ts";
-import { checkRedis, isRefusal, refusalText } from "./redis-refusal.ts";
 import type { Outcomes, Work } from "./task.ts";
 import { keyOf } from "./task-key.ts";
 import { codeOf } from "./threads.ts";

@@ -19,7 +19,7 @@ import { type ArrivalParts, SAMPLED_AT } from "./load-watch.ts";
 import { type OperationSource, PlainSource } from "./operation-source.ts";
 import { RoleSource } from "./role-source.ts";
 import { SamplePath } from "./sample-path.ts";
-import { SessionVersions } from "./session-marks.ts";
+import { SessionVersions } from "./session-versions.ts";
 import type { Attribution } from "./tracer.ts";
 
 /**

@@ -2,7 +2,7 @@
 import type { Call, Plain } from "../../semantics/semantics.ts";
 import type { Operation } from "../protocol.ts";
 import { CallAnswers } from "../timed/call-answers.ts";
-import { SessionVersions } from "../timed/session-marks.ts";
+import { SessionVersions } from "../timed/session-versions.ts";
 
 /** A client operation in an untimed walk, with its outcome. Times are action counts. */
 export interface WalkOperation {

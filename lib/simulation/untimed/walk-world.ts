@@ -23,10 +23,10 @@ import {
 } from "../protocol.ts";
 import { Sightings } from "../sightings.ts";
 import { Dispatcher } from "../timed/dispatcher.ts";
+import { drawByzantineNodes } from "./walk-byzantine.ts";
 import { clockViolation, drawRates } from "./walk-clocks.ts";
 import { Flights } from "./walk-flights.ts";
 import { WalkInvariants } from "./walk-invariants.ts";
-import { drawByzantineNodes } from "./walk-liars.ts";
 import { type WalkOperation, WalkOperations } from "./walk-operations.ts";
 import { walkOracle } from "./walk-oracle.ts";
 import { WalkTimers } from "./walk-timers.ts";
