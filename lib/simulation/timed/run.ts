@@ -225,15 +225,9 @@ export function simulateRun(
   const afterFaults = new FaultMoments(protocol, checkedMoments(where, protocol, system, workload, options));
   const watched = afterFaults.watched(moments.watched());
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
-  const instrumented = recorder?.listening() ?? watched;
+  const traced = recorder?.listening() ?? watched;
   const engineOptions = engineOptionsOf(options, tracer, retry, deviants);
-  const engine = new (faulty ? FaultEngine : TimedEngine)(
-    instrumented,
-    system,
-    clients,
-    streams,
-    engineOptions,
-  );
+  const engine = new (faulty ? FaultEngine : TimedEngine)(traced, system, clients, streams, engineOptions);
   invariants?.listenTo(engine);
   // Without clients, stop as soon as every timed condition has been met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
