@@ -1,17 +1,19 @@
-/** From a definition to the whole protocol: what its author has not stated. */
+/** Fills in the optional fields of a user's protocol definition. */
 import type { AnyProtocol, Operation } from "../simulation/protocol.ts";
 
-/** What the missing fields depend on. */
+/** The fields of a definition that the defaults depend on. */
 interface Stated {
   readonly name: string;
   readonly answers?: unknown;
   readonly durable?: unknown;
 }
 
-/** A message's bytes besides the values it carries, as in the shipped protocols. */
+/** Default message size excluding values, the same as in the built-in protocols. */
 const HEADER_BYTES = 64;
 
-/** The bytes of the writes that a message or a record carries, one by one or in a list. */
+/**
+ * Estimates the size of a message or record: a header plus any writes found in its fields or array fields.
+ */
 function carried(body: object): number {
   let bytes = HEADER_BYTES;
   for (const part of Object.values(body) as unknown[])
@@ -22,7 +24,7 @@ function carried(body: object): number {
   return bytes;
 }
 
-/** The whole protocol, with a fair word for what its author has not said. */
+/** Returns a complete protocol, with defaults for the fields that the definition omits. */
 export function completeProtocol(definition: Stated): AnyProtocol {
   const given = Object.fromEntries(
     Object.entries(definition).filter(([key, value]) => value !== undefined && key !== "mutants"),

@@ -1,4 +1,4 @@
-/** `defineProtocol`: a protocol of one's own, of which only what it does must be said. */
+/** `defineProtocol`, which validates and registers a user-defined protocol. */
 import { DomainError, refuseStray, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import {
   type GivenFor,
@@ -29,16 +29,18 @@ type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = Ha
   Rules
 >;
 
-/** What a node does when something happens: the part of a protocol that a known bug may replace. */
+/** A protocol's event handlers, any of which a mutant may replace. */
 interface Handlers<Table extends ParameterTable, Node, Message extends MessageShape, Durable, Rules> {
   /**
-   * The state in which a node starts; after a crash with what its disk holds, else with null. Annotate what it returns, and
-   * all handlers know a node: `boot: (): Node => …`.
+   * Creates a node's state. `durable` is null on first boot, and the state on disk after a crash.
+   *
+   * Annotate the return type, as in `boot: (): Node => …`, so that TypeScript infers it in all other
+   * handlers.
    */
   boot(context: Ctx<Table, Message, Rules>, durable: Durable | null): Node;
-  /** A client asks: `context.reply(operation, value)` answers, now or in a later handler. */
+  /** Handles a client request. Call `context.reply(operation, value)` here or in a later handler. */
   request(node: Node, operation: Operation, context: Ctx<Table, Message, Rules>): void;
-  /** What a node does with a message, one handler for each `kind`. */
+  /** Message handlers, one for each message `kind`. */
   readonly messages: {
     readonly [Kind in Message["kind"]]: (
       node: Node,
@@ -48,22 +50,25 @@ interface Handlers<Table extends ParameterTable, Node, Message extends MessageSh
     ) => void;
   };
   /**
-   * What a node does when a timer ends that `context.setTimer(name, seconds)` has started. With `timerSets` a node has several timers
-   * of each name: `set` says which one.
+   * Timer handlers by name. Start a timer with `context.setTimer(name, seconds)`. With `timerSets`, a node
+   * has several instances of each timer, and `set` identifies the one that fired.
    */
   readonly timers?: Readonly<
     Record<string, (node: Node, context: Ctx<Table, Message, Rules>, set?: number) => void>
   >;
 }
 
-/** Some of the rules, changed. A rule such as `(node) => node === 0`, from which the compiler infers a type predicate, may become any boolean. */
+/**
+ * A mutant's rule overrides. Inferred type predicates, as in `(node) => node === 0`, are widened to `boolean`
+ * so that any condition can replace them.
+ */
 type OtherRules<Rules> = {
   readonly [Rule in keyof Rules]?: Rules[Rule] extends (...given: infer Given) => infer Answer
     ? (...given: Given) => Answer
     : Rules[Rule];
 };
 
-/** Fields that a definition has as every protocol has them; `defineProtocol` fills those that are missing. */
+/** The fields that have the same type as in `Protocol` but are optional in a definition. */
 type Stated<
   Table extends ParameterTable,
   Node extends object,
@@ -75,7 +80,7 @@ type Stated<
   "name" | "rules" | "bytes" | "commands" | keyof Handlers<Table, Node, Message, Durable, Rules>
 >;
 
-/** What `defineProtocol` takes: every field of `Protocol`, most of them with defaults. */
+/** The argument of `defineProtocol`. It has the fields of `Protocol`, and most of them have defaults. */
 export interface ProtocolDefinition<
   Table extends ParameterTable,
   Node extends object,
@@ -84,20 +89,28 @@ export interface ProtocolDefinition<
   Rules = unknown,
 > extends Handlers<Table, Node, Message, Durable, Rules>,
     Stated<Table, Node, Message, Durable, Rules> {
-  /** Letters, digits and dashes: `my-store`. */
+  /** The protocol's name, made of letters, digits, and dashes, such as `my-store`. */
   readonly name: string;
   /**
-   * Size of a message on the wire, in bytes; default: 64 and the values of the writes that it carries. Annotate its
-   * parameter, and all handlers know the messages: `bytes: (message: Message) => 64`.
+   * Returns the size of a message on the wire, in bytes. Defaults to 64 plus the values of any writes in it.
+   *
+   * Annotate the parameter, as in `bytes: (message: Message) => 64`, so that TypeScript infers the message
+   * type in all handlers.
    */
   bytes?(message: Message, settings: ValuesOf<Table>): number;
-  /** The decisions that safety depends on, one function each: handlers find them at `context.rules`, and a known bug replaces one. */
+  /**
+   * The safety-critical decisions, one function each. Handlers call them through `context.rules`, so that a
+   * mutant can replace one.
+   */
   readonly rules?: Rules;
-  /** What an operator may order a node to do: `fault.command` gives the order. */
+  /** Operator commands by name. Schedule one with `fault.command`. */
   readonly commands?: Readonly<
     Record<string, (node: Node, argument: number, context: Ctx<Table, Message, Rules>) => void>
   >;
-  /** Known bugs, each by the rules or handlers that it replaces: `npx protolab check FILE --mutants` searches for them. */
+  /**
+   * Known bugs by name, each given as the rules or handlers that it replaces. `npx protolab check FILE
+   * --mutants` verifies that the checker finds them.
+   */
   readonly mutants?: Readonly<
     Record<
       string,
@@ -109,7 +122,7 @@ export interface ProtocolDefinition<
   >;
 }
 
-/** Builds systems that run a user's own protocol: `myStore({ network, disk, quorum: 2 })`. */
+/** Builds systems that run a user-defined protocol, as in `myStore({ network, disk, quorum: 2 })`. */
 export interface OwnSystemBuilder<Table extends ParameterTable = Readonly<Record<never, never>>>
   extends OwnProtocol {
   (given: Machines & GivenFor<Table>): SystemSpec;
@@ -117,7 +130,7 @@ export interface OwnSystemBuilder<Table extends ParameterTable = Readonly<Record
 
 const FUNCTIONS = ["boot", "request"] as const;
 const TABLES = ["messages", "timers", "always", "sometimes", "moments", "commands"] as const;
-/** Other fields that are functions wherever they are given. */
+/** Optional fields that must be functions if present. */
 const CALLED = [
   ...([
     "bytes",
@@ -173,7 +186,7 @@ const KEYS = [
 
 type AnyDefinition = ProtocolDefinition<ParameterTable, object, MessageShape, object, object>;
 
-/** Refuses what cannot be a protocol, a line each. */
+/** Validates a definition, and throws a one-line error for the first problem found. */
 function checkDefinition(definition: AnyDefinition): void {
   if (definition === null || typeof definition !== "object")
     throw new UsageError(
@@ -215,13 +228,13 @@ function checkConditions({ name, parameters = {}, conditions = {} }: AnyDefiniti
       );
 }
 
-/** Words that a field may have. */
+/** The allowed values of the enumerated fields. */
 const WORDS = {
   entry: ["leader", "any"],
   answers: ["register", "sessions", "eventual", "timestamps", "decision", "none"],
 } as const;
 
-/** What a setting may say, by its kind. */
+/** The allowed fields of a setting's declaration, by kind. */
 const SETTING_FIELDS = {
   number: [
     "kind",
@@ -244,7 +257,7 @@ const SETTING_FIELDS = {
   distribution: ["kind", "dimension", "meaning", "default", "source"],
 } as const;
 
-/** Refuses a setting that says too little, and what it consists of. */
+/** Validates a setting's declaration, including any nested ones. */
 function checkSetting(name: string, key: string, setting: Parameter): void {
   if (setting === null || typeof setting !== "object")
     throw new DomainError(
@@ -267,7 +280,9 @@ function checkSetting(name: string, key: string, setting: Parameter): void {
   checkDefault(name, key, setting);
 }
 
-/** A default that its own setting would refuse fails at the definition, not in the first system without that setting. */
+/**
+ * Validates a setting's default now, so that the error does not first appear when a system omits the setting.
+ */
 function checkDefault(name: string, key: string, setting: Parameter): void {
   const where = `${name}: ${key}`;
   if (setting.kind === "choice" && !(Array.isArray(setting.choices) && setting.choices.length > 0))
@@ -275,7 +290,7 @@ function checkDefault(name: string, key: string, setting: Parameter): void {
   if (setting.default !== undefined) readParameter(where, "default", setting.default, setting);
 }
 
-/** Refuses settings that say too little, and words that mean nothing. */
+/** Validates the declarations of settings and metrics, `durable`, `defaults`, and the enumerated fields. */
 function checkWords({ name, parameters = {}, ...definition }: AnyDefinition): void {
   for (const [key, setting] of Object.entries(parameters)) checkSetting(name, `parameters.${key}`, setting);
   const { measures = {}, durable } = definition;
@@ -331,7 +346,7 @@ function mutantsOf(definition: AnyDefinition): Mutant[] {
   });
 }
 
-/** A protocol of its definition, which nobody else knows of yet. */
+/** Validates a definition and builds the protocol and its mutants, without registering them. */
 export function makeProtocol(definition: AnyDefinition, place?: Place): OwnProtocol {
   checkDefinition(definition);
   const mutants = mutantsOf(definition);
@@ -340,14 +355,14 @@ export function makeProtocol(definition: AnyDefinition, place?: Place): OwnProto
   return { protocol: mutants.length === 0 ? whole : { ...whole, bugs }, mutants, place };
 }
 
-/** The builder of systems that run a protocol. */
+/** Returns the system builder for a user-defined protocol. */
 export const builderOf = (own: OwnProtocol): OwnSystemBuilder =>
   Object.assign(
     (given: Parameters<typeof buildSystem>[1]) => buildSystem(own.protocol, given),
     own,
   ) as unknown as OwnSystemBuilder;
 
-/** Where the caller's caller stands. */
+/** Returns the source location of the top-level statement that called `defineProtocol`. */
 function callPlace(): Place | undefined {
   const usual = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
@@ -357,15 +372,16 @@ function callPlace(): Place | undefined {
 }
 
 /**
- * Defines a protocol of your own and gives its builder of systems, which you use like `raft`: in `study`, sweeps on
- * all cores, comparisons, charts and commands.
+ * Defines a custom protocol and returns its system builder. Use the builder like `raft`, in studies, parallel
+ * sweeps, comparisons, charts, and commands.
  *
- * A definition needs a `name`, `boot`, `request` and `messages`. Handlers change their own node and call the context, nothing
- * else. Defined again, a name means the new protocol.
+ * A definition needs `name`, `boot`, `request`, and `messages`. A handler may only update its own node and
+ * call the context. Defining a name again replaces the earlier protocol.
  *
- * @throws UsageError for unknown fields, DomainError for what a field cannot be
+ * @throws UsageError if a field is unknown
+ * @throws DomainError if a field's value is invalid
  * @example
- * defineProtocol({ name: "echo", boot: () => ({}), request: (_, ask, context) => context.reply(ask, ask.id), messages: {} }).protocol.name; // => "echo"
+ * defineProtocol({ name: "echo", boot: () => ({}), request: (_, op, context) => context.reply(op, op.id), messages: {} }).protocol.name; // => "echo"
  */
 export function defineProtocol<
   const Table extends ParameterTable = Readonly<Record<never, never>>,

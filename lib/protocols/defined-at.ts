@@ -1,22 +1,22 @@
-/** Where a value was made, told by the stack of the calls that made it. */
+/** Uses a stack trace to find the source location at which a value was defined. */
 
-/** A place in a file; the file as stacks name it: a path or a `file:` address. */
+/** A source location. `file` is a path or a `file:` URL, as it appears in stack traces. */
 export interface Place {
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** A call in a stack: what was called, in which file, and where. */
+/** Matches a stack frame, capturing the function name, file, line, and column. */
 export const CALL = /^ +at (?:(?:async )?(.*) \()?(.*?):(\d+):(\d+)\)?$/;
-/** What loads modules: calls beyond are of whoever imported this one. */
+/** Matches the module loader's frames. Any frames beyond them belong to the importer. */
 const LOADER = /node:internal|Module\._compile|evalmachine/;
 
 /**
- * Where a module made something: the outermost of its own calls, which stands in no function.
+ * Returns the location of the outermost call in the module being loaded, which is a top-level statement.
  *
- * @param stack of an error that was created there
- * @returns undefined where no file did: in a cell of a notebook, in a browser
+ * @param stack the stack of an error created during that call
+ * @returns undefined if there is no source file, as in a notebook cell or a browser
  */
 export function definedAt(stack = ""): Place | undefined {
   let place: Place | undefined;

@@ -1,23 +1,26 @@
 /**
- * Remembers which settings the user gave for a system.
+ * Records which of a system's settings the user specified.
  *
- * A `SystemSpec` cannot tell. It holds filled-in settings, `derive` resets some settings that it ignores, and a product
- * adds its own. The record is keyed by the `settings` object, so it survives `{ ...system, faults }` but not JSON.
+ * A `SystemSpec` does not show this. Its defaults are filled in, `derive` resets some settings that it
+ * ignores, and a product adds settings of its own. The record is keyed by the `settings` object, so it
+ * survives `{ ...system, faults }` but not a round trip through JSON.
  */
 import type { SystemSpec } from "../core/system.ts";
 
-/** A product's own setting that the user changed. */
+/** A product-specific setting that the user changed. */
 export interface ProductChange {
   readonly name: string;
-  /** The settings of the simulation that it changes. */
+  /** The protocol settings that it maps to. */
   readonly changes: readonly string[];
-  /** Why it changes nothing, if that is known from the product alone. Continues the sentence after the name. */
+  /**
+   * Why the setting has no effect, if the product alone determines that. In the message, it follows the name.
+   */
   readonly reason?: string;
 }
 
 export interface ProductOrigin {
   readonly name: string;
-  /** Settings of the simulation that the product set and the user did not. */
+  /** Protocol settings that the product set and the user did not. */
   readonly preset: readonly string[];
   readonly changed: readonly ProductChange[];
 }
@@ -34,5 +37,5 @@ export function recordGiven(settings: SystemSpec["settings"], given: GivenSettin
   records.set(settings, given);
 }
 
-/** Returns undefined for a system that no builder of this process has made. */
+/** Returns the settings recorded for a system, or undefined if it was not built in this process. */
 export const givenOf = ({ settings }: SystemSpec): GivenSettings | undefined => records.get(settings);

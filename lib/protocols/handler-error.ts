@@ -1,17 +1,17 @@
-/** What a user's own protocol throws, told by file, line and handler. */
+/** Annotates errors thrown by a user-defined protocol with the file, line, and handler. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { CALL } from "./defined-at.ts";
 
-/** The name of a protocol's code in stacks, where a text was loaded. */
+/** The file name that stack traces show for a protocol loaded from a string of code. */
 export const CODE_NAME = "protolab-own-protocol.js";
-/** Lines that a function has before its body. */
+/** Number of lines that `new Function` inserts before the body. */
 const HEAD = 2;
 
 /**
- * Where a protocol's own code threw, and which of its handlers the simulation had called.
+ * Finds where the user's code threw an error, and in which handler.
  *
- * @param file where the protocol was defined; null for a loaded text, whose places `placed` translates
+ * @param file the file that defined the protocol, or null if it was loaded from a string of code
  */
 function blamed(
   protocol: AnyProtocol,
@@ -25,7 +25,7 @@ function blamed(
     const isOwn = path !== "" && path.endsWith(file ?? CODE_NAME);
     if (!isOwn && found) break;
     if (!isOwn) continue;
-    // The innermost call says where, the outermost which handler.
+    // The innermost user frame gives the location, and the outermost gives the handler.
     const own =
       file === null
         ? `${CODE_NAME}:${Number(line) - HEAD}:${column}`
@@ -37,7 +37,7 @@ function blamed(
   return { place, handler: handlerOf(protocol, called) };
 }
 
-/** What of a protocol a function is, by its name in a stack: `Dispatcher.put [as h0]` is `messages.put`. */
+/** Maps a stack frame's function name to a handler, such as `Dispatcher.put [as h0]` to `messages.put`. */
 function handlerOf(protocol: AnyProtocol, name: string): string {
   const names = name.match(/[\w$]+(?=\]?$| \[as )/g) ?? [];
   for (const table of ["messages", "timers", "commands", "always", "sometimes"] as const)
@@ -45,7 +45,7 @@ function handlerOf(protocol: AnyProtocol, name: string): string {
   return names[0] ?? "a handler";
 }
 
-/** One line of what a handler threw: `my-store.ts:23: messages.put must not throw, got TypeError: …`. */
+/** Formats a handler's error in one line: `my-store.ts:23: messages.put must not throw, got TypeError: …`. */
 export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, file: string | null): string {
   const error = thrown instanceof Error ? thrown : new Error(show(thrown));
   const { place, handler } = blamed(protocol, error, file);
@@ -55,7 +55,10 @@ export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, file: st
 type Handler = (...given: unknown[]) => unknown;
 type Table = Readonly<Record<string, Handler>>;
 
-/** The protocol with errors that end in where they come from: `… (messages.put, my-store.ts:23)`. */
+/**
+ * Wraps a protocol's handlers so that unexpected errors end with their origin: `… (messages.put,
+ * my-store.ts:23)`.
+ */
 export function tellingPlaces(protocol: AnyProtocol, file: string): AnyProtocol {
   const telling =
     (handler: Handler): Handler =>
@@ -83,9 +86,10 @@ export function tellingPlaces(protocol: AnyProtocol, file: string): AnyProtocol 
 }
 
 /**
- * A message with the places of the author's file in it, where it names those of a loaded text, and that of an invariant.
+ * Rewrites the locations in an error message from the bundled code to the user's source file. An invariant
+ * violation is prefixed with the location of that invariant.
  *
- * @param place translates a line and a column of the text
+ * @param place maps a line and column in `code` to a source location
  */
 export function placed(
   message: string,

@@ -1,4 +1,7 @@
-/** Finds the settings that the user gave and that have no effect on a system, or much less than they appear to. */
+/**
+ * Finds idle settings: those that the user specified but that have no effect, or much less than they appear
+ * to.
+ */
 import { meanOf } from "../core/distributions.ts";
 import { DomainError } from "../core/errors.ts";
 import { hasClients } from "../core/no-clients.ts";
@@ -15,16 +18,16 @@ import { factsOf } from "./system.ts";
 type Settings = ValuesOf<ParameterTable>;
 
 export interface IdleSetting {
-  /** The name under which the user gave it. An option of a service has its path: `web.steps[0].retries`. */
+  /** The name that the user gave. For a service's option, it is a path such as `web.steps[0].retries`. */
   readonly name: string;
-  /** "raft: clockDriftBound has no effect unless reads=lease". */
+  /** The warning, such as "raft: clockDriftBound has no effect unless reads=lease". */
   readonly message: string;
-  /** True if the runs are the same as with the default. False for a shortfall. */
+  /** True if the setting has no effect at all. False if it only has less effect than expected. */
   readonly isExact: boolean;
   readonly rejects: boolean;
 }
 
-/** The payload that the command line uses by default, in bytes. */
+/** The command line's default payload, in bytes. */
 const USUAL_PAYLOAD = 1024;
 
 /** Whether each shared setting differs from its default. */
@@ -61,9 +64,10 @@ export function idleSettings(system: SystemSpec, workload: WorkloadSpec, maySatu
 }
 
 /**
- * Rejects a setting that must not be idle, if it is idle in every case. A sweep may need it at only some points.
+ * Rejects a setting whose condition has `rejects`, if it is idle in all `cases`. A sweep may need the setting
+ * at only some of its points.
  *
- * @throws DomainError
+ * @throws DomainError if there is such a setting
  */
 export function rejectIdleSettings(
   cases: Iterable<{ readonly system: SystemSpec; readonly workload: WorkloadSpec }>,
@@ -77,7 +81,7 @@ export function rejectIdleSettings(
   if (common !== undefined) throw new DomainError(`${common[0].message}; leave it out`);
 }
 
-/** Lists the protocol's settings whose values differ from those that they would have if left out. */
+/** Lists the protocol's settings that differ from their defaults, including derived defaults. */
 export function changedSettings(system: SystemSpec): string[] {
   const protocol = protocolNamed(system.protocol);
   const { settings } = system;
@@ -90,7 +94,7 @@ export function changedSettings(system: SystemSpec): string[] {
   });
 }
 
-/** Checks the conditions of a protocol's settings. The messages lack the protocol's name. */
+/** Checks the conditions of a protocol's settings. The messages do not include the protocol's name. */
 function idleOf(
   protocol: AnyProtocol,
   setup: Setup<Settings>,
@@ -103,7 +107,8 @@ function idleOf(
       parameter === undefined ? IS_GIVEN[name as SharedName](setup) : !isDefault(protocol, name, value);
     const idle = isStated ? firstFailure(name, conditions, setup) : undefined;
     if (idle === undefined) return [];
-    // Whoever asks for five groups expects five, even if five is also the derived default.
+    // Report a shortfall in an explicit value even if it equals the derived default. A user who specifies
+    // five groups expects five.
     if (parameter === undefined || (given !== undefined && !idle.isExact)) return [idle];
     return isSame(value, derivedDefault(protocol, name, setup, given)) ? [] : [idle];
   });
@@ -128,20 +133,23 @@ function firstFailure(
 
 const isSame = (a: unknown, b: unknown): boolean => canonicalJson(a) === canonicalJson(b);
 
-/** The value of a setting that was left out, before `derive`. Undefined if the setting is required. */
+/** Returns a setting's default before `derive`, or undefined if the setting is required. */
 function tableDefault({ name: where, parameters }: AnyProtocol, name: string): unknown {
   const parameter = parameters[name];
   if (parameter.default === undefined) return undefined;
   return readParameters(where, { [name]: parameter }, {})[name];
 }
 
-/** A required setting counts as a default, because the user cannot leave it out. */
+/**
+ * Returns whether `value` is the default. A required setting always counts as one, since it cannot be
+ * omitted.
+ */
 function isDefault(protocol: AnyProtocol, name: string, value: unknown): boolean {
   const fallback = tableDefault(protocol, name);
   return fallback === undefined || isSame(value, fallback);
 }
 
-/** The value that a setting would have in this system if the user had left it out. */
+/** Returns the value that a setting would have in this system if the user had omitted it. */
 function derivedDefault(
   protocol: AnyProtocol,
   name: string,
@@ -158,7 +166,7 @@ function derivedDefault(
   }
 }
 
-/** A product's setting is idle if all the settings that it changes are. */
+/** Reports a product's setting as idle if all the protocol settings that it maps to are idle. */
 function idleChange(
   protocol: AnyProtocol,
   setup: Setup<Settings>,

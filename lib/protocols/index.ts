@@ -1,4 +1,4 @@
-/** The index of protocols: one line each. */
+/** The index of built-in protocols. */
 import { unknownName } from "../core/errors.ts";
 import { type AnyProtocol, erased } from "../simulation/protocol.ts";
 import { blockStore } from "./applications/block-store/block-store.ts";
@@ -108,14 +108,19 @@ const all: readonly AnyProtocol[] = [
   erased(proofOfStake),
 ];
 
-/** Every protocol by name. */
+/** All built-in protocols, by name. */
 export const protocolIndex: ReadonlyMap<string, AnyProtocol> = new Map(all.map((p) => [p.name, p]));
 
-/** The protocol of a name, shipped or defined by `defineProtocol`; undefined where there is none. */
+/** Returns the built-in or user-defined protocol called `name`, or undefined if there is none. */
 export const findProtocol = (name: string): AnyProtocol | undefined =>
   protocolIndex.get(name) ?? ownProtocol(name)?.protocol;
 
-/** The protocol of a name, shipped or defined by `defineProtocol`; an unknown name is an error with the nearest known one. */
+/**
+ * Returns the built-in or user-defined protocol with the given name.
+ *
+ * @throws UsageError if the name is unknown. The message suggests the closest match.
+ * @example protocolNamed("raft").entry; // => "leader"
+ */
 export function protocolNamed(name: string): AnyProtocol {
   const found = findProtocol(name);
   if (found !== undefined) return found;

@@ -1,8 +1,9 @@
 /**
- * Protocols from a text of JavaScript: how a user's own protocol comes to a worker thread or another machine.
+ * Loads user-defined protocols from a string of JavaScript, which is how they reach a worker thread or
+ * another machine.
  *
- * The text imports nothing but "protolab", and of that only what stands here: no models, no charts, nothing of Node. It runs
- * wherever the simulation does, in a browser's worker too.
+ * The code may import only "protolab", and only the names listed here, which exclude models, charts, and
+ * Node.js APIs. It can therefore run wherever the simulator does, including a browser worker.
  */
 import { AliasTable } from "../core/alias-table.ts";
 import { builders } from "../core/builder-family.ts";
@@ -26,7 +27,7 @@ import { inGroups, withParts } from "./parts/own-parts.ts";
 import { partIn } from "./parts/with-parts.ts";
 import type { OwnProtocol } from "./registry.ts";
 
-/** What "protolab" is to a protocol's code, besides `defineProtocol`. */
+/** The names that a protocol's code can import from "protolab", in addition to `defineProtocol`. */
 export const PROTOCOL_LIBRARY = {
   ...distributions,
   ...errors,
@@ -52,16 +53,18 @@ export const PROTOCOL_LIBRARY = {
 };
 
 /**
- * Ends a code whose functions change variables beside the protocol, which two threads would not share: it is loaded for each
- * run anew, so that none depends on those before it.
+ * A suffix that marks code whose functions modify module-level variables. Such code is reloaded for each run,
+ * so that results do not depend on which runs a thread executed earlier.
  */
 export const ANEW = "\n// again for each run\n";
 const loaded = new Map<string, ReadonlyMap<string, OwnProtocol>>();
 
 /**
- * The protocols that a text defines, by name; it runs once, unless it ends with `ANEW`.
+ * Evaluates `code` and returns the protocols that it defines, by name. The result is cached unless the code
+ * ends with `ANEW`.
  *
- * @throws DomainError for values that its author's module has changed, UsageError for what "protolab" has not here
+ * @throws DomainError if the code depends on a value that the user's module has modified
+ * @throws UsageError if it imports anything that is not available here
  */
 export function loadProtocols(code: string): ReadonlyMap<string, OwnProtocol> {
   const known = loaded.get(code);

@@ -1,15 +1,16 @@
-/** Random numbers that all nodes share: which participants transaction 7 has, and which of them cannot commit. */
+/** Random streams that all nodes share, for example to agree on which participants transaction 7 has. */
 import { UsageError } from "../core/errors.ts";
 import type { RandomStream } from "../core/random.ts";
 
-/** What of a context this needs. */
+/** The part of `Context` that provides shared random streams. */
 interface Drawing {
   lots?(thing: number): RandomStream;
 }
 
 /**
- * The random numbers of a thing in this run, from the first one (`Context.lots`).
- * @throws UsageError when the context gives none, as one written before there was `lots`
+ * Returns the shared random stream for a numbered item in this run, reset to its start (see `Context.lots`).
+ *
+ * @throws UsageError if a custom context does not implement `lots`
  */
 export function lotsOf(context: Drawing, thing: number): RandomStream {
   const lots = context.lots?.(thing);

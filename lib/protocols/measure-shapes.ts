@@ -1,4 +1,4 @@
-/** Measures that several protocols have, said in the same words. */
+/** Metrics that several protocols share, defined once so that their names and descriptions match. */
 import {
   largestShare,
   meanOfNodes,
@@ -9,7 +9,7 @@ import {
   total,
 } from "../simulation/own-measures.ts";
 
-/** Of protocols with one leader, whose nodes count `timesLed`. */
+/** Metrics for single-leader protocols. Nodes must count `timesLed`. */
 export const leaderMeasures: Readonly<Record<string, OwnMeasure>> = {
   leaderChanges: {
     dimension: "one",
@@ -19,7 +19,7 @@ export const leaderMeasures: Readonly<Record<string, OwnMeasure>> = {
   },
 };
 
-/** Of protocols with a fast path, whose nodes count `fastCommits` and `slowCommits`. */
+/** Metrics for protocols with a fast path. Nodes must count `fastCommits` and `slowCommits`. */
 export const fastPathMeasures: Readonly<Record<string, OwnMeasure>> = {
   fastPathShare: {
     dimension: "one",
@@ -29,7 +29,10 @@ export const fastPathMeasures: Readonly<Record<string, OwnMeasure>> = {
   },
 };
 
-/** Of protocols that answer later than they commit, whose nodes count `commitSeconds` and `ownCommits`. */
+/**
+ * A metric for protocols that reply some time after committing. Nodes must count `commitSeconds` and
+ * `ownCommits`.
+ */
 export const timeToCommit: OwnMeasure = {
   dimension: "time",
   title: "time to commit",
@@ -38,7 +41,9 @@ export const timeToCommit: OwnMeasure = {
   of: perOther("commitSeconds", "ownCommits"),
 };
 
-/** Of locks and the resource that they protect, whose nodes count `late`, `refused` and `abandoned`. */
+/**
+ * Metrics for locks and the resource that they protect. Nodes must count `late`, `refused`, and `abandoned`.
+ */
 export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "abandonedVisits", OwnMeasure>> =
   {
     lateWrites: {
@@ -61,7 +66,9 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
     },
   };
 
-/** The fraction of client requests that were rejected, from the names of the two counters. */
+/**
+ * Builds the metric for the fraction of client requests that were rejected, from the names of two counters.
+ */
 export const refusedShare = (refused: string, asked: string): OwnMeasure => ({
   dimension: "one",
   title: "requests refused",
@@ -69,7 +76,7 @@ export const refusedShare = (refused: string, asked: string): OwnMeasure => ({
   of: partOf(refused, asked),
 });
 
-/** The share of what all servers `served` that one of them did. */
+/** Builds the metric for the busiest server's fraction of the counter named by `served`. */
 export const busiestShare = (served: string): OwnMeasure => ({
   dimension: "one",
   title: "share of the busiest server",
@@ -77,7 +84,7 @@ export const busiestShare = (served: string): OwnMeasure => ({
   of: largestShare(served),
 });
 
-/** Of stores whose reads may be old, counted by the judge of their histories. */
+/** Metrics for stores that allow stale reads. The history checker provides the counters. */
 export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" | "staleAge", OwnMeasure>> = {
   staleShare: {
     dimension: "one",
@@ -100,7 +107,10 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
   },
 };
 
-/** Of detectors of failures, whose nodes count `mistakes` and seconds `watched`, one for each node that they watch. */
+/**
+ * A metric for failure detectors. Nodes must count `mistakes` and `watched`, the seconds summed over all
+ * monitored nodes.
+ */
 export const mistakeRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "mistake rate",
@@ -108,7 +118,7 @@ export const mistakeRateMeasure: OwnMeasure = {
   of: perOther("mistakes", "watched"),
 };
 
-/** Of protocols whose nodes count what they `sent`. */
+/** A metric for message load. Nodes must count `sent`. */
 export const messageRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "messages per node per second",
@@ -116,7 +126,9 @@ export const messageRateMeasure: OwnMeasure = {
   of: (counts, seconds) => meanOfNodes("sent")(counts, seconds) / seconds,
 };
 
-/** Of participants that cannot decide alone: how often and how long a vote of yes leaves them without the outcome. */
+/**
+ * Metrics for atomic commit: how often and how long a participant that voted yes is blocked on the outcome.
+ */
 export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", OwnMeasure>> = {
   blockedShare: {
     dimension: "one",
@@ -133,7 +145,7 @@ export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", O
   },
 };
 
-/** Of stores whose transactions begin again when they abort, and whose nodes count `restarts` and `committed`. */
+/** A metric for stores that restart aborted transactions. Nodes must count `restarts` and `committed`. */
 export const restartsMeasure: OwnMeasure = {
   dimension: "one",
   title: "restarts",
@@ -141,7 +153,10 @@ export const restartsMeasure: OwnMeasure = {
   of: perOther("restarts", "committed"),
 };
 
-/** Of stores with locks, whose nodes count `lockings`, `waits`, those that ended with the lock, `waited`, and their `secondsWaited`. */
+/**
+ * Metrics for lock contention. Nodes must count lock requests (`lockings`), those that had to wait (`waits`),
+ * the waits that ended with the lock (`waited`), and their total duration (`secondsWaited`).
+ */
 export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", OwnMeasure>> = {
   lockWaitShare: {
     dimension: "one",
@@ -158,7 +173,9 @@ export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", Own
   },
 };
 
-/** Of stores of transactions that may promise less than serializable ones, counted by the judge of their histories. */
+/**
+ * A metric for stores with isolation weaker than serializability. The history checker provides the counters.
+ */
 export const anomalyShareMeasure: OwnMeasure = {
   dimension: "one",
   title: "transactions with an anomaly",

@@ -1,4 +1,4 @@
-/** The index of mutants: one line a protocol. */
+/** The index of built-in mutants, which are protocol variants with a known bug. */
 import { unknownName } from "../core/errors.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import { blockStoreMutants } from "./applications/block-store/block-store.mutants.ts";
@@ -43,7 +43,7 @@ import { spannerMutants } from "./transactions/spanner/spanner.mutants.ts";
 import { transactionStoreMutants } from "./transactions/transaction-store/transaction-store.mutants.ts";
 import { twoPhaseCommitMutants } from "./transactions/two-phase-commit/two-phase-commit.mutants.ts";
 
-/** Known bugs by the name of the protocol they are bugs of. */
+/** The built-in mutants (variants with a known bug), by protocol name. */
 export const mutantIndex: ReadonlyMap<string, readonly Mutant[]> = new Map([
   ["raft", raftMutants],
   ["multi-paxos", multiPaxosMutants],
@@ -88,11 +88,16 @@ export const mutantIndex: ReadonlyMap<string, readonly Mutant[]> = new Map([
   ["proof-of-stake", proofOfStakeMutants],
 ]);
 
-/** Known bugs of a protocol, shipped or defined by `defineProtocol`. */
+/** Returns the mutants of a built-in or user-defined protocol. */
 export const mutantsOf = (protocol: string): readonly Mutant[] =>
   mutantIndex.get(protocol) ?? ownProtocol(protocol)?.mutants ?? [];
 
-/** A protocol's mutant by its id; an unknown one is an error with the known ones. */
+/**
+ * Returns a protocol's mutant (a variant with a known bug) by its ID.
+ *
+ * @throws UsageError if the ID is unknown
+ * @example mutantNamed("raft", "R1").name; // => "commit-prior-term"
+ */
 export function mutantNamed(protocol: string, id: string): Mutant {
   const mutants = mutantsOf(protocol);
   const found = mutants.find((mutant) => mutant.id === id);

@@ -1,4 +1,4 @@
-/** Machines that differ, by node or by role: from what a user states to what a system holds. */
+/** Resolves per-node and per-role hardware overrides, and faults that target a role. */
 import { DomainError, refuseUnknown, show, unknownName } from "../core/errors.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
 import { checkNumber, type ParameterTable, type ValuesOf } from "../core/parameters.ts";
@@ -6,21 +6,23 @@ import type { CpuSpec, DiskSpec, NodeMachine } from "../core/system.ts";
 import { type BandwidthInput, parseQuantity } from "../core/units.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 
-/** What is other than the group's. */
+/** Hardware that differs from the cluster's default. */
 export interface OwnMachine {
   readonly cpu?: CpuSpec;
   readonly disk?: DiskSpec;
-  /** Egress and ingress bandwidth: `"50 Mbit/s"`. */
+  /** Egress and ingress bandwidth, such as `"50 Mbit/s"`. */
   readonly bandwidth?: BandwidthInput;
 }
 
-/** By `node 3`, or by a role of the protocol: `server`. */
+/** Hardware overrides, keyed by node (`node 3`) or by one of the protocol's roles (`server`). */
 export type MachinesGiven = Readonly<Record<string, OwnMachine>>;
 
 /**
- * Finds the nodes of every machine; what is said of a node goes before what is said of its role.
+ * Resolves each hardware override to its nodes. An override for a node takes precedence over one for its
+ * role.
  *
- * @throws UsageError for a role that the protocol does not have; DomainError for nodes that are not there
+ * @throws UsageError if the protocol has no such role
+ * @throws DomainError if a node does not exist or an override is invalid
  */
 export function readMachines(
   { name, role }: AnyProtocol,
@@ -61,9 +63,9 @@ function bandwidthOf(where: string, { bandwidth }: OwnMachine): { bandwidth?: nu
 }
 
 /**
- * Faults of a role as faults of its nodes.
+ * Expands each fault that targets a role into one fault per node with that role.
  *
- * @throws UsageError for a role that the protocol does not have
+ * @throws UsageError if the protocol has no such role
  */
 export function byNode(
   { name, role }: AnyProtocol,
@@ -83,7 +85,10 @@ export function byNode(
   });
 }
 
-/** A node may spend other times; the number of its cores, and what occupies nothing, is the group's. */
+/**
+ * Validates a CPU override. It may change the processing costs, but the core count and delays are
+ * cluster-wide.
+ */
 function checkCpu(where: string, own: CpuSpec, group: CpuSpec): void {
   if (own.cores !== group.cores)
     throw new DomainError(`${where}: cores must be those of all nodes, ${group.cores}, got ${own.cores}`);

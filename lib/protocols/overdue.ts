@@ -1,7 +1,10 @@
-/** Waits that have not ended when a run does: without them a node that waits for ever would count as one that never waited. */
+/**
+ * Accounts for waits that are unfinished at the end of a run. Otherwise, a node that waits forever would
+ * appear never to have waited.
+ */
 import type { CountedAt } from "../simulation/own-measures.ts";
 
-/** How many waits there are, and their seconds so far. */
+/** A number of waits and their total duration so far. */
 export interface Waits {
   readonly waits: number;
   readonly seconds: number;
@@ -9,15 +12,15 @@ export interface Waits {
 
 const NO_WAITS: Waits = { waits: 0, seconds: 0 };
 
-/** The waits that began at these times of the node's clock; none where the time is not known. */
+/** Totals the waits that started at the local times `since`. Returns zeros if `at` is undefined. */
 export function waitsSince(since: readonly number[], at: CountedAt<unknown> | undefined): Waits {
   if (at === undefined || since.length === 0) return NO_WAITS;
   return { waits: since.length, seconds: since.reduce((sum, began) => sum + at.now - began, 0) };
 }
 
 /**
- * Those of them that last longer than the protocol's `patience`. Shorter ones are left out, as they would have ended soon: only whole waits
- * belong in a mean, and so does a wait that nothing will end.
+ * Totals the unfinished waits that have lasted longer than the protocol's `patience`, and so may never end.
+ * Shorter ones would probably have finished soon, and counting them early would bias the mean.
  */
 export function overdue(
   since: readonly number[],

@@ -1,27 +1,29 @@
-/** Protocols that this process has been given by `defineProtocol`, by name. */
+/** The registry of protocols that `defineProtocol` has defined in this process. */
 import type { Mutant } from "../simulation/mutant.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { Place } from "./defined-at.ts";
 
-/** A user's own protocol, as its builder brings it along. */
+/** A user-defined protocol. Its system builder exposes these fields. */
 export interface OwnProtocol {
-  /** The protocol itself, for `simulateRun` and `campaign`. */
+  /** The protocol itself, which can be passed to `simulateRun` and `campaign`. */
   readonly protocol: AnyProtocol;
-  /** Known bugs that its definition brings along. */
+  /** The known bugs listed in its definition. */
   readonly mutants: readonly Mutant[];
-  /** Where a file defined it; undefined of one from a notebook's cell. */
+  /** Where it was defined, or undefined if that was in a notebook cell. */
   readonly place: Place | undefined;
 }
 
 const defined = new Map<string, OwnProtocol>();
 
-/** Keeps a protocol; one of the same name is forgotten, since a cell of a notebook is run again and again. */
+/**
+ * Registers a protocol. It replaces any earlier one of the same name, so that a notebook cell can be rerun.
+ */
 export function registerProtocol(own: OwnProtocol): void {
   defined.set(own.protocol.name, own);
 }
 
-/** The protocol of a name, where a user has defined one. */
+/** Returns the user-defined protocol called `name`, or undefined if there is none. */
 export const ownProtocol = (name: string): OwnProtocol | undefined => defined.get(name);
 
-/** All of them, in the order in which their names came first. */
+/** Returns all user-defined protocols, in the order in which their names were first registered. */
 export const ownProtocols = (): readonly OwnProtocol[] => [...defined.values()];

@@ -1,4 +1,6 @@
-/** Refuses a load whose calls a protocol cannot serve, and names those that can. */
+/**
+ * Rejects a workload with calls that the protocol does not support. The error lists the protocols that do.
+ */
 import type { ParameterTable, ValuesOf } from "../core/parameters.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { type AskedFor, checkCalls } from "../simulation/who-serves.ts";

@@ -1,4 +1,4 @@
-/** Scenario files with the protocols, mutants and settings they name. */
+/** Runs scenario files, resolving the protocols, mutants, and settings that they name. */
 import { DataError } from "../core/errors.ts";
 import { networks } from "../core/networks.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -11,9 +11,11 @@ import { buildSystem } from "./system.ts";
 type Settings = ReturnType<typeof buildSystem>["settings"];
 
 /**
- * Reads and runs a scenario. With a mutant named, its settings hold unless the scenario sets them otherwise.
+ * Parses and runs a scenario. If it names a mutant, the mutant's settings apply unless the scenario overrides
+ * them.
  *
- * @throws DataError on a text that cannot be read and UsageError on names that are not known, both with file and line
+ * @throws DataError with the file and line if the text cannot be parsed
+ * @throws UsageError if a name is unknown
  */
 export function runScenario(
   text: string,

@@ -1,12 +1,10 @@
-/** The commonest shapes of a protocol's setting. */
+/** Helpers for declaring common kinds of protocol settings. */
 import type { NumberParameter } from "../core/parameters.ts";
 
-/** A number with a default, so that a system needs not state it. */
+/** A numeric setting that has a default. */
 export type SettingWithDefault = NumberParameter & { readonly default: number };
 
-/**
- * How many of something; a million at most, so that a slip of the keyboard is refused before it takes all memory.
- */
+/** Declares a count. It is limited to one million, so that a typo is rejected before it exhausts memory. */
 export const countSetting = (meaning: string, fallback: number, min = 0): SettingWithDefault => ({
   dimension: "one",
   integer: true,
@@ -16,7 +14,7 @@ export const countSetting = (meaning: string, fallback: number, min = 0): Settin
   meaning,
 });
 
-/** A time, in seconds; with the source of its default. */
+/** Declares a duration in seconds. `source` says where the default comes from. */
 export const timeSetting = (meaning: string, fallback: number, source?: string): SettingWithDefault => ({
   dimension: "time",
   min: 0,
@@ -25,7 +23,9 @@ export const timeSetting = (meaning: string, fallback: number, source?: string):
   ...(source === undefined ? {} : { source }),
 });
 
-/** How much a service time varies around its mean; without effect where the time is given as a distribution. */
+/**
+ * The variability of a service time around its mean. It has no effect if the time is given as a distribution.
+ */
 export const serviceScvSetting: SettingWithDefault = {
   dimension: "one",
   min: 0,

@@ -1,6 +1,4 @@
-/**
- * From a protocol and what a user states about its machines to a complete `SystemSpec`.
- */
+/** Builds a complete, validated `SystemSpec` from a protocol, its settings, and its hardware. */
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, refuseMisplaced, show, UsageError, unknownName } from "../core/errors.ts";
 import type { FaultSpec } from "../core/fault-types.ts";
@@ -20,27 +18,31 @@ import { checkFaults } from "../simulation/timed/faults/fault-check.ts";
 import { recordGiven } from "./given-settings.ts";
 import { byNode, type MachinesGiven, readMachines } from "./node-machines.ts";
 
-/** The machines a protocol runs on. */
+/** The hardware that a protocol runs on, and the faults to inject. */
 export interface Machines {
   readonly network: NetworkSpec;
-  /** Default: costs nothing. */
+  /** CPU costs of every node. By default, processing takes no time. */
   readonly cpu?: CpuSpec;
-  /** Default: nothing is written. */
+  /** Disk of every node. By default, there is none and writes are durable immediately. */
   readonly disk?: DiskSpec | null;
-  /** Machines that are others than those: `{ "node 3": { cpu: cpu({ receive: "40 us" }) }, server: { disk } }`. */
+  /** Overrides by node or role: `{ "node 3": { cpu: cpu({ receive: "40 us" }) }, server: { disk } }`. */
   readonly machines?: MachinesGiven;
-  /** What goes wrong, built by `fault`; default: nothing. */
+  /** Faults to inject, built with `fault`. Defaults to none. */
   readonly faults?: readonly FaultSpec[];
-  /** Site whose first node stands for leader first; the same as setting `initialLeader`. */
+  /** The site of the initial leader. Sets `initialLeader` to the first node there. */
   readonly leaderIn?: string;
 }
 
 const MACHINE_KEYS = ["network", "cpu", "disk", "machines", "faults", "leaderIn"] as const;
 
-/** Builder of systems that run one protocol: `raft({ network, disk, quorum: 3 })`. */
+/** Builds systems that run one protocol, as in `raft({ network, disk, quorum: 3 })`. */
 export type SystemBuilder<Table extends ParameterTable> = (given: Machines & GivenFor<Table>) => SystemSpec;
 
-/** Makes the function that builds systems of a protocol. */
+/**
+ * Returns the system builder for a protocol, which is a function like `raft`.
+ *
+ * @example systemBuilder(protocolNamed("zab"))({ network: network.lan({ nodes: 3, rtt: ms(1) }) }).protocol; // => "zab"
+ */
 export function systemBuilder<
   Table extends ParameterTable,
   Node extends object,
@@ -52,10 +54,13 @@ export function systemBuilder<
 }
 
 /**
- * Fills and checks every setting of a protocol on its machines.
+ * Builds a system from a protocol, its hardware, and its settings, filling in defaults and validating the
+ * result.
  *
- * @param text true when the settings come from a command line as text
- * @throws UsageError on unknown settings, DomainError on values or relations that cannot be
+ * @param text true if the settings are strings from a command line
+ * @throws UsageError if a setting is unknown
+ * @throws DomainError if a value or a combination of values is invalid
+ * @example buildSystem(protocolNamed("raft"), { network: network.lan({ nodes: 3, rtt: ms(1) }) }).settings.quorum; // => 2
  */
 export function buildSystem(
   protocol: AnyProtocol,
@@ -91,7 +96,7 @@ export function buildSystem(
   return { protocol: protocol.name, settings: filled, ...machines, faults: struck };
 }
 
-/** The facts that derived defaults may depend on. */
+/** Returns the facts about a system that derived defaults may depend on. */
 export const factsOf = (network: NetworkSpec, disk: DiskSpec | null): SystemFacts => ({
   nodes: network.placement.length,
   longestRtt: longestRtt(network, "nodes"),
@@ -99,14 +104,14 @@ export const factsOf = (network: NetworkSpec, disk: DiskSpec | null): SystemFact
   write: disk === null ? 0 : meanOf(disk.fsync),
 });
 
-/** What a machine that its builder has made has, and how it is made. */
+/** For each kind of hardware, the fields that its builder produces and an example call for error messages. */
 const MADE: Readonly<Record<string, readonly [fields: readonly string[], example: string]>> = {
   network: [["sites", "placement", "oneWay"], 'network.lan({ nodes: 3, rtt: "1 ms" })'],
   cpu: [["receive", "send", "perByte", "cores"], 'cpu({ receive: "10 us" })'],
   disk: [["fsync", "bandwidth"], 'disk.fsync("1 ms")'],
 };
 
-/** Refuses machines in a user's own words, which would fail far from here. */
+/** Rejects hardware that was not created by its builder, which would otherwise fail obscurely much later. */
 function refuseUnmade(where: string, machine: string, given: unknown): void {
   if (given === undefined || (given === null && machine !== "network")) return;
   const [fields, example] = MADE[machine];

@@ -1,8 +1,9 @@
 /**
- * Logical clocks with one rule broken at a time.
+ * Logical clock mutants: variants that each break one rule.
  *
- * Sources: Lamport, CACM 21(7), 1978 (IR1, IR2, and the total order that breaks ties by process); Mattern, 1989, §4; Kulkarni et
- * al., "Logical Physical Clocks", OPODIS 2014, §2 and §3, on physical time alone and on the naive algorithm.
+ * Sources: Lamport, CACM 21(7), 1978 (IR1, IR2, and the total order that breaks ties by process); Mattern,
+ * 1989, §4; and Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, §2 and §3 (physical time alone, and
+ * the naive algorithm).
  */
 import type { Mutant } from "../../simulation/mutant.ts";
 import { erased } from "../../simulation/protocol.ts";

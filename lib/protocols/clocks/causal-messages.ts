@@ -1,13 +1,19 @@
 /**
- * Nodes that send messages at random and keep three logical clocks: what their time stamps cost, and what they tell.
+ * Compares Lamport, vector, and hybrid logical clocks on nodes that exchange random messages.
  *
- * Source      Lamport, CACM 21(7), 1978; Mattern, 1989; Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, §3 and §5
- * Promises    the clock condition: an event that may have caused another has the lesser time, by each of the clocks
- * Assumes     nodes do not crash; a wall clock may be set forward and back
- * Leaves out  what the messages are for; clocks of nodes that join and leave
+ * Source: Lamport, CACM 21(7), 1978; Mattern, 1989; Kulkarni et al., "Logical Physical Clocks", OPODIS 2014,
+ * §3 and §5.
  *
- * Every message carries the times of all three, so that one run compares them; on the wire it is as long as the clock that is
- * chosen makes it. Physical clocks are apart by `skew`, or by faults: a hybrid clock is then ahead of its node's by no more.
+ * Promises: The clock condition. If one event happened before another, it has the smaller timestamp on all
+ * three clocks.
+ *
+ * Assumes: Nodes do not crash. Wall clocks may jump forward or backward.
+ *
+ * Leaves out: Message contents, and nodes that join or leave.
+ *
+ * Every message carries all three timestamps, so a single run compares them. The `clock` setting determines
+ * only the message size. Physical clocks differ by `skew` or by injected faults, and a hybrid clock is never
+ * further ahead of its node's physical clock than that difference.
  */
 import type { ValuesOf } from "../../core/parameters.ts";
 import { counted, type OwnMeasure, timeUntil } from "../../simulation/own-measures.ts";
@@ -53,7 +59,7 @@ const parameters = {
 
 type Settings = ValuesOf<typeof parameters>;
 
-/** The times of one event. */
+/** An event's timestamps on all three clocks. */
 export interface Times {
   readonly lamport: number;
   readonly vector: VectorTime;
@@ -65,26 +71,26 @@ export type CausalMessage = { readonly kind: "message"; readonly times: Times };
 interface CausalNode {
   readonly self: number;
   times: Times;
-  /** What came before the last event: the one before it here, and the send of what it received. */
+  /** The last event's direct predecessors: the previous local event and, for a receive, the matching send. */
   causes: readonly Times[];
   sent: number;
   hasSentAll: boolean;
   received: number;
-  /** Received messages whose send and the event before the receipt did not know of one another. */
+  /** Number of received messages whose send was concurrent with this node's previous event. */
   concurrent: number;
   events: number;
-  /** By counter of the hybrid clock: events that had it. */
+  /** Histogram of the hybrid clock's logical counter over all events. */
   readonly counters: number[];
   secondsAhead: number;
   withinSkew: number;
 }
 
-/** How each clock goes on. */
+/** The update rule of each clock. A mutant replaces one of them. */
 export interface LogicalRules {
   readonly nextLamport: typeof nextLamport;
   readonly nextVector: typeof nextVector;
   readonly nextHybrid: typeof nextHybrid;
-  /** An event's place in the one order that Lamport's clock gives all events: times are shared, and the node decides. */
+  /** Returns an event's position in Lamport's total order, which breaks ties by node ID. */
   place(lamport: number, self: number, nodes: number): number;
 }
 
@@ -97,14 +103,14 @@ export const logicalRules: LogicalRules = {
 
 type Ctx = Context<Settings, CausalMessage, LogicalRules>;
 
-/** What the node's physical clock shows, in ticks. */
+/** Reads the node's physical clock, in ticks. */
 function physicalTime(ctx: Ctx): number {
   const { skew, tick } = ctx.settings;
   const ahead = ctx.nodes > 1 ? (skew * ctx.self) / (ctx.nodes - 1) : 0;
   return Math.floor((ctx.wallTime() + ahead) / tick);
 }
 
-/** An event happens: each clock goes on, after what the node has done and what it now hears of. */
+/** Advances all three clocks for a new event. For a receive, `received` holds the message's timestamps. */
 function happen(node: CausalNode, ctx: Ctx, heard?: Times): void {
   const { rules, self, settings } = ctx;
   const { times } = node;
@@ -121,11 +127,11 @@ function happen(node: CausalNode, ctx: Ctx, heard?: Times): void {
   node.counters[counter] = (node.counters[counter] ?? 0) + 1;
   const ahead = (physical - shown) * settings.tick;
   node.secondsAhead += ahead;
-  // Two clocks in whole ticks can be one more apart.
+  // Rounding to whole ticks can add one tick to the difference between two clocks.
   if (ahead <= settings.skew + 1.000001 * settings.tick) node.withinSkew++;
 }
 
-/** To a node drawn from all others, at a moment drawn from all. */
+/** Sends a message to a uniformly random peer. */
 function sendOne(node: CausalNode, ctx: Ctx): void {
   happen(node, ctx);
   node.sent++;
@@ -141,10 +147,10 @@ const areInOrder = (before: Times, after: Times): boolean =>
   isCauseOf(before.vector, after.vector) &&
   isBeforeHybrid(before.hybrid, after.hybrid);
 
-/** Counters told one by one; greater ones are told together. */
+/** Counter values below this have their own histogram bucket. All others share the last one. */
 const TOLD = 8;
 
-/** By counter: how many events had it, named `counter0` and so on. */
+/** Converts the histogram to counts named `counter0`, `counter1`, and so on. */
 const countersOf = (counters: readonly number[]): Record<string, number> =>
   Object.fromEntries(
     Array.from({ length: TOLD + 1 }, (_, counter) => [
@@ -180,7 +186,10 @@ const counterShares = Object.fromEntries(
 const BYTES = 8;
 
 /**
- * Nodes that send each other messages with logical timestamps.
+ * Nodes that exchange random messages stamped with Lamport, vector, and hybrid logical clocks.
+ *
+ * Its metrics report how often events are concurrent, and how far hybrid timestamps stray from physical time.
+ *
  * @example causalMessages({ network: network.lan({ nodes: 4, rtt: ms(1) }), skew: ms(5) }).settings.clock; // => "hybrid"
  */
 export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessage, object, LogicalRules> = {
@@ -218,7 +227,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
     };
   },
   ready: () => true,
-  /** An event of the node's own. */
+  /** A client request counts as a local event. */
   request(node, operation, ctx) {
     happen(node, ctx);
     ctx.reply(operation, node.times.lamport);
@@ -232,7 +241,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
   },
   messages: {
     message(node, { times }, _from, ctx) {
-      // Of its own events the sender knows the last; the receiver knows of the sender's by its vector.
+      // The send is concurrent with the receiver's last event if neither vector timestamp precedes the other.
       if (!isCauseOf(times.vector, node.times.vector) && !isCauseOf(node.times.vector, times.vector))
         node.concurrent++;
       node.received++;
@@ -246,7 +255,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
       (changed === undefined ? nodes : [changed]).every(({ times, causes }) =>
         causes.every((cause) => areInOrder(cause, times)),
       ),
-    // So a vector time is less only where its event came before.
+    // No vector counts more events of a node than it has had. Vector order therefore implies happened-before.
     nobodyKnowsMore: (nodes) =>
       nodes.every(({ times }) => nodes.every(({ self, events }) => times.vector[self] <= events)),
   },

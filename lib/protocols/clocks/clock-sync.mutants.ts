@@ -1,8 +1,10 @@
 /**
- * Clock synchronisation with one rule broken at a time.
+ * Clock synchronization mutants: variants that each break one rule.
  *
- * Sources: Cristian, "Probabilistic clock synchronization", Distributed Computing 3, 1989, §3 (half a round trip is an estimate,
- * not a bound; drift counts); RFC 5905, §8 (an answer whose origin time stamp is not that of the last question is bogus).
+ * Sources:
+ * - Cristian, "Probabilistic clock synchronization", Distributed Computing 3, 1989, §3. Half a round trip is
+ *   an estimate, not a bound, and drift must be accounted for.
+ * - RFC 5905, §8. A reply is bogus if its origin timestamp does not match the last request.
  */
 import type { Mutant } from "../../simulation/mutant.ts";
 import { erased } from "../../simulation/protocol.ts";
@@ -12,7 +14,7 @@ import { type ClockRules, clockRules } from "./time-bounds.ts";
 const CRISTIAN = "Cristian, Probabilistic clock synchronization, Distributed Computing 3, 1989, §3";
 const NTP = "RFC 5905, §8";
 
-/** Clocks that drift so much that two hundred actions show it. */
+/** A drift large enough to matter within a random walk of 200 actions. */
 const DRIFTING = { maxDrift: 0.1 } as const;
 
 const mutant = (id: string, name: string, source: string, patch: Partial<ClockRules>): Mutant => ({

@@ -1,13 +1,19 @@
 /**
- * Clocks kept together by exchanges with time servers: Cristian's way, NTP's, and TrueTime's.
+ * Clock synchronization against time servers, using Cristian's algorithm, NTP, or TrueTime.
  *
- * Source      Cristian, Distributed Computing 3, 1989; RFC 5905 (NTP version 4), 2010, §8 and §10; Corbett et al., OSDI 2012, §3
- * Promises    the true time lies in the interval that a node takes it to lie in, however long messages take
- * Assumes     no clock drifts more than `maxDrift`; servers show the true time, of several under TrueTime most of them
- * Leaves out  steering the clock's rate, so that it drifts less and never jumps; choosing servers; authentication
+ * Source: Cristian, Distributed Computing 3, 1989; RFC 5905 (NTP version 4), 2010, §8 and §10; Corbett et
+ * al., OSDI 2012, §3.
  *
- * The first nodes are the servers; they show their wall clock. What the others' clocks are worth the engine measures, and no node
- * ever learns. Oscillators are wrong by a fault: `fault.clock({ node: "each", role: "client", at: 0, drift: 1e-4 })`.
+ * Promises: A node's uncertainty interval always contains the true time, regardless of message delays.
+ *
+ * Assumes: No clock drifts by more than `maxDrift`. Servers report the true time, except that TrueTime
+ * outvotes a minority that is far off.
+ *
+ * Leaves out: Disciplining the clock's frequency (slewing), server selection, and authentication.
+ *
+ * The first nodes are the servers, which report their wall clocks. The engine measures the other nodes' clock
+ * errors, which the nodes themselves never see. To make clocks drift, inject a fault: `fault.clock({ node:
+ * "each", role: "client", at: 0, drift: 1e-4 })`.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
@@ -49,31 +55,31 @@ const parameters = {
 type Settings = ValuesOf<typeof parameters>;
 
 export type ClockMessage =
-  /** When it was sent, by the asker's clock. */
+  /** A time request. `sent` is the client's local time, which the reply echoes. */
   | { readonly kind: "askTime"; readonly sent: number }
   | { readonly kind: "time"; readonly sent: number; readonly received: number; readonly answered: number };
 
 interface ClockNode {
-  /** When each server was last asked and has not answered since; NaN: has. */
+  /** Local time of the outstanding request to each server, or NaN once the server has replied. */
   readonly asked: number[];
-  /** The last eight answers, or of each server the last, by the server's number. */
+  /** The last sample (Cristian), the last eight (NTP), or the last from each server (TrueTime). */
   readonly samples: Sample[];
-  /** Answers taken in, and messages sent. */
+  /** Number of replies accepted. */
   answers: number;
   sent: number;
 }
 
 type Ctx = Context<Settings, ClockMessage, ClockRules>;
 
-/** Samples that NTP's filter chooses from (RFC 5905, §10: NSTAGE). */
+/** Number of samples in NTP's clock filter (RFC 5905, §10, NSTAGE). */
 const STAGES = 8;
 
-/** Seconds after which a node that knows no time yet asks again (RFC 5905, §13.1, the burst at the start). */
+/** Retry interval, in seconds, until a node gets its first reply (the initial burst of RFC 5905, §13.1). */
 const BURST = 2;
 
 const isServer = (node: NodeId, { servers }: Pick<Settings, "servers">): boolean => node < servers;
 
-/** Whom a node asks: one server, or under TrueTime all. */
+/** Returns the servers that a node polls: all of them with TrueTime, and otherwise one. */
 function serversOf(node: NodeId, { method, servers }: Settings): NodeId[] {
   return method === "truetime" ? Array.from({ length: servers }, (_, server) => server) : [node % servers];
 }
@@ -87,7 +93,9 @@ function ask(node: ClockNode, ctx: Ctx): void {
   }
 }
 
-/** Between which times the true one lies, by what a node has heard. */
+/**
+ * Returns the interval that contains the true time according to the node's samples, or null if there is none.
+ */
 function read(
   { samples }: ClockNode,
   ctx: Pick<Ctx, "settings" | "rules" | "localTime">,
@@ -100,7 +108,11 @@ function read(
 }
 
 /**
- * Nodes that synchronise their clocks with time servers.
+ * Clock synchronization against time servers, using Cristian's algorithm, NTP, or TrueTime.
+ *
+ * Each node maintains an interval that contains the true time. Inject drift with `fault.clock` to measure the
+ * resulting clock error.
+ *
  * @example clockSync({ network: network.lan({ nodes: 4, rtt: ms(2) }), method: "ntp" }).settings.pollInterval; // => 30
  */
 export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, object, ClockRules> = {
@@ -125,12 +137,12 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
     if (isServer(ctx.self, ctx.settings)) return node;
     ask(node, ctx);
     ctx.setTimer("unanswered", Math.min(BURST, ctx.settings.pollInterval));
-    // From then on each at moments of its own.
+    // Start at a random offset, so that nodes do not poll in lockstep.
     ctx.setTimer("poll", ctx.random.uniform() * ctx.settings.pollInterval);
     return node;
   },
   ready: (nodes) => nodes.some(({ answers }) => answers > 0),
-  /** What time is it? */
+  /** Replies with this node's wall-clock time. */
   request: (_node, operation, ctx) => ctx.reply(operation, ctx.wallTime()),
   timers: {
     unanswered(node, ctx) {

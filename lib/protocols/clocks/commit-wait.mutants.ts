@@ -1,8 +1,8 @@
 /**
- * Commit wait with one rule broken at a time, and right itself over clocks that are not.
+ * Commit wait mutants: variants that each break one rule, or that run correctly on top of a buggy clock.
  *
- * Source: Corbett et al., "Spanner", OSDI 2012, §4.1.2: the start rule (no time stamp before TT.now().latest) and the commit wait rule
- * (no answer before TT.after of it). The clocks' own bugs are those of their own list.
+ * The rules are from Corbett et al., "Spanner", OSDI 2012, §4.1.2. The start rule requires a timestamp of at
+ * least TT.now().latest. The commit wait rule forbids a reply until TT.after(timestamp) is true.
  */
 import type { Mutant } from "../../simulation/mutant.ts";
 import { type AnyProtocol, erased } from "../../simulation/protocol.ts";
@@ -11,7 +11,7 @@ import { type CommitRules, commitRules, commitWait, commitWaitBy } from "./commi
 
 const SPANNER = "Corbett et al., Spanner, OSDI 2012, §4.1.2";
 
-/** Two groups of one node, and clocks that drift so much that two hundred actions show it. */
+/** Uses two single-node groups, and a drift large enough to matter within a random walk of 200 actions. */
 const HUNTED = { kind: "safety", settings: { groups: 2, maxDrift: 0.1 } } as const;
 
 const mutant = (id: string, name: string, patch: Partial<CommitRules>): Mutant => ({
@@ -22,7 +22,7 @@ const mutant = (id: string, name: string, patch: Partial<CommitRules>): Mutant =
   protocol: erased({ ...commitWait, rules: { ...commitRules, ...patch } }),
 });
 
-/** A bug of the clocks'. */
+/** Builds a mutant that runs commit wait on top of the named clock-sync mutant. */
 function inClocks(id: string, bug: string): Mutant {
   const { source, protocol } = clockSyncMutants.find(({ name }) => name === bug) as Mutant;
   return {

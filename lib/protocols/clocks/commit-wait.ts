@@ -1,13 +1,19 @@
 /**
- * Commit wait: a leader answers once the time stamp of what it has committed has surely passed.
+ * Spanner's commit wait: a leader acknowledges a commit only after its timestamp is certainly in the past.
  *
- * Source      Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, §4.1.2 and §4.2.1
- * Promises    external consistency: a transaction that begins after another has ended has a later time stamp, also at another group
- * Assumes     what the log and the clocks assume: no clock drifts more than `maxDrift`
- * Leaves out  data and locks, transactions of several groups, reads at a time stamp; leaders' leases, which keep stamps of one group apart
+ * Source: Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, §4.1.2 and §4.2.1.
  *
- * Each group keeps a log by any shipped protocol; the last node is the time server, and all others keep their clocks by `clock-sync`.
- * A commit's time stamp is the latest time that it may be when the leader takes it in; the log is written meanwhile.
+ * Promises: External consistency. A transaction that starts after another has completed gets a later
+ * timestamp, even in a different group.
+ *
+ * Assumes: No clock drifts by more than `maxDrift`, in addition to the log protocol's assumptions.
+ *
+ * Leaves out: Data and locks, cross-group transactions, snapshot reads, and the leader leases that keep a
+ * group's timestamps monotonic.
+ *
+ * Each group replicates a log with the protocol that `log` selects. The last node is the time server, and the
+ * others synchronize with it using `clock-sync`. A commit's timestamp is the upper end of the leader's
+ * uncertainty interval when the request arrives. The wait overlaps with log replication.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
@@ -60,22 +66,22 @@ type Settings = ValuesOf<typeof parameters>;
 interface Commit {
   readonly operation: Operation;
   readonly stamp: number;
-  /** When the log had it, by the node's clock; NaN: has not. */
+  /** Local time at which the log entry committed, or NaN if it has not yet. */
   logged: number;
 }
 
 interface CommitNode extends Holder {
-  /** Commits without an answer, in the order of their time stamps. */
+  /** Commits that have not been acknowledged, by operation ID in order of arrival. */
   readonly commits: Map<number, Commit>;
   answered: number;
   secondsWaited: number;
 }
 
-/** What external consistency rests on. */
+/** The two rules that external consistency depends on. */
 export interface CommitRules {
-  /** No time stamp is before the true time at which its commit was asked for. */
+  /** Assigns a commit timestamp, which must be no earlier than the current true time. */
   stamp(now: TimeInterval): number;
-  /** Whether the true time is later for sure. */
+  /** Returns whether `stamp` is certainly in the past. */
   hasPassed(stamp: number, now: TimeInterval): boolean;
 }
 
@@ -86,7 +92,9 @@ export const commitRules: CommitRules = {
 
 type Ctx = Context<Settings, PartAnswer, CommitRules>;
 
-/** What a node takes the time to be, by its part that keeps the clock: the last one. */
+/**
+ * Returns the node's uncertainty interval (TT.now()) from its clock-sync part, which is always the last one.
+ */
 function now({ parts }: CommitNode): TimeInterval | null {
   const clock = parts[parts.length - 1];
   return clock.protocol.clocks?.read(clock.state, clock) ?? null;
@@ -105,7 +113,7 @@ function request(node: CommitNode, operation: Operation, ctx: Ctx): void {
   }
 }
 
-/** Answers what the log has and whose time has passed; looks again when that of the next should have. */
+/** Acknowledges the replicated commits whose timestamps have passed, and sets a timer for the next one. */
 function answerPassed(node: CommitNode, ctx: Ctx): void {
   const time = now(node) as TimeInterval;
   let next = Number.POSITIVE_INFINITY;
@@ -123,7 +131,7 @@ function answerPassed(node: CommitNode, ctx: Ctx): void {
   if (next < Number.POSITIVE_INFINITY) ctx.setTimer("passed", Math.max(next - time.earliest, SHORTEST));
 }
 
-/** Seconds after which a clock surely shows another time. */
+/** Minimum timer delay in seconds, which ensures that the clock has advanced when the timer fires. */
 const SHORTEST = 1e-9;
 
 function boot(_ctx: Ctx, _disk: object | null, parts: readonly Part[]): CommitNode {
@@ -167,7 +175,7 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
   messages: {
     replied(node, { operation }, _from, ctx) {
       const commit = node.commits.get(operation.id);
-      if (commit === undefined) return; // answered before
+      if (commit === undefined) return; // Already acknowledged.
       commit.logged = ctx.localTime();
       answerPassed(node, ctx);
     },
@@ -205,10 +213,10 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
 
 type CommitWait = Protocol<typeof parameters, CommitNode, PartAnswer, SharedDisk<object>, CommitRules>;
 
-/** What the clocks' settings do not depend on. */
+/** Placeholder system facts for the clock-sync part, whose settings do not depend on them. */
 const CLOCKS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
 
-/** Commit wait by some clocks: those that are shipped, or a mutant's. */
+/** Builds the commit wait protocol on top of `clock`, which is `clock-sync` or one of its mutants. */
 export const commitWaitBy = (clock: AnyProtocol): CommitWait =>
   withParts(own, {
     protocols: [...LOGS, clock],
@@ -227,7 +235,12 @@ export const commitWaitBy = (clock: AnyProtocol): CommitWait =>
   });
 
 /**
- * Groups that answer a commit when its time stamp has passed; the last node is their time server.
+ * Spanner's commit wait, in which replica groups delay each acknowledgment until the commit's timestamp has
+ * passed.
+ *
+ * This makes timestamp order match real-time order, at the cost of latency that grows with clock uncertainty.
+ * The last node is the time server.
+ *
  * @example commitWait({ network: network.lan({ nodes: 7, rtt: ms(1) }), groups: 2 }).settings.maxDrift; // => 0.0002
  */
 export const commitWait = commitWaitBy(erased(clockSync));

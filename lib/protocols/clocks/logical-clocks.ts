@@ -1,28 +1,35 @@
 /**
- * Logical clocks, for any protocol that must tell what came before what: each takes a clock and gives the next time.
+ * Lamport, vector, and hybrid logical clocks, as pure functions from one timestamp to the next.
  *
- * Sources: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978; Fidge, "Timestamps in
- * Message-Passing Systems That Preserve the Partial Ordering", ACSC 1988, and Mattern, "Virtual Time and Global States of
- * Distributed Systems", 1989; Kulkarni, Demirbas, Madappa, Avva & Leone, "Logical Physical Clocks", OPODIS 2014, Fig. 5.
+ * Sources:
+ * - Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978.
+ * - Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering", ACSC 1988.
+ * - Mattern, "Virtual Time and Global States of Distributed Systems", 1989.
+ * - Kulkarni, Demirbas, Madappa, Avva & Leone, "Logical Physical Clocks", OPODIS 2014, Fig. 5.
  *
- * An event is local, a send, or a receipt; only of a receipt there is a `received` time, that of the send. All three keep the clock
- * condition: of two events the one that may have caused the other has the lesser time. Of vector clocks the converse holds too.
+ * For a receive event, pass the message's timestamp as `received`. Omit it for a send or a local event.
+ *
+ * All three satisfy the clock condition: if one event happened before another, it has the smaller timestamp.
+ * Only vector clocks also satisfy the converse.
  */
 
-/** The next time of Lamport's clock. */
+/** Returns the next Lamport timestamp. */
 export const nextLamport = (time: number, received = 0): number => Math.max(time, received) + 1;
 
-/** How many events of each node an event comes after, itself included. */
+/**
+ * A vector timestamp: the number of each node's events that happened before an event, including the event
+ * itself.
+ */
 export type VectorTime = readonly number[];
 
-/** The next time of a node's vector clock. */
+/** Returns node `self`'s next vector timestamp. */
 export function nextVector(time: VectorTime, self: number, received?: VectorTime): VectorTime {
   const next = time.map((events, node) => Math.max(events, received?.[node] ?? 0));
   next[self]++;
   return next;
 }
 
-/** Whether one event may have caused another: it comes before it, and is not the same. */
+/** Returns whether the event with timestamp `a` happened before the event with timestamp `b`. */
 export function isCauseOf(a: VectorTime, b: VectorTime): boolean {
   let isLess = false;
   for (let node = 0; node < a.length; node++) {
@@ -32,13 +39,13 @@ export function isCauseOf(a: VectorTime, b: VectorTime): boolean {
   return isLess;
 }
 
-/** A time of a hybrid logical clock: the greatest physical time that an event knows of, and a count of those that share it. */
+/** A hybrid logical clock's timestamp: the highest physical time seen, and a counter that breaks ties. */
 export interface HybridTime {
   readonly physical: number;
   readonly counter: number;
 }
 
-/** The next time of a hybrid logical clock, by what the node's physical clock shows. */
+/** Returns the next hybrid timestamp, given the current reading of the node's physical clock. */
 export function nextHybrid(time: HybridTime, shown: number, received?: HybridTime): HybridTime {
   const physical = Math.max(time.physical, shown, received?.physical ?? Number.NEGATIVE_INFINITY);
   const known = Math.max(

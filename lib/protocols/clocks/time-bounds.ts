@@ -1,16 +1,21 @@
 /**
- * What an exchange with a time server tells a node, and what is left of that as its own clock drifts: for any protocol that keeps time.
+ * Computes an interval that contains the true time from an exchange with a time server, and widens it as the
+ * local clock drifts.
  *
- * Sources: Cristian, "Probabilistic clock synchronization", Distributed Computing 3, 1989; RFC 5905, "Network Time Protocol Version
- * 4", 2010, §8 (the four time stamps) and §10 (the clock filter); Marzullo & Owicki, "Maintaining the Time in a Distributed System",
- * PODC 1983, for the intersection; Corbett et al., "Spanner", OSDI 2012, §3, for intervals that grow until the next poll.
+ * Sources:
+ * - Cristian, "Probabilistic clock synchronization", Distributed Computing 3, 1989.
+ * - RFC 5905, "Network Time Protocol Version 4", 2010, §8 (the four timestamps) and §10 (the clock filter).
+ * - Marzullo & Owicki, "Maintaining the Time in a Distributed System", PODC 1983 (interval intersection).
+ * - Corbett et al., "Spanner", OSDI 2012, §3 (uncertainty that grows between polls).
  *
- * A bound is exact: of a node whose clock drifts by no more than `maxDrift` and a server that shows the true time, the interval
- * holds it however long the messages took, and however differently.
+ * The bounds are guaranteed if the server is correct and the local clock drifts by at most `maxDrift`,
+ * however long or asymmetric the message delays are.
  */
 import type { TimeInterval } from "../../simulation/protocol.ts";
 
-/** The four time stamps: sent and back by the node's clock, received and answered by the server's. */
+/**
+ * NTP's four timestamps. `sent` and `back` are from the client's clock, and the other two from the server's.
+ */
 export interface Exchange {
   readonly sent: number;
   readonly received: number;
@@ -18,29 +23,32 @@ export interface Exchange {
   readonly back: number;
 }
 
-/** What is known beforehand. */
+/** The assumptions that the bounds depend on. */
 export interface TimeFacts {
-  /** The largest share by which the node's clock runs fast or slow. */
+  /** Maximum fraction by which the node's clock runs fast or slow. */
   readonly maxDrift: number;
-  /** No message takes less. */
+  /** Lower bound on a message's one-way delay, in seconds. */
   readonly leastDelay: number;
 }
 
-/** The true time lay in `interval` when the node's clock showed `at`. */
+/** A measurement: the true time was within `interval` at local time `at`. */
 export interface Sample {
   readonly at: number;
   readonly interval: TimeInterval;
 }
 
-/** What clocks rest on. */
+/** The decisions that the bounds' correctness depends on. A mutant replaces one of them. */
 export interface ClockRules {
-  /** The true time when the answer came back: it had been answered for `leastDelay` at least, and for the rest of the round trip at most. */
+  /**
+   * Bounds the true time when a reply arrives. The reply was in flight for at least `leastDelay`, and at most
+   * the round trip minus `leastDelay`.
+   */
   bounds(exchange: Exchange, facts: TimeFacts): TimeInterval;
-  /** What a sample says once the node's clock shows a later time. */
+  /** Advances a sample's interval to `localTime`, widening it to allow for drift. */
   aged(sample: Sample, localTime: number, maxDrift: number): TimeInterval;
-  /** Whether an answer is taken in: to a question that was not answered before. */
+  /** Returns whether a reply's echoed timestamp matches the outstanding request. */
   isExpected(sent: number, asked: number): boolean;
-  /** When the question was sent that an answer is to. */
+  /** Returns the local time at which the request for this reply was sent. */
   sentAt(echoed: number, lastAsked: number): number;
 }
 
@@ -62,7 +70,10 @@ export const clockRules: ClockRules = {
 
 const width = ({ earliest, latest }: TimeInterval): number => latest - earliest;
 
-/** The narrowest of some intervals: the clock filter's choice, of the least delay but for what has drifted since; null of none. */
+/**
+ * Returns the narrowest interval, or null if there is none. Like NTP's clock filter, this favors recent
+ * samples with a low delay.
+ */
 export function narrowest(intervals: readonly TimeInterval[]): TimeInterval | null {
   let best: TimeInterval | null = null;
   for (const interval of intervals) if (best === null || width(interval) < width(best)) best = interval;
@@ -70,13 +81,16 @@ export function narrowest(intervals: readonly TimeInterval[]): TimeInterval | nu
 }
 
 /**
- * The first interval that the most of some intervals share: where most of them hold the true time, it does; null of none. Of 8 to 12,
- * 11 to 13 and 14 to 15 it is 11 to 12.
+ * Returns the earliest interval on which the most inputs overlap (Marzullo's algorithm), or null if there are
+ * none. For [8, 12], [11, 13], and [14, 15], the result is [11, 12].
+ *
+ * A wrong input is outvoted if it lies outside the correct majority's intersection. If it overlaps only part
+ * of that intersection, the result can exclude the true time.
  */
 export function sharedByMost(intervals: readonly TimeInterval[]): TimeInterval | null {
   let [best, most]: [TimeInterval | null, number] = [null, 0];
   for (const { earliest } of intervals) {
-    // Where the most overlap, one of them begins.
+    // The region of maximum overlap always starts where some interval starts.
     const sharing = intervals.filter((other) => other.earliest <= earliest && other.latest >= earliest);
     if (sharing.length < most || (sharing.length === most && earliest > (best?.earliest ?? 0))) continue;
     most = sharing.length;

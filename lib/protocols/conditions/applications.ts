@@ -1,4 +1,7 @@
-/** Conditions of the replicated log, the block store, and the job scheduler. */
+/**
+ * Conditions under which the settings of the replicated log, the block store, and the job scheduler take
+ * effect.
+ */
 import type { blockStore } from "../applications/block-store/block-store.ts";
 import type { jobScheduler } from "../applications/job-scheduler/job-scheduler.ts";
 import type { log } from "../applications/log/log.ts";

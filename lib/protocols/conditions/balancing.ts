@@ -1,4 +1,7 @@
-/** Conditions of the station and the balancer. Their `check` rejects settings that lack another setting. */
+/**
+ * Conditions under which the settings of the station and the load balancer take effect. Dependencies between
+ * their settings are not listed here, because each protocol's `check` enforces them.
+ */
 import { meanOf } from "../../core/distributions.ts";
 import type { Requirement } from "../../simulation/conditions.ts";
 import type { balancer } from "../balancing/balancer.ts";

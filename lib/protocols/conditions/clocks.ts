@@ -1,4 +1,4 @@
-/** Conditions of the clock protocols. */
+/** Conditions under which the settings of the clock protocols take effect. */
 import type { causalMessages } from "../clocks/causal-messages.ts";
 import type { clockSync } from "../clocks/clock-sync.ts";
 import type { commitWait } from "../clocks/commit-wait.ts";

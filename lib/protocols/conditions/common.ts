@@ -1,4 +1,9 @@
-/** Conditions that several protocols share, and helpers to write more. */
+/**
+ * Shared conditions for detecting settings that have no effect, and helpers for writing more.
+ *
+ * A *requirement* must hold for a setting to have any effect. A *shortfall* describes why a setting has less
+ * effect than a user would expect.
+ */
 import { type DistributionSpec, distributionFrom, meanOf } from "../../core/distributions.ts";
 import type { FaultSpec } from "../../core/fault-types.ts";
 import { longestRtt } from "../../core/longest-rtt.ts";
@@ -10,7 +15,7 @@ import type { Conditions, Requirement, Setup, Shortfall } from "../../simulation
 export type SettingsOf<P extends { readonly parameters: ParameterTable }> = ValuesOf<P["parameters"]>;
 export type ConditionsOf<P extends { readonly parameters: ParameterTable }> = Conditions<SettingsOf<P>>;
 
-/** A requirement on the other settings. */
+/** Builds a requirement that depends only on the protocol's other settings. */
 export const given = <Settings>(
   unless: string,
   holds: (settings: Settings) => boolean,
@@ -21,7 +26,7 @@ export const anyOf = <Settings>(...all: readonly Requirement<Settings>[]): Requi
   holds: (setup) => all.some((one) => one.holds(setup)),
 });
 
-/** Makes a study reject the setting. Required for every setting that was added after the last release. */
+/** Turns a requirement's warning into an error. Use it for every setting added since the last release. */
 export const rejecting = <Settings>(requirement: Requirement<Settings>): Requirement<Settings> => ({
   ...requirement,
   rejects: true,
@@ -50,7 +55,10 @@ export const disk: Requirement<unknown> = {
   holds: ({ system }) => system.disk !== null || (system.machines?.some((one) => "disk" in one) ?? false),
 };
 
-/** Whether any role passes a test. Semantics other than transactions decide for themselves which calls read. */
+/**
+ * Returns whether any role's load passes `test`. Assumes true for custom semantics, in which the calls
+ * themselves determine the mix of reads and writes.
+ */
 const someLoad = (workload: WorkloadSpec, test: (load: WorkloadSpec) => boolean): boolean =>
   hasClients(workload) &&
   ((workload.semantics ?? "transaction") !== "transaction" ||
@@ -71,7 +79,7 @@ export const semantics = (name: string): Requirement<unknown> => ({
   holds: ({ workload: { semantics: used } }) => used === name || typeof used === "object",
 });
 
-/** Whether some client is at a site, and so has a network link of its own. */
+/** Returns whether any client is placed at a site instead of on a node, and so has its own network link. */
 const hasSiteClients = ({ clients: all }: WorkloadSpec): boolean =>
   all.some(({ at }) => !/^(?:leader|node \d+)$/.test(at));
 
@@ -88,7 +96,10 @@ export const bytesCost: Requirement<unknown> = {
   },
 };
 
-/** This is no requirement, because several cores can reorder simultaneous events even if they take no time. */
+/**
+ * This is a shortfall, not a requirement, because extra cores can reorder simultaneous events even if they
+ * take no time.
+ */
 export const freeCpu: Shortfall<unknown> = {
   shortfall(setup) {
     const { receive, send, request = receive, reply = send } = setup.system.cpu;
@@ -97,14 +108,14 @@ export const freeCpu: Shortfall<unknown> = {
   },
 };
 
-/** Whether some client may send a request to a node other than node 0. */
+/** Returns whether any client may send a request to a node other than node 0. */
 export const hasClientsElsewhere = (setup: Setup<unknown>): boolean =>
   setup.workload.retry !== undefined ||
   faults.holds(setup) ||
   setup.workload.clients.some(({ at }) => at !== "leader" && at !== "node 0");
 
 /**
- * The requirement on `payload` in a protocol whose own messages do not carry it.
+ * Builds the requirement for `payload` in a protocol whose internal messages do not carry the payload.
  *
  * @param serves the nodes that serve clients. Clients at other nodes are redirected over the network.
  */
@@ -117,16 +128,21 @@ export const clientLinks = (serves: "any node" | "node 0"): Requirement<unknown>
     (serves === "node 0" ? hasClientsElsewhere(setup) : faults.holds(setup)),
 });
 
-/** Seconds of delay that are plausible in any system with clients. */
+/** A delay, in seconds, that can plausibly occur in any system with clients. */
 const PLAUSIBLE_DELAY = 1;
-/** Allowance for queueing and for tails, as a multiple of a mean service time plus its standard deviation. */
+/**
+ * Allowance for queueing and tail latency, as a multiple of a service time's mean plus its standard
+ * deviation.
+ */
 const QUEUE_MARGIN = 500;
-/** Allowance for the steps of a probe, in round trips. */
+/** Number of round trips to allow for a multi-step probe. */
 const ROUND_TRIPS = 10;
-/** A generous size of a message without a payload. */
+/** A generous estimate of a message's size without its payload. */
 const MESSAGE_BYTES = 1000;
 
-/** Seconds that a message will not exceed in practice, if nothing fails and no resource is saturated. */
+/**
+ * Returns a practical upper bound on message delay, in seconds, assuming no faults and no saturated resource.
+ */
 function longestDelay({ system: { network, cpu, disk: drive }, workload }: Setup<unknown>): number {
   const scale = (spec: DistributionSpec | undefined): number => {
     const { mean, variance } = spec === undefined ? { mean: 0, variance: 0 } : distributionFrom(spec);
@@ -145,9 +161,9 @@ function longestDelay({ system: { network, cpu, disk: drive }, workload }: Setup
 }
 
 /**
- * The requirement of a setting that acts only after a node has been suspected or declared dead.
+ * Builds the requirement for a setting that matters only after a node is suspected or declared dead.
  *
- * @param slack seconds by which a message must be late for that
+ * @param slack how late a message must be, in seconds, to cause a suspicion
  */
 export const failure = <Settings>(slack: (settings: Settings) => number): Requirement<Settings> => ({
   unless: faults.unless,
@@ -163,7 +179,7 @@ const replicated = anyOf<{ readonly replicas: number }>(
   faults,
 );
 
-/** Conditions of a protocol whose groups each keep a replicated log. */
+/** Conditions shared by protocols in which each group keeps a replicated log. */
 export const LOG_GROUPS = {
   log: [anyOf(disk, replicated)],
   heartbeatInterval: [replicated],
@@ -174,7 +190,7 @@ export const LOG_GROUPS = {
 export const keysText = (keys: number): string =>
   `the workload has only ${keys} ${keys === 1 ? "key" : "keys"}`;
 
-/** Describes how few of `count` partitions get requests, or returns null if there are enough keys for all. */
+/** Returns a warning if the workload has too few keys to reach all `count` partitions, or else null. */
 export function tooFewKeys(workload: WorkloadSpec, count: number, things: string): string | null {
   const { keys } = workload;
   if (!hasClients(workload) || keys >= count) return null;
@@ -182,7 +198,7 @@ export function tooFewKeys(workload: WorkloadSpec, count: number, things: string
   return `requests go to ${used} of ${count} ${things}, because ${keysText(keys)}; set keys`;
 }
 
-/** The shortfall of a setting that spreads keys over partitions, groups, or servers. */
+/** Builds the shortfall for a setting that spreads keys over partitions, groups, or servers. */
 export const keysFor = <Settings>(
   things: string,
   count: (settings: Settings) => number,
@@ -190,7 +206,7 @@ export const keysFor = <Settings>(
   shortfall: ({ settings, workload }) => tooFewKeys(workload, count(settings), things),
 });
 
-/** The shortfall of `cores` in a protocol that models its work without the CPU. */
+/** Builds the shortfall for `cores` in a protocol whose work does not run on the simulated CPU. */
 export const workElsewhere = <Settings>(
   instead: string,
   hasWork: (settings: Settings) => boolean = () => true,

@@ -1,4 +1,4 @@
-/** Conditions of the consensus protocols. */
+/** Conditions under which the settings of the consensus protocols take effect. */
 import { DomainError } from "../../core/errors.ts";
 import type { Requirement, Shortfall } from "../../simulation/conditions.ts";
 import type { epaxos } from "../consensus/epaxos/epaxos.ts";
@@ -25,7 +25,7 @@ import {
 
 const batching = given<{ readonly batchMax: number }>("batchMax > 1", (s) => s.batchMax > 1);
 const peersOrFaults = anyOf(peers, faults);
-/** A lone node waits for an election timeout after a restart, or if it is not told to lead at the start. */
+/** Even a single node waits for an election timeout after a restart, or if there is no initial leader. */
 const elections: Requirement<{ readonly initialLeader: number }> = {
   unless: peersOrFaults.unless,
   holds: (setup) => peersOrFaults.holds(setup) || setup.settings.initialLeader < 0,
@@ -46,7 +46,10 @@ const raftNeedsUnsafe: Requirement<SettingsOf<typeof raft>> = {
   },
 };
 
-/** A lease is renewed even if nobody reads, so the runs can differ slightly. */
+/**
+ * This is a shortfall, not a requirement, because leases are renewed even without reads, which changes runs
+ * slightly.
+ */
 const unusedReadPath: Shortfall<{ readonly reads: string }> = {
   shortfall: (setup) =>
     reads.holds(setup)
@@ -66,7 +69,7 @@ const raftConditions: ConditionsOf<typeof raft> = {
   sessions: [
     {
       unless: "clients retry requests (retry)",
-      // Snapshots contain the sessions.
+      // Sessions also add to the size of snapshots.
       holds: (setup) =>
         setup.workload.retry !== undefined || setup.settings.snapshotAfter > 0 || faults.holds(setup),
     },

@@ -1,4 +1,7 @@
-/** The conditions of all protocols. Those of shipped protocols are kept apart from them, so that workers do not load them. */
+/**
+ * Looks up the conditions under which a protocol's settings take effect. Those of the built-in protocols live
+ * in this folder instead of in the protocols, so that workers do not load them.
+ */
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { Conditions } from "../../simulation/conditions.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
@@ -34,7 +37,7 @@ const SHIPPED: Readonly<Record<string, object | undefined>> = {
 
 const NO_WRITES = { unless: "the protocol writes to a disk, which it never does", holds: () => false };
 
-/** Returns the conditions of a protocol's settings, and of the shared settings that it may ignore. */
+/** Returns the conditions for a protocol's own settings and for the shared settings that it may ignore. */
 export function conditionsOf(protocol: AnyProtocol): AnyConditions {
   const { name, parameters, recordBytes, conditions } = protocol;
   if (!protocolIndex.has(name)) return { cpuDelay: [peers], ...conditions };

@@ -1,4 +1,4 @@
-/** Conditions of the Byzantine protocols and the blockchains. */
+/** Conditions under which the settings of the BFT protocols and the blockchains take effect. */
 import type { hotstuff } from "../ledger/hotstuff/hotstuff.ts";
 import type { narwhal } from "../ledger/narwhal/narwhal.ts";
 import type { proofOfStake } from "../ledger/proof-of-stake/proof-of-stake.ts";
@@ -7,9 +7,9 @@ import { tendermint } from "../ledger/tendermint/tendermint.ts";
 import { factsOf } from "../system.ts";
 import { anyOf, bytesCost, type ConditionsOf, faults, given, peers, rejecting } from "./common.ts";
 
-/** Signatures and block checks use the CPU even if messages are free, so `cores` has no condition here. */
+/** Signatures and block validation use the CPU even if messages are free, so `cores` always has an effect. */
 const COMPUTING = { cores: [] };
-/** A lone node checks its own messages again after a restart. */
+/** Even a single node verifies its own messages again after a restart. */
 const others = anyOf(peers, faults);
 const SIGNING = { ...COMPUTING, verifyTime: [others] };
 

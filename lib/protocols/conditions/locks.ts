@@ -1,4 +1,4 @@
-/** Conditions of the locks. */
+/** Conditions under which the settings of the lock protocols take effect. */
 import type { lockService } from "../locks/lock-service/lock-service.ts";
 import type { mutex } from "../locks/mutex/mutex.ts";
 import type { redlock } from "../locks/redlock/redlock.ts";

@@ -1,4 +1,4 @@
-/** Conditions of the gossip protocols and the failure detectors. */
+/** Conditions under which the settings of the gossip protocols and the failure detectors take effect. */
 import type { failureDetector } from "../membership/failure-detector.ts";
 import type { swim } from "../membership/swim.ts";
 import { type ConditionsOf, failure, given, type SettingsOf } from "./common.ts";
@@ -6,7 +6,7 @@ import { type ConditionsOf, failure, given, type SettingsOf } from "./common.ts"
 const detector = (...names: readonly string[]) =>
   given<{ readonly detector: string }>(`detector=${names.join(" or ")}`, (s) => names.includes(s.detector));
 
-/** Conditions of the settings that every user of a heartbeat detector has. */
+/** Conditions shared by every protocol that uses a heartbeat failure detector. */
 export const DETECTOR = {
   margin: [detector("nfd-s", "nfd-e")],
   sampleWindow: [detector("nfd-e", "phi-accrual")],

@@ -1,4 +1,4 @@
-/** Conditions of the replicated stores. */
+/** Conditions under which the settings of the replicated stores take effect. */
 import type { Requirement } from "../../simulation/conditions.ts";
 import type { abd } from "../replication/abd/abd.ts";
 import type { chain } from "../replication/chain/chain.ts";
@@ -23,7 +23,10 @@ import {
 } from "./common.ts";
 import { DETECTOR } from "./membership.ts";
 
-/** A metric of traffic counts headers, even if they cost nothing. */
+/**
+ * `headerBytes` always has an effect here, because a traffic metric counts header bytes even if they are
+ * free.
+ */
 const COUNTS_BYTES = { headerBytes: [] };
 
 const quorumStoreConditions: ConditionsOf<typeof quorumStore> = {

@@ -19,7 +19,7 @@ type Settings = ValuesOf<ParameterTable>;
 type Given = Readonly<Record<string, unknown>>;
 type IdleOf = (protocol: AnyProtocol, setup: Setup<Settings>, given: Given | undefined) => IdleSetting[];
 
-/** An option, whether it is given and idle, and what it would need. */
+/** An option's name, whether it is set but has no effect, and the condition under which it would have one. */
 type Rule = readonly [option: string, isIdle: boolean, unless: string];
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -36,7 +36,7 @@ export function idleServiceOptions(
   idleOf: IdleOf,
 ): IdleSetting[] {
   const services = readServices("services", String(setup.settings.services));
-  // `derive` replaces a store's settings by the filled-in ones.
+  // Use the user's original settings, because `derive` fills in each store's defaults.
   const stated = given?.services ? readServices("services", String(given.services)) : undefined;
   const graph = new Graph(services);
   return services.flatMap((service, index) => [
@@ -48,7 +48,7 @@ export function idleServiceOptions(
   ]);
 }
 
-/** Answers questions about what can happen to a call. */
+/** Determines whether the calls in a service graph can time out or fail. */
 class Graph {
   readonly services: readonly Service[];
   private readonly failing = new Map<Service, boolean>();
@@ -58,12 +58,12 @@ class Graph {
     this.services = services;
   }
 
-  /** Whether an attempt of a call has a time limit, its own or an inherited one. */
+  /** Returns whether a call's attempts have a time limit, from its own timeout or an inherited deadline. */
   expires(call: ServiceCall, caller: Service): boolean {
     return call.timeout < NEVER || (call.deadline && this.getsDeadlines(caller));
   }
 
-  /** Whether an attempt of a call can fail. Without a time limit, a lost message makes it wait forever. */
+  /** Returns whether an attempt can fail. Without a time limit, a lost message makes it hang instead. */
   canFail(call: ServiceCall, caller: Service): boolean {
     return this.expires(call, caller) || this.canReject(this.services[call.to]);
   }
@@ -144,7 +144,10 @@ function idleInStep(
   });
 }
 
-/** Even a hedge that is never sent sets a timer, which can shift other events slightly. */
+/**
+ * Explains why a hedge is ineffective, or returns null. This is only a shortfall, because even a hedge that
+ * is never sent sets a timer, which can shift other events slightly.
+ */
 function hedgeShortfall(
   { hedge, timeout, pool, byKey }: ServiceCall,
   { name, servers }: Service,
@@ -161,7 +164,7 @@ function callRules(call: ServiceCall, caller: Service, graph: Graph): Rule[] {
   const isSafe = !graph.canFail(call, caller);
   const neverRetries = call.retries === 0 || isSafe;
   const retrying = call.retries === 0 ? "retries > 0" : CAN_FAIL;
-  // A blocking worker has one attempt of this call open at a time, and a hedge needs a second connection.
+  // A blocking worker has at most one attempt of this call in flight, or two with a hedge.
   const mostOpen = caller.async ? NEVER : caller.workers * (call.hedge < NEVER ? 2 : 1);
   return [
     ["retries", call.retries > 0 && isSafe, CAN_FAIL],
@@ -195,7 +198,7 @@ function idleInStore(
   const path = `${name}.settings.`;
   const isKnown = (key: string): boolean => Object.hasOwn(protocol.parameters, key);
   const known = Object.fromEntries(Object.entries(stated).filter(([key]) => isKnown(key)));
-  // Calls may read, write, and be repeated at any node of the store, whatever the clients do.
+  // Assume that the store sees reads, writes, and retries at any node, regardless of the clients' workload.
   const { roles: _, ...load } = setup.workload;
   const workload = { ...load, reads: 0.5, retry: 1 };
   const inner = {

@@ -1,4 +1,7 @@
-/** Conditions of service graphs, LLM serving, and monitoring. `service-options.ts` checks the options inside a graph. */
+/**
+ * Conditions under which the settings of service graphs, LLM serving, and monitoring take effect.
+ * `service-options.ts` checks the options inside a graph.
+ */
 import { readServices, type Service } from "../../core/service-graph.ts";
 import type { Requirement } from "../../simulation/conditions.ts";
 import type { llmServing } from "../services/llm-serving/llm-serving.ts";
@@ -36,7 +39,7 @@ const drawn = given<{ readonly requests: readonly unknown[] }>(
 
 const llmServingConditions: ConditionsOf<typeof llmServing> = {
   routing: [
-    // A random choice shifts the random numbers of the requests, even with one server.
+    // Random routing consumes random numbers even with one server, which changes the requests.
     given("there are several servers", (s) => s.servers > 1 || s.routing === "random"),
     {
       shortfall: ({ settings }) =>

@@ -1,4 +1,4 @@
-/** Conditions of the sharded stores. */
+/** Conditions under which the settings of the sharded stores take effect. */
 import type { Requirement, Shortfall } from "../../simulation/conditions.ts";
 import type { multiRaft } from "../sharding/multi-raft/multi-raft.ts";
 import type { shardedStore } from "../sharding/sharded-store/sharded-store.ts";
@@ -30,7 +30,10 @@ const scans: Requirement<unknown> = {
 
 const enoughKeys = keysFor<Store>("servers", (s) => s.startServers);
 
-/** Ranges divide `keySpace`, so a workload with fewer keys uses only the first ones. */
+/**
+ * Range partitioning splits `keySpace` evenly, so a workload with fewer keys reaches only the first few
+ * ranges.
+ */
 const unusedRanges: Shortfall<Store> = {
   shortfall({ settings: { placement, keySpace, startServers }, workload: { keys } }) {
     const used = Math.ceil((keys * startServers) / keySpace);

@@ -1,4 +1,4 @@
-/** Conditions of the commit protocols and the transactional stores. */
+/** Conditions under which the settings of the commit protocols and the transactional stores take effect. */
 import type { atomicCommit } from "../transactions/atomic-commit/atomic-commit.ts";
 import type { percolator } from "../transactions/percolator/percolator.ts";
 import type { saga } from "../transactions/saga/saga.ts";
@@ -43,7 +43,8 @@ const spannerConditions: ConditionsOf<typeof spanner> = {
 };
 
 const sagaConditions: ConditionsOf<typeof saga> = {
-  // It also enters the default of `patience`, which a fault or a long queue can reach.
+  // `compensationTime` also affects the default of `patience`, a timeout that a fault or a long queue can
+  // trigger.
   compensationTime: [
     {
       unless: "failureShare > 0",

@@ -1,16 +1,17 @@
 /**
- * What a group is when a run ends: read from its nodes that are up and reach a quorum. Who is dead or cut off may still take
- * himself for the leader, and who asks for votes in vain has the highest term.
+ * Summarizes a cluster's state at the end of a run, using the nodes that are up and can reach a quorum. Other
+ * nodes would be misleading: a crashed or partitioned node may still believe that it is the leader, and a
+ * candidate that keeps losing elections has the highest term.
  */
 import type { NodeId, RunEnd } from "../../simulation/protocol.ts";
 
-/** How many nodes each reaches, and how many are enough. */
+/** Returns the number of nodes that each node can reach, and the quorum size. */
 function reachOf(nodes: readonly unknown[], end: RunEnd | undefined) {
   const reach = end?.reach ?? nodes.map(() => nodes.length);
   return { reach, quorum: Number(end?.settings.quorum ?? Math.floor(nodes.length / 2) + 1) };
 }
 
-/** The node that leads by the highest term (or ballot, or epoch), or −1. */
+/** Returns the leader with the highest term (or ballot, or epoch) that can reach a quorum, or -1. */
 export function leaderIn<Node>(
   nodes: readonly Node[],
   end: RunEnd | undefined,
@@ -26,7 +27,10 @@ export function leaderIn<Node>(
   return leader;
 }
 
-/** The greatest number that a node knows: of those that reach a quorum, or if none does of those that are up, or of all. */
+/**
+ * Returns the maximum of `of` over the nodes that can reach a quorum. If there are none, uses the nodes that
+ * are up or, failing that, all nodes.
+ */
 export function greatestIn<Node>(
   nodes: readonly Node[],
   end: RunEnd | undefined,

@@ -1,11 +1,10 @@
-/**
- * Invariants of pairs of nodes, which walks ask after every action: only pairs whose answer may be another are asked.
- */
+/** Pairwise invariants. Random walks check them after every action, so unchanged pairs are skipped. */
 
 /**
- * Whether something holds of every pair of nodes; it must not matter which of the two comes first.
+ * Returns whether the symmetric predicate `holds` is true for every pair of nodes.
  *
- * @param changed the only node that is not as it was when all pairs last held; undefined for any
+ * @param changed the only node that has changed since the predicate last held for all pairs, or undefined to
+ *   check all pairs
  */
 export function everyPair<Node>(
   nodes: readonly Node[],

@@ -1,11 +1,11 @@
 /**
- * When to send again: how long nothing may move before messages are taken for lost.
+ * Retransmission timeouts with exponential backoff.
  *
- * Whoever repeats what is merely slow makes it slower still, until nothing but repetitions gets through. So patience does not
- * run while the own port is still sending, and each time it was in vain the next one is longer (Jacobson, "Congestion
- * Avoidance and Control", SIGCOMM 1988, §2 and appendix).
+ * Retransmitting messages that are merely slow can cause congestion collapse. The timeout is therefore
+ * suspended while the node's send queue is backed up, and grows after each unsuccessful retry (Jacobson,
+ * "Congestion Avoidance and Control", SIGCOMM 1988, §2 and appendix).
  *
- * Counted in looks, which whoever looks spaces by a round trip at least.
+ * Time is counted in periodic checks, which the caller must space at least one round trip apart.
  */
 
 import { adaptiveTimeout } from "../../simulation/adaptive-timeout.ts";
@@ -13,47 +13,54 @@ import type { Context, MessageShape } from "../../simulation/protocol.ts";
 
 type Link = Pick<Context<unknown, MessageShape>, "backlog" | "transferDelay">;
 
-/** The longest wait between two repetitions, in looks: that a link is mended is found out soon. */
+/** Maximum number of checks between retransmissions, so that a repaired link is noticed quickly. */
 const LONGEST = 16;
-/** Of the time between two looks: what the port still needs for longer than this is worth waiting for. */
+/** The send queue counts as backed up if draining it takes more than this fraction of the check interval. */
 const SHORT = 0.5;
 
-/** Whether the own port still needs so long, of the time between two looks, that nothing can be said of what is missing. */
+/**
+ * Returns whether the send queue is so long that a missing reply is no evidence of loss. Both arguments are
+ * in seconds.
+ */
 export const isBusy = (backlog: number, interval: number): boolean => backlog > SHORT * interval;
 
-/** Whether what has waited for so many looks is to be sent again: after `least`, a power of two, and then ever less often. */
+/**
+ * Returns whether a retransmission is due after `checks` checks without progress. The first is due after
+ * `least` checks, which must be a power of two, and later ones back off exponentially.
+ */
 export function isDue(looks: number, least: number): boolean {
   const times = looks / least;
   return times >= 1 && Number.isInteger(times) && ((times & (times - 1)) === 0 || looks % LONGEST === 0);
 }
 
 /**
- * Returns the number of checks without progress after which a message may be lost. That is `least`, or more while transfers
- * are slow. Use it where the timer cannot be adaptive itself, because it also sends heartbeats.
+ * Returns the number of checks without progress before a message is presumed lost. That is `least`, or more
+ * while transfers are slow. Use it where the timer itself cannot be adaptive because it also sends
+ * heartbeats.
  */
 export function leastChecks(least: number, interval: number, link: Link): number {
   const timeout = least * interval;
   return least * (adaptiveTimeout(timeout, link) / timeout);
 }
 
-/** Patience with things that are done in order: a log's. */
+/** A retransmission timer for work that completes in order, such as the slots of a log. */
 export class Patience {
   private readonly least: number;
   private settled = 0;
   private still = 0;
 
-  /** @param least looks without a move after which something is taken for lost, at the least: a power of two */
+  /** @param least checks without progress before the first retransmission, which must be a power of two */
   constructor(least: number) {
     this.least = least;
   }
 
   /**
-   * Looks whether things move.
+   * Checks for progress since the previous call.
    *
-   * @param settled all before this number is done
-   * @param next the first number that nobody has asked for
-   * @param interval seconds between two looks
-   * @returns true when what is open is to be sent again
+   * @param settled all items below this index are complete
+   * @param next the first index that has not been started
+   * @param interval seconds between checks
+   * @returns true if the incomplete items should be retransmitted
    */
   look(settled: number, next: number, link: Link, interval: number): boolean {
     if (settled > this.settled || settled >= next) {

@@ -1,4 +1,4 @@
-/** Settings that every leader-based consensus protocol has, described once, and the rules between them. */
+/** Settings shared by the consensus protocols, with their derived defaults and validation. */
 import { DomainError } from "../../core/errors.ts";
 import type { NumberParameter } from "../../core/parameters.ts";
 import { majority } from "../../core/system.ts";
@@ -65,7 +65,9 @@ export const heartbeatIntervalSetting = {
   source: "own choice: max(50 ms, longest round trip)",
 } as const satisfies NumberParameter;
 
-/** A quorum of 0 is a majority; a heartbeat of 0 follows the network. */
+/**
+ * Resolves a `quorum` of 0 to a majority, and a `heartbeatInterval` of 0 to a value that suits the network.
+ */
 export function deriveCommon<S extends { readonly quorum: number; readonly heartbeatInterval?: number }>(
   settings: S,
   facts: SystemFacts,
@@ -77,7 +79,9 @@ export function deriveCommon<S extends { readonly quorum: number; readonly heart
   return { ...settings, quorum, heartbeatInterval };
 }
 
-/** Refuses groups and quorums that cannot work: too many nodes, a leader that is not there, quorums that miss. */
+/**
+ * Throws a `DomainError` unless `quorum` is between a majority and `nodes`, and the initial leader exists.
+ */
 export function checkGroup(
   where: string,
   settings: { readonly quorum: number; readonly initialLeader?: number },

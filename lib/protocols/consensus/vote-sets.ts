@@ -1,22 +1,22 @@
 /**
- * Sets of nodes: who has voted, who is a member.
+ * Immutable sets of node IDs, such as voters or cluster members, stored as bit masks.
  *
- * Of up to 31 nodes a set is a bit mask in one small number, which every vote of a usual group is counted with at the cost of an
- * instruction. A set that holds a later node is a BigInt. Of one set there is one value, so that sets are compared by `===`.
+ * A set whose IDs are all below 31 is a small integer, so typical operations take one instruction. Any other
+ * set is a BigInt. Each set has exactly one representation, so sets can be compared with `===`.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 
-/** Node i is in a set whose bit i is set; 0 is nobody. */
+/** A set of nodes, in which bit i represents node i. The empty set is 0. */
 export type NodeSet = number | bigint;
 
-/** Nodes from this one on make a set a BigInt. */
+/** The lowest node ID that requires a BigInt. */
 const FIRST_WIDE = 31;
 const NARROW = 0x7fffffff;
 
-/** The set of one node. */
+/** Returns the set that contains only `node`. */
 export const just = (node: NodeId): NodeSet => (node < FIRST_WIDE ? 1 << node : 1n << BigInt(node));
 
-/** A set and one node more. */
+/** Returns `set` with `node` added. */
 export const including = (set: NodeSet, node: NodeId): NodeSet =>
   typeof set === "number" && node < FIRST_WIDE ? set | (1 << node) : BigInt(set) | (1n << BigInt(node));
 
@@ -25,34 +25,33 @@ export const includes = (set: NodeSet, node: NodeId): boolean =>
     ? node < FIRST_WIDE && ((set >>> node) & 1) === 1
     : ((set >> BigInt(node)) & 1n) === 1n;
 
-/** Who is in either. */
 export const union = (a: NodeSet, b: NodeSet): NodeSet =>
   typeof a === "number" && typeof b === "number" ? a | b : BigInt(a) | BigInt(b);
 
-/** Who is in both. */
+/** Returns the intersection of two sets. */
 export const inBoth = (a: NodeSet, b: NodeSet): NodeSet =>
   typeof a === "number" && typeof b === "number" ? a & b : narrowed(BigInt(a) & BigInt(b));
 
-/** Who is in the first and not in the second. */
+/** Returns the nodes that are in `a` but not in `b`. */
 export const except = (a: NodeSet, b: NodeSet): NodeSet =>
   typeof a === "number" && typeof b === "number" ? a & ~b : narrowed(BigInt(a) & ~BigInt(b));
 
 const narrowed = (set: bigint): NodeSet => (set <= NARROW ? Number(set) : set);
 
-/** Sets of so many first nodes that are BigInts, made once each. */
+/** Cache of the BigInt results of `firstNodes`, indexed by count. */
 const wideGroups: bigint[] = [];
 
-/** The nodes from 0 to `count` − 1. */
+/** Returns the set of nodes 0 to `count` - 1. */
 export function firstNodes(count: number): NodeSet {
   if (count <= FIRST_WIDE) return NARROW >>> (FIRST_WIDE - count);
   wideGroups[count] ??= (1n << BigInt(count)) - 1n;
   return wideGroups[count];
 }
 
-/** Who a command names by a bit mask, which a number holds of 53 nodes. */
+/** Converts an operator command's bit mask to a set. A numeric mask can hold up to 53 nodes. */
 export const fromMask = (mask: number): NodeSet => narrowed(BigInt(mask));
 
-/** Number of nodes in a set. */
+/** Returns the number of nodes in a set. */
 export const countVotes = (set: NodeSet): number => (typeof set === "number" ? ones(set) : wideOnes(set));
 
 function ones(mask: number): number {
@@ -67,7 +66,7 @@ function wideOnes(set: bigint): number {
   return votes;
 }
 
-/** The nodes of a set, in ascending order. */
+/** Returns the nodes of a set in ascending order. */
 export function nodesIn(set: NodeSet): NodeId[] {
   const nodes: NodeId[] = [];
   if (typeof set === "number") {
@@ -79,7 +78,7 @@ export function nodesIn(set: NodeSet): NodeId[] {
   return nodes;
 }
 
-/** The k-th node of a set, from 0. */
+/** Returns the set's `k`-th lowest node, counting from 0. */
 export function memberAt(set: NodeSet, k: number): NodeId {
   if (typeof set !== "number") return nodesIn(set)[k];
   let rest = set;

@@ -1,22 +1,23 @@
 /**
- * Questions to other nodes, asked until they are answered.
+ * Requests to other nodes, with retries and leader discovery.
  *
- * A question may go to a group of which one member answers, its leader: who is turned away asks whom it is sent to, and who
- * hears nothing asks the next member, ever less often (`patience.ts`).
+ * A request goes to a group in which one member, the leader, replies. The caller follows redirects. After a
+ * timeout, it tries the next member, with exponential backoff (see `consensus/patience.ts`).
  */
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { isBusy, isDue } from "../consensus/patience.ts";
 
-/** Looks without an answer before a question is asked again, at the least: so patience lasts for once to twice its time. */
+/** Number of timer ticks before the first retry, which therefore comes after one to two timeout periods. */
 const LEAST = 2;
 
 /**
- * Nodes of which one answers, such as the members of a replicated group.
+ * A set of nodes of which one handles requests, such as the members of a replica group.
+ *
  * @example new CallGroup([4, 5, 6]).to; // => 4
  */
 export class Group {
   readonly members: readonly NodeId[];
-  /** Who is asked: the one that answered last, as far as anybody knows. */
+  /** The member to send to next, which is the best guess at the leader. */
   to: NodeId;
 
   constructor(members: readonly NodeId[]) {
@@ -24,21 +25,23 @@ export class Group {
     this.to = members[0];
   }
 
-  /** The next member is tried. */
+  /** Switches to the next member, in round-robin order. */
   turn(): void {
     this.to = this.members[(this.members.indexOf(this.to) + 1) % this.members.length];
   }
 }
 
-/** One question. */
+/** An outstanding request. */
 export interface Call<Message> {
   readonly group: Group;
   readonly message: Message;
+  /** The member that the request was last sent to. */
   asked: NodeId;
-  /** Looks since it was asked first, and times it was sent on since the last repetition. */
+  /** Number of timer ticks since the request was first sent. */
   looks: number;
+  /** Number of redirects since the last retry. */
   redirects: number;
-  /** Whether it had to be asked again for want of an answer. */
+  /** Whether the request has been retried after a timeout. */
   again: boolean;
 }
 
@@ -48,8 +51,11 @@ type Ctx<Message extends MessageShape> = Pick<
 >;
 
 /**
- * A node's open requests to other nodes, by ticket, a number that the asker chooses. `ask` sends one; the protocol calls `answered` when
- * the answer comes, `redirected` when the node that was asked names another one, and `look` when the timer fires.
+ * Tracks a node's outstanding requests and retries them until they get a reply. Each request is identified by
+ * a ticket, which is a number that the caller chooses.
+ *
+ * Send a request with `ask`. Then call `answered` when the reply arrives, `redirected` when the receiver
+ * names another node, and `look` when the timer fires.
  *
  * @example new Calls("unanswered", ms(200)).isOverdue(1); // => false
  */
@@ -58,13 +64,16 @@ export class Calls<Message extends MessageShape> {
   private readonly timer: string;
   private readonly patience: number;
 
-  /** @param timer a timer of the protocol's that calls `look` */
+  /**
+   * @param timer the name of a protocol timer whose handler calls `look`
+   * @param patience the timer's period, in seconds
+   */
   constructor(timer: string, patience: number) {
     this.timer = timer;
     this.patience = patience;
   }
 
-  /** Asks; in place of what was asked with the same ticket. */
+  /** Sends a request, replacing any outstanding one with the same ticket. */
   ask(ticket: number, group: Group, message: Message, ctx: Ctx<Message>): void {
     if (this.open.size === 0) ctx.setTimer(this.timer, this.patience, "adaptive");
     const call = { group, message, asked: group.to, looks: 0, redirects: 0, again: false };
@@ -72,29 +81,32 @@ export class Calls<Message extends MessageShape> {
     ctx.send(group.to, message);
   }
 
-  /** Whether a question is open that had to be asked again. */
+  /** Returns whether a request is still outstanding and has timed out at least once. */
   isOverdue(ticket: number): boolean {
     return this.open.get(ticket)?.again === true;
   }
 
-  /** The answer has come: the question, or undefined where it is not open (any more). */
+  /** Completes a request and returns it. Returns undefined if the ticket is not outstanding. */
   answered(ticket: number): Call<Message> | undefined {
     const call = this.open.get(ticket);
     this.open.delete(ticket);
     return call;
   }
 
-  /** Whoever was asked does not answer such things; `leader` does, where it is known. */
+  /**
+   * Resends a request to `leader` after a redirect. If `leader` is null, the request waits for its next
+   * retry.
+   */
   redirected(ticket: number, leader: NodeId | null, ctx: Ctx<Message>): void {
     const call = this.open.get(ticket);
     if (call === undefined || leader === null || leader === call.asked) return;
-    // Two who take each other for the leader would send it to and fro.
+    // Stop following redirects if nodes point to each other as the leader.
     if (++call.redirects > call.group.members.length) return;
     call.group.to = leader;
     this.send(call, ctx);
   }
 
-  /** To be called by the timer: asks again what has waited for long. */
+  /** Retries the requests that have timed out. Call this from the timer's handler. */
   look(ctx: Ctx<Message>): void {
     if (this.open.size === 0) return;
     ctx.setTimer(this.timer, this.patience, "adaptive");
@@ -108,12 +120,12 @@ export class Calls<Message extends MessageShape> {
     }
   }
 
-  /** Whoever was asked has come back: everything open is asked again at once. */
+  /** Resends all outstanding requests immediately, for example after their receiver has restarted. */
   askAgain(ctx: Ctx<Message>): void {
     for (const call of this.open.values()) this.send(call, ctx);
   }
 
-  /** Again: what was held until a record is durable must not leave sooner by being repeated. */
+  /** Resends a request after any pending disk writes, so that a retry cannot overtake a `persist`. */
   private send(call: Call<Message>, ctx: Ctx<Message>): void {
     call.asked = call.group.to;
     ctx.barrier();

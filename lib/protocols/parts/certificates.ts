@@ -1,8 +1,9 @@
 /**
- * Certificates: k of n votes for one thing, each signed only by its node.
+ * Quorum certificates: sets of k out of n signed votes for the same subject.
  *
- * A vote is an object that only `sign` makes, in the name of the node whose handler runs: so a lying node can neither forge a vote nor
- * count one twice, as with signatures in PBFT (Castro and Liskov, OSDI 1999, §4.2) and HotStuff (Yin et al., PODC 2019, §4).
+ * Only `sign` can create a vote, and only in the name of the node whose handler is running. A Byzantine node
+ * can therefore neither forge a vote nor count one twice, as with the signatures in PBFT (Castro and Liskov,
+ * OSDI 1999, §4.2) and HotStuff (Yin et al., PODC 2019, §4).
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 
@@ -11,13 +12,13 @@ export interface Vote<Of extends object> {
   readonly by: NodeId;
 }
 
-/** Votes of different nodes, enough for a quorum. */
+/** A quorum of votes from distinct nodes for the same subject. */
 export interface Certificate<Of extends object> {
   readonly of: Of;
   readonly votes: readonly Vote<Of>[];
 }
 
-/** Only this file makes such votes, so the private field is a signature. */
+/** A vote whose private field acts as a signature, because only this module can create one. */
 class SignedVote<Of extends object> implements Vote<Of> {
   readonly of: Of;
   readonly by: NodeId;
@@ -33,7 +34,10 @@ class SignedVote<Of extends object> implements Vote<Of> {
   }
 }
 
-/** Remembers by which rule it was collected: a certificate that reaches a hundred nodes is not counted a hundred times. */
+/**
+ * A certificate that records the rule it was validated under, so that its receivers need not count the votes
+ * again.
+ */
 class Collected<Of extends object> implements Certificate<Of> {
   readonly of: Of;
   readonly votes: readonly Vote<Of>[];
@@ -54,15 +58,16 @@ class Collected<Of extends object> implements Certificate<Of> {
 
 const oneOfEach = ({ by }: Vote<object>): unknown => by;
 
-/** A node's vote for something: only as itself. */
+/** Returns the calling node's signed vote for `of`. */
 export const signed = <Of extends object>(of: Of, context: { readonly self: NodeId }): Vote<Of> =>
   new SignedVote(of, context.self);
 
-/** Whether a vote was signed by the node that it names. */
+/** Returns whether a vote carries a valid signature. */
 export const isSigned = (vote: Vote<object>): boolean => SignedVote.is(vote);
 
 /**
- * The votes that a node has collected.
+ * Collects signed votes and forms a quorum certificate once a subject has enough of them.
+ *
  * @example new Certificates(3).add({ of: {}, by: 0 }); // => null
  */
 export class Certificates<Of extends object> {
@@ -71,20 +76,23 @@ export class Certificates<Of extends object> {
   private readonly voterOf: (vote: Vote<Of>) => unknown;
 
   /**
-   * @param quorum votes that a certificate needs
-   * @param voterOf whose vote it is: of each voter one counts
+   * @param quorum number of votes that a certificate needs
+   * @param voterOf identifies a vote's voter. Only one vote per voter counts.
    */
   constructor(quorum: number, voterOf: (vote: Vote<Of>) => unknown = oneOfEach) {
     this.quorum = quorum;
     this.voterOf = voterOf;
   }
 
-  /** This node's vote for something. */
+  /** Returns the calling node's signed vote for `of`. */
   sign(of: Of, context: { readonly self: NodeId }): Vote<Of> {
     return signed(of, context);
   }
 
-  /** Counts a vote, once per node; the certificate with the vote that completes it, else null. */
+  /**
+   * Adds a vote, ignoring duplicates and forgeries. Returns the certificate if this vote completes it, or
+   * else null.
+   */
   add(vote: Vote<Of>): Certificate<Of> | null {
     if (!SignedVote.is(vote)) return null;
     const votes = this.votes.get(vote.of) ?? new Map<unknown, Vote<Of>>();
@@ -96,7 +104,7 @@ export class Certificates<Of extends object> {
     return new Collected(vote.of, [...votes.values()], this.voterOf, this.quorum);
   }
 
-  /** Whether a certificate from another node is valid. */
+  /** Returns whether a certificate from another node is valid. */
   holds(certificate: Certificate<Of>): boolean {
     if (Collected.isBy(certificate, this.voterOf, this.quorum)) return true;
     const { of, votes } = certificate;
@@ -104,22 +112,22 @@ export class Certificates<Of extends object> {
     return voters.size >= this.quorum && votes.every((vote) => SignedVote.is(vote) && vote.of === of);
   }
 
-  /** Whether the votes for something make a certificate: more of them say nothing new. */
+  /** Returns whether `of` already has a quorum of votes. */
   has(of: Of): boolean {
     return (this.votes.get(of)?.size ?? 0) >= this.quorum;
   }
 
-  /** The certificate that has come together here; null without enough votes. */
+  /** Returns the certificate for `of`, or null if it lacks a quorum. */
   get(of: Of): Certificate<Of> | null {
     return this.has(of) ? { of, votes: [...(this.votes.get(of)?.values() ?? [])] } : null;
   }
 
-  /** All certificates that have come together here. */
+  /** Returns the certificates of all subjects that have a quorum. */
   complete(): Certificate<Of>[] {
     return [...this.votes.keys()].flatMap((of) => this.get(of) ?? []);
   }
 
-  /** Forgets the votes for what is over. */
+  /** Discards the votes for every subject for which `isOver` returns true. */
   forget(isOver: (of: Of) => boolean): void {
     for (const of of this.votes.keys()) if (isOver(of)) this.votes.delete(of);
   }

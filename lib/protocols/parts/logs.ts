@@ -1,4 +1,4 @@
-/** Logs that a group may keep: every shipped protocol with a leader. */
+/** The built-in protocols that a replica group can use for its log: all those with a single leader. */
 import { type AnyProtocol, erased, type SystemFacts } from "../../simulation/protocol.ts";
 import { flexiblePaxos } from "../consensus/flexible-paxos/flexible-paxos.ts";
 import { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
@@ -15,7 +15,7 @@ export const LOGS: readonly AnyProtocol[] = [
   erased(zab),
 ];
 
-/** Which of them. */
+/** The setting that selects one of `LOGS`. */
 export const logSetting = {
   kind: "choice",
   choices: ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"],
@@ -25,7 +25,10 @@ export const logSetting = {
 
 type WithLog = Readonly<Record<string, unknown>> & { readonly log: string; readonly replicas: number };
 
-/** The log that settings name, and its own settings among so many replicas. */
+/**
+ * Returns the log protocol that `settings.log` names, with its settings resolved for `settings.replicas`
+ * nodes.
+ */
 export function logOf(
   logs: readonly AnyProtocol[],
   settings: WithLog,
@@ -38,7 +41,7 @@ export function logOf(
     heartbeatInterval,
     electionTimeoutMin,
     electionTimeoutMax,
-    // What a group has promised must not be read from a state that is old.
+    // The enclosing protocol needs linearizable reads, and Zab's default reads may be stale.
     ...(settings.log === "zab" ? { reads: "sync" } : {}),
   };
   return { protocol, settings: settingsOfPart(protocol, given, { ...facts, nodes: settings.replicas }) };

@@ -1,4 +1,4 @@
-/** `withParts` for definitions: what their authors have not stated is filled before the parts are added. */
+/** The public `withParts` and `inGroups`, which embed protocols such as Raft in a user-defined protocol. */
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { completeProtocol } from "../complete-protocol.ts";
@@ -14,7 +14,10 @@ import {
   withParts as whole,
 } from "./with-parts.ts";
 
-/** A definition whose nodes hold parts: `boot` is given a node's parts, one for each group that it belongs to. */
+/**
+ * A protocol definition with embedded protocols. `boot` also receives the node's parts, one for each of its
+ * groups.
+ */
 export type HolderDefinition<
   Table extends ParameterTable,
   Node extends Holder,
@@ -30,9 +33,11 @@ export type HolderDefinition<
 };
 
 /**
- * Parts that run a shipped protocol in groups of nodes: `members` lists the nodes of each group, and `settings` are those of the protocol.
+ * Describes groups of nodes that each run the named protocol, for use with `withParts`.
  *
- * @throws UsageError for an unknown protocol
+ * `members` lists the nodes of each group, and `settings` configures the embedded protocol.
+ *
+ * @throws UsageError if the protocol is unknown
  * @example inGroups("raft", { members: [[0, 1, 2], [2, 3, 4]] }).seatsOf(2, {}, 5).length; // => 2
  */
 export function inGroups<Settings>(
@@ -59,13 +64,17 @@ export function inGroups<Settings>(
   };
 }
 
-/** By group, from 0. */
+/** The node IDs of each group, indexed by group number. */
 type Members = readonly (readonly NodeId[])[];
 
 /**
- * Adds parts to a definition: protocols that its nodes run in groups, with their messages, timers, disks and invariants.
- * `partIn(node, group)?.request(operation, context)` asks a node's part; the answer arrives as the message `replied` or `turnedAway`.
- * `defineProtocol` takes the result.
+ * Embeds other protocols, such as Raft groups, in a protocol definition. Pass the result to `defineProtocol`.
+ *
+ * Each node gets one *part*, an instance of the embedded protocol, per group that it belongs to. The parts'
+ * messages, timers, persistent state, and invariants are added to the definition.
+ *
+ * Submit an operation with `partIn(node, group)?.request(operation, context)`. The result arrives at the same
+ * node as a `replied` or `turnedAway` message.
  *
  * @example withParts({ name: "on-raft", boot: (context, disk, parts) => ({ parts }), request() {}, messages: {} }, inGroups("raft", { members: [[0, 1, 2]] })).name; // => "on-raft"
  */

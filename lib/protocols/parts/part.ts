@@ -1,8 +1,8 @@
 /**
- * A protocol as a part of another one's node: the context that it sees there.
+ * A part: one node's instance of an embedded protocol, and the context that adapts it to the enclosing node.
  *
- * It renames and passes on. Within its group nodes are numbered from 0, as if there were no others; its messages are counted,
- * sized and followed by their own kinds; its answers come to the node that holds it.
+ * The embedded protocol sees only its own group, with nodes numbered from 0. Its messages keep their own
+ * kinds and sizes in metrics and traces. Its replies go to the enclosing node instead of a client.
  */
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
 import type { RandomStream } from "../../core/random.ts";
@@ -20,7 +20,10 @@ import { lotsOf } from "../lots.ts";
 
 type Settings = ValuesOf<ParameterTable>;
 
-/** What a part answers, told to its own node: so that what waits for the disk waits. */
+/**
+ * A part's reply or rejection. It is sent as a message to the enclosing node, so it waits for pending disk
+ * writes.
+ */
 export type PartAnswer =
   | {
       readonly kind: "replied";
@@ -36,14 +39,20 @@ export type PartAnswer =
       readonly leader: NodeId | null;
     };
 
-/** What a part sends after an answer leaves after that: it goes by the same way first. */
+/**
+ * Wraps a message that a part sends after a reply. It loops through the enclosing node first, which keeps it
+ * behind the reply.
+ */
 export interface Onward {
   readonly kind: "onward";
   readonly to: NodeId;
   readonly message: MessageShape;
 }
 
-/** A message where a node may be a member of several groups. Its kind is that of what it carries, which is so counted and drawn. */
+/**
+ * Tags a message with its group, if nodes can be in several. It keeps the inner `kind` for metrics and
+ * diagrams.
+ */
 export class GroupMessage implements MessageShape {
   readonly kind: string;
   readonly group: number;
@@ -56,7 +65,7 @@ export class GroupMessage implements MessageShape {
   }
 }
 
-/** A record of the part's, on the disk of the node that holds it. */
+/** Tags a record that a part writes to the enclosing node's disk. */
 export class PartRecord {
   readonly part: Part;
   readonly record: object;
@@ -67,25 +76,28 @@ export class PartRecord {
   }
 }
 
-/** What runs in a part. */
+/** An embedded protocol and its settings. */
 export interface Inner {
   readonly protocol: AnyProtocol;
   readonly settings: Settings;
-  /** Its place in the list of all that may. */
+  /** Index of the protocol in `Parts.protocols`. */
   readonly which: number;
 }
 
-/** A group that a node belongs to. */
+/** A node's membership in a group. */
 export interface Seat {
-  /** From 0. */
+  /** The group's number, counted from 0. */
   readonly group: number;
-  /** As the whole system numbers them. */
+  /** The members' system-wide node IDs. */
   readonly members: readonly NodeId[];
 }
 
 type Outer = Context<Settings, MessageShape>;
 
-/** One node's part: its state, and the context that its handlers are given. */
+/**
+ * One node's instance of an embedded protocol. It holds the protocol's state and serves as its handlers'
+ * context.
+ */
 export class Part implements HandlerContext<Settings, MessageShape> {
   readonly self: NodeId;
   readonly nodes: number;
@@ -96,12 +108,15 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   readonly group: number;
   readonly members: readonly NodeId[];
   readonly state: object;
-  /** Whether its node may hold others: then messages and timers say which part they are for. */
+  /** Whether the node can have several parts, in which case messages and timers are tagged with the group. */
   private readonly isOneOfSeveral: boolean;
   private outer: Outer;
-  /** Whether the handler that runs has answered. */
+  /** Whether the running handler has sent a reply. */
   private hasAnswered = false;
-  /** What its timers and claims are called outside, by what it calls them; mostly it claims what it has claimed last. */
+  /**
+   * Caches of group-qualified timer and claim names. The last claim is cached separately, since it usually
+   * repeats.
+   */
   private readonly timers = new Map<string, string>();
   private readonly claims = new Map<string, string>();
   private lastClaim = "";
@@ -129,15 +144,20 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     this.state = protocol.boot(this, disk);
   }
 
-  // ---- what the node that holds it asks
+  // Methods for the enclosing node
 
-  /** A client's operation, or one of the node's own. The answer comes to the node as `replied` or `turnedAway`. */
+  /**
+   * Submits an operation, from a client or from the node itself. The result arrives as a `replied` or
+   * `turnedAway` message.
+   */
   request(operation: Operation, outer: object): void {
     this.begin(outer as Outer);
     this.protocol.request(this.state, operation, this);
   }
 
-  /** A message of the part's has come, and `handle` is what the part does with such. */
+  /**
+   * Delivers a message to the embedded protocol's handler, translating the sender to its ID within the group.
+   */
   take(handle: PartHandler, message: MessageShape, from: NodeId, outer: object): void {
     this.begin(outer as Outer);
     const { members } = this;
@@ -151,7 +171,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     this.protocol.timers[timer](this.state, this);
   }
 
-  /** How often it has changed what its invariants read, as far as it was asked. */
+  /** Returns a counter that increases whenever the protocol's `revision` has changed since the last call. */
   countChanges(): number {
     const revision = this.protocol.revision?.(this.state) ?? Number.NaN;
     if (revision !== this.revision) this.changes++;
@@ -164,7 +184,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     this.hasAnswered = false;
   }
 
-  // ---- what its handlers see
+  // The context for the embedded protocol's handlers
 
   get random(): RandomStream {
     return this.outer.random;
@@ -172,7 +192,8 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   lots(thing: number): RandomStream {
     const lots = lotsOf(this.outer, thing);
-    lots.restart(this.group, lots.nextInt32()); // groups number their things alike
+    // Different groups use the same item numbers, so derive a stream per group.
+    lots.restart(this.group, lots.nextInt32());
     return lots;
   }
 

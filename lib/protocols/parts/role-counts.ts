@@ -1,7 +1,7 @@
-/** Numbers of nodes that follow from what the nodes are. */
+/** Validates the node count of a protocol with two roles. */
 import { DomainError } from "../../core/errors.ts";
 
-/** Refuses other nodes than those of two roles: `balancer: nodes must be 13, dispatchers 1 and servers 12, got 3`. */
+/** Throws a `DomainError` unless `nodes` is `count` plus `servers`, with at least one server. */
 export function refuseOtherNodes(
   where: string,
   [role, count]: readonly [role: string, count: number],

@@ -1,7 +1,9 @@
 /**
- * A protocol whose nodes hold others as parts: all that those need of it, so that its own file shows only what is its own.
+ * Embeds protocols as *parts* of another protocol's nodes, and routes their messages, timers, records, and
+ * invariants.
  *
- * Messages, timers and invariants of the parts keep their names, and its own have others.
+ * The parts' messages, timers, and invariants keep their names, so the enclosing protocol must use different
+ * ones.
  */
 import { DomainError } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/parameters.ts";
@@ -24,27 +26,33 @@ import {
   type Seat,
 } from "./part.ts";
 
-/** Facts of the network for the settings of a part: those of the whole system have been derived from them already. */
+/**
+ * Placeholder system facts for deriving a part's settings. The enclosing protocol has already resolved the
+ * defaults that depend on the real ones.
+ */
 export const DERIVED: Omit<SystemFacts, "nodes"> = { longestRtt: 0, regions: 1, write: 0 };
 
-/** A node that holds parts: one for each of its seats. */
+/** The state of a node with embedded protocols. It has one part for each group that the node belongs to. */
 export interface Holder {
   readonly parts: readonly Part[];
 }
 
-/** What the nodes hold. */
+/** Describes the groups of nodes and the protocol that each group runs. Create one with `inGroups`. */
 export interface Parts<Settings> {
-  /** All that may run in a part, under whatever settings. */
+  /** Every protocol that a group could run, under any settings. */
   readonly protocols: readonly AnyProtocol[];
-  /** How many groups there are, where a node may sit in several; absent: in one at most, and all groups run the same. */
+  /**
+   * Returns the number of groups. If omitted, a node is in at most one group, and all groups run the same
+   * protocol.
+   */
   groups?(settings: Settings): number;
-  /** What a group runs. */
+  /** Returns the protocol and settings of a group. */
   inner(settings: Settings, group: number): Omit<Inner, "which">;
-  /** Where a node sits, in ascending order of group. */
+  /** Returns the groups that a node belongs to, in ascending order. */
   seatsOf(node: NodeId, settings: Settings, nodes: number): readonly Seat[];
 }
 
-/** A protocol but for what follows from its parts. */
+/** The enclosing protocol, before its parts are added. */
 export type Own<
   Table extends ParameterTable,
   Node extends Holder,
@@ -61,17 +69,18 @@ export type Own<
   ): Node;
 };
 
-/** A disk that a node and its parts write to. */
+/** The persistent state of a node and its parts, which share one disk. */
 export interface SharedDisk<Durable> {
   readonly own: Durable | null;
-  /** By group. */
+  /** Each part's persistent state, by group. */
   readonly parts: Map<number, object>;
 }
 
 /**
- * Settings of a part: those that it shares with its holder by name, and for the rest its defaults.
+ * Resolves a part's settings. Takes those in `given` that the protocol declares, and uses defaults for the
+ * rest.
  *
- * @throws DomainError where the part refuses them
+ * @throws DomainError if the embedded protocol rejects them
  */
 export function settingsOfPart(
   protocol: AnyProtocol,
@@ -85,7 +94,7 @@ export function settingsOfPart(
   return settings;
 }
 
-/** The protocol whole, with its parts. */
+/** Returns the enclosing protocol combined with its parts. */
 export function withParts<
   Table extends ParameterTable,
   Node extends Holder,
@@ -102,7 +111,7 @@ export function withParts<
   const several = parts.groups !== undefined;
   return {
     ...own,
-    // Those of the parts first: they are the most, and found the soonest.
+    // The parts' messages are the most frequent, so they go first for faster dispatch.
     messages: {
       ...ofParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
       onward: (_node: Node, { to, message }: Onward, _from: NodeId, ctx: Outer) => ctx.send(to, message),
@@ -128,7 +137,7 @@ export function withParts<
       const { self, settings, nodes } = ctx;
       const held = parts.seatsOf(self, settings, nodes).map((seat) => {
         const inner = innerOf(settings, seat.group);
-        // After a crash a part that has written nothing starts from an empty disk, too.
+        // After a crash, a part that has written nothing gets an empty disk, not null.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
         return new Part(inner, seat, several, kept, ctx as unknown as Outer);
       });
@@ -157,7 +166,7 @@ const emptyDisk = ({ protocol, settings }: Inner, { members }: Seat): object | n
 
 type Outer = Context<ValuesOf<ParameterTable>, MessageShape>;
 
-/** What groups run, found out once for the settings of a run. */
+/** Memoizes each group's protocol and settings for the current run's settings. */
 function remembered<Settings>(parts: Parts<Settings>): (settings: Settings, group: number) => Inner {
   let known: Settings | null = null;
   let inners: Inner[] = [];
@@ -171,7 +180,9 @@ function remembered<Settings>(parts: Parts<Settings>): (settings: Settings, grou
   };
 }
 
-/** An entry for each name that a table of some part has. */
+/**
+ * Builds a table with an entry for every message, timer, or invariant name that any embedded protocol uses.
+ */
 function ofParts<T>(
   own: { readonly name: string; readonly [table: string]: unknown },
   { protocols }: Pick<Parts<never>, "protocols">,
@@ -185,9 +196,9 @@ function ofParts<T>(
   return Object.fromEntries([...names].map((name) => [name, entry(name)]));
 }
 
-/** What a node does with a message of its parts. */
+/** Builds the handler that routes one kind of message to the right part. */
 function handlerOf(kind: string, { protocols, groups }: Pick<Parts<never>, "protocols" | "groups">) {
-  // By protocol, in their order: a look-up by name would be the dearest step of a message.
+  // Index the handlers by protocol, because a lookup by name would be the slowest step of delivery.
   const handlers = protocols.map(({ messages }) => (messages as Record<string, PartHandler>)[kind]);
   if (groups === undefined)
     return ({ parts }: Holder, message: MessageShape, from: NodeId, ctx: object): void => {
@@ -200,13 +211,15 @@ function handlerOf(kind: string, { protocols, groups }: Pick<Parts<never>, "prot
   };
 }
 
-/** A node's part in a group. Where all nodes are in all groups, the group's number is the index. */
+/**
+ * Returns a node's instance of the protocol embedded in `group`, or undefined if the node is not a member.
+ */
 export function partIn({ parts }: Holder, group: number): Part | undefined {
   const part = parts[group];
   return part?.group === group ? part : parts.find((other) => other.group === group);
 }
 
-/** Records of parts go to theirs, the others to the node's own. */
+/** Routes each record to the persistent state of the part or the enclosing protocol that wrote it. */
 function sharedDisk<Settings, Durable, Rules>(
   own: DurableState<Settings, Durable, Rules> | undefined,
 ): DurableState<Settings, SharedDisk<Durable>, Rules> {
@@ -229,7 +242,9 @@ function sharedDisk<Settings, Durable, Rules>(
   };
 }
 
-/** An invariant of the parts, asked of every group; or of those of the one node that has changed. */
+/**
+ * Lifts an embedded protocol's invariant so that it checks every group, or only the changed node's groups.
+ */
 const invariantOf =
   (name: string) =>
   (nodes: readonly Holder[], changed?: Holder): boolean =>
@@ -241,7 +256,7 @@ const invariantOf =
 const isReady = ({ protocol, group }: Part, nodes: readonly Holder[]): boolean =>
   protocol.ready(statesIn(group, nodes));
 
-/** States of a group's members among some nodes. */
+/** Returns the embedded protocol's state on each of `nodes` that belongs to `group`. */
 function statesIn(group: number, nodes: readonly Holder[]): object[] {
   const states: object[] = [];
   for (const node of nodes) {
@@ -251,7 +266,7 @@ function statesIn(group: number, nodes: readonly Holder[]): object[] {
   return states;
 }
 
-/** Of each group among some nodes one member. */
+/** Returns one representative part for each group that has a member among `nodes`. */
 function groupsOf(nodes: readonly Holder[]): Part[] {
   const groups = new Map<number, Part>();
   for (const { parts } of nodes) for (const part of parts) groups.set(part.group, part);

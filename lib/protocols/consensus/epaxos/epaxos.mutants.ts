@@ -1,8 +1,8 @@
 /**
- * EPaxos with one rule broken at a time.
+ * EPaxos mutants: variants that each break one rule.
  *
- * Source: the rules are those of Moraru et al., SOSP 2013, §4.3; the mistakes are those its authors and later readers
- * warn of (Sutra, IPL 156, 2020; Tollman, Park & Ousterhout, NSDI 2021).
+ * The rules come from Moraru et al., SOSP 2013, §4.3. The bugs are those described by the authors and in
+ * later work (Sutra, IPL 156, 2020; Tollman, Park & Ousterhout, NSDI 2021).
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -47,7 +47,7 @@ export const epaxosMutants: readonly Mutant[] = [
   mutant("E3", "answer-without-own-conflicts", "§4.3.1", { answerTo: (_node, _instance, m) => m }),
   mutant("E4", "slow-path-without-union", "§4.3.1", { merge: (known) => known }),
   mutant("E5", "promise-does-not-bind", "§4.3.3", { mayVote: () => true }),
-  // Where replicas are named, nobody else can tell what the leader went by.
+  // With a named fast quorum, only the command leader knows which replies it based the commit on.
   mutant("E6", "commit-not-durable", "§5", { saveCommit: () => {} }, { settings: { fastVotes: "named" } }),
   mutant("E7", "vote-not-durable", "§5", { saveVote: () => {} }),
   mutant("E8", "execute-without-dependencies", "§4.3.2", {
@@ -63,7 +63,7 @@ export const epaxosMutants: readonly Mutant[] = [
     { readTrace: () => "ignore" },
     { scenario: "epaxos-fast-trace" },
   ),
-  // Two peers may answer differently, and a recovery cannot tell which of them the leader went by.
+  // Two peers may reply differently, and recovery cannot determine which reply the command leader used.
   mutant(
     "E11",
     "whoever-answers-first-is-the-fast-quorum",

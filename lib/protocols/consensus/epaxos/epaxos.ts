@@ -1,30 +1,41 @@
 /**
- * EPaxos: any replica leads the commands it is asked for; commands that do not interfere never wait for one another.
+ * EPaxos (Egalitarian Paxos). Each replica leads its own clients' commands, and commands that do not
+ * interfere never wait for each other.
  *
- * Source      Moraru, Andersen & Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4; Sutra, "On
- *             the correctness of Egalitarian Paxos", IPL 156, 2020 (an instance keeps the ballot promised and the ballot
- *             voted in apart); Ryabinin, Gotsman & Sutra, "Making Democracy Work", OPODIS 2025 (what recovery must ask)
- * Promises    interfering commands execute in one order everywhere; operations on a key are linearizable
- * Assumes     crash-recovery replicas; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  fast quorums below 2·floor(n/2) with more than seven replicas; thrifty sending; reconfiguration
+ * Source:
+ * - Moraru, Andersen & Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.
+ * - Sutra, "On the correctness of Egalitarian Paxos", IPL 156, 2020, for tracking the promised ballot and the
+ *   voted ballot separately.
+ * - Ryabinin, Gotsman & Sutra, "Making Democracy Work", OPODIS 2025, for the recovery conditions.
  *
- * Where interfering commands come at several replicas faster than one reaches the others, each comes after some that are not
- * committed yet, and those after newer ones: all would be committed and none executed while the load lasts. Against this
- * execution livelock §4.3.2 completes old commands before it proposes new ones. Here a replica keeps a request while a
- * command of its key has been committed for longer than `patience` and still waits; so behind a hot key all take some
- * patiences, whatever the load.
+ * Promises: Interfering commands execute in the same order on all replicas. Operations on a key are
+ * linearizable.
  *
- * A leader sends a command to everybody, and the first answers commit it if they are what it gave (`fastVotes`). It answers its
- * client before the commit is on its disk, as the authors' code does; so after a crash it does not know whether it committed,
- * and counts in a recovery as one of those that are silent, but for its vote.
+ * Assumes: Replicas may crash and recover, and persisted records survive. Messages may be lost, duplicated,
+ * or reordered, but not forged.
  *
- * Or it names its fast quorum, those who have answered it soonest, and the others' answers serve the slow path: these need
- * agree with one another only, so that with three replicas one other decides and nothing is ever slow but for a replica that
- * is down. What it went by nobody else could tell, so then the commit is durable before the client hears of it.
+ * Leaves out: Thrifty mode, reconfiguration, and fast quorums smaller than 2·floor(n/2) when n > 7.
  *
- * The parts: `epaxos-state` what there is · `epaxos-rounds` the rounds of a leader and the rules that safety rests on ·
- * `epaxos-recovery`, `epaxos-trial` finishing another's instance · `epaxos-nudge` when · `epaxos-execution`,
- * `epaxos-pending` the order · `epaxos-memory` the disk and what is forgotten · `epaxos-vectors` lists of a number a replica.
+ * The `fastVotes` setting selects one of two fast paths. In both, the command leader sends PreAccept to all
+ * replicas.
+ * - `first`: The first replies commit the command if they match the leader's attributes. As in the authors'
+ *   code, the leader replies to the client before the commit is durable. After a crash, it does not know
+ *   whether it committed, so recovery treats it like an unreachable replica, except that its vote still
+ *   counts.
+ * - `named`: The leader picks its fastest peers as the fast quorum, and other replies count only toward the
+ *   slow path. The peers need only agree with each other, so three replicas take the slow path only when one
+ *   is down. No other replica can reconstruct the leader's decision, so the commit must be durable before the
+ *   client gets a reply.
+ *
+ * Under heavy contention, each command can depend on newer, uncommitted ones, so that commands keep
+ * committing but none executes. The paper avoids this execution livelock by finishing old commands before
+ * proposing new ones (§4.3.2). Here, a replica holds back a request while a committed command on its key has
+ * waited longer than `patience`. Latency on a hot key is therefore a few times `patience`, regardless of the
+ * load.
+ *
+ * Start with `state.ts` for the data types and `rounds.ts` for the commit protocol and its safety rules.
+ * Recovery is in `recovery.ts` and `trial.ts`, timeouts in `nudge.ts`, execution in `execution.ts` and
+ * `pending.ts`, and checkpoints and garbage collection in `memory.ts`.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
@@ -92,16 +103,22 @@ export function commit(node: EPaxosNode, instance: Instance, attributes: Attribu
   const executed = node.executedEverywhere;
   const told = { kind: "commit", replica, index, operation, seq, deps, executed, brief: true } as const;
   ctx.broadcast(told);
-  ctx.send(node.id, told); // once durable, it is a claim
+  ctx.send(node.id, told); // Records the `committed` claim once the commit is durable.
   if (!answersFirst) executeWhatCan(node, instance, ctx);
 }
 
-/** What an answer rests on is durable here before it leaves; or whoever has it can find it again, with the same attributes. */
+/**
+ * With a named fast quorum, delays client replies until the commits that they depend on are durable. With
+ * `first`, there is no need, because recovery always reconstructs the same attributes.
+ */
 function holdAnswers(ctx: Ctx): void {
   if (ctx.settings.fastVotes === "named") ctx.barrier();
 }
 
-/** What a command comes after, and nobody has told of yet: its leader may be about to, or it must be taken over. */
+/**
+ * Creates placeholders for dependencies that this replica has not seen yet, and starts their recovery
+ * timeouts.
+ */
 function noteUnheardOf(node: EPaxosNode, { deps }: Instance, ctx: Ctx): void {
   for (let replica = 0; replica < node.group; replica++)
     for (let index = node.logs[replica].end; index <= deps[replica]; index++) {
@@ -110,7 +127,9 @@ function noteUnheardOf(node: EPaxosNode, { deps }: Instance, ctx: Ctx): void {
     }
 }
 
-/** Executes what has become executable; the rest waits for another commit. */
+/**
+ * Executes a newly committed instance, or marks it as blocked, and then executes anything it has unblocked.
+ */
 export function executeWhatCan(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   instance.touched = ctx.localTime();
   noteUnheardOf(node, instance, ctx);
@@ -122,7 +141,7 @@ export function executeWhatCan(node: EPaxosNode, instance: Instance, ctx: Ctx): 
   executeFreed(node, ctx);
 }
 
-/** The command of an instance is known: what does not come after it need not wait until it is committed. */
+/** Unblocks the waiters that turn out not to depend on `instance`, once its command is known. */
 export function freeStrangers(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   if (instance.waiters === null || instance.operation === null) return;
   holdAnswers(ctx);
@@ -137,12 +156,15 @@ function executeFreed(node: EPaxosNode, ctx: Ctx): void {
 
 function propose(node: EPaxosNode, operation: Operation, ctx: Ctx): void {
   const instance = instanceOf(node, node.id, node.next++);
-  if (instance === null) return; // own instances are dropped only once executed: never here
+  if (instance === null) return; // Cannot happen: an instance is dropped only after it has executed.
   beginPreAccept(node, instance, node.id, operation, true, ctx);
   if (node.group === 1) commit(node, instance, instance, ctx);
 }
 
-/** The round this replica leads that an answer belongs to, or null. */
+/**
+ * Returns the instance that reply `m` refers to, or null unless this replica is leading `phase` of that
+ * ballot.
+ */
 function leadOf(
   node: EPaxosNode,
   m: { readonly replica: NodeId; readonly index: number; readonly ballot: number },
@@ -155,7 +177,7 @@ function refuse(instance: Instance, to: NodeId, ctx: Ctx): void {
   const { replica, index, ballot } = instance;
   ctx.send(to, { kind: "refused", replica, index, ballot });
 }
-/** Whoever asks about what is settled is told. */
+/** Sends Commit for an instance that is already committed, after any pending disk writes. */
 function tellCommitted(node: EPaxosNode, instance: Instance, to: NodeId, ctx: Ctx, brief = false): void {
   const { replica, index, operation, seq, deps } = instance;
   ctx.barrier();
@@ -164,7 +186,11 @@ function tellCommitted(node: EPaxosNode, instance: Instance, to: NodeId, ctx: Ct
 }
 
 /**
- * A group that runs EPaxos: every node leads the commands of its own clients.
+ * EPaxos (Moraru et al., 2013), a leaderless consensus protocol that orders only commands that interfere.
+ *
+ * Each replica leads its own clients' commands. A command commits in one round trip if a fast quorum agrees
+ * on its dependencies, and in two otherwise.
+ *
  * @example epaxos({ network: network.lan({ nodes: 5, rtt: ms(1) }) }).settings.fastQuorum; // => 3
  */
 export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPaxosDurable, EPaxosRules> = {
@@ -222,7 +248,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
         refuse(instance, from, ctx);
         return;
       }
-      // Sent again: the vote stands as it was given. What was accepted in this ballot is not preaccepted any more.
+      // Vote only once per ballot. A retransmission gets the same reply, or none if the instance has since
+      // been accepted.
       if (instance.voted !== m.ballot) {
         instance.lead = null;
         const answer = ctx.rules.answerTo(node, instance, m);
@@ -289,7 +316,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null || isCommitted(instance)) return;
       if (m.brief && m.operation !== null && instance.operation?.id !== m.operation.id) {
-        ctx.send(from, { kind: "ask", replica: m.replica, index: m.index, lacks: true }); // it was lost, or is overtaken
+        // The message that carried the command was lost or is still in flight.
+        ctx.send(from, { kind: "ask", replica: m.replica, index: m.index, lacks: true });
         return;
       }
       if (instance.status !== "none") noteUsual(node, m.replica, ctx.localTime() - instance.touched, ctx);
@@ -342,7 +370,8 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null || isCommitted(instance) || m.ballot <= instance.ballot) return;
       instance.ballot = m.ballot;
-      instance.lead = null; // somebody else has taken it over; if that fails, the timer takes it back
+      // Another replica is recovering the instance. If it fails, the timer retries here.
+      instance.lead = null;
       instance.touched = ctx.localTime();
     },
   },

@@ -1,53 +1,55 @@
 /**
- * EPaxos: executing committed commands in an order that every replica finds alike.
+ * EPaxos command execution, in an order that every replica derives independently (Moraru et al., SOSP 2013,
+ * §4.3.2).
  *
- * Source: Moraru et al., SOSP 2013, §4.3.2: dependencies form a graph; its strongly connected components are executed in
- * inverse topological order (a dependency before what depends on it), the commands of one component by sequence number.
- * Components are found by Tarjan's algorithm (SIAM J. Computing 1(2), 1972), with a stack of its own, since chains of
- * dependencies may be long.
+ * The strongly connected components of the dependency graph execute in reverse topological order, and the
+ * commands within a component by sequence number. Components are found with Tarjan's algorithm (SIAM J.
+ * Computing 1(2), 1972), using an explicit stack because dependency chains can be long.
  *
- * A dependency stands for all the interfering instances of its replica up to its number, so that n of them behind one key
- * have n² edges. Beside the instances the graph has their *prefixes*: a list of pending instances up to a place leads to
- * the one there and to the prefix one shorter. Instances reach one another as before, by edges as many as there are.
+ * A dependency on an instance implies one on all earlier interfering instances of the same replica, so n
+ * commands on one key would need O(n²) edges. To keep the graph linear, it has an extra vertex for each
+ * *prefix* of a replica's pending list. A prefix has two edges: to its last instance, and to the prefix that
+ * is one shorter.
  */
 import { dropExecuted } from "./memory.ts";
 import { enlist, forgetPending, type PendingOfKey, pendingBeside, uncommittedBefore } from "./pending.ts";
 import { type Ctx, type EPaxosNode, type Instance, interfere, isCommitted, noteWrite } from "./state.ts";
 
-/** Tarjan's marks of an instance, or of a prefix: the list and the place it ends at. */
+/** A vertex in Tarjan's algorithm, which represents either an instance or a prefix of a pending list. */
 interface Mark {
   readonly instance: Instance;
-  /** Null for an instance; for a prefix the list, of which `instance` stands at `at`. */
+  /** For a prefix, the pending list, in which `instance` is at position `at`. For an instance, null. */
   readonly list: readonly Instance[] | null;
   readonly at: number;
   readonly number: number;
   low: number;
   onStack: boolean;
-  /** How many of its edges have been followed. */
+  /** Number of outgoing edges visited so far. */
   followed: number;
 }
 
-/** One search for what must be executed before an instance. */
+/** State of one depth-first search through an instance's dependencies. */
 interface Search {
   readonly instances: Map<Instance, Mark>;
-  /** By the instance at their end. */
+  /** Prefix vertices, keyed by their last instance. */
   readonly prefixes: Map<Instance, Mark>;
   readonly stack: Mark[];
   readonly path: Mark[];
 }
 
 /**
- * Executes an instance and all it depends on; false when some of that is not committed yet.
+ * Executes `root` and its transitive dependencies. Returns false, and executes nothing, if any is
+ * uncommitted.
  *
- * Behind a replica that is down hundreds wait, in chains, and one more commit seldom frees any. So what is found to wait
- * hangs on what stopped it, and is looked at again once that is *executed*: when it is committed, and itself waits for
- * something, all that hangs on it waits for that too, and is not touched.
+ * Hundreds of instances can be blocked behind a crashed replica, and a single commit rarely unblocks any. A
+ * blocked instance therefore registers with its blocker and is retried only when the blocker *executes*. If
+ * the blocker commits but is itself blocked, its waiters are left alone.
  */
 export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
   if (root.status === "executed") return true;
   let stop = stopOf(node, root);
   if (stop === null && comesAfterNothing(node, root)) {
-    apply(node, root, ctx); // the common case
+    apply(node, root, ctx); // The common case.
     return true;
   }
   enlist(node, root);
@@ -61,15 +63,16 @@ export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
   return true;
 }
 
-/** What keeps a committed instance from being executed, as far as it can be told without a search, or null. */
+/** Returns an uncommitted instance that blocks `instance`, or null if none can be found without a search. */
 const stopOf = (node: EPaxosNode, instance: Instance): Instance | null =>
   standsBehind(instance) ?? uncommittedBefore(node, instance);
 
-/** What an instance was found to wait for, and that by now, to the end; null when there is nothing uncommitted there. */
+/** Follows the `waitsFor` chain and returns the uncommitted instance at its end, or null if there is none. */
 function standsBehind(instance: Instance): Instance | null {
   let last = instance;
   while (last.waitsFor !== null && isCommitted(last.waitsFor)) last = last.waitsFor;
-  // The next to ask finds it at once. Not past the last that is committed: what it hangs on may let go of it.
+  // Compress the path, but only up to the last committed instance, because its blocker may turn out not to
+  // interfere.
   for (let at = instance; at !== last; ) {
     const next = at.waitsFor as Instance;
     at.waitsFor = last;
@@ -79,8 +82,9 @@ function standsBehind(instance: Instance): Instance | null {
 }
 
 /**
- * Now known, but not executed: whatever hangs on it and comes after it waits on. While it was not known, others had to hang
- * on it too: those of other keys, and reads of a read, or what waits through one.
+ * Wakes the waiters that may not depend on `known`, whose command has just become known. Until then, they had
+ * to assume that it interferes. They include commands on other keys and, if `known` is a read, other reads
+ * and indirect waiters.
  */
 export function wakeStrangers(node: EPaxosNode, known: Instance): void {
   if (known.waiters === null) return;
@@ -96,7 +100,7 @@ export function wakeStrangers(node: EPaxosNode, known: Instance): void {
   }
 }
 
-/** Looks again at what waited for those that have been executed, and for what these have. */
+/** Retries every woken instance, including those that the retries wake in turn. */
 export function executeWoken(node: EPaxosNode, ctx: Ctx): void {
   for (let next = node.woken.pop(); next !== undefined; next = node.woken.pop()) {
     if (next.status !== "committed") continue;
@@ -111,7 +115,10 @@ function waitFor(instance: Instance, stop: Instance): void {
   stop.waiters.add(instance);
 }
 
-/** Finds the components to be executed, in order; an instance that is not committed yet ends the search, and is returned. */
+/**
+ * Collects the strongly connected components reachable from `root`, in execution order. Stops early and
+ * returns the blocker if it reaches an uncommitted instance. Otherwise, returns null.
+ */
 function search(node: EPaxosNode, root: Instance, components: Instance[][]): Instance | null {
   const found: Search = { instances: new Map(), prefixes: new Map(), stack: [], path: [] };
   const { stack, path } = found;
@@ -123,7 +130,7 @@ function search(node: EPaxosNode, root: Instance, components: Instance[][]): Ins
       const entered = path[path.length - 1];
       const stop = entered.list === null ? stopOf(node, entered.instance) : null;
       if (stop === null) continue;
-      // All on the stack leads here: the path does, and the rest of the stack leads to the path.
+      // Every vertex on Tarjan's stack can reach this one, so all of them are blocked.
       for (const { instance, list } of stack) if (list === null) waitFor(instance, stop);
       return stop;
     }
@@ -138,7 +145,7 @@ function search(node: EPaxosNode, root: Instance, components: Instance[][]): Ins
   return null;
 }
 
-/** Nothing pending comes before it. */
+/** Returns whether `root` has no dependency that is committed but not yet executed. */
 function comesAfterNothing(node: EPaxosNode, root: Instance): boolean {
   const pending = pendingBeside(node, root);
   if (pending === null) return true;
@@ -156,13 +163,19 @@ function comesAfterNothing(node: EPaxosNode, root: Instance): boolean {
 
 const NOTHING: readonly Instance[] = [];
 
-/** What is pending of one replica that may come before an instance: edges are a replica's writes and its reads in turn. */
+/**
+ * Returns the pending list that an instance's edge leads to. Edge 2r leads to replica r's writes, and edge 2r
+ * + 1 to its reads, on which only a write depends.
+ */
 function listBefore({ operation }: Instance, pending: PendingOfKey, edge: number): readonly Instance[] {
   if ((edge & 1) === 0) return pending.writes[edge >> 1];
   return operation?.kind === "write" ? pending.reads[edge >> 1] : NOTHING;
 }
 
-/** Follows the next edge of a mark: to what was not marked, to what was, or there is none left. */
+/**
+ * Follows a vertex's next edge. Returns "entered" if it leads to a new vertex, "known" if it leads to a
+ * visited one or nowhere, and "done" if no edges remain.
+ */
 function follow(node: EPaxosNode, found: Search, mark: Mark): "entered" | "known" | "done" {
   const { instance, list, at } = mark;
   const edge = mark.followed++;
@@ -202,7 +215,9 @@ function enter(found: Search, instance: Instance, list: readonly Instance[] | nu
   path.push(mark);
 }
 
-/** The place of the last instance whose number is at most `index`, −1 for none. */
+/**
+ * Returns the position in `list` of the last instance whose index is at most `index`, or -1 if there is none.
+ */
 function lastUpTo(list: readonly Instance[], index: number): number {
   let [low, high] = [0, list.length];
   while (low < high) {
@@ -213,7 +228,7 @@ function lastUpTo(list: readonly Instance[], index: number): number {
   return low - 1;
 }
 
-/** The instances above a mark on the stack, and its own, in the order of execution. */
+/** Pops the component rooted at `root` off the stack, and returns its instances in execution order. */
 function component(stack: Mark[], root: Mark): Instance[] {
   const members: Instance[] = [];
   for (;;) {
@@ -229,7 +244,7 @@ function apply(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   const { operation, replica } = instance;
   instance.status = "executed";
   forgetPending(instance);
-  instance.waitsFor = null; // or the last instance of a chain would keep all of it in memory
+  instance.waitsFor = null; // Otherwise, the last instance of a chain would keep the whole chain in memory.
   if (instance.waiters !== null) for (const waiting of instance.waiters) node.woken.push(waiting);
   instance.waiters = null;
   node.blocked.delete(instance);
@@ -250,7 +265,9 @@ function apply(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   if (replica === node.id) ctx.reply(operation, operation.kind === "write" ? operation.id : key.value);
 }
 
-/** Everything before `executed` is. */
+/**
+ * Advances `executed[replica]` past all contiguous executed instances, and garbage-collects them if possible.
+ */
 function advance(node: EPaxosNode, replica: number): void {
   const log = node.logs[replica];
   while (log.get(node.executed[replica])?.status === "executed") node.executed[replica]++;

@@ -1,12 +1,14 @@
 /**
- * EPaxos: the disk, and what may be forgotten, namely what every replica has executed and has on its disk.
+ * EPaxos checkpoints, crash recovery, and garbage collection. This design is Protolab's own, because Moraru
+ * et al., SOSP 2013, do not specify when instances can be dropped.
  *
- * Source: own design; Moraru et al., SOSP 2013, leave open when instances are dropped.
+ * An instance is dropped once every replica has executed it and persisted its commit. Each replica
+ * periodically persists the commits that it has learned, and piggybacks its execution progress on its
+ * replies. Command leaders compute the minimum and piggyback it on Commit messages, so that replicas without
+ * clients learn it too.
  *
- * Now and then a replica writes down what it heard to be committed, and then tells with every answer how far it has
- * executed. The leaders learn from that what all have executed, and tell it with every commit: replicas that lead nothing
- * have to know it too, and hear from nobody but leaders. Only what is on the disk is told, for whoever forgets what it has
- * executed can ask nobody any more.
+ * Replicas report only durable progress. Otherwise, a replica could lose a commit in a crash after all its
+ * peers have dropped it.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { enlist, noteCommitted } from "./pending.ts";
@@ -22,7 +24,10 @@ import {
 } from "./state.ts";
 import { greatest } from "./vectors.ts";
 
-/** Writes down what was heard to be committed; once that is durable, what is executed by now may be told. */
+/**
+ * Persists the commits learned since the last checkpoint. Once they are durable, the replica may report its
+ * current execution progress.
+ */
 export function checkpoint(node: EPaxosNode, ctx: Ctx): void {
   const saved = node.executedAt[node.id];
   if (node.unsaved.length === 0 && greatest(saved, node.executed) === saved) return;
@@ -36,7 +41,7 @@ export function saveHeard(node: EPaxosNode, ctx: Ctx): void {
   ctx.persist(record);
 }
 
-/** Everything a disk tells, before anything is executed. */
+/** Restores all instances from disk after a crash, without executing any. */
 export function restore(node: EPaxosNode, disk: EPaxosDurable, ctx: Ctx): void {
   for (const record of disk.instances.values()) {
     const instance = instanceOf(node, record.replica, record.index);
@@ -61,19 +66,19 @@ export function restore(node: EPaxosNode, disk: EPaxosDurable, ctx: Ctx): void {
   }
 }
 
-/** A replica has told how far it has executed, or this one has saved it. */
+/** Records replica `by`'s durable execution progress. `by` may be this replica. */
 export function noteExecutedAt(node: EPaxosNode, by: NodeId, executed: readonly number[]): void {
   const known = node.executedAt[by];
   const now = greatest(known, executed);
-  if (now === known) return; // mostly: it changes once in a patience
+  if (now === known) return; // The common case, because progress changes only once per checkpoint.
   node.executedAt[by] = now;
   noteExecutedEverywhere(node, leastExecuted(node, known, now));
 }
 
 /**
- * So far all have executed, after one of them has told that it is at `now` and no longer at `known`. Only where it was among the
- * last can that be further than before: to ask all replicas about all, each time that one tells, took a large group longer
- * than its commands.
+ * Returns the element-wise minimum of all replicas' progress, after one replica has advanced from `known` to
+ * `now`. Only elements in which that replica was at the minimum are recomputed. In a large cluster, a full
+ * O(n²) scan would dominate the run time.
  */
 function leastExecuted(
   { executedAt, executedEverywhere }: EPaxosNode,
@@ -94,7 +99,7 @@ function leastExecuted(
   return least;
 }
 
-/** So far all have executed, as found here or told by another. */
+/** Records the progress that all replicas have reached, and drops the instances that it covers. */
 export function noteExecutedEverywhere(node: EPaxosNode, executed: readonly number[]): void {
   const now = greatest(node.executedEverywhere, executed);
   if (now === node.executedEverywhere) return;
@@ -102,7 +107,10 @@ export function noteExecutedEverywhere(node: EPaxosNode, executed: readonly numb
   for (let replica = 0; replica < node.group; replica++) dropExecuted(node, replica);
 }
 
-/** Drops what every replica has executed and saved; which was the last of a key is remembered. */
+/**
+ * Drops `replica`'s instances that every replica has executed and persisted. Remembers the last one dropped
+ * for each key, which recovery needs.
+ */
 export function dropExecuted(node: EPaxosNode, replica: NodeId): void {
   const log = node.logs[replica];
   const end = Math.min(node.executed[replica], node.executedEverywhere[replica]);

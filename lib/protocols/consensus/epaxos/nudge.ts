@@ -1,7 +1,6 @@
 /**
- * EPaxos: what a replica looks after from time to time.
- *
- * Source: when is left open by Moraru et al., SOSP 2013, §4.3.3 ("if a replica suspects another has failed").
+ * EPaxos timeouts: a periodic check for stalled instances. The timing is Protolab's choice, because Moraru et
+ * al., SOSP 2013, §4.3.3, say only "if a replica suspects another has failed".
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
@@ -13,35 +12,42 @@ import { beginAccept, sendLead } from "./rounds.ts";
 import { type Ctx, type EPaxosNode, instanceOf, isCommitted, type Lead } from "./state.ts";
 import { askAgain } from "./trial.ts";
 
-/** Who has not answered by now is further than was thought: the next command asks others to be fast. */
+/** Raises the latency estimate of each peer that has not replied, so that the next fast quorum avoids it. */
 function blameTheSilent(node: EPaxosNode, lead: Lead, now: number): void {
   for (let peer = 0; peer < node.group; peer++)
     if (!includes(lead.answers, peer)) node.lag[peer] = Math.max(node.lag[peer], now - lead.begun);
 }
 
-/** Patiences after which an instance is looked after again, at most. */
+/** Maximum multiplier for an instance's timeout. */
 const MOST_CALM = 8;
 
-/** Of what a replica's commands usually take: then its instance is taken for lost. */
+/**
+ * An instance times out no sooner than this multiple of the average commit time of its replica's commands.
+ */
 const TIMES = 2;
 
-/** How long a command of a replica took; one that waited for a fault to end says little of the next. */
+/**
+ * Updates the moving average of `replica`'s commit time. The sample is capped, because a command that was
+ * delayed by a fault says little about the next one.
+ */
 export function noteUsual(node: EPaxosNode, replica: NodeId, took: number, ctx: Ctx): void {
   const usual = node.usual[replica];
   node.usual[replica] += (Math.min(took, 4 * Math.max(usual, ctx.settings.patience)) - usual) / 8;
 }
 
 /**
- * Now and then: what has not moved goes the slow way, is sent again, or is taken over.
+ * Handles the periodic timer. A stalled instance falls back to the slow path, is retransmitted, or is
+ * recovered.
  *
- * Each time an instance is left alone for twice as long: nobody answers a replica that is cut off, and replicas that take
- * over one instance undo each other's work.
+ * Each instance's timeout backs off exponentially, because a partitioned replica gets no replies and
+ * competing recoveries preempt each other.
  */
 export function nudge(node: EPaxosNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
-  ctx.barrier(); // what is sent again may not have been durable enough to be sent at all
+  ctx.barrier(); // A retransmission must not go out before the state behind the original message is durable.
   const now = ctx.localTime();
-  // What has not left the own port is not lost; and nobody could be asked before it has.
+  // Suspend timeouts while the send queue is backed up. Queued messages are not lost, and retransmissions
+  // would only wait behind them.
   const isSending = isBusy(ctx.backlog(), patience);
   for (let replica = 0; replica < node.group; replica++) {
     const wait = Math.max(adaptiveTimeout(patience, ctx), TIMES * node.usual[replica]);
@@ -50,7 +56,7 @@ export function nudge(node: EPaxosNode, ctx: Ctx): void {
       const heardOf = log.get(index) !== undefined;
       const instance = instanceOf(node, replica, index);
       if (instance === null || isCommitted(instance)) continue;
-      // A later one has overtaken it, or it is lost: of a gap patience begins when it is seen.
+      // This instance is a gap in the log, so start its timeout when the gap is first noticed.
       if (!heardOf) instance.touched = now;
       if (isSending || !(now - instance.touched >= wait * instance.calm)) continue;
       const { lead } = instance;

@@ -1,9 +1,10 @@
 /**
- * EPaxos: what is committed and not executed, so that an execution finds what it comes after without looking at the rest;
- * and what is held back until that is executed.
+ * A per-key index of the EPaxos instances that are committed but not yet executed ("pending"), and the
+ * admission control that prevents execution livelock. This is Protolab's own design for Moraru et al., SOSP
+ * 2013, §4.3.2.
  *
- * Source: own design, for Moraru et al., SOSP 2013, §4.3.2. Dependencies name the latest interfering instance of each
- * replica and stand for all before it; behind a hot key or a slow disk these are thousands.
+ * A dependency names one instance per replica and implies all earlier ones. With a hot key or a slow disk,
+ * there can be thousands, so execution uses this index instead of scanning the logs.
  */
 import type { Operation } from "../../../simulation/protocol.ts";
 import {
@@ -17,19 +18,23 @@ import {
 } from "./state.ts";
 import { perReplica } from "./vectors.ts";
 
-/** Of one key, by replica: in order of their numbers. */
+/** The pending instances on one key. There is one list per replica, sorted by instance index. */
 export interface PendingOfKey {
   count: number;
   readonly writes: readonly Instance[][];
   readonly reads: readonly Instance[][];
 }
 
-/** So many wait whatever the patience: it may be longer than the run. */
+/**
+ * Above this many pending instances on a key, hold back requests even if `patience` has not elapsed, because
+ * it may be longer than the run.
+ */
 const MANY = 1000;
 
 /**
- * Has a command of a key been committed here for long, and still waits for others, or do very many? Then a new one of that
- * key would be what these come to wait for next, without end (execution livelock): old ones are completed first.
+ * Returns whether new commands on `key` must be held back, because a pending one has waited longer than
+ * `patience` or too many are pending. Otherwise, new commands could keep extending the dependency chain
+ * (execution livelock).
  */
 export function isBehind(node: EPaxosNode, key: number, ctx: Ctx): boolean {
   const pending = node.pending.get(key);
@@ -43,18 +48,18 @@ export function isBehind(node: EPaxosNode, key: number, ctx: Ctx): boolean {
   return false;
 }
 
-/** Keeps a request until what is old of its key is executed. */
+/** Holds back a request until the old commands on its key have executed. */
 export function holdBack(node: EPaxosNode, operation: Operation): void {
   let held = node.held.get(operation.key);
   if (held === undefined) {
     held = new Map();
     node.held.set(operation.key, held);
   }
-  held.set(operation.id, operation); // asked again, it is still one
+  held.set(operation.id, operation); // Keyed by ID, so that a retry is not queued twice.
   node.heldBack++;
 }
 
-/** Takes out the requests that need not be kept any longer. */
+/** Removes and returns the held requests whose keys are no longer backlogged. */
 export function letGo(node: EPaxosNode, ctx: Ctx): Operation[] {
   const free: Operation[] = [];
   for (const [key, held] of node.held) {
@@ -65,17 +70,20 @@ export function letGo(node: EPaxosNode, ctx: Ctx): Operation[] {
   return free;
 }
 
-/** An instance is committed with the attributes it has now. */
+/** Marks an instance as committed with its current attributes. */
 export function noteCommitted(node: EPaxosNode, instance: Instance): void {
   instance.status = "committed";
   instance.lead = null;
-  instance.waitsFor = null; // what it waits for is to be found out
+  instance.waitsFor = null; // Execution will determine the blocker, if any.
   noteConflict(node, instance);
 }
 
-/** Lists an instance that cannot be executed as soon as it is committed; most can, and are never listed. */
+/**
+ * Adds an instance to its key's pending list. Most instances execute as soon as they commit and are never
+ * added.
+ */
 export function enlist(node: EPaxosNode, instance: Instance): void {
-  if (instance.operation === null || instance.pending !== null) return; // a no-op comes before and after nothing
+  if (instance.operation === null || instance.pending !== null) return; // A no-op interferes with nothing.
   instance.pending = pendingOf(node, instance.operation.key);
   instance.pending.count++;
   const list = listOf(instance, instance.pending);
@@ -85,7 +93,7 @@ export function enlist(node: EPaxosNode, instance: Instance): void {
   else list.splice(at, 0, instance);
 }
 
-/** It has been executed. */
+/** Removes an executed instance from its pending list. */
 export function forgetPending(instance: Instance): void {
   if (instance.pending === null) return;
   const list = listOf(instance, instance.pending);
@@ -99,7 +107,7 @@ export function forgetPending(instance: Instance): void {
 const listOf = ({ operation, replica }: Instance, { writes, reads }: PendingOfKey): Instance[] =>
   (operation?.kind === "write" ? writes : reads)[replica];
 
-/** What is pending beside an instance, which need not be listed itself. */
+/** Returns the pending lists for an instance's key, whether or not the instance is in them, or null. */
 export const pendingBeside = (node: EPaxosNode, { operation, pending }: Instance): PendingOfKey | null =>
   operation === null ? null : (pending ?? node.pending.get(operation.key) ?? null);
 
@@ -115,9 +123,10 @@ function pendingOf(node: EPaxosNode, key: number): PendingOfKey {
 }
 
 /**
- * The latest instance that one may come after and that is not committed here, or null. A number stands for all instances of
- * its replica up to it; those whose command is known and does not interfere are not meant, whatever becomes of them: it
- * is that command or none.
+ * Returns an uncommitted instance on which the given instance may depend, or null.
+ *
+ * `deps[r]` covers all of replica r's instances up to that index. An instance whose command is known not to
+ * interfere is skipped, because it can commit only that command or a no-op.
  */
 export function uncommittedBefore(node: EPaxosNode, { deps, operation }: Instance): Instance | null {
   for (let replica = 0; replica < node.group; replica++) {
@@ -134,7 +143,7 @@ export function uncommittedBefore(node: EPaxosNode, { deps, operation }: Instanc
   return null;
 }
 
-/** The first instance of a replica that is not known to be committed. */
+/** Returns the index of `replica`'s first instance that is not known to be committed. */
 function firstGap(node: EPaxosNode, replica: number): number {
   const log = node.logs[replica];
   let index = Math.max(node.gaps[replica], log.first);
@@ -143,7 +152,7 @@ function firstGap(node: EPaxosNode, replica: number): number {
   return index;
 }
 
-/** When this replica proposed those of its commands that are not committed. */
+/** Returns the proposal times of this replica's uncommitted commands. */
 export function proposedAndOpen({ id, logs, gaps, next }: EPaxosNode): number[] {
   const proposed: number[] = [];
   for (let index = gaps[id]; index < next; index++) {

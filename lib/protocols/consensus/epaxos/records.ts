@@ -1,7 +1,6 @@
 /**
- * EPaxos on the wire and on the disk: sizes, records of instances, and a command as one number.
- *
- * Source: Moraru et al., SOSP 2013, §4; sizes are own estimates, settings tell them.
+ * EPaxos disk records, and the sizes of records and messages. The protocol is from Moraru et al., SOSP 2013,
+ * §4. The sizes are Protolab's estimates, based on `headerBytes`.
  */
 
 import type { Settings } from "./settings.ts";
@@ -16,7 +15,9 @@ export const messageBytes = (m: EPaxosMessage | EPaxosRecord, settings: Settings
 const recordsOf = (record: object): readonly EPaxosRecord[] =>
   "commits" in record ? (record as EPaxosCheckpoint).commits : [record as EPaxosRecord];
 
-/** A commit's record tells the attributes; the command stands on the disk with the vote, where there was one. */
+/**
+ * Returns a record's size in bytes. A commit record omits the command if an earlier vote has persisted it.
+ */
 function bytesOfRecord(record: EPaxosRecord, settings: Settings): number {
   const isKnown = record.voted >= 0 && (record.status === "committed" || record.status === "executed");
   return messageBytes(isKnown ? { ...record, operation: null } : record, settings);
@@ -26,7 +27,7 @@ export function recordBytes(record: object, settings: Settings): number {
   return recordsOf(record).reduce((bytes, one) => bytes + bytesOfRecord(one, settings), 0);
 }
 
-/** One number of a command and its attributes, for claims. */
+/** Hashes a command and its attributes into one number, for use in claims. */
 export function fingerprint({ operation, seq, deps }: Pick<Instance, "operation" | "seq" | "deps">): number {
   let hash = seq;
   for (const dep of deps) hash = (Math.imul(hash, 31) + dep + 1) | 0;
@@ -38,12 +39,12 @@ export function recordOf(instance: Instance): EPaxosRecord {
   return { replica, index, operation, seq, deps, status, ballot, voted, quorum };
 }
 
-/** Writes an instance down as it is. */
+/** Persists an instance's current state. */
 export function save(instance: Instance, ctx: Ctx): void {
   ctx.persist(recordOf(instance));
 }
 
-/** Above every replica's number: an instance is told by its index and its replica in one number. */
+/** Exclusive upper bound on replica IDs, used to pack an instance's index and replica into one map key. */
 const MOST_REPLICAS = 2 ** 20;
 
 export const durable = {

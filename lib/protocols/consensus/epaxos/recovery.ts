@@ -1,13 +1,15 @@
 /**
- * EPaxos: finishing the instance of a replica that does not.
+ * EPaxos recovery of a stalled instance (Explicit Prepare: Moraru et al., SOSP 2013, §4.3.3 and Figure 3).
  *
- * Source: Moraru et al., SOSP 2013, §4.3.3 and figure 3 (explicit prepare).
+ * The recovering replica collects promises from a majority and acts on the votes that they report:
+ * - An accepted command may have committed, so it goes through the Accept phase again.
+ * - Identical votes from all responding members of the fast quorum are a *trace* of a possible fast commit.
+ *   With at least floor(n/2) of them, plus the command leader's own, a majority has voted for these
+ *   attributes, so they can be accepted. With fewer, they must first pass TryPreAccept (see `trial.ts`).
+ * - Anything else did not commit, and goes through both phases again with the fast path disabled.
  *
- * Promises of a majority say what may have happened: an accepted command may be committed; equal votes of all those among
- * them that are of the leader's fast quorum may be the trace of a fast commit; anything else was not committed, and goes
- * through both phases again, never fast. (Where the leader names its fast quorum each message tells it; where anybody may be of
- * it, those are who voted for what the leader gave.) Of floor(n/2) such votes and the leader's own, a majority has voted so,
- * and the attributes can be accepted. Of fewer, they must be tried first: `epaxos-trial.ts`.
+ * A named fast quorum is recorded in every vote. Otherwise, the possible members are the replicas that may
+ * have voted for the command leader's attributes.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { countVotes, except, firstNodes, includes, just } from "../vote-sets.ts";
@@ -25,7 +27,10 @@ import { beginTrial, type Trace } from "./trial.ts";
 
 type Promised = Extract<EPaxosMessage, { kind: "promise" }>;
 
-/** Asks for promises in a ballot of this replica's above any it knows. */
+/**
+ * Starts recovery by sending Prepare with a ballot higher than any that this replica has seen for the
+ * instance.
+ */
 export function takeOver(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   const ballot = (Math.floor(instance.ballot / node.group) + 1) * node.group + node.id;
   node.recoveries++;
@@ -43,7 +48,10 @@ function promiseOf(instance: Instance, ballot: number, rules: EPaxosRules): Prom
   return { kind: "promise", ballot, replica, index, operation, seq, deps, status, voted, quorum, forgot };
 }
 
-/** Promises a higher ballot, with what was voted for before; false when a higher one was promised. */
+/**
+ * Handles Prepare by promising `ballot` and reporting the last vote. Returns false if a higher ballot was
+ * already promised.
+ */
 export function answerPrepare(instance: Instance, ballot: number, from: NodeId, ctx: Ctx): boolean {
   if (ballot < instance.ballot || !ctx.rules.mayVote(instance, ballot)) return false;
   instance.ballot = ballot;
@@ -54,7 +62,7 @@ export function answerPrepare(instance: Instance, ballot: number, from: NodeId, 
   return true;
 }
 
-/** Figure 3, lines 28–40: a majority has promised; what must the instance become? */
+/** Decides how to finish the instance once a majority has promised (Figure 3, lines 28–40). */
 export function considerPromises(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   const { promises, ballot } = instance.lead as Lead;
   const highest = Math.max(...promises.map(({ promise }) => promise.voted));
@@ -66,7 +74,7 @@ export function considerPromises(node: EPaxosNode, instance: Instance, ctx: Ctx)
     beginAccept(node, instance, ballot, accepted, ctx);
     return;
   }
-  // Its ballot of round 0 is its leader's number.
+  // A fast commit is possible only in the initial ballot, whose number is the command leader's ID.
   const find = ctx.settings.fastVotes === "first" ? traceOfFirstAnswers : traceOfFastCommit;
   const trace =
     highest === instance.replica
@@ -81,7 +89,7 @@ export function considerPromises(node: EPaxosNode, instance: Instance, ctx: Ctx)
   }
 }
 
-/** Equal votes for what may have been committed fast, the leader's own apart, and by whom; null when it was not. */
+/** Finds identical votes that could be part of a fast commit. Returns null if a fast commit is ruled out. */
 type FindTrace = (
   promises: Lead["promises"],
   leader: NodeId,
@@ -90,12 +98,14 @@ type FindTrace = (
 ) => Trace | null;
 
 /**
- * Any replicas may have been the leader's first, if they voted for what it gave: all of those that have, and that are silent.
- * A leader that has crashed is no better than a silent one, but for its own vote.
+ * Finds a trace when any replicas can form the fast quorum. The possible members are those that voted for the
+ * command leader's attributes and those that have not responded. A leader that has restarted cannot rule out
+ * a commit, but its vote counts.
  */
 const traceOfFirstAnswers: FindTrace = (promises, leader, group, fastQuorum) => {
   const own = promises.find(({ by }) => by === leader)?.promise;
-  if (own !== undefined && !own.forgot) return null; // it would have told itself
+  // If the leader had committed, it would have replied with Commit.
+  if (own !== undefined && !own.forgot) return null;
   const votes: Promised[] = [];
   let quorum = firstNodes(group);
   for (const { by, promise } of promises) {
@@ -108,7 +118,10 @@ const traceOfFirstAnswers: FindTrace = (promises, leader, group, fastQuorum) => 
   return spare < 0 || command === undefined ? null : { command, votes: votes.length, quorum, spare };
 };
 
-/** It has not, where it would have told itself, or a vote of the fast quorum that it named is missing or differs. */
+/**
+ * Finds a trace when the fast quorum is named. A fast commit is ruled out if the command leader has promised,
+ * or if a responding member's vote is missing or different.
+ */
 const traceOfFastCommit: FindTrace = (promises, leader) => {
   if (promises.some(({ by }) => by === leader)) return null;
   const quorum = promises.find(({ promise }) => promise.voted === leader)?.promise.quorum ?? 0;

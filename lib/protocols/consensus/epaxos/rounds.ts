@@ -1,7 +1,6 @@
 /**
- * EPaxos: the rounds that a replica leads on an instance, and the rules on which their safety rests.
- *
- * Source: Moraru, Andersen & Kaminsky, SOSP 2013, §4.3 and figure 2.
+ * The EPaxos commit protocol on the leader's side, and its safety rules (Moraru, Andersen & Kaminsky, SOSP
+ * 2013, §4.3 and Figure 2).
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { firstNodes, inBoth, includes, including, just, type NodeSet } from "../vote-sets.ts";
@@ -21,36 +20,41 @@ import {
 
 export type Of<K extends EPaxosMessage["kind"]> = Extract<EPaxosMessage, { kind: K }>;
 
-/** The decisions on which safety rests. */
+/** The safety-critical decisions. A mutant injects a known bug by replacing one of them. */
 export interface EPaxosRules {
-  /** §4.3.1: may this leader commit in one round, by so many answers of its fast quorum? */
+  /**
+   * Returns whether the fast path succeeds, given the number of fast-quorum replies and whether they all
+   * match (§4.3.1).
+   */
   mayCommitFast(answers: number, alike: boolean, fastQuorum: number): boolean;
-  /** Whose answers count for that. */
+  /** Returns whether a reply from `from` counts toward the fast quorum. */
   isOfFastQuorum(lead: Lead, from: NodeId): boolean;
-  /** What a replica answers to a leader's attributes: those and what it knows itself. */
+  /** Returns the attributes for a PreAccept reply: the leader's, extended with locally known conflicts. */
   answerTo(node: EPaxosNode, instance: Instance, m: Of<"preAccept">): Attributes;
-  /** Attributes of the slow path: everything that anybody in the quorum knew. */
+  /** Merges a reply into the slow path's attributes, which are the union of all replies. */
   merge(known: Attributes, answer: Attributes): Attributes;
-  /** A majority, for the slow path and for recovery. */
+  /** Returns the quorum size for the slow path and for recovery. */
   majority(group: number): number;
-  /** Promises made to a higher ballot bind. */
+  /** Returns whether the replica may vote in `ballot`, given the highest ballot that it has promised. */
   mayVote(instance: Instance, ballot: number): boolean;
-  /** A leader that has crashed since does not know whether it committed. */
+  /** Returns whether the command leader has restarted, and so may have committed without remembering it. */
   hasForgotten(instance: Instance): boolean;
-  /** A leader's commit is durable before other replicas hear of it. */
+  /** Persists the leader's commit before it is sent to other replicas. */
   saveCommit(instance: Instance, ctx: Ctx): void;
   saveVote(instance: Instance, ctx: Ctx): void;
-  /** §4.3.2: a command waits for what it depends on. */
+  /** Executes a command after its dependencies (§4.3.2). Returns false if it is blocked. */
   execute(node: EPaxosNode, instance: Instance, ctx: Ctx): boolean;
-  /** Of a failed leader's instance: what equal votes of its fast quorum, and so many, tell. */
+  /** Chooses the next recovery step, given the number of identical fast-quorum votes that were found. */
   readTrace(votes: number, group: number): "accept" | "try" | "ignore";
-  /** What a replica can say of attributes that may have been committed fast. */
+  /**
+   * Returns this replica's verdict on whether the attributes in `m` could have committed on the fast path.
+   */
   verdict(node: EPaxosNode, instance: Instance, m: TryPreAccept): Verdict;
-  /** What is told to be executed is durable before, for nobody keeps it then. */
+  /** Persists learned commits before they are reported as executed, since peers may then drop them. */
   saveHeard(node: EPaxosNode, ctx: Ctx): void;
 }
 
-/** Makes the attributes an instance's own, voted for in a ballot. */
+/** Records this replica's vote for a command and its attributes in `ballot`. */
 export function vote(
   node: EPaxosNode,
   instance: Instance,
@@ -69,7 +73,7 @@ export function vote(
   noteConflict(node, instance);
 }
 
-/** A round that nobody else has answered yet. */
+/** Creates the leader's state for a new round, with only its own vote counted. */
 export function newLead(
   node: EPaxosNode,
   phase: Lead["phase"],
@@ -96,7 +100,9 @@ export function newLead(
   };
 }
 
-/** This replica and those that have answered it soonest, as a set; of equals the next by number. */
+/**
+ * Returns a quorum of `size` replicas: this one and its fastest peers. Ties go to the next ID in ring order.
+ */
 function nearest({ id, group, lag }: EPaxosNode, size: number): NodeSet {
   let quorum = just(id);
   for (let k = 1; k < size; k++) {
@@ -110,7 +116,7 @@ function nearest({ id, group, lag }: EPaxosNode, size: number): NodeSet {
   return quorum;
 }
 
-/** Phase 1 of an instance in a ballot this replica leads: what must the command come after? */
+/** Starts phase 1 (PreAccept), which collects the command's dependencies. */
 export function beginPreAccept(
   node: EPaxosNode,
   instance: Instance,
@@ -127,13 +133,13 @@ export function beginPreAccept(
   instance.lead = newLead(node, "preaccept", ballot, { seq, deps }, ctx);
   instance.lead.quorum = quorum;
   instance.lead.fastAnswers = inBoth(quorum, just(node.id));
-  if (anybody) instance.lead.alike = { seq, deps }; // who answers must know of nothing else
+  if (anybody) instance.lead.alike = { seq, deps }; // Replies must match the leader's own attributes.
   instance.touched = ctx.localTime();
   ctx.rules.saveVote(instance, ctx);
   sendLead(instance, ctx);
 }
 
-/** Phase 2: the attributes are fixed, if a majority takes them. */
+/** Starts phase 2 (Accept), which commits the attributes once a majority accepts them. */
 export function beginAccept(
   node: EPaxosNode,
   instance: Instance,
@@ -150,7 +156,7 @@ export function beginAccept(
   sendLead(instance, ctx);
 }
 
-/** Sends what the round of this leader asks, for the first time or again. */
+/** Broadcasts or retransmits the request for the round that this replica is leading. */
 export function sendLead(instance: Instance, ctx: Ctx): void {
   const { replica, index, operation, quorum, lead } = instance;
   if (lead === null) return;
@@ -162,7 +168,7 @@ export function sendLead(instance: Instance, ctx: Ctx): void {
   else ctx.broadcast({ kind: "preAccept", ballot, replica, index, operation, seq, deps, quorum });
 }
 
-/** What a replica answered in phase 1, and how soon. */
+/** Records a PreAccept reply and updates the sender's latency estimate. */
 export function noteAnswer(node: EPaxosNode, lead: Lead, m: Attributes, from: NodeId, ctx: Ctx): void {
   lead.answers = including(lead.answers, from);
   const took = ctx.localTime() - lead.begun;

@@ -1,7 +1,6 @@
 /**
- * EPaxos: settings.
- *
- * Source: Moraru, Andersen & Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.
+ * EPaxos settings (Moraru, Andersen & Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP
+ * 2013, §4).
  */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import { headerBytesSetting } from "../settings.ts";

@@ -1,7 +1,6 @@
 /**
- * EPaxos: messages, instances, and which commands interfere.
- *
- * Source: Moraru, Andersen & Kaminsky, "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4.
+ * EPaxos messages, instances, replica state, and the interference relation (Moraru, Andersen & Kaminsky,
+ * "There Is More Consensus in Egalitarian Parliaments", SOSP 2013, §4).
  */
 
 import { IdSet } from "../../../core/id-set.ts";
@@ -15,19 +14,22 @@ import { comesAfterNone, greatest, noDeps, perReplica } from "./vectors.ts";
 
 export type Ctx = Context<Settings, EPaxosMessage, EPaxosRules>;
 
-/** What a command is ordered by: a sequence number, and the latest interfering instance of each replica (−1 for none). */
+/**
+ * A command's ordering attributes. `seq` orders commands within a dependency cycle. `deps[r]` is the index of
+ * replica r's latest interfering instance, or -1 if there is none.
+ */
 export interface Attributes {
   readonly seq: number;
   readonly deps: readonly number[];
 }
 
 interface OfInstance {
-  /** The replica whose instance it is, and its number there. */
+  /** The replica that owns the instance. `index` is the instance's position in that replica's log. */
   readonly replica: NodeId;
   readonly index: number;
 }
 interface Command extends OfInstance, Attributes {
-  /** null is a no-op, for an instance nobody knows a command of. */
+  /** Null for a no-op, which recovery commits if it finds no command. */
   readonly operation: Operation | null;
 }
 
@@ -45,9 +47,12 @@ export type EPaxosMessage =
       readonly ballot: number;
       readonly executed: readonly number[];
     })
-  /** `brief`: for those who have the command, which it only names (the authors' CommitShort). */
+  /** With `brief`, the message is sized as if it carried only the command's ID (the authors' CommitShort). */
   | (Command & { readonly kind: "commit"; readonly executed: readonly number[]; readonly brief: boolean })
-  /** Is it committed? `lacks`: the sender does not have the command. */
+  /**
+   * Requests Commit for an instance, if it has committed. `lacks` is true if the sender needs the command
+   * too.
+   */
   | (OfInstance & { readonly kind: "ask"; readonly lacks: boolean })
   | (OfInstance & { readonly kind: "prepare"; readonly ballot: number })
   | (Command & {
@@ -56,30 +61,40 @@ export type EPaxosMessage =
       readonly status: Status;
       readonly voted: number;
       readonly quorum: NodeSet;
-      /** It is the leader's, which has crashed since it proposed: it may have committed and cannot tell. */
+      /**
+       * True if the sender is the command leader and has restarted since proposing, so it may have committed.
+       */
       readonly forgot: boolean;
     })
   | TryPreAccept
   | (OfInstance & { readonly kind: "tried"; readonly ballot: number; readonly verdict: Verdict })
   | (OfInstance & { readonly kind: "refused"; readonly ballot: number })
-  /** To itself: what was executed when its last checkpoint began is on the own disk. */
+  /** Sent by a replica to itself. Arrives once the checkpoint that covers `executed` is durable. */
   | { readonly kind: "saved"; readonly executed: readonly number[] };
 
-/** In a recovery: may these be the attributes of a fast commit, and will what comes later come after it? */
+/**
+ * A recovery request to check whether these attributes could have committed on the fast path and, if so, to
+ * preaccept them.
+ */
 export interface TryPreAccept extends Command {
   readonly kind: "tryPreAccept";
   readonly ballot: number;
-  /** Those that may have been of the fast quorum, as a set, and how many of them it could do without. */
+  /** The replicas that may have been in the fast quorum. */
   readonly quorum: NodeSet;
+  /** Number of replicas by which `quorum` exceeds the fast quorum size. */
   readonly spare: number;
 }
-/** Here they may; it was not committed fast; or that depends on what becomes of another instance. */
+/**
+ * A reply to TryPreAccept:
+ * - `possible`: This replica knows nothing that rules out a fast commit.
+ * - `impossible`: The instance did not commit on the fast path.
+ * - `open`: The replica cannot decide yet, usually because the outcome depends on another instance.
+ */
 export type Verdict = "possible" | "impossible" | "open";
 
-/** How far an instance has come. */
 export type Status = "none" | "preaccepted" | "accepted" | "committed" | "executed";
 
-/** One instance, as a replica knows it. */
+/** One replica's view of an instance. */
 export interface Instance {
   readonly replica: NodeId;
   readonly index: number;
@@ -87,57 +102,64 @@ export interface Instance {
   seq: number;
   deps: readonly number[];
   status: Status;
-  /** Highest ballot promised, and the ballot in which the attributes were taken (Sutra 2019: two numbers, not one). */
+  /** The highest ballot promised. It must be tracked separately from `voted` (Sutra, IPL 156, 2020). */
   ballot: number;
   voted: number;
   /**
-   * Those whose votes, like this one, may commit it fast in that ballot, as a set: whom the leader named, or everybody; 0 where
-   * this vote may not, since it has other attributes than the leader gave, or the ballot is not the first.
+   * The fast quorum that this vote belongs to: the replicas that the leader named, or all of them. It is 0 if
+   * the vote cannot contribute to a fast commit, because it changed the leader's attributes or is not from
+   * the initial ballot.
    */
   quorum: NodeSet;
-  /** An own one, found on the disk after a crash: whether it was committed, and the client answered, is forgotten. */
+  /**
+   * True for this replica's own instance after a restart, when it may have committed without persisting that.
+   */
   forgot: boolean;
-  /** What this replica leads of it, or null. */
+  /** The round that this replica is leading for the instance, or null. */
   lead: Lead | null;
-  /** When it was last worked on, by this replica's clock. */
+  /** Local time of the last activity on this instance. */
   touched: number;
-  /** For how many patiences it is left alone; at first the longer, the later its turn to take over. */
+  /**
+   * Multiplier for the instance's timeout. It starts higher on replicas that are later in the recovery order.
+   */
   calm: number;
-  /** Its leader was asked whether it is committed: next this replica takes over. */
+  /** Whether this replica has queried the command leader. If so, the next timeout starts recovery. */
   asked: boolean;
-  /** Committed, and not executed: what it was found to wait for, by itself or through others, or null. */
+  /** The instance that blocks this one's execution, directly or transitively, or null. */
   waitsFor: Instance | null;
-  /** Committed, and not executed: what else of its key is; else null, and for a no-op. */
+  /** The pending lists for this instance's key while the instance is in them, and null otherwise. */
   pending: PendingOfKey | null;
-  /** Not executed: what was found to wait for it; null for nothing. */
+  /** Instances whose execution is blocked on this one, or null if there are none. */
   waiters: Set<Instance> | null;
 }
 
-/** A leader's round on one instance, in one ballot. */
+/** The leader's state for one phase of one ballot of an instance. */
 export interface Lead {
   phase: "preaccept" | "accept" | "prepare" | "try";
   ballot: number;
-  /** Replicas that answered, as a set, this one among them. */
+  /** Replicas that have replied, including this one. */
   answers: NodeSet;
-  /** The replicas whose answers alone decide whether it commits fast, as a set; 0: it may not. */
+  /** Replicas whose replies count toward the fast path, or 0 if the fast path is disabled. */
   quorum: NodeSet;
-  /** Of those, who answered; and what the first answered, null before. */
+  /** Members of `quorum` that have replied. */
   fastAnswers: NodeSet;
+  /** The attributes that all fast-quorum replies must match, or null until the first reply sets them. */
   alike: Attributes | null;
-  /** No two of them have answered differently. */
+  /** True while all fast-quorum replies match. */
   fast: boolean;
-  /** By this replica's clock: this round, and the first one of this leader. */
+  /** Local time at which this round started. */
   begun: number;
+  /** Local time at which this leader started its first round on the instance. */
   proposed: number;
-  /** All that anybody answered: for the slow path. */
+  /** `seq` and `deps` accumulate the union of all replies, for the slow path. */
   seq: number;
   deps: readonly number[];
   promises: { readonly by: NodeId; readonly promise: Extract<EPaxosMessage, { kind: "promise" }> }[];
-  /** What is tried; null in the other phases. */
+  /** The TryPreAccept request in the `try` phase, and null in other phases. */
   tried: TryPreAccept | null;
 }
 
-/** What reaches the disk: an instance as far as it has come, or several. */
+/** An instance's state as written to disk. */
 export interface EPaxosRecord extends Command {
   readonly status: Status;
   readonly ballot: number;
@@ -148,25 +170,27 @@ export interface EPaxosCheckpoint {
   readonly commits: readonly EPaxosRecord[];
 }
 export interface EPaxosDurable {
-  /** By number of the instance and replica, in one number. */
+  /** The latest record of each instance, keyed by its index and replica packed into one number. */
   readonly instances: Map<number, EPaxosRecord>;
 }
 
-/** Latest instances that touch a key, by replica: those that write, and those that read. */
+/** Conflict tracking for one key: the index of each replica's latest write and latest read. */
 export interface KeyConflicts {
   readonly writes: number[];
   readonly reads: number[];
-  /** The same of those that the log has dropped. */
+  /** Each replica's latest write and latest read among the garbage-collected instances. */
   readonly goneWrites: number[];
   readonly goneReads: number[];
-  /** Largest number of a write, and of a read: two reads may have the same. */
+  /** The highest sequence numbers of any write and any read. Reads may share a sequence number. */
   writeSeq: number;
   readSeq: number;
 }
 
-/** Values, and how many writes each key has had: replicas with equally many must agree. */
+/**
+ * A key's value and its version, which counts writes. Replicas at the same version must have the same value.
+ */
 export interface KeyState {
-  /** Where it stands in the list. */
+  /** Position in `EPaxosNode.stored`. */
   place: number;
   readonly key: number;
   value: number;
@@ -176,52 +200,63 @@ export interface KeyState {
 export interface EPaxosNode {
   readonly id: NodeId;
   readonly group: number;
-  /** Number of this replica's next instance. */
+  /** Index of this replica's next instance. */
   next: number;
   readonly logs: readonly SlidingLog<Instance>[];
   readonly conflicts: Map<number, KeyConflicts>;
-  /** By replica: every instance before this number is executed here. */
+  /** For each replica, the index of its first instance that has not executed here. */
   readonly executed: number[];
-  /** By replica, by replica: what others have told of their `executed`, and what is saved of the own. */
+  /** The latest durable `executed` vector reported by each replica, including this one. */
   readonly executedAt: (readonly number[])[];
-  /** By replica: every instance before this number is executed and saved at all of them. */
+  /** For each replica, the index below which its instances are executed and durable everywhere. */
   executedEverywhere: readonly number[];
-  /** Heard to be committed since the last checkpoint: a crash would forget it. */
+  /** Commits learned since the last checkpoint, which a crash would lose. */
   unsaved: Instance[];
   readonly store: Map<number, KeyState>;
-  /** The same states in a list: those written lately are among the last `COMPARED`. */
+  /**
+   * The values of `store` as a list. Recently written keys are kept at the end, where the invariant checks
+   * them.
+   */
   readonly stored: KeyState[];
   readonly applied: IdSet;
-  /** By peer: how long its answers take, as a moving mean of the last eight or so; 0 before the first. */
+  /** Each peer's reply latency, as a moving average with weight 1/8. It is 0 until the first reply. */
   readonly lag: number[];
-  /** By replica: how long its commands take from here on, heard of (or proposed) to committed; a moving mean as well. */
+  /**
+   * For each replica, a moving average of the time from first seeing one of its commands to learning the
+   * commit.
+   */
   readonly usual: number[];
-  /** By replica: when it last proposed a command or told of a commit, by this one's clock. */
+  /** Local time of the last PreAccept or Commit received from each replica. */
   readonly heardAt: number[];
-  /** Instances committed here whose dependencies are not: each is among the `waiters` of one that is not executed. */
+  /**
+   * Committed instances that are waiting for dependencies. Each is in the `waiters` of an unexecuted
+   * instance.
+   */
   readonly blocked: Set<Instance>;
-  /** What waited for those that have just been executed. */
+  /** Instances to retry because their blocker has executed or turned out not to interfere. */
   readonly woken: Instance[];
-  /** Committed here and not executed, by key. */
+  /** Committed but unexecuted instances, by key. */
   readonly pending: Map<number, PendingOfKey>;
-  /** Requests kept until older commands of their key are executed: by key, by number. */
+  /**
+   * Requests that are held back until older commands on their key execute, by key and then by operation ID.
+   */
   readonly held: Map<number, Map<number, Operation>>;
-  /** By replica: every instance before this number is committed here. */
+  /** For each replica, an index below which all of its instances are known to be committed. */
   readonly gaps: number[];
   writes: number;
   heldBack: number;
   fastCommits: number;
   slowCommits: number;
   recoveries: number;
-  /** Own commands committed, and the seconds that they took from their proposal on. */
+  /** Number of this replica's own commands that committed, and their total time from proposal to commit. */
   ownCommits: number;
   commitSeconds: number;
 }
 
-/** Keys whose values replicas compare: with thousands of keys an invariant must not go through them all. */
+/** Number of recently written keys that the invariant compares. Comparing all keys would be too slow. */
 const COMPARED = 16;
 
-/** Notes a write of a key: it takes a place among the last. */
+/** Moves a key that was just written into the tail of `stored`, so that the invariant checks it. */
 export function noteWrite({ stored, writes }: EPaxosNode, state: KeyState): void {
   const first = stored.length - COMPARED;
   if (state.place >= first) return;
@@ -230,7 +265,7 @@ export function noteWrite({ stored, writes }: EPaxosNode, state: KeyState): void
   [state.place, other.place] = [other.place, state.place];
 }
 
-/** Replicas at which a key has had equally many writes have the same value of it. */
+/** Checks that two replicas agree on each recently written key that is at the same version on both. */
 export function sameValues(a: EPaxosNode, b: EPaxosNode): boolean {
   return agreesWith(a, b) && (b.stored.length <= COMPARED || agreesWith(b, a));
 }
@@ -274,7 +309,7 @@ export const newNode = (id: NodeId, group: number): EPaxosNode => ({
   commitSeconds: 0,
 });
 
-/** The instance of a number, made when it is first heard of; null when every replica has executed it. */
+/** Returns an instance, creating it on first use. Returns null if it has been garbage-collected. */
 export function instanceOf(node: EPaxosNode, replica: NodeId, index: number): Instance | null {
   const log = node.logs[replica];
   if (index < log.first) return null;
@@ -287,14 +322,14 @@ export function instanceOf(node: EPaxosNode, replica: NodeId, index: number): In
     seq: 0,
     deps: comesAfterNone(node.group),
     status: "none",
-    ballot: replica, // round 0 of the instance's own leader
+    ballot: replica, // The initial ballot is the command leader's ID.
     voted: -1,
     quorum: 0,
     forgot: false,
     lead: null,
     touched: 0,
     asked: false,
-    // Its leader and the next replica look after it first.
+    // Stagger recovery in ring order, so that the command leader and its successor time out first.
     calm: Math.max(1, (node.id - replica + node.group) % node.group),
     waitsFor: null,
     pending: null,
@@ -308,8 +343,10 @@ export const isCommitted = (instance: Instance): boolean =>
   instance.status === "committed" || instance.status === "executed";
 
 /**
- * §4.1: commands interfere when they touch one key and at least one of them writes. What an instance came after when
- * it was voted for before, it comes after still: the latest of its own replica may be itself by now.
+ * Computes an instance's attributes from the interfering commands known here (§4.1).
+ *
+ * The attributes of any earlier vote are kept. By now, the conflict table may list the instance itself in
+ * place of an earlier dependency from the same replica.
  */
 export function attributesFor(
   node: EPaxosNode,
@@ -325,22 +362,22 @@ export function attributesFor(
     const last = latestInterfering(operation, known, r);
     if (last > latest[r] && (r !== replica || last !== index)) latest[r] = last;
   }
-  // Its own number is not one it must be above.
+  // Do not increment `seq` if the highest sequence number may be this instance's own.
   const newest = operation.kind === "write" ? Math.max(known.writeSeq, known.readSeq) : known.writeSeq;
   const above = voted < 0 || newest > seq ? newest + 1 : seq;
   return { seq: Math.max(before, above), deps: latest };
 }
 
-/** A replica's latest instance that touches the key of an operation and interferes with it. */
+/** Returns the index of replica `r`'s latest instance that interferes with the operation, or -1. */
 export const latestInterfering = ({ kind }: Operation, { writes, reads }: KeyConflicts, r: NodeId): number =>
   kind === "write" ? Math.max(writes[r], reads[r]) : writes[r];
 
-/** §4.1. */
+/** Returns whether two commands interfere: they access the same key and at least one writes it (§4.1). */
 export function interfere(a: Operation | null, b: Operation | null): boolean {
   return a !== null && b !== null && a.key === b.key && (a.kind === "write" || b.kind === "write");
 }
 
-/** Notes that an instance touches its key. */
+/** Records an instance in its key's conflict table. */
 export function noteConflict(node: EPaxosNode, instance: Instance): void {
   const { operation, replica, index, seq } = instance;
   if (operation === null) return;
@@ -364,7 +401,7 @@ export function noteConflict(node: EPaxosNode, instance: Instance): void {
   if (!isWrite && seq > known.readSeq) known.readSeq = seq;
 }
 
-/** The later of two in every respect. */
+/** Merges two sets of attributes by taking the maximum of `seq` and of each dependency. */
 export const union = (a: Attributes, b: Attributes): Attributes => ({
   seq: Math.max(a.seq, b.seq),
   deps: greatest(a.deps, b.deps),

@@ -1,28 +1,34 @@
 /**
- * EPaxos: trying attributes that may have been committed fast, where the votes that are left do not tell.
+ * The TryPreAccept phase of EPaxos recovery, which runs when too few votes remain to determine whether an
+ * instance committed on the fast path.
  *
- * Source: Moraru et al., SOSP 2013, §4.3.3, and TryPreAccept of its optimised recovery (fast quorums of F +
- * floor((F + 1)/2)). Readers found the paper's conditions ambiguous and wrong in places (Ryabinin, Gotsman & Sutra, "Making
- * Democracy Work", OPODIS 2025), so the conditions here are derived anew, for leaders that name their fast quorum:
+ * Source: The optimized recovery of Moraru et al., SOSP 2013, §4.3.3, for fast quorums of F + floor((F +
+ * 1)/2). The paper's conditions are ambiguous and partly wrong (Ryabinin, Gotsman & Sutra, "Making Democracy
+ * Work", OPODIS 2025), so they are derived again here, first for named fast quorums.
  *
- * Let `a` be the instance, D its dependencies in the equal votes, Q its fast quorum, of which the leader and perhaps others
- * are silent. A fast commit of `a` means that all of Q took `a` with D: whatever interferes and is not in D came to each of
- * them after `a`. Any two quorums meet, so every interfering `b` outside D that has dependencies to be accepted, in any way,
- * has `a` among them. Hence `a` was not committed fast when a replica knows of an interfering `b`, outside D and with
- * dependencies that lack `a`, that is accepted or committed; or that still has its leader's vote, where this leader is
- * of Q: it had `b` before `a`, and would have answered with it. Any other such `b` leaves it open: it is on its way to one
- * or the other, and is asked about again. Where a majority knows of none, these take `a` with D: what comes to them later
- * comes after it, so D can be accepted, whether or not it was committed.
+ * Safety. Let `a` be the instance, D the dependencies in its identical votes, and Q its fast quorum. If `a`
+ * committed on the fast path, every member of Q saw `a` before any interfering command outside D. Quorums
+ * intersect, so any such command can be accepted only with a dependency on `a`. Suppose that a replica knows
+ * of an interfering command `b` that is outside D and does not depend on `a`:
+ * - If `b` is accepted or committed, `a` did not commit on the fast path.
+ * - The same holds if `b` is preaccepted in its initial ballot and its leader is in Q. That leader saw `b`
+ *   first, so it would have added `b` to D.
+ * - Otherwise, the verdict is open, and recovery retries after `b` has progressed.
  *
- * Waiting ends. Where `a` and `b` wait for each other, both leaders are silent and neither is of the other's fast quorum;
- * but the two quorums meet in others, and one that is not silent has taken either `a` or `b` first, and has refuted
- * one. Longer circles need as many silent leaders; up to seven replicas the votes left over are then floor(n/2), and are
- * not tried at all. Above seven, larger fast quorums make every trace that long.
+ * If a majority knows of no such `b`, its members preaccept `a` with D. Later commands will then depend on
+ * `a`, so it is safe to accept D whether or not it had committed.
  *
- * Where anybody may be of Q it is known by whom it is not: who voted otherwise, and who leads such a `b`. With a silent leader
- * those left over are just as many as Q takes, and one less refutes it. A leader that has crashed and is back cannot tell
- * whether it committed, so that they may be more (`spare`); if then another one stays silent and two commands wait for each
- * other, both of leaders that forgot, they wait until it is back: it alone knows which was first.
+ * Liveness. If `a` and `b` wait for each other, both leaders are unreachable and neither is in the other's
+ * fast quorum. The two quorums still intersect, and a reachable member of both saw one command first, which
+ * refutes the other. A longer cycle needs one unreachable leader per command. With up to seven replicas, that
+ * leaves floor(n/2) identical votes, so TryPreAccept is skipped. With more replicas, the larger fast quorum
+ * always leaves that many.
+ *
+ * Unnamed fast quorums. Here, Q is known only by exclusion: it contains neither a replica that voted
+ * differently nor the leader of such a `b`. If the leader of `a` is unreachable, exactly enough possible
+ * members remain, so one more exclusion refutes the commit. If that leader has restarted and does not know
+ * whether it committed, there may be more (`spare`). Two commands from restarted leaders can then wait for
+ * each other until an unreachable replica returns, because only that replica knows which came first.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { countVotes, except, includes, including, just, type NodeSet } from "../vote-sets.ts";
@@ -41,24 +47,29 @@ import {
   type Verdict,
 } from "./state.ts";
 
-/** The fewest replicas that may commit in one round: the paper's size where circles cannot wait, else the basic protocol's. */
+/**
+ * Returns the smallest safe fast quorum. Up to seven replicas, this is the paper's optimized size. Beyond
+ * that, recoveries could wait in a cycle, so it is the basic protocol's size.
+ */
 export function leastFastQuorum(nodes: number): number {
   if (nodes > 7) return 2 * (nodes >> 1);
   const faults = (nodes - 1) >> 1;
   return nodes - Math.min(faults, (nodes - faults + 1) >> 1);
 }
 
-/** What is left of a fast commit that may have been. */
+/** Evidence that an instance may have committed on the fast path. */
 export interface Trace {
   readonly command: Attributes & { readonly operation: Operation | null };
-  /** How many have voted so, the leader apart. */
+  /** Number of identical votes, excluding the command leader's. */
   readonly votes: number;
-  /** Those that may have been of the fast quorum, as a set, and how many more they are than it takes. */
+  /**
+   * The replicas that may have been in the fast quorum. `spare` is their number minus the fast quorum size.
+   */
   readonly quorum: NodeSet;
   readonly spare: number;
 }
 
-/** Asks everybody, this replica first, whether the attributes of a trace may have been committed. */
+/** Starts TryPreAccept for the attributes in a trace. */
 export function beginTrial(
   node: EPaxosNode,
   instance: Instance,
@@ -74,14 +85,17 @@ export function beginTrial(
   askAgain(node, instance, lead, ctx);
 }
 
-/** Asks, for the first time or again: what was open may be settled by now. */
+/**
+ * Evaluates TryPreAccept locally and then broadcasts it. Also used for retries, since open verdicts can
+ * change.
+ */
 export function askAgain(node: EPaxosNode, instance: Instance, lead: Lead, ctx: Ctx): void {
   const m = lead.tried as TryPreAccept;
   noteVerdict(node, instance, lead, node.id, take(node, instance, m, ctx), ctx);
   if (instance.lead === lead) sendLead(instance, ctx);
 }
 
-/** What a replica says, and what follows from it. */
+/** Handles a verdict. One "impossible" restarts phase 1, and a majority of "possible" starts phase 2. */
 export function noteVerdict(
   node: EPaxosNode,
   instance: Instance,
@@ -100,13 +114,17 @@ export function noteVerdict(
     beginAccept(node, instance, lead.ballot, { seq: lead.seq, deps: lead.deps, operation }, ctx);
 }
 
-/** Judges, and takes the instance where it may; promises the ballot, so that no vote of an earlier one comes after. */
+/**
+ * Handles TryPreAccept and returns the verdict. Preaccepts the attributes if the verdict is "possible".
+ * Always promises the ballot, so that the replica cannot vote in an earlier one afterward.
+ */
 export function take(node: EPaxosNode, instance: Instance, m: TryPreAccept, ctx: Ctx): Verdict {
   const verdict = ctx.rules.verdict(node, instance, m);
   const promised = instance.ballot === m.ballot;
   instance.ballot = m.ballot;
   if (verdict === "possible" && !(includes(m.quorum, node.id) && hasVotedFor(instance, m))) {
-    // As if the leader's own message had come only now: of those outside its fast quorum nobody asks when it did.
+    // Treat this as a late PreAccept from the command leader. That is safe, because the timing of votes
+    // outside the fast quorum does not matter.
     const { operation, seq, deps, replica, quorum } = m;
     Object.assign(instance, { operation, seq, deps, quorum, status: "preaccepted", voted: replica });
     noteConflict(node, instance);
@@ -119,12 +137,13 @@ export function take(node: EPaxosNode, instance: Instance, m: TryPreAccept, ctx:
 const hasVotedFor = (instance: Instance, m: TryPreAccept): boolean =>
   instance.voted === m.replica && sameAttributes(instance, m);
 
-/** What this replica can say of it: the conditions above. */
+/** Returns this replica's verdict, using the conditions described at the top of this file. */
 export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept): Verdict {
   const { replica, operation, deps } = m;
   let { quorum, spare } = m;
-  if (instance.voted > replica) return "open"; // voted in a later ballot, which was not chosen: it cannot tell any more
-  // Its leader has not committed it, and never will in this ballot; unless it has crashed since and cannot tell.
+  // A vote in a later ballot has overwritten the original one, so this replica cannot decide.
+  if (instance.voted > replica) return "open";
+  // The command leader knows that it did not commit in the initial ballot, unless it has restarted since.
   if (node.id === replica) return instance.forgot && hasVotedFor(instance, m) ? "possible" : "impossible";
   if (includes(quorum, node.id)) {
     if (hasVotedFor(instance, m)) return "possible";
@@ -137,12 +156,13 @@ export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept)
   for (let r = 0; r < node.group; r++) {
     const gone =
       operation.kind === "write" ? Math.max(known.goneWrites[r], known.goneReads[r]) : known.goneWrites[r];
-    if (gone > deps[r]) return "impossible"; // executed everywhere, and this one nowhere
+    // An interfering command outside `deps` has already executed everywhere, without waiting for this one.
+    if (gone > deps[r]) return "impossible";
     const last = latestInterfering(operation, known, r);
     for (let index = Math.max(deps[r] + 1, node.logs[r].first); index <= last; index++) {
       const other = node.logs[r].get(index);
       if (other === undefined || other === instance || !interfere(other.operation, operation)) continue;
-      if (other.deps[replica] >= instance.index) continue; // it comes after this one
+      if (other.deps[replica] >= instance.index) continue; // `other` depends on this instance.
       if (other.status !== "preaccepted") return "impossible";
       if (other.voted === r && includes(quorum, r)) {
         quorum = except(quorum, just(r));

@@ -1,11 +1,14 @@
 /**
- * EPaxos: lists of one number for every replica, such as what a command comes after.
+ * Vectors with one number per replica, such as EPaxos dependencies.
  *
- * Source: own design. With n replicas a command takes some 3n messages, each with such a list: copied and compared every
- * time, they would make its cost grow with n². So replicas share a list as long as they agree.
+ * A command takes about 3n messages, each carrying a vector of length n. Copying and comparing them all would
+ * cost O(n²) per command, so replicas share one array for as long as they agree.
  */
 
-/** One for every replica. A plain loop: `Array.from` would take a walk a tenth of its time. */
+/**
+ * Creates one value per replica. Uses a plain loop because `Array.from` would take 10% of a random walk's
+ * time.
+ */
 export function perReplica<T>(group: number, make: () => T): T[] {
   const all: T[] = [];
   for (let r = 0; r < group; r++) all.push(make());
@@ -18,12 +21,12 @@ export function noDeps(group: number): number[] {
   return deps;
 }
 
-/** By number of replicas. */
+/** Cache of empty dependency vectors, indexed by the number of replicas. */
 const afterNone: (readonly number[])[] = [];
 
 /**
- * What an instance comes after before anything is known of it: one list for all, since every replica makes one of every
- * command, and lists as long as the group would be most of what a large group allocates.
+ * Returns a shared, empty dependency vector. Every replica creates an instance for every command, so separate
+ * vectors would dominate allocation in a large cluster.
  */
 export function comesAfterNone(group: number): readonly number[] {
   afterNone[group] ??= noDeps(group);
@@ -31,8 +34,8 @@ export function comesAfterNone(group: number): readonly number[] {
 }
 
 /**
- * Of two vectors the greater in every place: one of the two itself where the other adds nothing. So replicas that agree share
- * one vector, and to compare them again takes one step however many they are.
+ * Returns the element-wise maximum of two vectors. If one dominates, it is returned itself, so replicas that
+ * agree share an array and can compare it by identity.
  */
 export function greatest(known: readonly number[], told: readonly number[]): readonly number[] {
   if (known === told) return known;

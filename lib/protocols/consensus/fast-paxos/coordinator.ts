@@ -1,8 +1,10 @@
 /**
- * The coordinator of Fast Paxos: it settles what was left open, opens a fast round, and sees that every slot ends.
+ * The Fast Paxos coordinator. It finishes slots left open by earlier ballots, opens a fast round, and
+ * resolves collisions and stalled slots (Lamport, "Fast Paxos", Distributed Computing 19(2), 2006, §3.1 to
+ * §3.3).
  *
- * Source: Lamport, "Fast Paxos", Distributed Computing 19(2), 2006, §3.1 to §3.3. After a collision the votes of round i
- * stand for promises of round i + 1, which the same node coordinates: phase 1 is left out (§3.2, coordinated recovery).
+ * Collisions use coordinated recovery (§3.2). The same node coordinates rounds i and i + 1, so the votes of
+ * round i serve as promises for round i + 1 and phase 1 is skipped.
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -17,7 +19,7 @@ import * as state from "./state.ts";
 const { CHOSE_FAST, CHOSEN, COLLIDED, classicRound, FILLED_GAP, fastRound, idOf, newTally, TOOK_OVER } =
   state;
 
-/** Slots looked after at a time. */
+/** Maximum number of slots examined per periodic check. */
 const AT_ONCE = 64;
 
 export function promiseOf(node: FastPaxosNode, from: number, ballot: number): PromiseMessage {
@@ -32,7 +34,9 @@ export function promiseOf(node: FastPaxosNode, from: number, ballot: number): Pr
 const isSettled = (node: FastPaxosNode, slot: number): boolean =>
   slot < node.tallies.first || slot < node.applied || node.log.get(slot)?.round === CHOSEN;
 
-/** The first slots that are not settled when their turn comes. */
+/**
+ * Yields the first few undecided slots. Each is checked lazily, since handling one slot can decide the next.
+ */
 function* unsettled(node: FastPaxosNode): Generator<number> {
   const upTo = Math.max(node.tallies.end, node.next);
   for (let slot = node.applied, left = AT_ONCE; slot < upTo && left > 0; slot++) {
@@ -42,7 +46,10 @@ function* unsettled(node: FastPaxosNode): Generator<number> {
   }
 }
 
-/** Phase 1a. The own promise counts once it is durable: a ballot is never used twice. */
+/**
+ * Starts phase 1a with a new ballot. The node's own promise counts only once it is durable, so that a ballot
+ * is never reused after a crash.
+ */
 export function campaign(node: FastPaxosNode, ctx: Ctx): void {
   node.promised = (Math.floor(node.promised / ctx.nodes) + 1) * ctx.nodes + ctx.self;
   node.role = "candidate";
@@ -90,13 +97,16 @@ function lead(node: FastPaxosNode, promises: readonly PromiseMessage[], ctx: Ctx
   member.proposePending(node, ctx);
 }
 
-/** Phase 2a of the fast round, for all slots at once: any value may be voted for (§3.1). */
+/**
+ * Broadcasts the "any" message, which lets acceptors vote for any value in all remaining slots (phase 2a of
+ * the fast round, §3.1).
+ */
 function sayOpen(node: FastPaxosNode, ctx: Ctx): void {
   const { promised: ballot, fastFrom: from, applied: known, held } = node;
   ctx.broadcast({ kind: "any", ballot, from, known, held });
 }
 
-/** Phase 2a of the classic round: one value for a slot, and never another in this ballot. */
+/** Starts phase 2a of the classic round, which fixes the slot's value for this ballot. */
 function begin(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   const tally = tallyOf(node, slot);
   tally.settling = true;
@@ -134,8 +144,11 @@ export function voted(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): vo
 }
 
 /**
- * A fast quorum for one value chooses it; when none can have one any more, the votes have collided. Nobody waits for
- * the votes of the silent: with too few acceptors for a fast quorum slots are settled in classic rounds at once.
+ * Decides the slot if one value has a fast quorum, or starts collision recovery if no value can still get
+ * one.
+ *
+ * Unresponsive acceptors are assumed not to vote. If too few remain for a fast quorum, slots go straight to
+ * the classic round.
  */
 function consider(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   const most = mostVotes(tally);
@@ -155,12 +168,12 @@ function consider(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): vo
     recover(node, slot, tally, ctx);
 }
 
-/** Who has not voted, as a set. */
+/** Returns the acceptors that have not voted in the fast round. */
 function absent({ ids }: Tally): NodeSet {
   return ids.reduce<NodeSet>((set, id, node) => (id === undefined ? including(set, node) : set), 0);
 }
 
-/** §3.2: the votes of the fast round are promises for the classic one. */
+/** Recovers from a collision by treating the fast round's votes as promises for the classic round (§3.2). */
 function recover(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   const round = fastRound(node.promised);
   const votes: Vote[] = [];
@@ -171,7 +184,7 @@ function recover(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): voi
     if (operation === undefined) ctx.send(voter, { kind: "fetch", slot });
     else votes.push({ slot, round, operation });
   }
-  if (votes.length < tally.voters) return; // until their values are known
+  if (votes.length < tally.voters) return; // Wait until the missing values have been fetched.
   node.happened |= COLLIDED;
   node.slowCommits++;
   begin(node, slot, ctx.rules.pick(votes, tally.voters, ctx.nodes, ctx.settings.fastQuorum), ctx);
@@ -184,7 +197,10 @@ function decideById(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): 
   else ctx.send(tally.ids.indexOf(id), { kind: "fetch", slot });
 }
 
-/** The value of a number, as far as this node has seen it proposed in the slot. */
+/**
+ * Looks up the value with ID `id` among the slot's known proposals. Returns null for the no-op, and undefined
+ * if the value is unknown.
+ */
 function valueNumbered(
   node: FastPaxosNode,
   slot: number,
@@ -203,10 +219,10 @@ function decide(node: FastPaxosNode, slot: number, operation: Operation | null, 
   node.tallies.dropBefore(node.applied);
 }
 
-/** Now and then: says again that its round is open, and moves what does not move. */
+/** Runs once per heartbeat interval. Announces the fast round again, and retries stalled slots. */
 export function watch(node: FastPaxosNode, ctx: Ctx): void {
   member.hold(node, Math.min(node.applied, ...node.appliedAt), ctx);
-  ctx.barrier(); // what is said again may not have been durable enough to be said at all
+  ctx.barrier(); // A retransmission must not go out before the state behind the original message is durable.
   sayOpen(node, ctx);
   if (isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
   const leastAge = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
@@ -217,7 +233,9 @@ export function watch(node: FastPaxosNode, ctx: Ctx): void {
   }
 }
 
-/** A slot that does not end by itself: something was lost, or too few acceptors are up for a fast quorum. */
+/**
+ * Retries a slot that has stalled because messages were lost or too few acceptors are up for a fast quorum.
+ */
 function move(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   if (tally.settling) {
     const accept = { kind: "accept", ballot: node.promised, slot, operation: tally.value } as const;
@@ -242,7 +260,9 @@ function move(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   }
 }
 
-/** A value proposed in a slot, though this node may have voted for another. */
+/**
+ * Remembers a value proposed for a slot, even if this node voted for another, since it may still be chosen.
+ */
 export function see(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   if (isSettled(node, slot)) return;
   const tally = tallyOf(node, slot);

@@ -1,8 +1,6 @@
 /**
- * Fast Paxos with one rule broken at a time.
- *
- * Source: Lamport, "Fast Paxos", Distributed Computing 19(2), 2006; the P mutants are those of `paxos.mutants.ts` as far as
- * they mean something else here.
+ * Fast Paxos mutants: variants that each break one rule of Lamport, "Fast Paxos", Distributed Computing
+ * 19(2), 2006. Classic Paxos bugs from `paxos.mutants.ts` are repeated only if they behave differently here.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

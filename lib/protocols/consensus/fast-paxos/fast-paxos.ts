@@ -1,19 +1,29 @@
 /**
- * Fast Paxos as a replicated log: clients' nodes propose to the acceptors themselves, past the coordinator.
+ * Fast Paxos as a replicated log. The node that receives a request proposes it directly to the acceptors,
+ * bypassing the coordinator.
  *
- * Source      Lamport, "Fast Paxos", Distributed Computing 19(2), 2006
- * Promises    agreement: no two nodes learn different values for a slot; operations are linearizable, and one asked for
- *             twice is applied once
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  uncoordinated recovery (§3.2); classic rounds under constant contention; snapshots for nodes that fall
- *             behind (slots are kept until every node has applied them)
+ * Source: Lamport, "Fast Paxos", Distributed Computing 19(2), 2006.
  *
- * A coordinator opens a fast round for all slots at once. A node then proposes its client's operation in the next slot it
- * knows to be free; what a fast quorum of ceil(3n/4) votes for is chosen, two message delays after it was proposed. When
- * two nodes take the same slot, votes may split: the coordinator sees it and settles the slot in a classic round; the
- * nodes whose operations lost propose them again, in later slots. So it does with all slots while fewer acceptors vote
- * than a fast quorum has. Decisions on which the proof rests stand in
- * `fast-paxos-rules.ts`.
+ * Promises: No two nodes learn different values for a slot. Operations are linearizable, and a retried
+ * operation is applied at most once.
+ *
+ * Assumes: Nodes may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged.
+ *
+ * Leaves out:
+ * - Uncoordinated recovery (§3.2).
+ * - Switching to classic rounds under sustained contention.
+ * - Snapshots for lagging nodes. Slots are kept until every node has applied them.
+ *
+ * The coordinator opens one fast round for all slots. A node then proposes its client's operation in the next
+ * slot that it believes is free. If a fast quorum of ceil(3n/4) votes for it, it is chosen in two message
+ * delays.
+ *
+ * If two nodes pick the same slot, their proposals can collide. The coordinator then decides the slot in a
+ * classic round, and the losers propose again in later slots. While too few acceptors respond to form a fast
+ * quorum, every slot needs a classic round.
+ *
+ * The safety-critical decisions are in `rules.ts`.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -53,9 +63,9 @@ import {
   type VoteRecord,
 } from "./state.ts";
 
-/** Clocks are read and timers set in floating point: patience is over a little before its end. */
+/** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ALMOST = 1 - 1e-9;
-/** Slots folded into the state on the disk at a time. */
+/** Minimum number of slots to fold into the stored state machine at once. */
 const FOLD_AT_ONCE = 64;
 
 const happened =
@@ -76,7 +86,7 @@ function follow(node: FastPaxosNode, ballot: number, ctx: Ctx): void {
   node.promised = ballot;
   node.heardAt = ctx.localTime();
 }
-/** Whether a coordinator's word counts; then `node.promised` is its ballot. */
+/** Adopts a coordinator's ballot and returns true, or rejects it as stale and returns false. */
 function heeds(node: FastPaxosNode, ballot: number, from: NodeId, ctx: Ctx): boolean {
   if (!ctx.rules.mayAccept(node, ballot)) {
     ctx.send(from, { kind: "refused", ballot: node.promised });
@@ -100,7 +110,10 @@ function store(disk: FastPaxosDurable, record: Promised | VoteRecord, rules: Fas
   disk.log.dropBefore(disk.base);
 }
 
-/** A node as it starts: what its disk has folded it has applied, and of the rest it will hear what is chosen. */
+/**
+ * Creates a node, restoring it from `disk` after a crash. The node must learn again which of its stored votes
+ * were chosen.
+ */
 function newNode(disk: FastPaxosDurable | null, ctx: Ctx): FastPaxosNode {
   const log = emptyLog(disk?.log.first ?? 0);
   if (disk !== null) {
@@ -138,7 +151,7 @@ function newNode(disk: FastPaxosDurable | null, ctx: Ctx): FastPaxosNode {
     fastCommits: 0,
     slowCommits: 0,
   };
-  // Word that a slot is chosen may be on the disk beyond the first that is not: it is applied when its turn comes.
+  // Apply the slots that the disk records as chosen, up to the first gap.
   for (let vote = log.get(node.applied); vote?.round === CHOSEN; vote = log.get(node.applied)) {
     const write = vote.operation?.kind === "write" ? vote.operation : null;
     if (write !== null) applyWrite(node.machine, write, node.machine.applied.has(write.id));
@@ -147,7 +160,10 @@ function newNode(disk: FastPaxosDurable | null, ctx: Ctx): FastPaxosNode {
   return node;
 }
 
-/** Fills what follows from the system: the least fast quorum that meets any other within any classic one (§3.3). */
+/**
+ * Resolves derived defaults. The default fast quorum is the smallest for which any two fast quorums and any
+ * classic quorum intersect (§3.3).
+ */
 function deriveFast(settings: Settings, facts: SystemFacts): Settings {
   const common = deriveCommon(settings, facts);
   const min =
@@ -181,7 +197,11 @@ function checkFast(settings: Settings, nodes: number): void {
 }
 
 /**
- * A group that runs Fast Paxos: clients' nodes propose directly to the acceptors; concurrent proposals can collide.
+ * Fast Paxos (Lamport, 2006), in which any node proposes directly to the acceptors, bypassing the
+ * coordinator.
+ *
+ * This saves a message delay, but it needs a larger quorum, and concurrent proposals can collide.
+ *
  * @example fastPaxos({ network: network.lan({ nodes: 5, rtt: ms(1) }) }).settings.fastQuorum; // => 4
  */
 export const fastPaxos: Protocol<
@@ -274,7 +294,8 @@ export const fastPaxos: Protocol<
     },
     promise: coordinator.promise,
     refused(node, m, _from, ctx) {
-      if (m.ballot > node.promised) follow(node, m.ballot, ctx); // so that its next ballot is above it
+      // Ensures that this node's next ballot is higher.
+      if (m.ballot > node.promised) follow(node, m.ballot, ctx);
     },
     fetch: (node, m, from, ctx) => member.tell(node, m.slot, from, ctx),
     value(node, m, _from, ctx) {

@@ -1,8 +1,7 @@
 /**
- * What every node of Fast Paxos does: it proposes for its clients, votes, and applies what is chosen.
- *
- * Source: Lamport, "Fast Paxos", Distributed Computing 19(2), 2006, §3.1 (fast rounds) and §3.2 (uncoordinated retry of
- * what lost: the proposer itself tries again, in a later slot).
+ * The proposer, acceptor, and learner roles that every Fast Paxos node plays (Lamport, "Fast Paxos",
+ * Distributed Computing 19(2), 2006, §3.1 and §3.2). A proposer that loses a collision retries in a later
+ * slot.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, isDue, leastChecks } from "../patience.ts";
@@ -21,14 +20,14 @@ import {
   TRIED_AGAIN,
 } from "./state.ts";
 
-/** Slots told in one answer, and proposals made again at a time. */
+/** Batch size, in slots, for catch-up replies and retransmissions. */
 const AT_ONCE = 256;
-/** Looks at the clock after which something is taken for lost; each is at least a round trip. */
+/** Number of periodic checks before a message is presumed lost. Checks are at least one round trip apart. */
 export const PATIENT = 2;
 
 type Of<K extends FastPaxosMessage["kind"]> = Extract<FastPaxosMessage, { kind: K }>;
 
-/** Whether a fast round is open for this node. */
+/** Returns whether a fast round is open in the ballot that this node has promised. */
 export const isOpen = (node: FastPaxosNode): boolean =>
   node.promised >= 0 && node.fastBallot === node.promised;
 export const coordinatorOf = (node: FastPaxosNode): NodeId => node.promised % node.group;
@@ -44,7 +43,7 @@ function propose(node: FastPaxosNode, operation: Operation, ctx: Ctx): void {
   voteFast(node, slot, operation, ctx.self, ctx);
 }
 
-/** Makes proposals again that may have been lost. */
+/** Retransmits proposals that may have been lost. */
 export function proposeAgain(node: FastPaxosNode, ctx: Ctx): void {
   if (!isOpen(node) || isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
   const leastAge = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
@@ -71,7 +70,7 @@ function sendVoted(node: FastPaxosNode, vote: Vote, proposer: NodeId, ctx: Ctx):
   if (proposer !== coordinator) ctx.send(proposer, voted);
 }
 
-/** Phase 2b of the fast round. */
+/** Handles a proposal in the fast round (phase 2b). Votes for it, or repeats the earlier vote or decision. */
 export function voteFast(
   node: FastPaxosNode,
   slot: number,
@@ -79,7 +78,7 @@ export function voteFast(
   proposer: NodeId,
   ctx: Ctx,
 ): void {
-  if (slot < node.log.first) return; // everybody has applied it
+  if (slot < node.log.first) return; // Every node has already applied this slot.
   const known = node.log.get(slot);
   if (known?.round === CHOSEN) {
     if (proposer !== ctx.self) tell(node, slot, proposer, ctx);
@@ -89,7 +88,8 @@ export function voteFast(
     ctx.rules.saveVote(node, vote, ctx);
     sendVoted(node, vote, proposer, ctx);
   } else if (known?.round === fastRound(node.promised)) {
-    // What it said may have been lost; to a coordinator that proposes again its vote for another value matters too.
+    // Resend the vote in case it was lost. Only the coordinator also needs to know about a vote for another
+    // value.
     const isSame = idOf(known.operation) === idOf(operation);
     if (!isSame && proposer !== coordinatorOf(node)) return;
     ctx.barrier();
@@ -97,7 +97,7 @@ export function voteFast(
   }
 }
 
-/** Phase 2b of the classic round of this node's ballot. */
+/** Votes in the classic round of the promised ballot (phase 2b). */
 export function voteClassic(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   if (slot < node.log.first) return;
   const vote = { slot, round: classicRound(node.promised), operation };
@@ -112,7 +112,7 @@ export function voteClassic(node: FastPaxosNode, slot: number, operation: Operat
   retryLoser(node, slot, operation, ctx);
 }
 
-/** In this slot another value is chosen, or will be: the own one goes into a later slot. */
+/** Proposes this node's operation again in a later slot, if it has lost `slot` to `winner`. */
 function retryLoser(node: FastPaxosNode, slot: number, winner: Operation | null, ctx: Ctx): void {
   const mine = node.mine.get(slot);
   if (mine === undefined || mine.operation.id === idOf(winner)) return;
@@ -121,14 +121,14 @@ function retryLoser(node: FastPaxosNode, slot: number, winner: Operation | null,
   propose(node, mine.operation, ctx);
 }
 
-/** The value of a slot is known. */
+/** Records the value chosen for a slot, and applies all slots that have become ready. */
 export function settle(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   const vote = node.log.get(slot);
   if (slot < node.log.first || vote?.round === CHOSEN) return;
   ctx.claim("chosen", slot, idOf(operation) + 1);
   const entry = { slot, round: CHOSEN, operation };
   put(node, entry);
-  // What this node calls applied it must hold after a crash too.
+  // Persist the value unless this node voted for it, so that an applied slot can be restored after a crash.
   if (vote === undefined || idOf(vote.operation) !== idOf(operation)) ctx.rules.saveVote(node, entry, ctx);
   let next = node.log.get(node.applied);
   while (next?.round === CHOSEN) {
@@ -163,20 +163,20 @@ export function tell(node: FastPaxosNode, slot: number, to: NodeId, ctx: Ctx): v
   else ctx.send(to, { kind: "value", slot, operation: vote.operation });
 }
 
-/** Takes an operation of an own client: proposes it in the next slot (or later, when no fast round is open). */
+/** Proposes a client's operation in the next free slot, or queues it until a fast round opens. */
 export function ask(node: FastPaxosNode, operation: Operation, ctx: Ctx): void {
   if (node.asked.has(operation.id)) return;
   node.asked.add(operation.id);
   propose(node, operation, ctx);
 }
 
-/** Proposes what has waited for a fast round. */
+/** Proposes the operations that were waiting for a fast round to open. */
 export function proposePending(node: FastPaxosNode, ctx: Ctx): void {
   if (node.pending.length === 0 || !isOpen(node)) return;
   for (const operation of node.pending.splice(0)) propose(node, operation, ctx);
 }
 
-/** A vote for an own proposal. */
+/** Counts a vote for this node's own proposal, which is chosen once it has a fast quorum. */
 export function countOwn(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): void {
   const mine = node.mine.get(m.slot);
   if (mine === undefined || !isFast(m.round) || m.id !== mine.operation.id) return;
@@ -187,7 +187,10 @@ export function countOwn(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx):
   settle(node, m.slot, mine.operation, ctx);
 }
 
-/** Every node has applied the slots before `held`: so has this one, before it was down. */
+/**
+ * Drops the slots below `held`, which every node has applied. If this node has restarted since, it first
+ * reapplies them from its log.
+ */
 export function hold(node: FastPaxosNode, held: number, ctx: Ctx): void {
   if (held <= node.held) return;
   node.held = held;
@@ -210,6 +213,7 @@ export function hearChosen(node: FastPaxosNode, { slot, id }: Of<"chosen">, from
   else ctx.send(from, { kind: "fetch", slot });
 }
 
+/** Sends node `to` a batch of chosen slots, starting at slot `from`. */
 export function teach(node: FastPaxosNode, from: number, to: NodeId, ctx: Ctx): void {
   const entries: Vote[] = [];
   const upTo = Math.min(node.log.end, from + AT_ONCE);

@@ -1,7 +1,8 @@
 /**
- * The decisions on which the safety of Fast Paxos rests, one function each. A known bug is one of them replaced.
+ * The safety-critical decisions of Fast Paxos, one function each. A mutant injects a known bug by replacing
+ * one of them.
  *
- * Sections are those of Lamport, "Fast Paxos", Distributed Computing 19(2), 2006.
+ * Section numbers refer to Lamport, "Fast Paxos", Distributed Computing 19(2), 2006.
  */
 
 import type { StateMachine } from "../../../semantics/state-machine.ts";
@@ -21,24 +22,29 @@ import {
 export interface FastPaxosRules {
   mayPromise(node: FastPaxosNode, ballot: number): boolean;
   mayAccept(node: FastPaxosNode, ballot: number): boolean;
-  /** §3.1: an acceptor votes in a fast round once, only when it was opened, and never below its promise. */
+  /** An acceptor votes at most once per slot in an open fast round, and never below its promise (§3.1). */
   mayVoteFast(node: FastPaxosNode, slot: number): boolean;
-  /** What is durable before an answer leaves. */
+  /** `savePromise` and `saveVote` make the acceptor's state durable before it replies. */
   savePromise(node: FastPaxosNode, ctx: Ctx): void;
   saveVote(node: FastPaxosNode, vote: Vote, ctx: Ctx): void;
-  /** Fast votes and classic votes that choose a value. */
+  /**
+   * Returns the number of votes that choose a value in a fast round. `classicNeeded` is for classic rounds.
+   */
   fastNeeded(settings: Settings): number;
   classicNeeded(settings: Settings): number;
-  /** Promises, or votes in the fast round that stand for promises (§3.2), from which a value may be picked. */
+  /** Returns the number of promises, or fast votes used as promises (§3.2), needed to pick a value. */
   promisesNeeded(settings: Settings): number;
-  /** A vote counts in its round only. */
+  /** A vote counts only in its own round. */
   isOfRound(round: number, expected: number): boolean;
   addVote(votes: NodeSet, from: number): NodeSet;
-  /** §3.2, observation 4: the value that may have been chosen, by the votes of a quorum of so many nodes. */
+  /**
+   * Picks the value that may already have been chosen, given the votes of `quorum` nodes (§3.2, observation
+   * 4).
+   */
   pick(votes: readonly Vote[], quorum: number, nodes: number, fastQuorum: number): Operation | null;
-  /** Where a new coordinator opens its fast round: after every slot that anybody voted on. */
+  /** Returns the first slot of a new coordinator's fast round, which must come after all reported votes. */
   openFrom(chosen: number, end: number): number;
-  /** Word that a value is chosen applies to a vote for that value, not to another in that slot. */
+  /** Returns whether a stored vote is for the chosen value `id`. It may be for a value that lost the slot. */
   isSame(vote: Vote, id: number): boolean;
   fillsGaps: boolean;
   isRepeated(machine: StateMachine, write: Operation): boolean;
@@ -54,14 +60,15 @@ export const fastPaxosRules: FastPaxosRules = {
   },
   savePromise(node, ctx) {
     if (node.savedPromise >= node.promised) {
-      ctx.barrier(); // what is told may still be on its way to the disk
+      ctx.barrier(); // The promise was already written, but it may not be durable yet.
       return;
     }
     node.savedPromise = node.promised;
     ctx.persist({ promised: node.promised });
   },
   saveVote({ promised, held }, { slot, round, operation }, ctx) {
-    ctx.persist({ slot, round, operation, promised, held }); // field by field: a spread is twenty times as slow
+    // Copy the fields one by one, because a spread is 20 times slower.
+    ctx.persist({ slot, round, operation, promised, held });
   },
   fastNeeded: (settings) => settings.fastQuorum,
   classicNeeded: (settings) => settings.quorum,
@@ -69,9 +76,11 @@ export const fastPaxosRules: FastPaxosRules = {
   isOfRound: (round, expected) => round === expected,
   addVote: (votes, from) => including(votes, from),
   /**
-   * Of the highest round voted in: the only value there is, or the one that all of some fast quorum may have voted for:
-   * at most n - qf nodes outside a fast quorum, so all but that many of those heard. There is at most one such value, as
-   * any two fast quorums meet within any quorum heard. Without one, nothing was chosen and any value will do.
+   * Considers only the highest round with a vote. A classic round has just one value.
+   *
+   * In a fast round, a value may have been chosen only if at most `nodes - fastQuorum` of the responding
+   * nodes did not vote for it. Quorum intersection allows at most one such value. If there is none, any value
+   * is safe.
    */
   pick(votes, quorum, nodes, fastQuorum) {
     let highest = -1;
@@ -96,7 +105,7 @@ export function countOf(votes: readonly Vote[], id: number): number {
   return count;
 }
 
-/** The most votes one value has in a slot. */
+/** Returns the highest number of fast votes that any one value has in a slot. */
 export function mostVotes({ ids }: Tally): number {
   let most = 0;
   for (const id of ids) {

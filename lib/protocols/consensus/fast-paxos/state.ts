@@ -1,9 +1,8 @@
 /**
- * Fast Paxos: settings, messages, and what a node knows.
+ * Fast Paxos settings, messages, and node state (Lamport, "Fast Paxos", Distributed Computing 19(2), 2006).
  *
- * Source: Lamport, "Fast Paxos", Distributed Computing 19(2), 2006. What moves this state stands in the other
- * `fast-paxos-` files. A ballot b is one node's term as coordinator; in each slot it has two rounds, the fast round 2b
- * and the classic round 2b + 1 in which that node settles what collided (§3.2, coordinated recovery).
+ * A ballot b is one node's term as coordinator. It has two rounds per slot: the fast round 2b, and the
+ * classic round 2b + 1, in which the coordinator resolves a collision (coordinated recovery, §3.2).
  */
 
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
@@ -54,45 +53,45 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 export type Ctx = Context<Settings, FastPaxosMessage, FastPaxosRules>;
 
-/** Round of a value that is known to be chosen: above all others. */
+/** Pseudo-round that marks a value as chosen. It is higher than any real round. */
 export const CHOSEN = Number.MAX_SAFE_INTEGER;
 export const fastRound = (ballot: number): number => 2 * ballot;
 export const classicRound = (ballot: number): number => 2 * ballot + 1;
 export const isFast = (round: number): boolean => round % 2 === 0;
 
-/** The number of a value; null is the no-op. */
+/** Returns a value's ID, or -1 for the no-op (null). */
 export const idOf = (operation: Operation | null): number => (operation === null ? -1 : operation.id);
 
-/** What an acceptor voted for in a slot, and in which round; also the record on its disk. */
+/** An acceptor's vote in one slot and round. */
 export interface Vote {
   readonly slot: number;
   readonly round: number;
   readonly operation: Operation | null;
 }
 
-/** Phase 1b for every slot from the one asked for on. */
+/** The phase 1b reply, with the acceptor's votes from the requested slot on. */
 export interface PromiseMessage {
   readonly kind: "promise";
   readonly ballot: number;
   readonly votes: readonly Vote[];
-  /** Slots before this one every node has applied. */
+  /** Every node has applied all slots below this one. */
   readonly held: number;
 }
-/** Phase 2b. To the proposer and to the coordinator. */
+/** The phase 2b message, which goes to the proposer and the coordinator. */
 export interface Voted {
   readonly kind: "voted";
   readonly round: number;
   readonly slot: number;
   readonly id: number;
-  /** Slots before this one the voter has applied, durably. */
+  /** The voter has durably applied all slots below this one. */
   readonly applied: number;
 }
-/** Phase 2a of a fast round, for all slots from `from` on; said again now and then, with how far things are. */
+/** The phase 2a message that opens a fast round for all slots from `from` on. It is also the heartbeat. */
 export interface Any {
   readonly kind: "any";
   readonly ballot: number;
   readonly from: number;
-  /** Slots before this one are chosen; those before `held` every node has applied. */
+  /** All slots below `known` are chosen. Every node has applied those below `held`. */
   readonly known: number;
   readonly held: number;
 }
@@ -116,34 +115,34 @@ export type FastPaxosMessage =
   | { readonly kind: "learn"; readonly from: number }
   | { readonly kind: "learned"; readonly entries: readonly Vote[]; readonly known: number };
 
-/** A coordinator's count of one slot in its ballot. */
+/** The coordinator's vote count for one slot in its ballot. */
 export interface Tally {
-  /** By acceptor: the value it voted for in the fast round, or undefined. */
+  /** The value ID that each acceptor voted for in the fast round, or undefined if it has not voted. */
   readonly ids: (number | undefined)[];
   voters: number;
-  /** Votes in the classic round, as a set of nodes. */
+  /** Acceptors that have voted in the classic round. */
   classic: NodeSet;
-  /** The classic round has begun, with this value. */
+  /** Whether the classic round has started. If so, `value` is its proposal. */
   settling: boolean;
   value: Operation | null;
-  /** The value chosen, while its operation is not known here. */
+  /** ID of the value chosen in the fast round, kept while the coordinator fetches the value itself. */
   chosenId: number | undefined;
-  /** Proposals seen for the slot. */
+  /** Values proposed for this slot, other than the one that the coordinator voted for. */
   readonly seen: (Operation | null)[];
-  /** Looks at the clock since the slot was first heard of. */
+  /** Number of periodic checks since the slot was first seen or its classic round started. */
   age: number;
 }
 
-/** A node's own proposal that is not settled. */
+/** A proposal by this node that has not been applied yet. */
 export interface Mine {
   readonly operation: Operation;
-  /** Votes for it in the fast round of `ballot`, as a set of nodes. */
+  /** The ballot whose fast round `votes` belongs to. */
   ballot: number;
   votes: NodeSet;
   age: number;
 }
 
-/** What can happen to a node, as bits: for `sometimes`. */
+/** Bit flags for `FastPaxosNode.happened`, which the `sometimes` conditions read. */
 export const [CHOSE_FAST, COLLIDED, TRIED_AGAIN, TOOK_OVER, FILLED_GAP, CAUGHT_UP, REPEATED] = [
   1, 2, 4, 8, 16, 32, 64,
 ];
@@ -151,59 +150,61 @@ export const [CHOSE_FAST, COLLIDED, TRIED_AGAIN, TOOK_OVER, FILLED_GAP, CAUGHT_U
 export interface FastPaxosNode {
   readonly id: NodeId;
   readonly group: number;
-  /** Highest ballot promised (durable). Ballots are k·nodes + node, so no two nodes share one. */
+  /**
+   * Highest ballot promised (persistent). A ballot is k·nodes + node ID, so no two nodes use the same one.
+   */
   promised: number;
   savedPromise: number;
-  /** Votes by slot (durable); of slots known to be chosen, the value. */
+  /** Each slot's latest vote (persistent), or its value once that is known to be chosen. */
   readonly log: SlidingLog<Vote>;
-  /** The fast round that is open for this acceptor, and from which slot on. */
+  /** The ballot of the latest fast round opened at this acceptor. `fastFrom` is that round's first slot. */
   fastBallot: number;
   fastFrom: number;
-  /** Slots before this one are applied. */
+  /** The first slot that has not been applied. */
   applied: number;
-  /** When it sends again. */
+  /** Schedules catch-up requests. */
   readonly resends: Patience;
-  /** Slots before these are chosen, and held by every node, as others have told. */
+  /** As last reported, all slots below `known` are chosen, and every node has applied those below `held`. */
   known: number;
   held: number;
   machine: StateMachine;
-  // -- proposer
-  /** The slot after the last this node has heard of. */
+  // Proposer state
+  /** One past the highest slot that this node has seen. */
   next: number;
   readonly mine: Map<number, Mine>;
-  /** Ids of the operations it proposes, until they are applied: who asks again gives it nothing new to do. */
+  /** IDs of the operations proposed here and not yet applied, so that client retries can be ignored. */
   readonly asked: Set<number>;
-  /** Waits for a fast round to be opened. */
+  /** Operations that are waiting for a fast round to open. */
   pending: Operation[];
-  // -- coordinator
+  // Coordinator state
   role: "acceptor" | "candidate" | "coordinator";
   heardAt: number;
   patience: number;
   promises: (PromiseMessage | undefined)[];
   tallies: SlidingLog<Tally>;
   readonly appliedAt: number[];
-  /** Who let a slot go by without a vote, and has voted for none since, as a set. */
+  /** Acceptors that failed to vote on a slot in time and have not voted since. */
   silent: NodeSet;
   happened: number;
-  /** How often it began to lead since it started. */
+  /** Number of times that the node has become coordinator since it booted. */
   timesLed: number;
-  /** Slots it saw chosen by a fast quorum, and those of which it settled a collision. */
+  /** Slots that this coordinator saw chosen in the fast round. `slowCommits` counts collision recoveries. */
   fastCommits: number;
   slowCommits: number;
 }
 
-/** What reaches the disk besides votes. */
+/** The disk record for a promise. */
 export interface Promised {
   readonly promised: number;
 }
 export interface FastPaxosDurable {
   promised: number;
   readonly log: SlidingLog<Vote>;
-  /** State before slot `base`. */
+  /** `machine` holds the result of applying all slots below `base`. */
   base: number;
   readonly machine: StateMachine;
 }
-/** A vote as it is written: with what every node held by then, so that the disk can fold those slots. */
+/** The disk record for a vote. It includes `held` so that the disk can compact the slots below it. */
 export interface VoteRecord extends Vote {
   readonly promised: number;
   readonly held: number;
@@ -234,7 +235,7 @@ export function recordBytes(record: object, settings: Settings): number {
   return settings.headerBytes + (operation?.kind === "write" ? operation.bytes : 0);
 }
 
-/** Applies a write once, however often it was asked for. */
+/** Applies a write, unless it is a duplicate. */
 export function applyWrite(machine: StateMachine, write: Operation, isRepeated: boolean): void {
   if (isRepeated) return;
   machine.applied.add(write.id);

@@ -1,8 +1,9 @@
 /**
- * Flexible Paxos with one rule broken at a time: what goes wrong when quorums of different sizes are mistaken for one
- * another, in a group of four with q1 = 3 and q2 = 2 or of five with q1 = 4 and q2 = 2.
+ * Flexible Paxos mutants: variants that each break one rule, mostly by confusing the two quorum sizes. They
+ * run on four nodes with q1 = 3 and q2 = 2, or on five with q1 = 4 and q2 = 2.
  *
- * Source: Howard, Malkhi & Spiegelman, "Flexible Paxos", OPODIS 2016, §3; for F5 and F6 Lamport, "Paxos Made Simple", 2001.
+ * Source: Howard, Malkhi & Spiegelman, "Flexible Paxos", OPODIS 2016, §3. F5 and F6 break rules from Lamport,
+ * "Paxos Made Simple", 2001.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

@@ -1,13 +1,21 @@
 /**
- * Flexible Paxos: Multi-Paxos in which the two phases need quorums of different sizes.
+ * Flexible Paxos: Multi-Paxos with a separate quorum size for each phase.
  *
- * Source      Howard, Malkhi & Spiegelman, "Flexible Paxos: quorum intersection revisited", OPODIS 2016, §3 and §5
- * Promises    those of Multi-Paxos, as long as every phase 1 quorum meets every phase 2 quorum: q1 + q2 > n
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  quorums that are not defined by their size alone (grids); an acceptor that tells which quorum it was in
+ * Source: Howard, Malkhi & Spiegelman, "Flexible Paxos: quorum intersection revisited", OPODIS 2016, §3 and
+ * §5.
  *
- * Replication then waits for the q2 - 1 nearest nodes only, and pays when the leader is lost: the next one needs q1. With
- * q2 = n/2 of an even group, commits outlive the same failures with one vote less (§4). All else is `multi-paxos.ts`.
+ * Promises: The same as Multi-Paxos, as long as every phase 1 quorum intersects every phase 2 quorum, that
+ * is, q1 + q2 > n.
+ *
+ * Assumes: Nodes may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged.
+ *
+ * Leaves out: Quorum systems that are not defined by size alone, such as grids, and acceptors that report
+ * which quorum they were in.
+ *
+ * The leader commits after hearing from its q2 - 1 nearest peers. In exchange, electing a new leader needs q1
+ * nodes. If n is even, q2 = n/2 saves one vote per commit without reducing fault tolerance (§4). The handlers
+ * are those of `multi-paxos.ts`.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -53,7 +61,7 @@ const parameters = {
 } as const;
 
 type Settings = ValuesOf<typeof parameters>;
-/** Any quorum of promises and any of acceptances must meet (§3). */
+/** Validates the settings. Every phase 1 quorum must intersect every phase 2 quorum (§3). */
 function checkFlexible(settings: Settings, nodes: number): void {
   checkMultiPaxos("flexible-paxos", settings, nodes);
   const { members, quorum, prepareQuorum, unsafe } = settings;
@@ -71,7 +79,11 @@ function checkFlexible(settings: Settings, nodes: number): void {
 }
 
 /**
- * A group that runs Flexible Paxos: a leader needs `prepareQuorum` promises once, and `quorum` votes for every slot.
+ * Flexible Paxos (Howard et al., 2016), a Multi-Paxos variant with a separate quorum size for each phase.
+ *
+ * A new leader needs `prepareQuorum` promises once, and then `quorum` votes per slot. The two sizes must add
+ * up to more than the number of members.
+ *
  * @example flexiblePaxos({ network: network.lan({ nodes: 5, rtt: ms(1) }), quorum: 2 }).settings.prepareQuorum; // => 4
  */
 export const flexiblePaxos: Protocol<

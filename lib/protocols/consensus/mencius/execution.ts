@@ -1,7 +1,6 @@
 /**
- * Mencius: what is chosen, what was skipped, and executing all of it in order.
- *
- * Source: Mao, Junqueira & Marzullo, OSDI 2008, §4.3 (rules 2 and 4), §4.4 (skips that ride along).
+ * Mencius suggestions, skips, and in-order execution (Mao, Junqueira & Marzullo, OSDI 2008: §4.3 for Rules 1,
+ * 2, and 4, and §4.4 for piggybacked skips).
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
@@ -17,8 +16,8 @@ import {
 } from "./state.ts";
 
 /**
- * Makes a request the value of the next own slot (Rule 1). The own write runs beside those of the others, and counts as a
- * vote once it is durable.
+ * Suggests an operation in this server's next slot (Rule 1). If the slot is reserved, the local disk write
+ * overlaps with replication. The server's own vote counts once it is durable.
  */
 export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void {
   const slot = node.next;
@@ -37,20 +36,26 @@ export function suggest(node: MenciusNode, operation: Operation, ctx: Ctx): void
   ctx.send(node.id, { kind: "accepted", slot, from: node.next, next: node.next });
 }
 
-/** The disk knows that the next own slot was this one: those not far beyond may be used before it knows of them. */
+/**
+ * Extends the slot reservation now that `next` is durable. Reserved slots can be suggested before they are
+ * written to disk.
+ */
 export function reserve(node: MenciusNode, next: number, ctx: Ctx): void {
   const reserved = next + reservedAhead(ctx.settings);
   if (reserved > node.reserved) node.reserved = reserved;
 }
 
-/** Others use many slots, so that this server skips many: asks the disk before those that are reserved run out. */
+/** Extends the reservation before it runs out, which happens quickly when a server skips many slots. */
 export function reserveInTime(node: MenciusNode, ctx: Ctx): void {
   if (node.next - node.savingNext < reservedAhead(ctx.settings) / 4 || ctx.settings.writeFirst) return;
   node.savingNext = node.next;
   ctx.send(node.id, { kind: "saved", next: node.next });
 }
 
-/** An owner's skips are chosen as soon as they are heard of: nobody else may propose anything but a no-op. */
+/**
+ * Marks `owner`'s slots from `from` up to `next` as skipped. A skip is chosen immediately, because other
+ * servers can propose only no-ops in those slots.
+ */
 export function noteSkips(node: MenciusNode, owner: NodeId, from: number, next: number, ctx: Ctx): void {
   const { notedFrom, notedTo } = node;
   let begin = ctx.rules.skipsBegin(node, owner, from);
@@ -66,7 +71,10 @@ export function noteSkips(node: MenciusNode, owner: NodeId, from: number, next: 
   }
 }
 
-/** Notes what was chosen in a slot; true when the disk holds something else, or nothing, of it. */
+/**
+ * Records the value chosen for a slot. Returns true if it must be persisted, because it differs from this
+ * server's vote.
+ */
 export function choose(node: MenciusNode, slot: number, operation: Operation | null, ctx: Ctx): boolean {
   if (isSettled(node, slot)) return false;
   const known = slotAt(node, slot);
@@ -84,7 +92,10 @@ export function choose(node: MenciusNode, slot: number, operation: Operation | n
   return differs;
 }
 
-/** Executes what has become ready, answers the own clients, and suggests again what lost its slot (Rule 4). */
+/**
+ * Executes all ready slots in order and replies to local clients. Then suggests again any operations whose
+ * slots were revoked (Rule 4).
+ */
 export function proceed(node: MenciusNode, ctx: Ctx): void {
   const { slots, machine } = node;
   while (node.executed < slots.end) {

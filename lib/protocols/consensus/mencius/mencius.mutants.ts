@@ -1,9 +1,12 @@
 /**
- * Mencius with one rule broken at a time.
+ * Mencius mutants: variants that each break one rule of Mencius (Mao, Junqueira & Marzullo, OSDI 2008, §4) or
+ * of the underlying Paxos.
  *
- * Source: the rules are those of Mao, Junqueira & Marzullo (OSDI 2008, §4) and of Paxos below them. Two come of building
- * it: skips inferred as if channels were FIFO (the paper's are; a datagram's are not), and a write answered once its own
- * slot is chosen, which is early by the farthest server: one that has not heard of it may still use an earlier slot.
+ * Two are implementation pitfalls:
+ * - M10 infers skips as if channels were FIFO. The paper assumes that they are, but datagrams can be
+ *   reordered.
+ * - M12 acknowledges a write as soon as its own slot is chosen. A distant server that has not yet seen the
+ *   write could still use an earlier slot.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -25,8 +28,8 @@ function mutant(
     name,
     source: `${SOURCE}, ${section}`,
     kind: "safety",
-    // Few slots at a time, so that walks, which are short, meet the ends of what is revoked; and a server that starts goes
-    // on where it stopped, so that what it forgot matters at once.
+    // A small `revokeAhead` lets short random walks reach the end of a revoked range. With `writeFirst`, a
+    // restarted server resumes at its next slot, so any state that it lost matters immediately.
     settings: { revokeAhead: 4, writeFirst: true },
     ...more,
     protocol: erased({ ...mencius, rules: { ...menciusRules, ...patch } }),
@@ -35,7 +38,7 @@ function mutant(
 
 const nothing = (): void => {};
 
-/** How far everything is, and no slot; `next` as if it had skipped nothing since its last suggestion. */
+/** Builds a progress record that omits all skips since the server's last suggestion. */
 const withoutSkips = (node: MenciusNode, record: Partial<MenciusRecord> = {}): MenciusRecord => {
   const { skippedFrom, executed, held, highestBallot } = node;
   return { changed: [], next: skippedFrom, skippedFrom, executed, held, highestBallot, ...record };

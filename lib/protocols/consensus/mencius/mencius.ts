@@ -1,17 +1,26 @@
 /**
- * Mencius: the slots of the log belong to the servers in turn, so that every server leads and none is the bottleneck.
+ * Mencius. Log slots are assigned to the servers round-robin, so that no single leader is the bottleneck.
  *
- * Source      Mao, Junqueira & Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI 2008, §4
- * Promises    servers execute the same operations in one order; operations are linearizable
- * Assumes     crash-recovery servers; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  executing commutable operations out of order (§4.4), the α bound on skips not yet told (Accelerator 1 has
- *             its τ alone), snapshots sent to servers (slots are kept until every server has executed them); what the
- *             paper takes from FIFO channels is carried in the messages: which slots exactly their sender skipped
+ * Source: Mao, Junqueira & Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI
+ * 2008, §4.
  *
- * A request becomes the value of its server's next slot: suggest, accept, learn. A server that hears of a slot beyond its
- * own next one skips up to it, and says so in its answer. A slot is executed once it and all before it are chosen, so a
- * commit needs an answer from every server, not from a quorum: the farthest round trip. When a server fails the others
- * stop, until one of them has revoked its slots by a round of Paxos.
+ * Promises: All servers execute the same operations in the same order. Operations are linearizable.
+ *
+ * Assumes: Servers may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged. The paper assumes FIFO channels instead, so messages here state exactly which
+ * slots their sender has skipped.
+ *
+ * Leaves out:
+ * - Out-of-order execution of commutable operations (§4.4).
+ * - The bound α on unannounced skips. Accelerator 1 uses only the timeout τ.
+ * - Snapshot transfer. Slots are kept until every server has executed them.
+ *
+ * A server suggests each request in its next slot, collects accepts, and broadcasts the result. A server that
+ * sees a later slot in use skips its own earlier slots and reports that in its reply.
+ *
+ * A slot executes only when it and all earlier slots are chosen. A request therefore needs a reply from every
+ * server, not just a quorum, and takes the round trip to the farthest one. When a server fails, the others
+ * stall until one of them revokes its slots with a round of Paxos.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -48,7 +57,10 @@ import {
 
 const nextIsOwn = (node: MenciusNode): boolean => ownerOf(node, node.next) === node.id;
 
-/** Nothing was executed from one watch to the next: takes over the slots of whom everybody waits for. */
+/**
+ * Revokes the slots of the server that is blocking execution, if nothing has executed since the previous
+ * check.
+ */
 function unblock(node: MenciusNode, ctx: Ctx): void {
   const until = node.executed === node.executedWatched ? wantedUntil(node) : node.executed;
   node.blocked = until > node.executed ? node.blocked + 1 : 0;
@@ -63,7 +75,10 @@ const suspect = (node: MenciusNode, peer: number): void => {
   node.suspected = including(node.suspected, peer);
 };
 
-/** Counts the beats of silence: who has been silent for `suspectAfter` is suspected now, not at the next watch. */
+/**
+ * Counts each peer's missed heartbeat intervals, and suspects a peer as soon as it has been silent for
+ * `suspectAfter`.
+ */
 function listen(node: MenciusNode, ctx: Ctx): void {
   const { skipDelay } = ctx.settings;
   const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
@@ -76,7 +91,10 @@ function listen(node: MenciusNode, ctx: Ctx): void {
   node.heard = 0;
 }
 
-/** Rule 3 with Optimization 3: whoever is first among those not suspected keeps the slots of the suspected revoked. */
+/**
+ * Revokes the slots of suspected servers in advance (Rule 3 with Optimization 3). Only the unsuspected server
+ * with the lowest ID does this.
+ */
 function revokeAhead(node: MenciusNode, ctx: Ctx): void {
   if (node.suspected === 0 || node.revocation !== null) return;
   const alive = except(firstNodes(node.group), node.suspected);
@@ -88,13 +106,13 @@ function revokeAhead(node: MenciusNode, ctx: Ctx): void {
     while (isSettled(node, from)) from += node.group;
     if (from >= node.next + ahead) continue;
     revoke(node, owner, from, node.next + 2 * ahead, ctx);
-    return; // one at a time
+    return; // Only one revocation runs at a time.
   }
 }
 
 /**
- * A server starts. What it had suggested and not yet written when it stopped, others may have accepted: it uses none of those
- * slots again, and settles them as it would those of a server that failed.
+ * Revokes this server's own undecided slots at boot, as if it were a failed peer. Before a crash, it may have
+ * sent suggestions that never reached its disk, so it must not reuse those slots.
  */
 function begin(node: MenciusNode, ctx: Ctx): void {
   if (ctx.settings.writeFirst) return;
@@ -104,7 +122,7 @@ function begin(node: MenciusNode, ctx: Ctx): void {
   save(node, open, ctx);
   ctx.send(node.id, { kind: "saved", next: node.next });
   if (open.length === 0) return;
-  node.isRefused = true; // until they are settled it tries again
+  node.isRefused = true; // Makes the server retry the revocation until these slots are decided.
   revoke(node, node.id, open[0], node.next, ctx);
 }
 
@@ -119,7 +137,10 @@ function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Setting
 }
 
 /**
- * A group that runs Mencius: the slots of the log belong to the servers in turn.
+ * Mencius (Mao et al., 2008), a multi-leader Paxos variant that assigns log slots to the servers round-robin.
+ *
+ * This spreads the leader's load over all servers, but a request must wait for the farthest one.
+ *
  * @example mencius({ network: network.lan({ nodes: 5, rtt: ms(1) }) }).settings.quorum; // => 3
  */
 export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, MenciusDurable, MenciusRules> =
@@ -150,7 +171,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       const node = newNode(ctx.self, ctx.nodes, disk ?? durable.empty(), ctx.rules.leavesAlone(ctx.settings));
       ctx.setTimer("beat", skipDelay * ctx.random.uniform());
       ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()), "adaptive");
-      // First as far as it was: others have dropped what they know it executed, and what `begin` writes must say so still.
+      // Replay the log before writing anything. Peers have dropped the slots that this server reported as
+      // executed, so its next disk record must not report fewer.
       proceed(node, ctx);
       begin(node, ctx);
       return node;
@@ -164,7 +186,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     },
     timers: {
       beat(node, ctx) {
-        save(node, [], ctx); // what others drop because of this must be here after a crash
+        // Peers drop slots based on this heartbeat, so the progress that it reports must be durable.
+        save(node, [], ctx);
         const { skippedFrom: from, next, executed } = node;
         const beat = { kind: "beat", from, next, executed, settled: settledUntil(node) } as const;
         ctx.broadcast(beat);
@@ -178,19 +201,19 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         const everybody = firstNodes(node.group);
         node.suspected = except(everybody, including(union(node.heardWatched, node.heard), node.id));
         node.heardWatched = 0;
-        node.revocation = null; // what has not come to an end will not
+        node.revocation = null; // Abandon any revocation that has not finished by now.
         unblock(node, ctx);
         ctx.setTimer("watch", ctx.settings.suspectAfter * (1 + ctx.random.uniform()), "adaptive");
       },
     },
     messages: {
-      /** An acceptor's part of the owner's ballot 0, and Rule 2. */
+      /** Votes for the owner's suggestion in ballot 0, and skips this server's earlier slots (Rule 2). */
       suggest(node, m, from, ctx) {
         node.heard = including(node.heard, from);
         noteSkips(node, from, m.from, m.slot, ctx);
         if (isSettled(node, m.slot)) {
           proceed(node, ctx);
-          ctx.rules.saveVotes(node, [], ctx); // skips of its own may be among them
+          ctx.rules.saveVotes(node, [], ctx); // The reply may reveal skips that are not durable yet.
           sendChosen(node, from, [m.slot], ctx);
           return;
         }
@@ -225,7 +248,8 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       learn(node, m, from, ctx) {
         node.heard = including(node.heard, from);
         const known = node.slots.get(m.slot);
-        if (known === undefined || known.ballot < 0) return; // the suggestion was lost: fetched when it is missed
+        // The suggestion was lost. It will be fetched once it blocks execution.
+        if (known === undefined || known.ballot < 0) return;
         choose(node, m.slot, known.operation, ctx);
         proceed(node, ctx);
       },
@@ -242,12 +266,14 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
           return;
         }
         node.heard = including(node.heard, from);
-        if (m.next > node.executed) node.suspected = except(node.suspected, just(from)); // it knows of what others do
+        // The peer is keeping up with the log.
+        if (m.next > node.executed) node.suspected = except(node.suspected, just(from));
         noteSkips(node, from, m.from, m.next, ctx);
         proceed(node, ctx);
         const { skipDelay } = ctx.settings;
         const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
-        // It lives, and for long nobody has answered it, or it nobody: it hears nothing.
+        // The peer sends heartbeats, but its slot has long been blocked, so it probably cannot receive
+        // messages.
         if (missAnything(node, from, m, ctx) * skipDelay >= 2 * suspectAfter) suspect(node, from);
       },
       fetch(node, m, from, ctx) {

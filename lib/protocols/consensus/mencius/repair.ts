@@ -1,8 +1,9 @@
 /**
- * Mencius: messages that were lost are missed, asked for, and said again.
+ * Loss detection and retransmission for Mencius. This design is Protolab's own, because the paper relies on
+ * TCP (Mao, Junqueira & Marzullo, OSDI 2008, §2).
  *
- * Source: own; the paper has TCP do it (Mao, Junqueira & Marzullo, OSDI 2008, §2). Only what is surely or long missing is
- * repeated: values may be large, and whoever repeats what is under way keeps it there (`patience.ts`).
+ * A message is resent only when it is certainly lost or long overdue. Values can be large, so resending one
+ * that is merely delayed would add to the congestion (see `patience.ts`).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { revoke } from "./revocation.ts";
@@ -17,10 +18,10 @@ import {
   type Vote,
 } from "./state.ts";
 
-/** Slots told, or suggestions made, again at a time. */
+/** Maximum number of slots fetched, or suggestions retransmitted, at once. */
 const BATCH = 256;
 
-/** Tells of some slots what is chosen there. */
+/** Sends the values of those `slots` that are known to be chosen. */
 export function sendChosen(node: MenciusNode, to: NodeId, slots: readonly number[], ctx: Ctx): void {
   const votes: Vote[] = [];
   for (const slot of slots) {
@@ -30,7 +31,10 @@ export function sendChosen(node: MenciusNode, to: NodeId, slots: readonly number
   if (votes.length > 0) ctx.send(to, { kind: "chosen", votes });
 }
 
-/** The slot after the last operation this server knows of and has not executed; `executed` when there is none. */
+/**
+ * Returns the slot up to which this server needs to execute: one past its last unexecuted operation or, if it
+ * knows of none, the furthest point that any server has executed.
+ */
 export function wantedUntil(node: MenciusNode): number {
   for (let slot = node.slots.end - 1; slot >= node.executed; slot--) {
     const known = node.slots.get(slot);
@@ -39,7 +43,7 @@ export function wantedUntil(node: MenciusNode): number {
   return Math.max(node.executed, ...node.executedAt);
 }
 
-/** All own slots before this one are settled. */
+/** Returns this server's first own slot that is not yet decided. */
 export function settledUntil(node: MenciusNode): number {
   let slot = Math.max(node.settled, firstOf(node, node.id, node.slots.first));
   while (slot < node.next && isSettled(node, slot)) slot += node.group;
@@ -48,8 +52,9 @@ export function settledUntil(node: MenciusNode): number {
 }
 
 /**
- * Own suggestions that nobody answers are made again, those of before the last beat; without word of what was skipped. Where
- * somebody has promised a higher ballot, who wanted to revoke them may have left it at that: then the owner settles them itself.
+ * Retransmits this server's stalled suggestions from before the previous heartbeat, without their skip
+ * information. If one was rejected, a peer may have started to revoke it and given up, so the server revokes
+ * the slots itself.
  */
 export function remind(node: MenciusNode, ctx: Ctx): void {
   const { resends, nextThen } = node;
@@ -72,10 +77,13 @@ export function remind(node: MenciusNode, ctx: Ctx): void {
 }
 
 /**
- * A beat of the owner of the slot that this server waits for. If that one is settled there, word of it was lost; if the owner
- * does not know of later ones, word of those was, or is under way: then the next beat decides. Asks after 1, 2, 4 … beats.
+ * Checks a heartbeat for signs of message loss, if its sender owns the slot that blocks execution.
  *
- * @returns for how many beats the slot has been waited for
+ * If the owner has decided the slot, the notification was lost. If the owner has not reached the slot, later
+ * suggestions were lost or are still in flight, so this waits for one more heartbeat. Fetches back off
+ * exponentially, to 1, 2, 4, … heartbeats.
+ *
+ * @returns the number of heartbeats for which the slot has blocked execution
  */
 export function missAnything(node: MenciusNode, from: NodeId, m: Beat, ctx: Ctx): number {
   const { executed, group } = node;
@@ -88,7 +96,8 @@ export function missAnything(node: MenciusNode, from: NodeId, m: Beat, ctx: Ctx)
   const until = wantedUntil(node);
   if (until <= executed) return 0;
   node.waited++;
-  if (m.settled <= executed && m.next > executed) return node.waited; // it has suggested something there
+  // The owner's suggestion for this slot is still in progress.
+  if (m.settled <= executed && m.next > executed) return node.waited;
   const misses = ++node.misses;
   if (misses <= 0 || (misses & (misses - 1)) !== 0) return node.waited;
   const slots: number[] = [];

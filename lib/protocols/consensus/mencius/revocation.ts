@@ -1,8 +1,9 @@
 /**
- * Mencius: revoking the slots of a server that is suspected, many at a time.
+ * Mencius revocation, which decides a range of a suspected server's slots at once (Mao, Junqueira & Marzullo,
+ * OSDI 2008, §4.3, Rule 3, and §4.4, Optimization 3).
  *
- * Source: Mao, Junqueira & Marzullo, OSDI 2008, §4.3 (Rule 3), §4.4 (Optimization 3). A round of Paxos in a higher ballot:
- * what somebody accepted is kept, the rest become no-ops. A wrong suspicion costs time and nothing else.
+ * A revocation is a round of Paxos in a higher ballot. It preserves any value that may have been chosen and
+ * fills the other slots with no-ops. A false suspicion therefore costs time but is safe.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { countVotes, including } from "../vote-sets.ts";
@@ -20,7 +21,7 @@ import {
 
 type Of<K extends MenciusMessage["kind"]> = Extract<MenciusMessage, { kind: K }>;
 
-/** Begins a round on the slots of an owner from `from` on and before `to`. */
+/** Starts revoking `owner`'s slots in the range [`from`, `to`). */
 export function revoke(node: MenciusNode, owner: NodeId, from: number, to: number, ctx: Ctx): void {
   const ballot = (Math.floor(node.highestBallot / node.group) + 1) * node.group + node.id;
   node.highestBallot = ballot;
@@ -31,7 +32,10 @@ export function revoke(node: MenciusNode, owner: NodeId, from: number, to: numbe
   ctx.send(node.id, prepare);
 }
 
-/** The slots of a range that are not settled here; null, and an answer, when one is promised to a higher ballot. */
+/**
+ * Returns the undecided slots in a range. If one is promised to a higher ballot, rejects the request and
+ * returns null.
+ */
 function openSlots(
   node: MenciusNode,
   { owner, from, to, ballot }: Of<"prepare"> | Of<"accept">,
@@ -117,7 +121,10 @@ function valuesOf(votes: readonly Vote[]): ReadonlyMap<number, Operation | null>
   return values;
 }
 
-/** What is chosen here in a range and is not what a proposer, behind a higher ballot without knowing, proposes. */
+/**
+ * Returns the chosen values in a range that conflict with the proposal. A conflict means that a higher ballot
+ * has preempted the proposer without its knowledge.
+ */
 function chosenOtherwise(
   node: MenciusNode,
   { owner, from, to }: Of<"accept">,
@@ -147,7 +154,7 @@ export function onAcceptedRange(node: MenciusNode, m: Of<"acceptedRange">, sende
   takeChosen(node, votes, ctx);
 }
 
-/** Takes in what others know to be chosen. */
+/** Records and persists chosen values, and executes the slots that have become ready. */
 export function takeChosen(node: MenciusNode, votes: readonly Vote[], ctx: Ctx): void {
   const changed: number[] = [];
   for (const { slot, operation } of votes) if (choose(node, slot, operation, ctx)) changed.push(slot);

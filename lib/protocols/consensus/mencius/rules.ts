@@ -1,7 +1,6 @@
 /**
- * The decisions of Mencius on which safety rests, one by one, so that each can be read, and broken (`mencius.mutants.ts`).
- *
- * Source: Mao, Junqueira & Marzullo, OSDI 2008, §4.2–4.4.
+ * The safety-critical decisions of Mencius, one function each (Mao, Junqueira & Marzullo, OSDI 2008,
+ * §4.2–4.4). Each mutant in `mencius.mutants.ts` replaces one of them.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
@@ -21,35 +20,47 @@ import {
 
 export interface MenciusRules {
   quorum(settings: Settings): number;
-  /** Paxos: what was promised to a higher ballot binds. */
+  /** Returns whether the server may vote in `ballot`, given its promise for the slot. */
   mayVote(slot: Slot, ballot: number): boolean;
-  /** A suggestion is durable before its owner votes for it. */
+  /** Persists a suggestion before its owner's vote counts. */
   saveSuggestion(node: MenciusNode, slot: number, ctx: Ctx): void;
-  /** How far beyond what it finds on its disk a server that starts leaves its slots alone: it may have used them. */
+  /**
+   * Returns how far past its persisted next slot a restarted server must resume, because it may already have
+   * used the slots in between.
+   */
   leavesAlone(settings: Settings): number;
-  /** A vote, and the skips that its answer tells of: durable before the answer. */
+  /** Persists votes, and the skips that the reply will report, before the reply is sent. */
   saveVotes(node: MenciusNode, slots: readonly number[], ctx: Ctx): void;
-  /** A ballot is used once, whatever crashes. */
+  /** Persists a revocation's ballot, so that it is not reused after a crash. */
   saveBallot(node: MenciusNode, ctx: Ctx): void;
   savePromises(node: MenciusNode, slots: readonly number[], ctx: Ctx): void;
-  /** Rule 2: an owner behind a slot that is used skips up to it. */
+  /** Skips this server's unused slots below `slot`, which another server has used (Rule 2). */
   skipTo(node: MenciusNode, slot: number): void;
-  /** An owner whose slots are revoked uses none of them any more. */
+  /** Skips this server's slots below `to`, because they are being revoked. */
   passRevoked(node: MenciusNode, to: number): void;
-  /** From where on an owner's slots are skips, when it says it skipped from `from` on: there and no earlier. */
+  /**
+   * Returns the first slot that counts as skipped when `owner` reports skips from `from` on. It must not be
+   * below `from`.
+   */
   skipsBegin(node: MenciusNode, owner: NodeId, from: number): number;
-  /** Revocation, phase 1: does a vote outrank the best one known? */
+  /** Returns whether a vote reported in phase 1 of a revocation supersedes the best one so far. */
   outranks(vote: Vote, best: Vote | undefined): boolean;
-  /** Revocation, phase 2: what was accepted may be chosen; only where nothing was is a no-op proposed. */
+  /** Returns the value for phase 2 of a revocation: the accepted one if there is any, or else a no-op. */
   valueToPropose(best: Vote | undefined): Operation | null;
-  /** A slot is executed once it and every slot before it are known to be chosen. */
+  /** Returns whether the next slot in the log can execute, which requires it to be chosen. */
   isReady(slot: Slot | undefined): boolean;
-  /** What is done when an own slot is chosen: nothing, its client waits for the slots before it. */
+  /**
+   * Called when an operation is chosen in this server's slot. It must not reply yet, since earlier slots may
+   * be open.
+   */
   whenChosen(node: MenciusNode, operation: Operation, ctx: Ctx): void;
   apply(node: MenciusNode, operation: Operation): void;
 }
 
-/** Own slots before `slot` become no-ops, of which nobody needs to be asked: chosen, once the disk has `next`. */
+/**
+ * Turns this server's unused slots below `slot` into no-ops. They need no votes, and are chosen as soon as
+ * `next` is durable.
+ */
 function skipTo(node: MenciusNode, slot: number): void {
   const next = firstOf(node, node.id, slot);
   for (; node.next < next; node.next += node.group) {

@@ -1,10 +1,10 @@
 /**
- * Mencius' state: settings, slots, messages, what the disk holds.
+ * Mencius settings, messages, server state, and persistent state (Mao, Junqueira & Marzullo, "Mencius:
+ * Building Efficient Replicated State Machines for WANs", OSDI 2008, §4).
  *
- * Source: Mao, Junqueira & Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI 2008, §4.
- *
- * A slot is an instance of simple consensus: its owner may suggest a value in ballot 0, everybody else may propose only
- * a no-op, and that in a higher ballot. So whoever hears an owner skip a slot knows at once that a no-op is chosen.
+ * Each slot is an instance of the paper's "simple consensus." Only its owner may suggest a value, in ballot
+ * 0. Other servers may propose only a no-op, in a higher ballot. A slot that its owner skips is therefore
+ * known to be a no-op without any vote.
  */
 
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
@@ -59,7 +59,9 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 export type Ctx = Context<Settings, MenciusMessage, MenciusRules>;
 
-/** The value of a slot, null for a no-op, as accepted in a ballot; `CHOSEN` is a ballot above all. */
+/**
+ * The value accepted for a slot in a ballot. A null operation is a no-op, and `CHOSEN` outranks every ballot.
+ */
 export interface Vote {
   readonly slot: number;
   readonly ballot: number;
@@ -67,13 +69,13 @@ export interface Vote {
 }
 export const CHOSEN = Number.MAX_SAFE_INTEGER;
 
-/** The sender skips those of its slots that lie from `from` on and before `next`. */
+/** Announces that the sender has skipped its slots in the range [`from`, `next`). */
 export interface Skips {
   readonly from: number;
   readonly next: number;
 }
 
-/** Slots of an owner in a range, as a revocation takes them together. */
+/** The slots of one owner in the range [`from`, `to`), which a revocation decides together. */
 interface Range {
   readonly ballot: number;
   readonly owner: NodeId;
@@ -81,7 +83,9 @@ interface Range {
   readonly to: number;
 }
 
-/** Where its sender stands: it has executed the slots before `executed`, and its own before `settled` are settled. */
+/**
+ * A heartbeat. The sender has executed all slots below `executed` and decided its own slots below `settled`.
+ */
 export interface Beat extends Skips {
   readonly kind: "beat";
   readonly executed: number;
@@ -93,38 +97,41 @@ export type MenciusMessage =
       readonly kind: "suggest";
       readonly slot: number;
       readonly operation: Operation;
-      /** Own slots from here up to this one are skipped (Optimization 2). */
+      /** The sender has skipped its slots from here up to `slot` (Optimization 2). */
       readonly from: number;
     }
-  /** An answer to a suggestion; what its sender skipped for it rides along (Optimization 1). */
+  /** The reply to a suggestion, with the sender's skips piggybacked (Optimization 1). */
   | (Skips & { readonly kind: "accepted"; readonly slot: number })
   | { readonly kind: "learn"; readonly slot: number }
   | Beat
-  /** Asks what is chosen in some slots, and whoever has suggested nothing before `until` to skip. */
+  /** Requests the chosen values of `slots`, and makes the receiver skip its unused slots below `until`. */
   | { readonly kind: "fetch"; readonly slots: readonly number[]; readonly until: number }
   | { readonly kind: "chosen"; readonly votes: readonly Vote[] }
   | (Range & { readonly kind: "prepare" })
   | (Range & { readonly kind: "promise"; readonly votes: readonly Vote[] })
-  /** Slots of the range that are not among the votes become no-ops. */
+  /** Phase 2a of a revocation. Slots in the range that are missing from `votes` become no-ops. */
   | (Range & { readonly kind: "accept"; readonly votes: readonly Vote[] })
   | (Range & { readonly kind: "acceptedRange" })
-  /** To itself: that its next own slot was this one is on the own disk. */
+  /** Sent by a server to itself. Arrives once its pending disk writes, which cover `next`, are durable. */
   | { readonly kind: "saved"; readonly next: number }
   | { readonly kind: "refused"; readonly ballot: number };
 
-/** One slot, as a server knows it. */
+/** One server's view of a slot. */
 export interface Slot {
   /** Highest ballot promised. */
   promised: number;
-  /** Ballot in which `operation` was accepted: −1 for none, `CHOSEN` once it is known to be chosen. */
+  /** The ballot in which `operation` was accepted: -1 if none, or `CHOSEN` once it is known to be chosen. */
   ballot: number;
   operation: Operation | null;
-  /** Own slots: who accepted the suggestion, and what it was, until it is known whether it was chosen. */
+  /**
+   * In the server's own slots, the servers that accepted `suggestion`, which is kept until the slot is
+   * decided.
+   */
   votes: NodeSet;
   suggestion: Operation | null;
 }
 
-/** All skipped slots are alike. */
+/** The shared value of every skipped slot. */
 export const SKIPPED: Slot = Object.freeze({
   promised: 0,
   ballot: CHOSEN,
@@ -133,11 +140,11 @@ export const SKIPPED: Slot = Object.freeze({
   suggestion: null,
 });
 
-/** A revocation under way at the server that leads it. */
+/** The state of a revocation at the server that leads it. */
 export interface Revocation extends Range {
   phase: "prepare" | "accept";
   answers: NodeSet;
-  /** The accepted value of the highest ballot, by slot. */
+  /** The highest-ballot vote reported for each slot. */
   readonly best: Map<number, Vote>;
 }
 
@@ -145,47 +152,58 @@ export interface MenciusNode {
   readonly id: NodeId;
   readonly group: number;
   readonly slots: SlidingLog<Slot>;
-  /** The own slot to suggest in next (durable): I_p of the paper. */
+  /** The slot for this server's next suggestion, I_p in the paper (persistent). */
   next: number;
-  /** Own slots from here up to `next` were skipped; before it lies the last suggestion (durable). */
+  /** The server has skipped its slots from here up to `next` since its last suggestion (persistent). */
   skippedFrom: number;
-  /** Own slots before this one may be used before the disk knows of it: after a crash they are left alone. */
+  /**
+   * Own slots below this one may be suggested before they are persisted, because a restart will not reuse
+   * them.
+   */
   reserved: number;
-  /** `next` when it was last asked whether the disk has it. */
+  /** The value of `next` at the last request to extend the reservation. */
   savingNext: number;
-  /** Slots before this one are executed here; and, as last told by each server, there. */
+  /** The first unexecuted slot. `executedAt` holds the value that each server last reported. */
   executed: number;
   readonly executedAt: number[];
-  /** Every server has executed, durably, the slots before this one. */
+  /** Every server has durably executed all slots below this one. */
   held: number;
-  /** By server: the last range of skips noted. */
+  /** The last range of skips recorded for each server. */
   readonly notedFrom: number[];
   readonly notedTo: number[];
-  /** Servers heard of since the last beat, and since the last watch; and those suspected, as sets. */
+  /**
+   * Servers heard from since the last heartbeat. `heardWatched` covers the time since the last `watch` timer.
+   */
   heard: NodeSet;
   heardWatched: NodeSet;
   suspected: NodeSet;
-  /** By server: beats since it was last heard of. */
+  /** Number of heartbeat intervals since each server was last heard from. */
   readonly silence: number[];
-  /** Own slots before this one are settled; `next` at the last beat; when suggestions are made again, in beats. */
+  /** This server's own slots below this one are decided. */
   settled: number;
+  /** The value of `next` at the last heartbeat. */
   nextThen: number;
   readonly resends: Patience;
-  /** Somebody has promised a higher ballot than that of its suggestions. */
+  /** True if this server must revoke its own open slots, usually because a suggestion was rejected. */
   isRefused: boolean;
-  /** The slot waited for when its owner last beat, for how many of its beats, and for how many it seemed lost. */
+  /**
+   * The slot that blocked execution at its owner's last heartbeat. `waited` counts the owner's heartbeats
+   * since it began to block, and `misses` those that indicated a lost message.
+   */
   missed: number;
   waited: number;
   misses: number;
-  /** `executed` at the last watch, and how many watches saw nothing move since. */
+  /**
+   * The value of `executed` at the last `watch` timer. `blocked` counts consecutive checks without progress.
+   */
   executedWatched: number;
   blocked: number;
-  /** No ballot above it has been seen, or used (durable). */
+  /** Highest ballot seen or used (persistent). */
   highestBallot: number;
   revocation: Revocation | null;
-  /** Ids of the operations of its clients that it has not executed: who asks again needs no further slot. */
+  /** IDs of local clients' unexecuted operations, so that a retry does not take another slot. */
   readonly asked: Set<number>;
-  /** Suggestions in whose slots a no-op was chosen: to be made again (Rule 4). */
+  /** Operations to suggest again, because a no-op was chosen in their slots (Rule 4). */
   again: Operation[];
   readonly machine: StateMachine;
   operations: number;
@@ -195,7 +213,7 @@ export interface MenciusNode {
   suggestedAgain: number;
 }
 
-/** What is known of a slot; made when it is first heard of. Only for slots that are still kept. */
+/** Returns a slot's state, creating it on first use. The slot must not have been dropped. */
 export function slotAt(node: MenciusNode, slot: number): Slot {
   const known = node.slots.get(slot);
   if (known !== undefined) return known;
@@ -206,23 +224,23 @@ export function slotAt(node: MenciusNode, slot: number): Slot {
 
 export const ownerOf = (node: MenciusNode, slot: number): NodeId => slot % node.group;
 
-/** The first slot of an owner at or after a slot. */
+/** Returns `owner`'s first slot at or after `slot`. */
 export function firstOf(node: MenciusNode, owner: NodeId, slot: number): number {
   const { group } = node;
   return slot + ((owner - (slot % group) + group) % group);
 }
 
-/** True when it is settled: chosen, or so old that every server has executed it. */
+/** Returns whether a slot is decided: it is chosen, or was dropped after every server executed it. */
 export const isSettled = (node: MenciusNode, slot: number): boolean =>
   slot < node.slots.first || node.slots.get(slot)?.ballot === CHOSEN;
 
-// ---- the disk
+// Persistent state
 
 interface Stored extends Vote {
   readonly promised: number;
 }
 
-/** What reaches the disk: slots that changed, and how far everything is. */
+/** A disk record, with the changed slots and the server's progress. */
 export interface MenciusRecord {
   readonly changed: readonly Stored[];
   readonly next: number;
@@ -235,11 +253,11 @@ export interface MenciusRecord {
 export interface MenciusDurable {
   next: number;
   skippedFrom: number;
-  /** Slots before this one are chosen: as stored here, or no-ops. */
+  /** All slots below this one are chosen. Those without a stored value are no-ops. */
   executed: number;
   highestBallot: number;
   readonly slots: SlidingLog<Stored>;
-  /** What the slots before the first one kept had written. */
+  /** The result of applying all dropped slots. */
   readonly machine: StateMachine;
 }
 
@@ -266,12 +284,12 @@ export const durable = {
   },
 };
 
-/** Executes a write, unless it has been: a client that asked twice, or a suggestion made twice, writes once. */
+/** Applies a write at most once, even if a client retried it or it was suggested twice. */
 export function apply({ machine }: { readonly machine: StateMachine }, operation: Operation | null): void {
   if (operation?.kind === "write") machine.writeOnce(operation);
 }
 
-/** Writes down slots as they are, and how far everything is. */
+/** Persists the given slots and the server's progress. */
 export function save(node: MenciusNode, slots: readonly number[], ctx: Ctx): void {
   const { next, skippedFrom, executed, held, highestBallot } = node;
   const changed: Stored[] = [];
@@ -282,14 +300,22 @@ export function save(node: MenciusNode, slots: readonly number[], ctx: Ctx): voi
   ctx.persist({ changed, next, skippedFrom, executed, held, highestBallot } satisfies MenciusRecord);
 }
 
-/** So many times `revokeAhead`, far more slots than pass while a disk writes, are used before the disk knows of it. */
+/**
+ * Size of the slot reservation, as a multiple of `revokeAhead`. It far exceeds the slots used during one disk
+ * write.
+ */
 const RESERVED = 8;
 
-/** How far beyond the next own slot that the disk knows of others may have been used. */
+/** Returns how far past its persisted next slot a server may suggest. */
 export const reservedAhead = ({ writeFirst, revokeAhead }: Settings): number =>
   writeFirst ? 0 : RESERVED * revokeAhead;
 
-/** @param ahead slots beyond the next own one on the disk that may have been used: what became of them is to be found out */
+/**
+ * Creates a server from its persistent state.
+ *
+ * @param ahead how far past the persisted next slot the server may have suggested before a crash. The outcome
+ *   of those slots is unknown.
+ */
 export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: number): MenciusNode {
   const first = disk.slots.first;
   const slots = new SlidingLog<Slot>(first);
@@ -298,7 +324,8 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
   for (let slot = first; slot < Math.max(disk.slots.end, disk.executed, written); slot++) {
     const stored = disk.slots.get(slot);
     if (stored === undefined || stored.ballot < 0) {
-      // Own slots of which nothing is written were skipped.
+      // A slot without a stored value was skipped if it has executed, or if this server owns it and had moved
+      // past it.
       if (slot < disk.executed || (slot % group === id && slot < written && stored === undefined))
         slots.set(slot, SKIPPED);
       else if (stored !== undefined)
@@ -354,7 +381,7 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
   };
 }
 
-// ---- sizes, and what must always hold
+// Sizes and invariants
 
 const writeBytes = (operation: Operation | null): number =>
   operation !== null && operation.kind === "write" ? operation.bytes : 0;
@@ -370,7 +397,7 @@ export function messageBytes(m: MenciusMessage, { headerBytes }: Settings): numb
 export const recordBytes = (record: object, { headerBytes }: Settings): number =>
   headerBytes + votesBytes((record as MenciusRecord).changed);
 
-/** The last slots both have executed hold the same, as far as both still keep them. */
+/** Checks that two servers agree on the last 16 slots that both have executed and still retain. */
 export function sameExecuted(a: MenciusNode, b: MenciusNode): boolean {
   const upTo = Math.min(a.executed, b.executed);
   for (let slot = Math.max(a.slots.first, b.slots.first, upTo - 16); slot < upTo; slot++) {

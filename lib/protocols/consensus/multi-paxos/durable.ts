@@ -1,8 +1,9 @@
 /**
- * What a Multi-Paxos node's disk holds, and how a node starts from it.
+ * The persistent state of a Multi-Paxos node, and recovery from it.
  *
- * Promises and accepted values are what the proof needs; slots that every node holds are folded into the state before
- * them, so that the disk's memory follows the window of open slots and not the run.
+ * Safety requires persisting promises and accepted values. Slots that are no longer needed are folded into a
+ * stored state machine, so the simulated disk's memory use depends on the retained slots, not on the length
+ * of the run.
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
@@ -30,25 +31,25 @@ type MultiPaxosRecord =
 
 export interface MultiPaxosDurable {
   promised: number;
-  /** Accepted values of the slots not folded. */
+  /** Accepted values of the slots that have not been folded. */
   accepted: SlidingLog<Accept>;
-  /** State and groups before slot `base`. */
+  /** `machine` and `configs` reflect all slots below `base`. */
   base: number;
   machine: StateMachine;
   configs: readonly Configuration[];
-  /** Slots before `told` were chosen by word of the leader of `toldBy`; those before `held` every node holds. */
+  /** The leader of ballot `toldBy` reported that all slots below `told` are chosen. */
   told: number;
   toldBy: number;
   held: number;
   readonly settings: Settings;
 }
 
-/** Everybody votes who is a member at first. */
+/** Returns the initial configuration, in which nodes 0 to `members` - 1 vote. */
 export const firstConfigs = (settings: Settings, rules: MultiPaxosRules): readonly Configuration[] => [
   configuration(0, firstNodes(settings.members), settings, rules),
 ];
 
-/** Slots folded at a time. */
+/** Minimum number of slots to fold at once, if `keep` is 0. */
 const FOLD_AT_ONCE = 64;
 
 function put(disk: MultiPaxosDurable, accept: Accept): void {
@@ -56,7 +57,10 @@ function put(disk: MultiPaxosDurable, accept: Accept): void {
     disk.accepted.set(accept.slot, accept);
 }
 
-/** What stands on the disk of these slots is what was chosen. */
+/**
+ * Applies the slots below `upTo` to the stored state machine. Stops at the first slot whose stored value is
+ * not known to be chosen.
+ */
 function fold(disk: MultiPaxosDurable, upTo: number, rules: MultiPaxosRules): void {
   while (disk.base < upTo) {
     const accept = disk.accepted.get(disk.base);
@@ -112,7 +116,10 @@ export const durable: DurableState<Settings, MultiPaxosDurable, MultiPaxosRules>
   },
 };
 
-/** A node as it starts: from its disk, or for the first time. What it had applied it applies again, as far as it can tell. */
+/**
+ * Creates a node, restoring it from `disk` after a crash. The caller then reapplies the slots known to be
+ * chosen.
+ */
 export function newNode(disk: MultiPaxosDurable | null, ctx: Ctx): MultiPaxosNode {
   const { settings, nodes } = ctx;
   const accepted = new SlidingLog<Accept>(disk?.accepted.first ?? 0);
@@ -160,7 +167,7 @@ export function newNode(disk: MultiPaxosDurable | null, ctx: Ctx): MultiPaxosNod
   };
 }
 
-/** Size of a record on the disk, in bytes. */
+/** Returns the size of a record on disk, in bytes. */
 export function recordBytes(stored: object, settings: Settings): number {
   const record = stored as MultiPaxosRecord;
   const header = settings.headerBytes;

@@ -1,8 +1,8 @@
 /**
- * Proposers of Multi-Paxos: a node that misses its leader stands (phase 1 for all slots at once), settles what was left
- * open, and then leads: one round trip a slot.
+ * The Multi-Paxos proposer (Lamport, "Paxos Made Simple", 2001, §2.2, §2.4, §3).
  *
- * Source: Lamport, "Paxos Made Simple", 2001, §2.2, §2.4, §3.
+ * A node whose election timer expires runs phase 1 for all slots at once and finishes the slots that earlier
+ * leaders left open. It then leads, at one round trip per slot.
  */
 
 import { SlidingLog } from "../../../core/sliding-log.ts";
@@ -24,14 +24,20 @@ import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
 import { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } from "./state.ts";
 
 const NONE: readonly Operation[] = [];
-/** Heartbeat intervals without a move after which something is taken for lost; each is at least a round trip. */
+/**
+ * Number of heartbeat intervals without progress before a message is presumed lost. An interval is at least
+ * one round trip.
+ */
 const PATIENT = 2;
-/** Clocks are read and timers set in floating point: an interval is over a little before its end. */
+/** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ALMOST = 1 - 1e-9;
-/** Slots sent again at a time. */
+/** Maximum number of slots to retransmit at once. */
 const AGAIN = 64;
 
-/** What an acceptor answers to a prepare; a value it knows to be chosen says so. */
+/**
+ * Builds a promise with the values accepted from slot `from` on. Values known to be chosen get ballot
+ * `CHOSEN`.
+ */
 export function promiseOf(node: MultiPaxosNode, from: number): PromiseMessage {
   const { promised: ballot, accepted: log, chosen, held } = node;
   const accepted: Accept[] = [];
@@ -42,7 +48,10 @@ export function promiseOf(node: MultiPaxosNode, from: number): PromiseMessage {
   return { kind: "promise", ballot, accepted, chosen, held, first: log.first };
 }
 
-/** Phase 1a (§2.2). The own promise counts once it is durable: a ballot is never used twice. */
+/**
+ * Starts phase 1a (§2.2). The node's own promise counts only once it is durable, so that a ballot is never
+ * reused after a crash.
+ */
 export function campaign(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.rules.notePromise(node, ctx.rules.nextBallot(node, ctx));
   node.role = "candidate";
@@ -54,17 +63,19 @@ export function campaign(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.rules.savePromise(node, ctx);
   ctx.broadcast(prepare);
   if (ctx.nodes === 1)
-    promise(node, own, ctx.self, ctx); // nobody else could be misled by it
+    // A single node has no peers that could see the ballot, so it need not wait for the disk.
+    promise(node, own, ctx.self, ctx);
   else ctx.send(ctx.self, own);
 }
 
-/** Phase 1b arrives: of what the acceptors tell of a slot, the value of the highest ballot counts (P2c). */
+/** Handles a promise (phase 1b). For each slot, keeps the value accepted in the highest ballot (P2c). */
 export function promise(node: MultiPaxosNode, m: PromiseMessage, from: NodeId, ctx: Ctx): void {
-  if (node.role === "acceptor" || !ctx.rules.isOfBallot(node, m.ballot)) return; // of an earlier campaign
+  // The promise is for an earlier ballot.
+  if (node.role === "acceptor" || !ctx.rules.isOfBallot(node, m.ballot)) return;
   if (m.chosen > node.holds[from]) node.holds[from] = m.chosen;
   const leads = node.role === "leader";
   if (!leads) applyUpTo(node, m.held, -1, m.held, ctx);
-  // A leader has proposed before `next`; of later slots it may still hear.
+  // A leader has already proposed in all slots below `next`, but a late promise can still affect later ones.
   const open = leads ? node.next : node.chosen;
   if (!ctx.rules.canTell(m.first, open)) {
     if (leads) stepDown(node, ctx);
@@ -78,7 +89,7 @@ export function promise(node: MultiPaxosNode, m: PromiseMessage, from: NodeId, c
     if (accept.ballot === CHOSEN) settled.push(accept);
     if (leads) node.fill = Math.max(node.fill, accept.slot + 1);
   }
-  // What it calls chosen from now on it must hold, also after a crash.
+  // Persist these values before treating them as chosen, so that the node still has them after a crash.
   if (settled.length > 0) ctx.persist({ kind: "learned", entries: settled, chosen: m.chosen });
   node.promises = ctx.rules.addPromise(node.promises, from);
   if (leads) {
@@ -112,7 +123,9 @@ function lead(node: MultiPaxosNode, ctx: Ctx): void {
   heartbeat(node, ctx);
 }
 
-/** Phase 2a for one slot. The leader accepts too, in parallel with the others: its own write is one vote. */
+/**
+ * Runs phase 2a for the next slot. The leader's disk write overlaps with replication and counts as one vote.
+ */
 function propose(node: MultiPaxosNode, operations: readonly Operation[], members: NodeSet, ctx: Ctx): void {
   const slot = node.next++;
   const { promised: ballot, chosen, held } = node;
@@ -126,13 +139,13 @@ function propose(node: MultiPaxosNode, operations: readonly Operation[], members
   ctx.send(ctx.self, vote);
 }
 
-/** The window is not full, and the group that votes on the next slot has promised enough (§3). */
+/** Returns whether the window has a free slot and that slot's configuration has a quorum of promises (§3). */
 function mayPropose(node: MultiPaxosNode, ctx: Ctx): boolean {
   if (node.next - node.chosen >= node.window) return false;
   return node.configs.length === 1 || ctx.rules.hasPromises(configOf(node, node.next), node.promises);
 }
 
-/** Takes an operation that waits for no other in a batch: mostly it is proposed at once. */
+/** Proposes a single operation without batching, or queues it if it cannot be proposed yet. */
 export function ask(node: MultiPaxosNode, operation: Operation, ctx: Ctx): void {
   if (node.pending.length > 0 || node.next < node.fill || !mayPropose(node, ctx)) {
     node.pending.push(operation);
@@ -140,7 +153,10 @@ export function ask(node: MultiPaxosNode, operation: Operation, ctx: Ctx): void 
   } else propose(node, [operation], 0, ctx);
 }
 
-/** Proposes what is to be settled and what is pending, as far as the window allows. */
+/**
+ * Proposes the slots left open by earlier leaders and then the pending operations, as far as the window
+ * allows.
+ */
 export function flush(node: MultiPaxosNode, ctx: Ctx): void {
   const { batchMax } = ctx.settings;
   while (node.next < node.fill && mayPropose(node, ctx)) settle(node, ctx);
@@ -154,8 +170,10 @@ export function flush(node: MultiPaxosNode, ctx: Ctx): void {
 }
 
 /**
- * Values accepted under earlier ballots are proposed again (§2.2, P2c), and gaps between them get no-ops (§3). A
- * client's command must not go into a gap: a later slot may have been answered before that client asked.
+ * Proposes the next slot's previously accepted value (§2.2, P2c), or a no-op if there is none (§3).
+ *
+ * A client's operation must not fill a gap. It would be ordered before later slots, whose operations may have
+ * completed before it was submitted.
  */
 function settle(node: MultiPaxosNode, ctx: Ctx): void {
   const found = node.accepted.get(node.next);
@@ -165,21 +183,22 @@ function settle(node: MultiPaxosNode, ctx: Ctx): void {
   else node.next++;
 }
 
-/** Proposes a new group. */
+/** Proposes a new configuration, unless the leader is still filling gaps or cannot propose yet. */
 export function regroup(node: MultiPaxosNode, members: NodeSet, ctx: Ctx): void {
   if (node.next < node.fill || !mayPropose(node, ctx)) return;
   propose(node, NONE, members, ctx);
-  node.fill = node.next + ctx.settings.alpha; // no-ops bring the new group into force (§3)
+  // Pad with no-ops so that the new configuration takes effect promptly (§3).
+  node.fill = node.next + ctx.settings.alpha;
   flush(node, ctx);
 }
 
 /**
- * A slot has its quorum. A write of a value has no result to wait for: it may be answered at once, before earlier slots
- * are applied.
+ * Handles a slot that has just reached its quorum. With `answerWhen: "chosen"`, acknowledges its plain writes
+ * immediately, since their result does not depend on earlier slots.
  */
 function settledNow(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
   const early = ctx.settings.answerWhen === "chosen";
-  if (slot === node.chosen && !early) return; // it is applied in a moment
+  if (slot === node.chosen && !early) return; // The caller is about to apply this slot.
   const accept = node.accepted.get(slot) as Accept;
   if (slot > node.chosen) ctx.claim("chosen", slot, fingerprint(accept));
   if (!early) return;
@@ -187,7 +206,9 @@ function settledNow(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
     if (operation.kind === "write" && operation.call === undefined) ctx.reply(operation, operation.id);
 }
 
-/** One more vote on a slot that is not known to be chosen. */
+/**
+ * Checks whether a new vote completes a slot's quorum and, if so, applies the slots that have become ready.
+ */
 function count(node: MultiPaxosNode, slot: number, before: NodeSet, after: NodeSet, ctx: Ctx): void {
   const { configs } = node;
   const { quorum, members } = configs.length === 1 ? configs[0] : configOf(node, slot);
@@ -202,10 +223,10 @@ function count(node: MultiPaxosNode, slot: number, before: NodeSet, after: NodeS
 export function vote(node: MultiPaxosNode, from: NodeId, slot: number, ctx: Ctx): void {
   if (from !== ctx.self) node.heard = including(node.heard, from);
   const before = node.votes.get(slot);
-  if (before === undefined) return; // every node has voted already
+  if (before === undefined) return; // Every node already has this slot.
   const after = ctx.rules.addVote(before, from);
   node.votes.set(slot, after);
-  if (slot >= node.chosen) count(node, slot, before, after, ctx); // else it had its quorum before
+  if (slot >= node.chosen) count(node, slot, before, after, ctx); // Earlier slots are already chosen.
   const everybody = firstNodes(ctx.nodes);
   if (after === everybody && slot === node.held) {
     let held = slot;
@@ -214,7 +235,7 @@ export function vote(node: MultiPaxosNode, from: NodeId, slot: number, ctx: Ctx)
   }
 }
 
-/** The end of the slots chosen in a row. */
+/** Returns the first slot at or after `from` that lacks a quorum of votes. */
 function chosenFrom(node: MultiPaxosNode, from: number): number {
   let slot = from;
   while (slot < node.votes.end) {
@@ -232,8 +253,11 @@ function hold(node: MultiPaxosNode, held: number, ctx: Ctx): void {
 }
 
 /**
- * To a group that it has sent nothing for a whole interval. Looking at the moment of the last message, not at whether there
- * was one since the last heartbeat, keeps every silence at one interval; so it does not look after others at each.
+ * Handles the leader's timer. Sends a heartbeat if nothing has been broadcast for a full interval, and checks
+ * the followers once per interval.
+ *
+ * Timing heartbeats from the last broadcast limits every gap to one interval. The timer can therefore fire
+ * more often than that, so the follower check has its own timestamp.
  */
 export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role !== "leader") return;
@@ -256,7 +280,9 @@ export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.setTimer("heartbeat", heartbeatInterval - (now - Math.min(node.spokeAt, node.lookedAt)));
 }
 
-/** No quorum has answered for the shortest election timeout: somebody else may be heard better. */
+/**
+ * Returns whether the leader has not heard from a quorum within the minimum election timeout (CheckQuorum).
+ */
 function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
   const { members, quorum } = configOf(node, node.chosen);
   const now = ctx.localTime();
@@ -268,7 +294,7 @@ function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
   return now - node.answeredAt >= adaptiveTimeout(ctx.settings.electionTimeoutMin, ctx) * ALMOST;
 }
 
-/** Who holds what, by the votes; and what may have been lost is sent again. */
+/** Updates each follower's progress from its votes, compacts the log, and retransmits after a stall. */
 function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
   const { votes, holds, stalled } = node;
   const leastStall = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
@@ -287,7 +313,8 @@ function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
     const promised = includes(node.promises, peer);
     stalled[peer] = upTo > before || (upTo === node.next && promised) ? 0 : stalled[peer] + 1;
     if (peer === ctx.self || stalled[peer] < leastStall || (promised && upTo >= node.chosen)) continue;
-    // Its promise is missing, or it lacks what is chosen by now: its answer tells.
+    // The peer has not promised yet or lags behind the chosen slots. Its reply to Prepare reports its
+    // progress.
     ctx.send(peer, { kind: "prepare", ballot: node.promised, from: node.next });
     node.happened |= RESENT;
   }
@@ -295,7 +322,7 @@ function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.resends.look(node.chosen, node.next, ctx, ctx.settings.heartbeatInterval)) sendAgain(node, ctx);
 }
 
-/** Open slots, to those who have not voted. Those that all have voted on only wait for one before them. */
+/** Retransmits open slots to the nodes that have not voted on them. */
 function sendAgain(node: MultiPaxosNode, ctx: Ctx): void {
   const everybody = firstNodes(ctx.nodes);
   node.happened |= RESENT;
@@ -310,7 +337,10 @@ function sendAgain(node: MultiPaxosNode, ctx: Ctx): void {
   }
 }
 
-/** What it has not proposed is turned away; what it has proposed may yet be chosen, so nothing is said of it. */
+/**
+ * Gives up leadership and rejects the operations that were never proposed. Proposed operations get no reply,
+ * because they may still be chosen.
+ */
 export function stepDown(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role === "leader") {
     for (const operation of node.pending.splice(0)) ctx.refuse(operation, null);

@@ -1,8 +1,9 @@
 /**
- * Learners of Multi-Paxos: chosen slots are applied in order, and whoever fell behind asks for what it lacks.
+ * The Multi-Paxos learner, which applies chosen slots in order and lets lagging nodes catch up (Lamport,
+ * "Paxos Made Simple", 2001, §2.3 and §3).
  *
- * Source: Lamport, "Paxos Made Simple", 2001, §2.3 and §3; Chandra, Griesemer & Redstone, "Paxos Made Live", PODC 2007,
- * §5.5 (a node that needs slots nobody keeps gets the state instead).
+ * A node that needs dropped slots gets a snapshot instead (Chandra, Griesemer & Redstone, "Paxos Made Live",
+ * PODC 2007, §5.5).
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -10,7 +11,7 @@ import { regrouped } from "./rules.ts";
 import type { Accept, Ctx, Learned, MultiPaxosNode, StateTransfer } from "./state.ts";
 import { CAUGHT_UP, CHOSEN, fingerprint, GOT_STATE, REGROUPED, REPEATED } from "./state.ts";
 
-/** Slots told in one answer to a node that fell behind. */
+/** Maximum number of slots in one catch-up reply. */
 const AT_ONCE = 256;
 
 function apply(node: MultiPaxosNode, operation: Operation, answers: boolean, ctx: Ctx): void {
@@ -24,12 +25,15 @@ function apply(node: MultiPaxosNode, operation: Operation, answers: boolean, ctx
     machine.write(operation);
   } else {
     node.happened |= REPEATED;
-    if (!machine.applied.has(operation.id)) return; // too old: nobody knows
+    if (!machine.applied.has(operation.id)) return; // The session has expired, so the outcome is unknown.
   }
   if (answers && (operation.call || ctx.settings.answerWhen === "applied")) machine.answer(operation, ctx);
 }
 
-/** Applies what is chosen before `upTo`, as the leader of `ballot` says, as far as this node has the values. */
+/**
+ * Applies the slots below `upTo`, which the leader of `ballot` reports as chosen. Stops at the first slot
+ * whose chosen value this node does not have.
+ */
 export function applyUpTo(node: MultiPaxosNode, upTo: number, ballot: number, held: number, ctx: Ctx): void {
   while (node.chosen < upTo) {
     const accept = node.accepted.get(node.chosen);
@@ -45,7 +49,7 @@ export function applyUpTo(node: MultiPaxosNode, upTo: number, ballot: number, he
   }
 }
 
-/** Drops what nobody needs from this node any more. */
+/** Drops the applied slots that every node has and, with `keep`, those older than the retention limit. */
 export function drop(node: MultiPaxosNode, held: number, ctx: Ctx): void {
   if (held > node.held) node.held = held;
   const { keep } = ctx.settings;
@@ -54,7 +58,9 @@ export function drop(node: MultiPaxosNode, held: number, ctx: Ctx): void {
   node.accepted.dropBefore(needed < chosen ? needed : chosen);
 }
 
-/** A node asks for chosen slots from one on. */
+/**
+ * Sends node `to` a batch of chosen slots starting at `from`, or a snapshot if that slot has been dropped.
+ */
 export function teach(node: MultiPaxosNode, from: number, to: NodeId, ctx: Ctx): void {
   const { accepted, chosen, machine, configs } = node;
   if (from < accepted.first && from < chosen) {
@@ -69,7 +75,7 @@ export function teach(node: MultiPaxosNode, from: number, to: NodeId, ctx: Ctx):
 }
 
 export function learned(node: MultiPaxosNode, m: Learned, from: NodeId, ctx: Ctx): void {
-  if (node.role === "leader") return; // it settles what it lacks itself
+  if (node.role === "leader") return; // A leader fills its gaps by proposing in them.
   const before = node.chosen;
   for (const entry of m.entries) if (entry.slot >= node.accepted.first) node.accepted.set(entry.slot, entry);
   ctx.persist(m);

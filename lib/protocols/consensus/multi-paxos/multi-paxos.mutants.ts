@@ -1,8 +1,8 @@
 /**
- * Multi-Paxos with one rule broken at a time.
+ * Multi-Paxos mutants: variants that each break one rule.
  *
- * P1 to P18 are the mistakes of single-decree Paxos (`paxos.mutants.ts`) as they look in a log; M1 to M8 are those only
- * a log can have. P15 and P17 are one here: a new leader counts votes from nothing.
+ * P1 to P18 are the single-decree bugs of `paxos.mutants.ts`, adapted to a log. M1 to M8 are specific to
+ * logs. There is no P17, because a new leader always starts with no votes, which makes it the same as P15.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -21,11 +21,13 @@ function mutant(id: string, name: string, patch: Partial<MultiPaxosRules>, more:
 }
 
 const nothing = (): void => {};
-/** Counts messages, not nodes. */
+/** Counts messages instead of distinct nodes. */
 const addMessage = (votes: NodeSet): NodeSet => (Number(votes) << 1) | 1;
 const { quorums, nextBallot } = multiPaxosRules;
 
-/** In a group of three the leader's own vote and one other are a quorum already: a second count needs five. */
+/**
+ * Double counting needs five nodes to matter. With three, the leader and any one peer are already a quorum.
+ */
 const FIVE = { nodes: 5 } as const;
 
 export const multiPaxosMutants: readonly Mutant[] = [
@@ -94,7 +96,7 @@ export const multiPaxosMutants: readonly Mutant[] = [
   ),
   mutant("P16", "count-duplicate-votes", { addVote: addMessage }, FIVE),
   mutant("P18", "ballots-not-unique", {
-    // An equal ballot is promised again here: prepares double as the question how far a node is.
+    // Acceptors promise an equal ballot again, because Prepare also serves as a progress query.
     nextBallot: (node, ctx) => (Math.floor(node.promised / ctx.nodes) + 1) * ctx.nodes,
   }),
   mutant("M1", "skip-phase-1-after-leader-change", { hasPromises: () => true }, { source: LOG }),

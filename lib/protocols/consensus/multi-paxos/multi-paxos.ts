@@ -1,16 +1,23 @@
 /**
- * Multi-Paxos: a replicated log with a stable leader, taken over when the leader is missed.
+ * Multi-Paxos: a replicated log with a stable leader and timeout-based failover.
  *
- * Source      Lamport, "Paxos Made Simple", 2001, §3; Chandra, Griesemer & Redstone, "Paxos Made Live", PODC 2007
- * Promises    agreement: no two nodes learn different values for a slot; a chosen value stays chosen; operations are
- *             linearizable, and one asked for twice is applied once
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  reads by lease
+ * Source: Lamport, "Paxos Made Simple", 2001, §3; Chandra, Griesemer & Redstone, "Paxos Made Live", PODC
+ * 2007.
  *
- * One phase 1 covers all slots; afterwards each slot costs one round trip (phase 2). The value of a slot is a batch
- * of operations, a new group, or nothing. What is chosen is told to the others with the next accept, or by a heartbeat
- * when idle. Every node learns; only members of a slot's group vote. What the proof rests on stands in
- * `multi-paxos-rules.ts`, one decision a line; broken one at a time in `multi-paxos.mutants.ts`.
+ * Promises: No two nodes learn different values for a slot, and a chosen value stays chosen. Operations are
+ * linearizable, and a retried operation is applied at most once.
+ *
+ * Assumes: Nodes may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged.
+ *
+ * Leaves out: Lease-based reads.
+ *
+ * One phase 1 covers all slots, after which each slot takes one round trip (phase 2). A slot holds a batch of
+ * operations, a new configuration, or a no-op. The leader piggybacks its commit point on the next Accept or,
+ * when idle, on a heartbeat. Every node learns, but only the members of a slot's configuration count toward
+ * its quorum.
+ *
+ * The safety-critical decisions are in `rules.ts`, and `multi-paxos.mutants.ts` breaks them one at a time.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -42,7 +49,7 @@ import {
   TOOK_OVER,
 } from "./state.ts";
 
-/** Clocks are read and timers set in floating point: patience is over a little before its end. */
+/** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ALMOST = 1 - 1e-9;
 
 const happened =
@@ -56,12 +63,12 @@ function waitForLeader(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.setTimer("election", node.patience);
 }
 
-/** A higher ballot ends this node's lead. */
+/** Steps down if `ballot` is higher than this leader's or candidate's own. */
 function yieldTo(node: MultiPaxosNode, ballot: number, ctx: Ctx): void {
   if (ballot > node.promised && node.role !== "acceptor") leader.stepDown(node, ctx);
 }
 
-/** Whether a leader's word counts; then `node.promised` is its ballot. */
+/** Follows the leader of `ballot` and returns true, or rejects the ballot as stale and returns false. */
 function heeds(node: MultiPaxosNode, ballot: number, from: number, ctx: Ctx): boolean {
   if (ballot !== node.promised) {
     if (!ctx.rules.mayAccept(node, ballot)) {
@@ -76,14 +83,20 @@ function heeds(node: MultiPaxosNode, ballot: number, from: number, ctx: Ctx): bo
   return true;
 }
 
-/** With `checkQuorum`: a node cut off from the leader must not depose the one that all others hear. */
+/**
+ * Returns whether to ignore `candidate` because this node has a live leader (leader stickiness, on with
+ * `checkQuorum`). Otherwise, a partitioned node could depose a healthy leader.
+ */
 function isLoyal(node: MultiPaxosNode, candidate: number, ctx: Ctx): boolean {
   const { checkQuorum, electionTimeoutMin } = ctx.settings;
   if (!checkQuorum || node.leader < 0 || node.leader === candidate) return false;
   return node.role === "leader" || ctx.localTime() - node.heardAt < electionTimeoutMin * ALMOST;
 }
 
-/** Nobody need hear of the leader's every message: the clock looks whether it was heard. */
+/**
+ * Handles the election timer. Messages from the leader only update `heardAt` and do not reset the timer, so
+ * this checks whether the timeout has really elapsed.
+ */
 function election(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role === "leader") return;
   const waited = ctx.localTime() - node.heardAt;
@@ -91,7 +104,8 @@ function election(node: MultiPaxosNode, ctx: Ctx): void {
   if (waited < timeout * ALMOST) {
     ctx.setTimer("election", Math.min(node.patience, timeout - waited));
     if (node.told > node.chosen && node.chosen === node.chosenBefore && node.leader >= 0)
-      ctx.send(node.leader, { kind: "learn", from: node.chosen }); // it has been behind for long
+      // This node is behind and has made no progress since the last check.
+      ctx.send(node.leader, { kind: "learn", from: node.chosen });
     node.chosenBefore = node.chosen;
     return;
   }
@@ -99,7 +113,7 @@ function election(node: MultiPaxosNode, ctx: Ctx): void {
   leader.campaign(node, ctx);
 }
 
-/** Happens only where settings ask for it: alpha and keep above 0. */
+/** `sometimes` conditions that are reachable only if `alpha` or `keep` is above 0. */
 export const multiPaxosOnRequest = {
   groupChanged: happened(REGROUPED),
   stateTransferred: happened(GOT_STATE),
@@ -114,7 +128,7 @@ function oneLeaderPerBallot(nodes: readonly MultiPaxosNode[]): boolean {
   return true;
 }
 
-/** Fills what follows from the system. */
+/** Resolves the defaults that depend on the cluster size and the network's round-trip times. */
 export function deriveMultiPaxos<S extends Settings>(settings: S, facts: SystemFacts): S {
   const members = settings.members || facts.nodes;
   const common = deriveCommon(settings, { ...facts, nodes: members });
@@ -128,7 +142,7 @@ export function deriveMultiPaxos<S extends Settings>(settings: S, facts: SystemF
   };
 }
 
-/** Refuses what cannot work, quorums apart. */
+/** Validates all settings except the quorum sizes, which Flexible Paxos checks differently. */
 export function checkMultiPaxos(where: string, settings: Settings, nodes: number): void {
   const { members, initialLeader, heartbeatInterval: beat } = settings;
   const { electionTimeoutMin: min, electionTimeoutMax: max } = settings;
@@ -144,7 +158,10 @@ export function checkMultiPaxos(where: string, settings: Settings, nodes: number
 }
 
 /**
- * A group that runs Multi-Paxos with a stable leader.
+ * Multi-Paxos (Lamport, 2001), a replicated log in which a stable leader commits each slot in one round trip.
+ *
+ * If the leader fails, another node times out and takes over with a higher ballot.
+ *
  * @example multiPaxos({ network: network.lan({ nodes: 3, rtt: ms(1) }) }).protocol; // => "multi-paxos"
  */
 export const multiPaxos: Protocol<
@@ -199,7 +216,7 @@ export const multiPaxos: Protocol<
   },
   timers: { election, batch: leader.flush, heartbeat: leader.heartbeat },
   commands: {
-    /** A new group, as a bit mask of nodes; only a leader with alpha > 0 heeds it. */
+    /** Changes the voters to the given bit mask of nodes. Ignored unless this node leads and `alpha` > 0. */
     regroup(node, argument, ctx) {
       const members = inBoth(fromMask(argument), firstNodes(ctx.nodes));
       if (node.role === "leader" && ctx.settings.alpha > 0 && members !== 0)
@@ -219,7 +236,7 @@ export const multiPaxos: Protocol<
       if (m.chosen > node.told) node.told = m.chosen;
       if (m.chosen > node.chosen) applyUpTo(node, m.chosen, m.ballot, m.held, ctx);
       drop(node, m.held, ctx);
-      ctx.rules.saveAccept(m, ctx); // before the vote leaves (§2.2)
+      ctx.rules.saveAccept(m, ctx); // The vote must be durable before it is sent (§2.2).
       ctx.send(from, m.vote);
     },
     heartbeat(node, m, from, ctx) {
@@ -227,7 +244,8 @@ export const multiPaxos: Protocol<
       if (m.chosen > node.told) node.told = m.chosen;
       applyUpTo(node, m.chosen, m.ballot, m.held, ctx);
       drop(node, m.held, ctx);
-      if (ctx.settings.checkQuorum) ctx.send(from, { kind: "accepted", ballot: m.ballot, slot: -1 }); // it lives
+      // Acknowledge the heartbeat for CheckQuorum.
+      if (ctx.settings.checkQuorum) ctx.send(from, { kind: "accepted", ballot: m.ballot, slot: -1 });
     },
     prepare(node, m, from, ctx) {
       if (!ctx.rules.mayPromise(node, m.ballot)) {
@@ -238,7 +256,7 @@ export const multiPaxos: Protocol<
       yieldTo(node, m.ballot, ctx);
       ctx.rules.notePromise(node, m.ballot);
       node.leader = from;
-      node.heardAt = ctx.localTime(); // time to lead
+      node.heardAt = ctx.localTime(); // Give the candidate time to win.
       const told = { ...leader.promiseOf(node, m.from), ballot: m.ballot };
       ctx.rules.savePromise(node, ctx);
       ctx.send(from, told);
@@ -248,8 +266,9 @@ export const multiPaxos: Protocol<
       if (m.ballot <= node.promised) return;
       const leads = node.role === "leader";
       yieldTo(node, m.ballot, ctx);
-      node.promised = m.ballot; // so that its next ballot is above it
-      // Somebody stood in vain while the others heard this leader: it goes on in a higher ballot.
+      node.promised = m.ballot; // Ensures that this node's next ballot is higher.
+      // A failed candidate raised one acceptor's ballot while the others still follow this leader. Retake the
+      // lead with a higher ballot.
       if (leads && ctx.settings.checkQuorum) leader.campaign(node, ctx);
     },
     learn: (node, m, from, ctx) => teach(node, m.from, from, ctx),

@@ -1,7 +1,8 @@
 /**
- * The decisions on which the safety of Multi-Paxos rests, one function each. A known bug is one of them replaced.
+ * The safety-critical decisions of Multi-Paxos, one function each. A mutant injects a known bug by replacing
+ * one of them.
  *
- * Sections are those of Lamport, "Paxos Made Simple", 2001.
+ * Section numbers refer to Lamport, "Paxos Made Simple", 2001.
  */
 import { majority } from "../../../core/system.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
@@ -17,41 +18,55 @@ import {
 } from "./state.ts";
 
 export interface MultiPaxosRules {
-  /** The next ballot: above any this node has seen, and nobody else's. */
+  /** Returns a ballot that is unique to this node and higher than any it has seen. */
   nextBallot(node: MultiPaxosNode, ctx: Ctx): number;
-  /** §2.2, P1a: nothing below a promise is promised or accepted; both promise the ballot they answer. */
+  /**
+   * An acceptor never promises or accepts a ballot below its promise (§2.2, P1a). Both actions raise the
+   * promise to that ballot.
+   */
   mayPromise(node: MultiPaxosNode, ballot: number): boolean;
   notePromise(node: MultiPaxosNode, ballot: number): void;
   mayAccept(node: MultiPaxosNode, ballot: number): boolean;
   noteAccept(node: MultiPaxosNode, ballot: number): void;
-  /** What is durable before an answer leaves. */
+  /** `savePromise` and `saveAccept` make the acceptor's state durable before it replies. */
   savePromise(node: MultiPaxosNode, ctx: Ctx): void;
   saveAccept(accept: Accept, ctx: Ctx): void;
-  /** P2c: whether what an acceptor tells replaces what the candidate knows of a slot. */
+  /** Returns whether a value reported in a promise supersedes the one known for its slot (P2c). */
   adopts(known: Accept | undefined, told: Accept): boolean;
-  /** An answer counts for the ballot that asked, and for no other; who has answered is a set. */
+  /** A reply counts only toward the ballot that requested it, and only once per node. */
   isOfBallot(node: MultiPaxosNode, ballot: number): boolean;
   isVoteFor(node: MultiPaxosNode, ballot: number): boolean;
   addPromise(promises: NodeSet, from: number): NodeSet;
   addVote(votes: NodeSet, from: number): NodeSet;
-  /** What a new ballot forgets of the one before. */
+  /** Discards the previous ballot's promises. */
   forget(node: MultiPaxosNode): void;
-  /** Phase 1 and phase 2 quorums of a group. */
+  /**
+   * Returns the phase 1 and phase 2 quorum sizes for `members` voters, given that there were initially
+   * `first`.
+   */
   quorums(
     settings: Settings,
     members: number,
     first: number,
   ): Pick<Configuration, "prepareQuorum" | "quorum">;
   hasPromises(config: Configuration, promises: NodeSet): boolean;
-  /** An acceptor that has dropped slots cannot tell what it accepted there. */
+  /**
+   * Returns whether a promise covers all open slots. An acceptor cannot report its votes in slots that it has
+   * dropped.
+   */
   canTell(firstKept: number, firstOpen: number): boolean;
-  /** §3: a slot nobody is known to have voted on, below one somebody did, gets a no-op. */
+  /** Whether a new leader fills gaps in the log with no-ops (§3). */
   fillsGaps: boolean;
-  /** What a node holds of a slot is the chosen value, given that the leader of `ballot` calls the slot chosen. */
+  /**
+   * Returns whether `accept` holds the chosen value, given that the leader of `ballot` reports its slot as
+   * chosen.
+   */
   isChosen(accept: Accept, ballot: number, held: number): boolean;
-  /** §3: a group chosen at a slot votes alpha slots later. */
+  /**
+   * Returns the first slot governed by a configuration chosen in `slot`, which is `alpha` slots later (§3).
+   */
   inForceFrom(slot: number, alpha: number): number;
-  /** A write that a client asked for twice is applied once. */
+  /** Returns whether a write is a client's retry of one that may already have been applied. */
   isRepeated(machine: StateMachine, write: Operation): boolean;
 }
 
@@ -67,7 +82,7 @@ export const multiPaxosRules: MultiPaxosRules = {
   },
   savePromise(node, ctx) {
     if (node.savedPromise >= node.promised) {
-      ctx.barrier(); // what the promise tells may still be on its way to the disk
+      ctx.barrier(); // The state that the promise reports may not be durable yet.
       return;
     }
     node.savedPromise = node.promised;
@@ -90,7 +105,7 @@ export const multiPaxosRules: MultiPaxosRules = {
       Math.max(1, Math.min(members, majority(members) + quorum - common));
     const quorum = sized(settings.quorum);
     const prepareQuorum = sized(settings.prepareQuorum ?? settings.quorum);
-    // Of another group than the one the settings speak of, what is stated may not suffice for quorums to meet.
+    // If the cluster size has changed, the configured quorum sizes may no longer intersect.
     return {
       quorum,
       prepareQuorum: members === first ? prepareQuorum : Math.max(prepareQuorum, members - quorum + 1),
@@ -100,8 +115,8 @@ export const multiPaxosRules: MultiPaxosRules = {
   canTell: (firstKept, firstOpen) => firstKept <= firstOpen,
   fillsGaps: true,
   /**
-   * The leader's own proposal, or what every node held once, or what was learned. Anything else may have been
-   * overtaken: accepted in an older ballot than the one in which the slot was settled.
+   * The value is the chosen one if this leader proposed it, if it was learned as chosen, or if every node has
+   * the slot. Any other value was accepted in a different ballot and may have been superseded.
    */
   isChosen: (accept, ballot, held) =>
     accept.ballot === ballot || accept.ballot === CHOSEN || accept.slot < held,
@@ -109,7 +124,7 @@ export const multiPaxosRules: MultiPaxosRules = {
   isRepeated: (machine, write) => machine.applied.mayHave(write.id),
 };
 
-/** A group as it votes from a slot on. */
+/** Creates the configuration in which `members` vote from slot `from` on. */
 export function configuration(
   from: number,
   members: NodeSet,
@@ -119,7 +134,7 @@ export function configuration(
   return { from, members, ...rules.quorums(settings, countVotes(members), settings.members) };
 }
 
-/** Groups after a new one was chosen at `slot`: those that no open slot can need any more go. */
+/** Adds the configuration chosen in `slot`, and removes those that no open slot can still need. */
 export function regrouped(
   configs: readonly Configuration[],
   { slot, members }: Accept,

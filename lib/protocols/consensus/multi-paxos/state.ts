@@ -1,8 +1,4 @@
-/**
- * Multi-Paxos: settings, messages, and what a node knows.
- *
- * Source: Lamport, "Paxos Made Simple", 2001, §3; what moves this state stands in the other `multi-paxos-` files.
- */
+/** Multi-Paxos settings, messages, and node state (Lamport, "Paxos Made Simple", 2001, §3). */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { SlidingLog } from "../../../core/sliding-log.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
@@ -90,30 +86,30 @@ export const parameters = {
   },
 } as const satisfies ParameterTable;
 
-/** `prepareQuorum` is a setting of Flexible Paxos; without it both phases need `quorum`. */
+/** Only Flexible Paxos sets `prepareQuorum`. Without it, both phases use `quorum`. */
 export type Settings = ValuesOf<typeof parameters> & { readonly prepareQuorum?: number };
 export type Ctx = Context<Settings, MultiPaxosMessage, MultiPaxosRules>;
 
-/** Ballot of a value that is known to be chosen: above all that anybody could propose. */
+/** Pseudo-ballot that marks a value as chosen. It is higher than any real ballot. */
 export const CHOSEN = Number.MAX_SAFE_INTEGER;
 
-/** Phase 2a for one slot; acceptors keep it as the record of what they accepted. */
+/** The phase 2a message for one slot. Acceptors also store it as the record of their vote. */
 export interface Accept {
   readonly kind: "accept";
   readonly ballot: number;
   readonly slot: number;
-  /** A batch; with neither operations nor members it is a no-op. */
+  /** A batch of operations. If it is empty and `members` is 0, the slot is a no-op. */
   readonly operations: readonly Operation[];
-  /** A new group as a bit mask; 0 for none. */
+  /** The voters of a new configuration, or 0 if this slot does not change the configuration. */
   readonly members: NodeSet;
-  /** Every slot before this one is chosen. */
+  /** All slots below this one are chosen. */
   readonly chosen: number;
-  /** Every node holds every slot before this one. */
+  /** Every node has all slots below this one. */
   readonly held: number;
-  /** What every acceptor answers. All send this one object: messages never change. */
+  /** The reply to send. Messages are immutable, so all acceptors can share this object. */
   readonly vote: Accepted;
 }
-/** Phase 2b. */
+/** The phase 2b message. */
 export interface Accepted {
   readonly kind: "accepted";
   readonly ballot: number;
@@ -125,30 +121,36 @@ export interface Heartbeat {
   readonly chosen: number;
   readonly held: number;
 }
-/** Phase 1a for all slots from `from` on. */
+/** The phase 1a message for all slots from `from` on. */
 export interface Prepare {
   readonly kind: "prepare";
   readonly ballot: number;
   readonly from: number;
 }
-/** Phase 1b: what was accepted in those slots, and how far the sender is: also how a leader learns who holds what. */
+/**
+ * The phase 1b message, with the sender's accepted values. A leader also uses it to learn a follower's
+ * progress.
+ */
 export interface PromiseMessage {
   readonly kind: "promise";
   readonly ballot: number;
   readonly accepted: readonly Accept[];
-  /** Slots before these are applied there, held by every node, no longer kept there. */
+  /**
+   * The sender has applied the slots below `chosen` and dropped those below `first`. Every node has those
+   * below `held`.
+   */
   readonly chosen: number;
   readonly held: number;
   readonly first: number;
 }
-/** Chosen values, for a node that fell behind. */
+/** Chosen values, sent to a lagging node. */
 export interface Learned {
   readonly kind: "learned";
   readonly entries: readonly Accept[];
-  /** How far the sender is. */
+  /** The sender has applied all slots below this one. */
   readonly chosen: number;
 }
-/** The state before slot `chosen`, for a node that needs slots nobody keeps. */
+/** A snapshot of all slots below `chosen`, sent to a node that needs slots that have been dropped. */
 export interface StateTransfer {
   readonly kind: "state";
   readonly chosen: number;
@@ -167,7 +169,7 @@ export type MultiPaxosMessage =
   | Learned
   | StateTransfer;
 
-/** Who votes from a slot on, and how many of them each phase needs. */
+/** The voters and quorum sizes that apply from slot `from` on. */
 export interface Configuration {
   readonly from: number;
   readonly members: NodeSet;
@@ -175,70 +177,78 @@ export interface Configuration {
   readonly quorum: number;
 }
 
-/** What can happen to a node, as bits: for `sometimes`. */
+/** Bit flags for `MultiPaxosNode.happened`, which the `sometimes` conditions read. */
 export const [TOOK_OVER, FILLED_GAP, ADOPTED, CAUGHT_UP, REPEATED, RESENT, GOT_STATE, REGROUPED] = [
   1, 2, 4, 8, 16, 32, 64, 128,
 ];
 
 export interface MultiPaxosNode {
   readonly id: NodeId;
-  /** Highest ballot promised (durable). Ballots are round·nodes + node, so no two nodes share one. */
+  /**
+   * Highest ballot promised (persistent). A ballot is round·nodes + node ID, so no two nodes use the same
+   * one.
+   */
   promised: number;
-  /** The promise that is on the disk or on its way there. */
+  /** The ballot of the last promise record passed to `persist`. */
   savedPromise: number;
-  /** What was accepted, by slot (durable). */
+  /** The value accepted in each slot (persistent). */
   accepted: SlidingLog<Accept>;
   role: "acceptor" | "candidate" | "leader";
-  /** The leader as far as this node knows, or −1. */
+  /** The last known leader, or -1. */
   leader: NodeId;
-  /** When the leader was last heard, and how long this node waits for it, by its own clock. */
+  /** Local time of the last message from the leader. */
   heardAt: number;
+  /** This node's randomized election timeout, in seconds. */
   patience: number;
-  /** Who promised the ballot this node stands for or leads with, as a set. */
+  /** Nodes that have promised this candidate's or leader's ballot. */
   promises: NodeSet;
-  /** Votes for each slot this leader proposed, as a set of nodes. */
+  /** The nodes that have voted in each slot that this leader proposed. */
   votes: SlidingLog<NodeSet>;
-  /** The slot to propose next; slots before `fill` get what was found accepted, or a no-op. */
+  /** The next slot to propose. */
   next: number;
+  /** Slots below this one get a previously accepted value or a no-op, never a new operation. */
   fill: number;
-  /** By node: it is known to hold every slot before this one; and for how many heartbeat intervals that has not moved. */
+  /** For each node, the slot below which it is known to have every value. */
   readonly holds: number[];
+  /** For each node, the number of heartbeat intervals without progress. */
   readonly stalled: number[];
-  /** Who has voted since the leader last looked after them, who had before, and who did neither though others did; as sets. */
+  /** Nodes that have voted since the last follower check. `heardBefore` is the previous such set. */
   heard: NodeSet;
   heardBefore: NodeSet;
+  /** Nodes that did not vote in either of the last two intervals in which any peer voted. */
   silent: NodeSet;
-  /** Who has answered this leader since a quorum last had, and when that was, by its own clock: for `checkQuorum`. */
+  /** Nodes heard from since local time `answeredAt`, when CheckQuorum last counted a full quorum. */
   answered: NodeSet;
   answeredAt: number;
   pending: Operation[];
-  /** The batch timer runs: what is pending waits for it. */
+  /** True while pending operations are waiting for the batch timer. */
   gathering: boolean;
-  /** Slots before this one are chosen and applied. */
+  /** All slots below this one are chosen and applied. */
   chosen: number;
-  /** When this leader sends open slots again. */
+  /** Schedules the leader's retransmissions. */
   resends: Patience;
-  /** `chosen` at the last look at the clock. */
+  /** The value of `chosen` when the election timer last fired. */
   chosenBefore: number;
-  /** As far as others have told this node that slots are chosen. */
+  /** The highest commit point that a leader has reported to this node. */
   told: number;
-  /** Slots before this one are held by every node. */
+  /** Every node has all slots below this one. */
   held: number;
-  /** Most slots that may be open. */
+  /** Maximum number of slots that may be open at once. */
   readonly window: number;
-  /** When this leader last sent something to everybody, and when it last looked after the others, by its own clock. */
+  /** Local time of this leader's last broadcast. */
   spokeAt: number;
+  /** Local time of this leader's last follower check. */
   lookedAt: number;
-  /** Values and the writes they came from: the state before slot `chosen`. */
+  /** The result of applying all slots below `chosen`. */
   machine: StateMachine;
-  /** Groups in force or to come, by the slot they begin with. */
+  /** The current and future configurations, ordered by their first slot. */
   configs: readonly Configuration[];
   happened: number;
-  /** How often it began to lead since it started. */
+  /** Number of times that the node has become leader since it booted. */
   timesLed: number;
 }
 
-/** Who votes on a slot, as far as this node has applied. */
+/** Returns the configuration for `slot`, based on the slots that this node has applied. */
 export function configOf(node: MultiPaxosNode, slot: number): Configuration {
   const { configs } = node;
   let i = configs.length - 1;
@@ -255,17 +265,17 @@ export const bytesOf = (operations: readonly Operation[]): number => {
 /** The largest prime below 2^53. */
 const FINGERPRINTS = 9_007_199_254_740_881n;
 
-/** A value as a number, for claims: 0 is the no-op, a group is below 0. */
+/** Hashes a slot's value for use in claims. A no-op is 0, and a configuration is negative. */
 export function fingerprint({ operations, members }: Accept): number {
   if (operations.length === 1) return operations[0].id + 1;
-  // Of a wide group some of its bits are left, by a prime.
+  // A large cluster's bit mask is a bigint, so reduce it to a safe integer.
   if (members !== 0) return typeof members === "number" ? -members : -Number(members % FINGERPRINTS);
   let value = 0;
   for (const operation of operations) value = ((value * 31) % 2 ** 40) + operation.id + 1;
   return value;
 }
 
-/** Size of a message on the wire, in bytes. */
+/** Returns the size of a message on the wire, in bytes. */
 export function messageBytes(m: MultiPaxosMessage, settings: Settings): number {
   const header = settings.headerBytes;
   if (m.kind === "accept") return header + bytesOf(m.operations);

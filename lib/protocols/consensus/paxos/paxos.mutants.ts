@@ -1,9 +1,9 @@
 /**
- * Single-decree Paxos with one rule broken at a time.
+ * Single-decree Paxos mutants: variants that each break one rule of Lamport, "Paxos Made Simple", 2001,
+ * §2.2–2.3. They are based on bugs seen in real implementations.
  *
- * Source: the rules are Lamport's (Paxos Made Simple, 2001, §2.2–2.3); the list collects mistakes known from
- * implementations. Two that look like bugs are none by themselves: ballots that are not unique (a strict comparison still
- * gives one of them the quorum) and promising an equal ballot again; only together (P18) they break agreement.
+ * Two changes look like bugs but are safe on their own: ballots that are not unique (P19) and promising an
+ * equal ballot again (P20). Only their combination (P18) violates agreement.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -29,13 +29,15 @@ function mutant(
 }
 
 const nothing = (): void => {};
-/** Counts messages, not nodes. */
+/** Counts messages instead of distinct nodes. */
 const addMessage = (votes: NodeSet): NodeSet => (Number(votes) << 1) | 1;
 const notUnique: PaxosRules["nextBallot"] = (node, ctx) =>
   (Math.floor(Math.max(node.promised, 0) / ctx.nodes) + 1) * ctx.nodes;
 const equalToo: PaxosRules["mayPromise"] = (node, ballot) => ballot >= node.promised;
 
-/** In a group of three the proposer's own vote and one other are a quorum already: a second count needs five. */
+/**
+ * Double counting needs five nodes to matter. With three, the proposer and any one peer are already a quorum.
+ */
 const FIVE = { nodes: 5 } as const;
 
 export const paxosMutants: readonly Mutant[] = [
@@ -79,7 +81,8 @@ export const paxosMutants: readonly Mutant[] = [
     {
       nextBallot: (node, ctx) =>
         (Math.floor(Math.max(node.ballot, 0) / ctx.nodes) + 1) * ctx.nodes + ctx.self,
-      // The proposer's own promise is what keeps the ballot; without it a restart begins again at the first round.
+      // The proposer's own durable promise normally prevents ballot reuse, so this mutant bypasses that check
+      // too.
       mayPromise: (node, ballot) =>
         ballot > node.promised || (ballot === node.promised && ballot % node.group === node.id),
     },

@@ -1,14 +1,19 @@
 /**
  * Single-decree Paxos with contending proposers.
  *
- * Source      Lamport, "Paxos Made Simple", 2001, §2
- * Promises    only a proposed value is chosen; only one is; nobody learns a value that was not chosen (§2.1)
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  electing a distinguished proposer (§2.4): proposers that collide back off at random instead
+ * Source: Lamport, "Paxos Made Simple", 2001, §2.
  *
- * Every node is proposer, acceptor and learner. Each client's request proposes its own value; the answer is the
- * value chosen, whoever proposed it. The decisions of an acceptor and a proposer stand in `PaxosRules`, one a line, so
- * that what the proof rests on can be read in one place, and broken one at a time (`paxos.mutants.ts`).
+ * Promises: Only a proposed value is chosen, at most one value is chosen, and only a chosen value is learned
+ * (§2.1).
+ *
+ * Assumes: Nodes may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged.
+ *
+ * Leaves out: Electing a distinguished proposer (§2.4). Dueling proposers use randomized backoff instead.
+ *
+ * Every node is a proposer, an acceptor, and a learner. Each client request proposes its own value, and the
+ * reply is the chosen value, which may be another client's. The safety-critical decisions are in
+ * `PaxosRules`, and `paxos.mutants.ts` breaks them one at a time.
  */
 import { DomainError } from "../../../core/errors.ts";
 import { majority } from "../../../core/system.ts";
@@ -51,7 +56,7 @@ const parameters = {
 type Settings = { readonly [K in keyof typeof parameters]: number };
 type Ctx = Context<Settings, PaxosMessage, PaxosRules>;
 
-/** A proposed value: the operation's id stands for its content. */
+/** A proposed value, represented by the ID of the operation that proposed it. */
 export interface Value {
   readonly id: number;
   readonly bytes: number;
@@ -71,7 +76,7 @@ export type PaxosMessage =
   | { readonly kind: "refused"; readonly ballot: number; readonly promised: number }
   | { readonly kind: "chosen"; readonly value: Value };
 
-/** What reaches the disk. */
+/** An acceptor's persistent state. */
 export interface PaxosDurable {
   promised: number;
   acceptedBallot: number;
@@ -80,14 +85,14 @@ export interface PaxosDurable {
 
 export interface PaxosNode {
   readonly id: number;
-  /** Acceptors, and how many of them an accepted value needs. */
+  /** Number of acceptors. `quorum` of them must accept a value for it to be chosen. */
   readonly group: number;
   readonly quorum: number;
-  /** Durable: the promise made and the proposal accepted. */
+  /** Acceptor state (persistent): the highest ballot promised, and the last proposal accepted. */
   promised: number;
   acceptedBallot: number;
   accepted: Value | null;
-  /** The proposer's own attempt. */
+  /** Proposer state: the current attempt's ballot, phase, and replies. */
   ballot: number;
   phase: "idle" | "prepare" | "accept" | "backing off";
   promises: NodeSet;
@@ -99,28 +104,28 @@ export interface PaxosNode {
   learned: Value | null;
 }
 
-/** The decisions on which the proof rests (§2.2, P1a, P2c). */
+/** The safety-critical decisions (§2.2, P1a, P2c). A mutant injects a known bug by replacing one of them. */
 export interface PaxosRules {
-  /** The next ballot: above any this node has seen, and nobody else's. */
+  /** Returns a ballot that is unique to this node and higher than any it has seen. */
   nextBallot(node: PaxosNode, ctx: Ctx): number;
-  /** P1a: promise only what is above every promise made. */
+  /** An acceptor promises only a ballot higher than all its earlier promises (P1a). */
   mayPromise(node: PaxosNode, ballot: number): boolean;
   notePromise(node: PaxosNode, ballot: number): void;
-  /** Accept unless something higher was promised; accepting promises too. */
+  /** An acceptor accepts unless it has promised a higher ballot. Accepting also raises its promise. */
   mayAccept(node: PaxosNode, ballot: number): boolean;
   noteAccept(node: PaxosNode, ballot: number, value: Value): void;
-  /** What is durable before an answer leaves: promises, and what was accepted. */
+  /** `savePromise` and `saveAccept` make the acceptor's state durable before it replies. */
   savePromise(node: PaxosNode, ctx: Ctx): void;
   saveAccept(node: PaxosNode, ctx: Ctx): void;
-  /** P2c: whether a promise's value replaces what the proposer would propose. */
+  /** Returns whether a value reported in a promise replaces the proposer's current value (P2c). */
   adopts(node: PaxosNode, value: Value, acceptedBallot: number): boolean;
-  /** An answer counts for the ballot that asked, and for no other. */
+  /** A reply counts only toward the ballot that requested it. */
   isPromiseTo(node: PaxosNode, ballot: number): boolean;
   isAcceptanceOf(node: PaxosNode, ballot: number): boolean;
-  /** Who has answered is a set: a repeated message counts once. */
+  /** Replies form a set, so a duplicate counts once. */
   addPromise(promises: NodeSet, from: number): NodeSet;
   addAcceptance(acceptances: NodeSet, from: number): NodeSet;
-  /** What a new ballot forgets of the one before. */
+  /** Discards the replies to the previous ballot. */
   forget(node: PaxosNode): void;
   promisesNeeded(settings: Settings): number;
   acceptancesNeeded(settings: Settings): number;
@@ -167,7 +172,10 @@ function learn(node: PaxosNode, value: Value, ctx: Ctx): void {
   for (const operation of node.waiting.splice(0)) ctx.reply(operation, node.learned.id);
 }
 
-/** One value is decided, by every node at once: independent decisions are measured. */
+/**
+ * A run decides only one value, so by default every node proposes at once and the study uses many independent
+ * runs.
+ */
 const defaults = {
   arrivals: "closed",
   clients: "every node",
@@ -176,7 +184,10 @@ const defaults = {
   replications: 1000,
 };
 
-/** Phase 1a (§2.2). The proposer is the first acceptor to promise, durably: a ballot is never used twice. */
+/**
+ * Starts phase 1a (§2.2). The proposer first persists its own promise, so that it never reuses a ballot after
+ * a crash.
+ */
 function attempt(node: PaxosNode, ctx: Ctx): void {
   if (node.learned !== null || node.waiting.length === 0) return;
   const [own] = node.waiting;
@@ -193,7 +204,10 @@ function attempt(node: PaxosNode, ctx: Ctx): void {
   ctx.send(ctx.self, { kind: "promise", ballot: node.ballot, acceptedBallot, value });
 }
 
-/** Any quorum of promises and any of acceptances must meet (Howard et al. 2016, §3). */
+/**
+ * Validates the quorum sizes. Every phase 1 quorum must intersect every phase 2 quorum (Howard et al. 2016,
+ * §3).
+ */
 function checkQuorums(settings: Settings, nodes: number): void {
   const { quorum, prepareQuorum } = settings;
   for (const [name, size] of [
@@ -208,11 +222,14 @@ function checkQuorums(settings: Settings, nodes: number): void {
     );
 }
 
-/** A learned value is held by a quorum of acceptors: what is chosen is never accepted otherwise later. */
+/**
+ * Checks that a quorum of acceptors holds the learned value. Once a value is chosen, later ballots must
+ * propose the same one.
+ */
 function learnedHasQuorum(nodes: readonly PaxosNode[]): boolean {
   for (const { learned, group, quorum } of nodes) {
     if (learned === null) continue;
-    let mayHold = group - nodes.length; // of those that are down nobody knows
+    let mayHold = group - nodes.length; // Nodes that are down are assumed to hold it.
     for (const { accepted } of nodes) if (accepted !== null && accepted.id === learned.id) mayHold++;
     return mayHold >= quorum;
   }
@@ -220,7 +237,11 @@ function learnedHasQuorum(nodes: readonly PaxosNode[]): boolean {
 }
 
 /**
- * A group that runs single-decree Paxos; every client's node proposes.
+ * Single-decree Paxos (Lamport, 2001), which chooses one value among competing proposals.
+ *
+ * Every node that receives a request proposes it, and every client gets the chosen value as its reply. For a
+ * replicated log, use `multiPaxos`.
+ *
  * @example paxos({ network: network.lan({ nodes: 3, rtt: ms(1) }), quorum: 2 }).settings.quorum; // => 2
  */
 export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDurable, PaxosRules> = {
@@ -278,7 +299,7 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
   },
   timers: { retry: attempt },
   messages: {
-    /** Phase 1b: promise not to accept less, and tell what was accepted. */
+    /** Phase 1b: promises not to accept lower ballots, and reports the last accepted proposal. */
     prepare(node, m, from, ctx) {
       if (!ctx.rules.mayPromise(node, m.ballot)) {
         ctx.send(from, { kind: "refused", ballot: m.ballot, promised: node.promised });
@@ -289,7 +310,10 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
       ctx.rules.savePromise(node, ctx);
       ctx.send(from, { kind: "promise", ballot: m.ballot, acceptedBallot, value });
     },
-    /** Phase 2a: with a quorum of promises, propose the value of the highest-numbered proposal among them. */
+    /**
+     * Phase 2a: once a quorum has promised, proposes the highest-ballot value reported, or its own if there
+     * is none.
+     */
     promise(node, m, from, ctx) {
       if (node.phase !== "prepare" || !ctx.rules.isPromiseTo(node, m.ballot)) return;
       if (m.value !== null && ctx.rules.adopts(node, m.value, m.acceptedBallot)) {
@@ -303,7 +327,7 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
       ctx.broadcast({ kind: "accept", ballot: node.ballot, value: node.proposal });
       ctx.send(ctx.self, { kind: "accept", ballot: node.ballot, value: node.proposal });
     },
-    /** Phase 2b: accept unless promised higher; accepting is a promise too. */
+    /** Phase 2b: accepts the proposal unless a higher ballot has been promised. */
     accept(node, m, from, ctx) {
       if (!ctx.rules.mayAccept(node, m.ballot)) {
         ctx.send(from, { kind: "refused", ballot: m.ballot, promised: node.promised });
@@ -323,11 +347,13 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
       learn(node, value, ctx);
       ctx.broadcast({ kind: "chosen", value });
     },
-    /** A higher ballot is about: wait a random time, or two proposers may take turns for ever (§2.4). */
+    /**
+     * Backs off for a random time after being preempted. Otherwise, dueling proposers could livelock (§2.4).
+     */
     refused(node, m, _from, ctx) {
       if (m.ballot !== node.ballot || (node.phase !== "prepare" && node.phase !== "accept")) return;
       node.phase = "backing off";
-      node.promised = Math.max(node.promised, m.promised); // so that the next ballot is above it
+      node.promised = Math.max(node.promised, m.promised); // Ensures that the next ballot is higher.
       ctx.setTimer("retry", ctx.settings.backOff * ctx.random.uniform());
     },
     chosen(node, m, _from, ctx) {

@@ -1,8 +1,8 @@
 /**
- * PigPaxos with one rule of its relays broken at a time, and those of Multi-Paxos that look different through a relay.
+ * PigPaxos mutants: variants that each break one relay rule, or a Multi-Paxos rule that relays affect.
  *
- * Source: the rules are those of Charapko, Ailijiang & Demirbas, SIGMOD 2021, §3: a relay aggregates answers, and an
- * aggregate is worth the votes in it. Votes of an older ballot at the leader itself are P15 of Multi-Paxos.
+ * A relay aggregates votes, and an aggregate must count for exactly the votes in it (Charapko, Ailijiang &
+ * Demirbas, SIGMOD 2021, §3). Stale votes at the leader itself are covered by Multi-Paxos mutant P15.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -21,7 +21,7 @@ function mutant(id: string, name: string, patch: Partial<PigPaxosRules>, more: M
 
 const nothing = (): void => {};
 const FIVE = { nodes: 5 } as const;
-/** All followers in one group: its relay gathers every vote. */
+/** Puts all followers in one group, so that a single relay collects every vote. */
 const ONE_GROUP = { nodes: 5, settings: { groups: 1 } } as const;
 const SIMPLE = { source: "Lamport, Paxos Made Simple, 2001, §2.2" } as const;
 
@@ -66,7 +66,7 @@ export const pigPaxosMutants: readonly Mutant[] = [
       scenario: "pig-paxos-mixed-ballots",
     },
   ),
-  // A message more is a voter more, whoever sent it.
+  // Counts a duplicate vote as an additional voter.
   mutant(
     "G6",
     "count-duplicate-relayed-votes",

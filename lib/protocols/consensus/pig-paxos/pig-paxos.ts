@@ -1,15 +1,22 @@
 /**
- * PigPaxos: Multi-Paxos whose leader talks to one relay a group, drawn anew for every slot.
+ * PigPaxos: Multi-Paxos in which the leader reaches each group of followers through a relay, picked at random
+ * for every slot.
  *
- * Source      Charapko, Ailijiang & Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
- *             Consensus", SIGMOD 2021, §3
- * Promises    those of Multi-Paxos (`multi-paxos.ts`): relays carry votes, they do not cast them for others
- * Assumes     what Multi-Paxos assumes; relays may crash and time out like anybody
- * Leaves out  relays for phase 1 and heartbeats, which are rare
+ * Source: Charapko, Ailijiang & Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed
+ * Consensus", SIGMOD 2021, §3.
  *
- * The leader sends r relays and gets r answers an operation instead of n − 1 each; a relay hands the accept on to its
- * group, and answers for all when all have, or for those who have when its patience ends. By `relaySlack` it waits for all but
- * so many, and tells of these in an answer of their own. A vote that comes later is passed on alone. What gets lost with a relay the leader sends again itself, as Multi-Paxos does, to whoever has not voted.
+ * Promises: The same as Multi-Paxos (`multi-paxos.ts`), because relays only forward votes.
+ *
+ * Assumes: The same as Multi-Paxos. Relays may crash or be slow, like any other node.
+ *
+ * Leaves out: Relaying of phase 1 and heartbeats, which are infrequent.
+ *
+ * With r groups, the leader sends and receives r messages per slot instead of n - 1. A relay forwards the
+ * Accept to its group and replies with the aggregated votes once all have voted or its timeout expires. With
+ * `relaySlack`, it also sends an early reply without the slowest members. A vote that arrives after the final
+ * reply is forwarded individually.
+ *
+ * If a relay fails, the leader retransmits directly to the nodes that have not voted, as in Multi-Paxos.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -82,18 +89,21 @@ type Settings = ValuesOf<typeof parameters>;
 export type PigPaxosMessage = MultiPaxosMessage | Relay | Forward | RelayVote | Votes;
 type PigCtx = Context<Settings, PigPaxosMessage, PigPaxosRules>;
 
-/** The decisions of relays, one function each; those of the votes themselves are Multi-Paxos'. */
+/** The Multi-Paxos safety rules, extended with the rules for relays. */
 export interface PigPaxosRules extends MultiPaxosRules {
-  /** Whether an answer is gathered with others. */
+  /** Returns whether a vote in `ballot` belongs in this aggregate. */
   belongsTo(gathering: Gathering, ballot: number): boolean;
   addRelayed(voters: NodeSet, from: NodeId): NodeSet;
-  /** Whom a relay answers for. */
+  /** Returns the voters that a relay reports to the leader. */
   answersFor(gathering: Gathering): NodeSet;
-  /** Whose votes the leader takes an answer for. */
+  /** Returns the voters that the leader counts for a relay's reply. */
   votersOf(m: Votes, from: NodeId, ctx: PigCtx): NodeSet;
-  /** The relay's own vote counts when its record is durable. */
+  /**
+   * Called when an aggregate starts. It must not add the relay's own vote, which counts only once it is
+   * durable.
+   */
   countsOwn(gathering: Gathering, relay: NodeId): void;
-  /** Whether what a follower answers to an accept is a vote. */
+  /** Returns whether a follower's reply to an Accept is a vote, as opposed to a rejection. */
   isVote(answer: MultiPaxosMessage): boolean;
 }
 
@@ -108,15 +118,17 @@ export const pigPaxosRules: PigPaxosRules = {
 };
 
 /**
- * The context as Multi-Paxos sees it: its accepts go out by relays, and its votes on relayed accepts go back to the relay.
- * What `persist` holds stays held, since it is the same node's own context behind this one.
+ * Wraps a node's context so that the Multi-Paxos handlers run unchanged. It routes Accept broadcasts through
+ * relays, and votes on relayed Accepts back to the relay.
+ *
+ * All other calls go to the wrapped context, so sends still wait for earlier `persist` calls.
  */
 class RelayingContext implements Ctx {
   private inner: PigCtx | null = null;
   private node: PigPaxosNode | null = null;
-  /** The accept being handled, who gathers the answer, and whom it is for. */
+  /** The relayed Accept being handled and the relay that expects the vote, or null. */
   private answering: { readonly m: Forward; readonly relay: NodeId } | null = null;
-  /** By leader: the same for all slots. */
+  /** Cache of relay groups, indexed by leader. */
   private groups: (readonly NodeSet[] | undefined)[] = [];
   private groupsOf: Settings | null = null;
 
@@ -163,7 +175,7 @@ class RelayingContext implements Ctx {
       return;
     }
     for (const group of this.groupsFrom(real.self)) {
-      // Who has not voted for long is no relay, if its group has others.
+      // Avoid unresponsive nodes as relays, unless the whole group is unresponsive.
       const lively = except(group, this.node?.silent ?? 0) || group;
       const relay = memberAt(lively, real.random.integer(countVotes(lively)));
       real.send(relay, { kind: "relay", accept: message, group });
@@ -244,7 +256,7 @@ class RelayingContext implements Ctx {
   }
 }
 
-/** Clocks are read and timers set in floating point: patience is over a little before its end. */
+/** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
 const ALMOST_NOTHING = 1e-9;
 
 const happened =
@@ -260,7 +272,7 @@ function answer(node: PigPaxosNode, slot: number, gathered: Gathering, ctx: PigC
   ctx.send(leader, { kind: "votes", ballot, slot, voters: ctx.rules.answersFor(gathered) });
 }
 
-/** Those who have not waited long enough wait on; the oldest stand first. */
+/** Sends the aggregates that have timed out, oldest first, and sets the timer for the next one. */
 function timeout(node: PigPaxosNode, ctx: PigCtx): void {
   const relayTimeout = adaptiveTimeout(ctx.settings.relayTimeout, ctx);
   const now = ctx.localTime();
@@ -280,10 +292,11 @@ function timeout(node: PigPaxosNode, ctx: PigCtx): void {
 function gather(node: PigPaxosNode, { accept, group }: Relay, leader: NodeId, ctx: PigCtx): void {
   const { ballot, slot } = accept;
   const before = node.relayed.get(slot);
-  if (before !== undefined && before.ballot >= ballot) return; // repeated, or overtaken by a newer leader
+  // The request is a duplicate or comes from a stale leader.
+  if (before !== undefined && before.ballot >= ballot) return;
   const gathered: Gathering = { ballot, leader, group, voters: 0, isTold: false, since: ctx.localTime() };
   ctx.rules.countsOwn(gathered, ctx.self);
-  node.relayed.delete(slot); // so that it stands last
+  node.relayed.delete(slot); // Reinsert to keep the map ordered by age.
   node.relayed.set(slot, gathered);
   if (node.relaying) return;
   node.relaying = true;
@@ -295,7 +308,12 @@ function accept(node: PigPaxosNode, m: Forward, relay: NodeId, ctx: PigCtx): voi
 }
 
 /**
- * A group that runs PigPaxos: a leader that talks to its followers by relays.
+ * PigPaxos (Charapko et al., 2021), a Multi-Paxos variant in which the leader reaches its followers through
+ * relays.
+ *
+ * Relays forward proposals and aggregate votes, which relieves the leader in large clusters at the cost of an
+ * extra hop each way.
+ *
  * @example pigPaxos({ network: network.lan({ nodes: 10, rtt: ms(1) }) }).settings.groups; // => 3
  */
 export const pigPaxos: Protocol<
@@ -336,7 +354,8 @@ export const pigPaxos: Protocol<
   request(node, operation, ctx) {
     if (node.askedIn !== node.promised) node.asked.clear();
     node.askedIn = node.promised;
-    // A slot whose relay is lost takes long: asked again meanwhile, the operation would get one slot after another.
+    // Ignore client retries. A slot is slow if its relay fails, and each retry would otherwise take another
+    // slot.
     if (node.asked.has(operation.id)) return;
     node.asked.add(operation.id);
     multiPaxos.request(node, operation, out.by(node, ctx));

@@ -1,34 +1,34 @@
 /**
- * Relays of PigPaxos: how an accept reaches the followers, and how their votes come back together.
+ * PigPaxos relay messages, relay state, and group assignment (Charapko, Ailijiang & Demirbas, "PigPaxos:
+ * Devouring the Communication Bottlenecks in Distributed Consensus", SIGMOD 2021, §3).
  *
- * Source: Charapko, Ailijiang & Demirbas, "PigPaxos: Devouring the Communication Bottlenecks in Distributed Consensus",
- * SIGMOD 2021, §3. Nothing here decides anything: the leader counts the same votes of the same nodes.
+ * Relays change only how messages travel. The leader counts the same votes as in Multi-Paxos.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Accept, MultiPaxosNode } from "../multi-paxos/state.ts";
 import { including, type NodeSet } from "../vote-sets.ts";
 
-/** To a relay: pass this on to its group, and gather the answers. */
+/** Sent by the leader to a relay, which forwards `accept` to its group and aggregates the votes. */
 export interface Relay {
   readonly kind: "relay";
   readonly accept: Accept;
-  /** The relay's group as a bit mask, the relay among it. */
+  /** The relay's group, including the relay itself. */
   readonly group: NodeSet;
 }
-/** From a relay to one of its group. */
+/** An Accept that a relay forwards to a member of its group. */
 export interface Forward {
   readonly kind: "forward";
   readonly accept: Accept;
   readonly leader: NodeId;
 }
-/** From one of a group to its relay: it has accepted. */
+/** A group member's vote, sent to its relay. */
 export interface RelayVote {
   readonly kind: "vote";
   readonly ballot: number;
   readonly slot: number;
   readonly leader: NodeId;
 }
-/** From a relay to the leader: who has accepted, as a bit mask. */
+/** Aggregated votes, sent by a relay to the leader. */
 export interface Votes {
   readonly kind: "votes";
   readonly ballot: number;
@@ -36,33 +36,36 @@ export interface Votes {
   readonly voters: NodeSet;
 }
 
-/** Answers a relay is gathering for a slot. */
+/** The votes that a relay has collected for one slot. */
 export interface Gathering {
   readonly ballot: number;
   readonly leader: NodeId;
   readonly group: NodeSet;
   voters: NodeSet;
-  /** The leader has had an answer for a part of the group. */
+  /** Whether the relay has already sent an early, partial reply (see `relaySlack`). */
   isTold: boolean;
-  /** By the relay's clock. */
+  /** Local time at which the relay started collecting. */
   readonly since: number;
 }
 
 export interface PigPaxosNode extends MultiPaxosNode {
-  /** What this node gathers as a relay, by slot; emptied as groups answer or patience ends. */
+  /** This relay's open aggregates by slot. One is removed when its whole group has voted or it times out. */
   readonly relayed: Map<number, Gathering>;
-  /** The relay timer runs. */
+  /** Whether the relay timer is running. */
   relaying: boolean;
   relayHappened: number;
-  /** Ids of the operations that it has taken in as the leader of a ballot and not answered yet; and that ballot. */
+  /** IDs of the operations that this node received in ballot `askedIn` and has not replied to. */
   readonly asked: Set<number>;
   askedIn: number;
 }
 
-/** What can happen to a relay, as bits: for `sometimes`. */
+/** Bit flags for `PigPaxosNode.relayHappened`, which the `sometimes` conditions read. */
 export const [WHOLE_GROUP, TIMED_OUT, LATE_VOTE] = [1, 2, 4];
 
-/** Groups of a leader's followers, as equal as can be, neighbours by number together: a mask each, 0b0001110 and 0b1110000 of six. */
+/**
+ * Splits a leader's followers into groups of consecutive IDs and nearly equal size. With leader 0, seven
+ * nodes, and two groups, the result is 0b0001110 and 0b1110000.
+ */
 export function relayGroups(leader: NodeId, nodes: number, groups: number): readonly NodeSet[] {
   const masks = new Array<NodeSet>(Math.min(groups, nodes - 1)).fill(0);
   let place = 0;
@@ -75,7 +78,7 @@ export function relayGroups(leader: NodeId, nodes: number, groups: number): read
   return masks;
 }
 
-/** Groups of a leader's followers by the region they stand in, as masks. */
+/** Groups a leader's followers by region. */
 export function regionGroups(
   leader: NodeId,
   nodes: number,

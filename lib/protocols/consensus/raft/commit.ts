@@ -1,6 +1,6 @@
 /**
- * What is stored and what is committed (§5.3, §5.4.2): a follower takes entries and answers, the leader counts who holds them, and
- * every node applies what a quorum has.
+ * Raft log commitment (Raft paper §5.3, §5.4.2). Followers handle AppendEntries, the leader counts their
+ * acknowledgments, and every node applies the committed entries to its state machine.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { including, type NodeSet } from "../vote-sets.ts";
@@ -22,10 +22,13 @@ import {
 } from "./state.ts";
 import { follow, observeTerm, save } from "./term.ts";
 
-/** Entries are told apart in claims by term and operation: ids stay below this. */
+/** Exclusive upper bound on operation IDs. A claim packs an entry's term and operation ID into one number. */
 const MOST_OPERATIONS = 2 ** 32;
 
-/** §5.3, §5.4.2: commits what a quorum holds, but only by counting an entry of the own term. */
+/**
+ * Advances the commit index to the last entry of the current term that a quorum has stored. Entries of
+ * earlier terms commit only indirectly (§5.3, §5.4.2).
+ */
 function advanceCommit(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const { matchIndex } = lead;
   const before = node.commit;
@@ -43,6 +46,7 @@ function advanceCommit(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   membersCommitted(node, lead, before, ctx);
 }
 
+/** Commits and applies all entries through index `upTo`, and schedules log compaction when it is due. */
 function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
   const { snapshotAfter } = ctx.settings;
   while (node.commit < upTo) {
@@ -56,7 +60,7 @@ function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
     );
     if (operation === null) continue;
     const known = operation.kind !== "write" || applyWrite(node, operation, ctx);
-    // Only the leader that took an operation in has its client to answer.
+    // Only the leader that appended the entry replies to the client.
     if (!known || node.lead === null || entry.term !== node.term) continue;
     node.machine.answer(operation, ctx);
   }
@@ -64,7 +68,10 @@ function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
     ctx.send(node.id, { kind: "compact" });
 }
 
-/** Thesis §6.3: a write is applied once. False when its session has expired, so that nobody knows. */
+/**
+ * Applies a write, unless client sessions show that it is a duplicate (thesis §6.3). Returns false if the
+ * session has expired, in which case the outcome is unknown and the client gets no reply.
+ */
 function applyWrite(node: RaftNode, operation: Operation, ctx: Ctx): boolean {
   const { machine } = node;
   if (ctx.settings.sessions) {
@@ -78,14 +85,17 @@ function applyWrite(node: RaftNode, operation: Operation, ctx: Ctx): boolean {
   return true;
 }
 
-/** A node is known to hold everything up to an index. */
+/**
+ * Records that `peer` has stored the log through index `match`, and advances the commit index if possible.
+ * Without snapshots, also drops the entries that every node has stored.
+ */
 export function noteMatch(node: RaftNode, lead: Leadership, peer: NodeId, match: number, ctx: Ctx): void {
   const { matchIndex } = lead;
   const known = matchIndex[peer];
   matchIndex[peer] = ctx.rules.newMatch(known, match);
   if (match <= known) return;
   if (match > node.commit) advanceCommit(node, lead, ctx);
-  if (node.lead !== lead) return; // it has just committed that it leaves
+  if (node.lead !== lead) return; // The leader committed its own removal and stepped down.
   if (lead.change !== null || lead.transferTo >= 0) membersMatched(node, lead, peer, ctx);
   if (ctx.settings.snapshotAfter > 0) return;
   let held = match;
@@ -97,6 +107,7 @@ export function noteMatch(node: RaftNode, lead: Leadership, peer: NodeId, match:
   }
 }
 
+/** Handles an AppendEntries request (Raft paper, Figure 2). */
 export function append(node: RaftNode, m: Append, from: NodeId, ctx: Ctx): void {
   observeTerm(node, m.term, ctx);
   if (ctx.rules.isFromStaleLeader(node, m.term)) {
@@ -128,6 +139,7 @@ export function append(node: RaftNode, m: Append, from: NodeId, ctx: Ctx): void 
   );
 }
 
+/** Handles a follower's reply to AppendEntries or InstallSnapshot. */
 export function appended(node: RaftNode, m: Appended, from: NodeId, ctx: Ctx): void {
   if (ctx.rules.isOverBy(node, m.term)) observeTerm(node, m.term, ctx);
   const { lead } = node;
@@ -136,16 +148,17 @@ export function appended(node: RaftNode, m: Appended, from: NodeId, ctx: Ctx): v
   if (m.success) {
     const tookSlot = lead.probing[from] || m.match > m.previousIndex;
     if (tookSlot && lead.outstanding[from] > 0) lead.outstanding[from]--;
-    if (m.match >= lead.nextIndex[from] - 1) lead.outstanding[from] = 0; // also what was lost on the way
+    // The follower has everything sent so far, so stop waiting for any replies that were lost.
+    if (m.match >= lead.nextIndex[from] - 1) lead.outstanding[from] = 0;
     const found = lead.probing[from] && m.match >= lead.nextIndex[from] - 1;
     noteMatch(node, lead, from, m.match, ctx);
-    // A refusal that was overtaken may have set it back behind what is known by now.
+    // A reordered rejection may have moved `nextIndex` back to an entry that the follower already has.
     if (lead.nextIndex[from] <= lead.matchIndex[from]) lead.nextIndex[from] = lead.matchIndex[from] + 1;
     if (found && node.lead === lead) endProbing(node, lead, from, ctx);
   } else {
     stepBack(lead, from, m);
   }
-  const gathering = lead.unsent > 0 && ctx.settings.batchMax > 1; // the batch timer will flush
+  const gathering = lead.unsent > 0 && ctx.settings.batchMax > 1; // The batch timer will flush.
   if (lead.nextIndex[from] < node.log.end && !gathering) flush(node, ctx);
 }
 
@@ -153,6 +166,6 @@ function appendedOf(node: RaftNode, success: boolean, match: number, previousInd
   return { kind: "appended", term: node.term, success, match, previousIndex };
 }
 
-/** Entries of an append from index `changed` on: mostly all of them. */
+/** Returns the entries of `m` from index `changed` on, which is usually all of them. */
 const newEntries = (_node: RaftNode, m: Append, changed: number): readonly Entry[] =>
   changed === m.previousIndex + 1 ? m.entries : m.entries.slice(changed - m.previousIndex - 1);

@@ -1,29 +1,39 @@
-/** Who is a member: configurations as values, and which one a node goes by (thesis §4.1: the newest in its log). */
+/**
+ * Raft cluster configurations. A node always uses the latest configuration in its log, committed or not
+ * (thesis §4.1).
+ */
 import { majority } from "../../../core/system.ts";
 import { countVotes, firstNodes, includes, type NodeSet, union } from "../vote-sets.ts";
 import type { Settings } from "./settings.ts";
 import { type Configuration, configUpTo, lastIndex, type RaftNode } from "./state.ts";
 
-/** Nodes of a group that must agree: as many more than a majority as in the first group. */
+/**
+ * Returns the quorum size for `group`. It exceeds a majority by the same margin as the `quorum` setting does
+ * in the initial configuration.
+ */
 const quorumOf = (group: NodeSet, settings: Settings): number => {
   const nodes = countVotes(group);
   return Math.min(nodes, majority(nodes) + settings.quorum - majority(settings.members));
 };
 
-/** A configuration of voters, and of those to come (0 for none). */
+/** Creates a configuration. `next` is the new voter set during joint consensus, and 0 otherwise. */
 export function configuration(voters: NodeSet, next: NodeSet, settings: Settings): Configuration {
   const nextQuorum = next === 0 ? 0 : quorumOf(next, settings);
   return { voters, quorum: quorumOf(voters, settings), next, nextQuorum };
 }
 
-/** The configuration every node starts with: nodes from 0 up. */
+/** Returns the initial configuration, whose voters are nodes 0 to `members` - 1. */
 export const firstConfiguration = (settings: Settings): Configuration =>
   configuration(firstNodes(settings.members), 0, settings);
 
-/** All who have a vote. */
+/** Returns all voters, both old and new during joint consensus. */
 export const membersOf = (config: Configuration): NodeSet => union(config.voters, config.next);
 
-/** Once its group has changed, a node votes for nobody while it hears a leader: those who left may not know (thesis §4.2.3). */
+/**
+ * Switches the node to the configuration at log index `index`. Any membership change also turns on leader
+ * stickiness, because a removed server may not know of its removal and could disrupt the cluster (thesis
+ * §4.2.3).
+ */
 export function goBy(node: RaftNode, config: Configuration, index: number): void {
   node.config = config;
   node.configIndex = index;
@@ -32,7 +42,10 @@ export function goBy(node: RaftNode, config: Configuration, index: number): void
   node.loyal = true;
 }
 
-/** After the log has changed from an index on: the newest configuration holds, even if it is older than before. */
+/**
+ * Switches to the latest configuration after the log has changed from index `changed` on. If the current
+ * configuration was truncated, the node falls back to an earlier one.
+ */
 export function noteConfigs(node: RaftNode, changed: number): void {
   if (node.configIndex >= changed) {
     const { config, index } = configUpTo(node, lastIndex(node));
@@ -47,6 +60,9 @@ export function noteConfigs(node: RaftNode, changed: number): void {
   }
 }
 
-/** Whether a node may stand: as a member, or as one whose leaving is not settled yet (thesis §4.2.2). */
+/**
+ * Returns whether the node may start an election. It must be a voter, or its removal must still be
+ * uncommitted (thesis §4.2.2).
+ */
 export const mayStand = (node: RaftNode): boolean =>
   includes(membersOf(node.config), node.id) || node.configIndex > node.commit;

@@ -1,8 +1,8 @@
 /**
- * What a Raft node's disk holds, and what a crash leaves of the node.
+ * Raft's persistent state (Raft paper, Figure 2 and §7).
  *
- * Source: figure 2, "persistent state on all servers", and §7. Entries that the node has dropped are folded into a
- * state machine kept with the log, so the disk's memory follows the window of the log and not the run.
+ * Entries that the node has dropped are folded into a state machine stored beside the log. The simulated
+ * disk's memory use therefore depends on the retained log, not on the length of the run.
  */
 
 import { StateMachine } from "../../../semantics/state-machine.ts";
@@ -14,21 +14,21 @@ import { bytesOf, type Configuration, type Entry, type InstallSnapshot, type Raf
 export interface RaftRecord {
   readonly term: number;
   readonly votedFor: NodeId;
-  /** The log is cut from this index on, and the entries come there; 0 leaves it as it is. */
+  /** Index at which to truncate the log and append `entries`. If 0, the log is unchanged. */
   readonly from: number;
   readonly entries: readonly Entry[];
-  /** Entries up to here are no longer needed one by one. */
+  /** Entries through this index may be folded into the stored state machine. */
   readonly fold: number;
-  /** Takes the place of all entries up to its index. */
+  /** A snapshot from the leader, which replaces all entries through its index. */
   readonly snapshot: InstallSnapshot | null;
-  /** Size of the state written, for a snapshot of the node's own. */
+  /** Size of the snapshot in bytes, if the node took it locally. Otherwise 0. */
   readonly stateBytes: number;
 }
 
 export interface RaftDurable {
   term: number;
   votedFor: NodeId;
-  /** State, term and configuration as of index `base`; entry base + 1 stands first in the log. */
+  /** The state machine as of index `base`, as are `baseTerm` and `config`. `log[0]` is entry `base + 1`. */
   machine: StateMachine;
   base: number;
   baseTerm: number;
@@ -37,19 +37,21 @@ export interface RaftDurable {
   readonly sessions: boolean;
 }
 
-/** What a node writes: term and vote always, and how far it has dropped entries. */
+/**
+ * Builds a disk record. Every record includes the term, the vote, and the index of the last dropped entry.
+ */
 export function recordOf(node: RaftNode, from: number, entries: readonly Entry[]): RaftRecord {
   const { term, votedFor } = node;
   return { term, votedFor, from, entries, fold: node.log.first - 1, snapshot: null, stateBytes: 0 };
 }
 
-/** Size of a record on the disk, in bytes. */
+/** Returns the size of a record on disk, in bytes. */
 export function recordBytes(record: RaftRecord, settings: Settings): number {
   const state = record.snapshot === null ? record.stateBytes : record.snapshot.machine.bytes;
   return settings.headerBytes + bytesOf(record.entries) + state;
 }
 
-/** Entries folded at a time: cutting a list at its front costs as much as what is left. */
+/** Minimum number of entries to fold at once, because removing an array's prefix takes linear time. */
 const FOLD_AT_ONCE = 64;
 
 function fold(disk: RaftDurable, upTo: number, rules: RaftRules): void {

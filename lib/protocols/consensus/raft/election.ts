@@ -1,6 +1,6 @@
 /**
- * Elections (§5.2, §5.4.1), with a vote beforehand (thesis §9.6), leaders that make sure of their quorum (§6.2), and
- * nodes that do not desert a leader they hear (§4.2.3).
+ * Raft leader election (Raft paper §5.2, §5.4.1), with three extensions from Ongaro's thesis: PreVote (§9.6),
+ * CheckQuorum (§6.2), and leader stickiness (§4.2.3).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { including, just } from "../vote-sets.ts";
@@ -36,7 +36,8 @@ function stand(node: RaftNode, transfer: boolean, ctx: Ctx): void {
   node.preVotes = 0;
   node.votes = just(node.id);
   restartElectionTimer(node, ctx);
-  save(node, 0, NO_ENTRIES, ctx); // before asking: a vote forgotten in a crash is a second vote
+  // Persist before requesting votes. Otherwise, a node that crashes could vote twice in this term.
+  save(node, 0, NO_ENTRIES, ctx);
   ask(node, node.term, false, transfer, ctx);
   if (ctx.rules.isQuorum(node.config, node.votes))
     ctx.send(node.id, { kind: "vote", term: node.term, granted: true, preVote: false });
@@ -56,10 +57,10 @@ function becomeLeader(node: RaftNode, ctx: Ctx): void {
   flush(node, ctx);
 }
 
-/** Would it be elected? A pre-vote changes nothing with those who are asked (thesis §9.6). */
+/** Reports whether this node would vote for the sender, without changing its term or vote (thesis §9.6). */
 function answerPreVote(node: RaftNode, m: RequestVote, from: NodeId, ctx: Ctx): void {
   const granted = m.term > node.term && ctx.rules.isUpToDate(node, m) && !hearsLeader(node, ctx);
-  save(node, 0, NO_ENTRIES, ctx); // its own term may still be on its way to the disk
+  save(node, 0, NO_ENTRIES, ctx); // The reply may carry this node's term, which may not be durable yet.
   ctx.send(from, { kind: "vote", term: granted ? m.term : node.term, granted, preVote: true });
 }
 
@@ -73,10 +74,10 @@ function notePreVote(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
   if (ctx.rules.isQuorum(node.config, node.preVotes)) stand(node, false, ctx);
 }
 
-/** No word from a leader for a timeout. */
+/** Handles an election timeout by starting a pre-vote or an election, if this node is eligible. */
 export function timeout(node: RaftNode, ctx: Ctx): void {
   if (node.role === "leader") return;
-  node.leader = -1; // whom clients would be sent to in vain
+  node.leader = -1; // Stop redirecting clients to a leader that may be down.
   if (!mayStand(node) || (node.loyal && hearsLeader(node, ctx))) {
     restartElectionTimer(node, ctx);
     return;
@@ -96,7 +97,7 @@ export function timeout(node: RaftNode, ctx: Ctx): void {
   ask(node, node.term + 1, true, false, ctx);
 }
 
-/** The leader hands over (thesis §3.10). */
+/** Handles TimeoutNow (leadership transfer, thesis §3.10) by starting an election without a pre-vote. */
 export function timeoutNow(node: RaftNode, forTerm: number, ctx: Ctx): void {
   if (forTerm === node.term && node.role === "follower" && mayStand(node)) stand(node, true, ctx);
 }
@@ -106,7 +107,8 @@ export function requestVote(node: RaftNode, m: RequestVote, from: NodeId, ctx: C
     answerPreVote(node, m, from, ctx);
     return;
   }
-  // Not even its term is taken in: a node cut off for long must not depose the leader all others hear.
+  // Leader stickiness: while the leader is alive, ignore the request, including its term. Otherwise, a node
+  // that rejoins after a long partition could depose a healthy leader.
   if (node.loyal && !m.transfer && hearsLeader(node, ctx)) return;
   observeTerm(node, m.term, ctx);
   const granted = m.term === node.term && ctx.rules.mayVote(node, from) && ctx.rules.isUpToDate(node, m);
@@ -129,6 +131,7 @@ export function vote(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
   if (ctx.rules.isQuorum(node.config, node.votes)) becomeLeader(node, ctx);
 }
 
+/** Steps down unless a quorum has responded since the previous check (CheckQuorum, thesis §6.2). */
 export function checkQuorum(node: RaftNode, ctx: Ctx): void {
   const { lead } = node;
   if (lead === null) return;
@@ -147,7 +150,7 @@ function list<T>(nodes: number, value: T): T[] {
   return values;
 }
 
-/** Figure 2: the next entry for each is the one after the last, and none is known to hold anything. */
+/** Initializes leader state (Raft paper, Figure 2): `nextIndex` is the last index + 1, `matchIndex` is 0. */
 function newLeadership(node: RaftNode, ctx: Ctx): Leadership {
   const { nodes } = ctx;
   return {

@@ -1,9 +1,11 @@
 /**
- * What must always hold of Raft's states, and what must happen now and then.
+ * Raft's invariants (`always`) and the conditions that tests must reach (`sometimes`).
  *
- * That a term has one leader and an index one committed entry is claimed as it happens (`context.claim`), so it holds
- * across crashes; what stands here is said of the nodes that are up. `changed` is the one node whose state may be
- * another than when all this last held: then only what concerns it is looked at.
+ * The invariants cover only the nodes that are up. Two properties must also hold across crashes, so handlers
+ * assert them with `context.claim`: one leader per term, and one committed entry per index.
+ *
+ * If `changed` is given, it is the only node that has changed since the invariants last held, and checks that
+ * do not involve it may be skipped.
  */
 import { everyPair } from "../pairs.ts";
 import { countVotes, includes } from "../vote-sets.ts";
@@ -23,14 +25,17 @@ import {
   VOTE_SPLIT,
 } from "./state.ts";
 
-/** Entries looked at where logs are compared. */
+/** Number of entries at the end of a log that the checks examine. */
 const FAR = 4;
 
-/** §5.2: no two leaders of one term. */
+/** Election Safety (§5.2): two nodes never lead the same term. */
 const notBothLead = (a: RaftNode, b: RaftNode): boolean =>
   a.lead === null || b.lead === null || a.term !== b.term;
 
-/** §5.3: where two logs have an entry of one index and term, it is the same entry, and so are those before it. */
+/**
+ * Log Matching (§5.3): if two logs have an entry with the same index and term, they are identical through
+ * that index. Only the last few indices that both logs retain are compared.
+ */
 function logsMatch(a: RaftNode, b: RaftNode): boolean {
   const end = a.log.end < b.log.end ? a.log.end : b.log.end;
   let first = a.log.first > b.log.first ? a.log.first : b.log.first;
@@ -51,7 +56,10 @@ function logsMatch(a: RaftNode, b: RaftNode): boolean {
   return true;
 }
 
-/** Terms never fall along a log, and none is above the node's own; what is committed it has. */
+/**
+ * Checks that terms never decrease along the log or exceed the node's current term, and that the commit index
+ * is within the log.
+ */
 function isSound(node: RaftNode): boolean {
   const { log } = node;
   const last = log.end - 1;
@@ -66,7 +74,7 @@ function isSound(node: RaftNode): boolean {
   return true;
 }
 
-/** The node that leads the newest term anybody knows, or null. */
+/** Returns the leader of the highest term that any of `nodes` has seen, or null if there is none. */
 function newestLeader(nodes: readonly RaftNode[]): RaftNode | null {
   let newest = 0;
   let leader: RaftNode | null = null;
@@ -82,8 +90,10 @@ function newestLeader(nodes: readonly RaftNode[]): RaftNode | null {
 }
 
 /**
- * §5.4: the leader of the newest term has every entry that anybody knows to be committed; and as long as the group has
- * not changed, a quorum holds what this leader has committed (of those that are down nobody knows).
+ * Leader Completeness (§5.4): the leader of the highest term has every entry that any node has committed.
+ *
+ * Until the first membership change, this also checks that a quorum has stored the leader's committed
+ * entries. Nodes that are down are assumed to have them.
  */
 function newestLeaderIsComplete(nodes: readonly RaftNode[]): boolean {
   const leader = newestLeader(nodes);
@@ -99,7 +109,7 @@ function newestLeaderIsComplete(nodes: readonly RaftNode[]): boolean {
     const known = commit >= node.log.first && commit >= leader.log.first;
     if (known && termAt(leader, commit) !== termAt(node, commit)) return false;
     if (settled < node.log.first || settled < leader.log.first || termAt(node, settled) === term) holders++;
-    else if (!includes(config.voters, node.id)) holders++; // it need not
+    else if (!includes(config.voters, node.id)) holders++; // A non-voter does not need the entry.
   }
   return holders >= config.quorum;
 }
@@ -115,9 +125,11 @@ export const always: Readonly<Record<string, Invariant>> = {
 };
 
 /**
- * Who leads, commits and logs, and the terms of leaders: all whose change may break what is said above. Configurations
- * stand in the log. The term of a node that does not lead may rise: it stays above the terms of the node's log, and can
- * only take from a leader that it is the newest.
+ * Returns a number that changes whenever the node changes in a way that could violate `always`. It covers the
+ * log (and thus the configuration), the commit index, whether the node leads, and a leader's term.
+ *
+ * A non-leader's term is omitted. Raising it cannot violate an invariant: the term stays above those in the
+ * log, and at most exempts an older leader from the Leader Completeness check.
  */
 export const revision = ({ term, commit, log, lead }: RaftNode): number => {
   const entries = (commit * 1024 + log.end) * 1024 + log.rewrites;
@@ -146,9 +158,11 @@ export const sometimes: Readonly<Record<string, (nodes: readonly RaftNode[]) => 
   preVoteLost: happened(PRE_VOTE_LOST),
 };
 
-/** What can be waited for after a fault. */
+/** Recovery conditions that a study can time after a fault. */
 export const moments = {
-  /** Every node that is up has committed what any had committed at the fault. */
+  /**
+   * Every node that is up has reached the highest commit index that any node had at the time of the fault.
+   */
   replicasAgree(atFault: readonly RaftNode[]) {
     const committed = Math.max(...atFault.map(({ commit }) => commit));
     return (nodes: readonly RaftNode[]) => nodes.every(({ commit }) => commit >= committed);

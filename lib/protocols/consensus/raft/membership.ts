@@ -1,8 +1,12 @@
 /**
- * Changes of the group by its leader: single servers (thesis §4.1), joint consensus (§4.3), handing over (§3.10).
+ * Raft membership changes on the leader: single-server changes (thesis §4.1), joint consensus (§4.3), and
+ * leadership transfer (§3.10).
  *
- * A change waits until those to come have caught up (§4.2.1), the one before it is committed, and so is an entry of the
- * leader's own term (Ongaro, "bug in single-server membership changes", raft-dev, 10 July 2015).
+ * A change is appended to the log only when:
+ * - the new servers have caught up (§4.2.1),
+ * - the previous change has committed, and
+ * - the leader has committed an entry in its current term (Ongaro, "bug in single-server membership changes",
+ *   raft-dev, 10 July 2015).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
@@ -29,7 +33,7 @@ import {
 } from "./state.ts";
 import { stepDown } from "./term.ts";
 
-/** The nodes of a set but one, in ascending order. */
+/** Returns the nodes in `set`, except `but`, in ascending order. */
 export const nodesOf = (set: NodeSet, but: NodeId): NodeId[] => nodesIn(set).filter((node) => node !== but);
 
 function begin(node: RaftNode, change: MemberChange, ctx: Ctx): void {
@@ -41,7 +45,7 @@ function begin(node: RaftNode, change: MemberChange, ctx: Ctx): void {
   flush(node, ctx);
 }
 
-/** Writes the change into the log as soon as it may: when those to come have caught up (§4.2.1). */
+/** Appends the pending membership change to the log, if all the conditions for it are met. */
 function proceed(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const { change } = lead;
   if (change === null || node.config.next !== 0 || !ctx.rules.mayChangeMembers(node)) return;
@@ -57,7 +61,7 @@ function proceed(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   write(node, lead, config, ctx);
 }
 
-/** A configuration holds from the moment it stands in the log (§4.1). */
+/** Appends a configuration entry. It takes effect immediately, without waiting to commit (thesis §4.1). */
 function write(node: RaftNode, lead: Leadership, config: Configuration, ctx: Ctx): void {
   addPeers(node, lead, membersOf(config));
   appendToOwnLog(node, lead, { term: node.term, operation: null, config });
@@ -65,7 +69,11 @@ function write(node: RaftNode, lead: Leadership, config: Configuration, ctx: Ctx
   flush(node, ctx);
 }
 
-/** §4.3: when both groups have agreed, the new one goes on alone; whoever has left goes (§4.2.2). */
+/**
+ * Acts on a newly committed configuration. A joint configuration is followed by the new one alone (thesis
+ * §4.3). Otherwise, the leader stops replicating to removed servers, and steps down if it is one of them
+ * (§4.2.2).
+ */
 function settled(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const { voters, next } = node.config;
   if (next !== 0) {
@@ -74,22 +82,25 @@ function settled(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   }
   for (const peer of lead.peers) {
     if (includes(voters, peer)) continue;
-    heartbeat(node, lead, peer, ctx); // those who leave learn that they have left
+    // A final heartbeat lets the server learn that its removal has committed.
+    heartbeat(node, lead, peer, ctx);
   }
   lead.peers = nodesOf(union(voters, lead.change?.add ?? 0), node.id);
   if (!includes(voters, node.id)) stepDown(node, ctx);
 }
 
+/** Sends TimeoutNow to the target of a leadership transfer, once its log is up to date. */
 function handOver(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   if (lead.matchIndex[lead.transferTo] < lastIndex(node)) return;
   node.happened |= HANDED_OVER;
-  // The order may come late, after this leader has taken over again: its leases are worth nothing in this term.
+  // TimeoutNow may be delayed until after the transfer is aborted. It could then trigger an election at any
+  // time, so leases are unsafe for the rest of this term.
   lead.leaseLost = true;
   lead.leaseUntil = Number.NEGATIVE_INFINITY;
   ctx.send(lead.transferTo, { kind: "timeoutNow", term: node.term });
 }
 
-/** What an operator orders; only a leader obeys, and an order that makes no sense is ignored. */
+/** Operator commands. Only the leader acts on them, and it ignores invalid ones. */
 export const commands = {
   add(node: RaftNode, server: number, ctx: Ctx): void {
     if (server < ctx.nodes) begin(node, { add: just(server), remove: 0, joint: false }, ctx);
@@ -111,20 +122,20 @@ export const commands = {
   },
 };
 
-/** A node is known to hold more. */
+/** Resumes a pending leadership transfer or membership change after `peer`'s match index has advanced. */
 export function matched(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
   if (lead.transferTo === peer) handOver(node, lead, ctx);
   proceed(node, lead, ctx);
 }
 
-/** The leader has committed more, from `before` on. */
+/** Resumes a membership change after the commit index has advanced from `before`. */
 export function committed(node: RaftNode, lead: Leadership, before: number, ctx: Ctx): void {
   const index = node.configIndex;
   if (index > before && index <= node.commit) settled(node, lead, ctx);
   if (node.lead === lead) proceed(node, lead, ctx);
 }
 
-/** It has not come to anything within a timeout: this leader goes on (§3.10). */
+/** Aborts a leadership transfer that has timed out, and resumes serving requests (thesis §3.10). */
 export function abortTransfer(node: RaftNode, ctx: Ctx): void {
   const { lead } = node;
   if (lead === null || lead.transferTo < 0) return;
@@ -134,7 +145,7 @@ export function abortTransfer(node: RaftNode, ctx: Ctx): void {
   flush(node, ctx);
 }
 
-/** Begins to send entries to nodes it did not send to. */
+/** Starts replicating to the nodes in `mask` that are not yet peers. */
 function addPeers(node: RaftNode, lead: Leadership, mask: NodeSet): void {
   for (const peer of nodesOf(mask, node.id)) {
     if (lead.peers.includes(peer)) continue;
@@ -142,7 +153,7 @@ function addPeers(node: RaftNode, lead: Leadership, mask: NodeSet): void {
     lead.outstanding[peer] = 0;
     lead.probing[peer] = false;
     lead.sentAt[peer] = Number.NEGATIVE_INFINITY;
-    // As if all had been sent: the answer to the next heartbeat tells what is lacking.
+    // Assume that the peer is up to date. Its reply to the next heartbeat will show which entries it lacks.
     lead.peers = nodesOf(lead.peers.reduce(including, just(peer)), node.id);
   }
 }

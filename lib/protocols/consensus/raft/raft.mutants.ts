@@ -1,9 +1,8 @@
 /**
- * Raft with one rule broken at a time.
+ * Raft mutants: variants that each break one rule, based on bugs seen in real implementations.
  *
- * Sources: the rules are those of Ongaro & Ousterhout, ATC 2014 (§ numbers) and Ongaro, Stanford 2014 (thesis); the list
- * collects mistakes known from implementations. What a mutant's class rests on is measured by campaigns; where chance does
- * not find it, a scenario shows it.
+ * The rules come from the Raft paper and Ongaro's thesis. Each mutant's `kind` is confirmed by fuzzing. A bug
+ * that random walks do not find has a scripted scenario instead.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -26,7 +25,10 @@ function mutant(
   return { id, name, source, kind: "safety", ...more, protocol };
 }
 
-/** Appends the entries of a message as `place` says; returns the index from which the log changed, 0 for nowhere. */
+/**
+ * Builds a `takeEntries` rule. `place` stores one entry and returns whether the log changed. The rule returns
+ * the first changed index, or 0 if there is none.
+ */
 function takeBy(place: (node: RaftNode, m: Append, index: number, i: number) => boolean) {
   return (node: RaftNode, m: Append): number => {
     let changed = 0;
@@ -38,7 +40,10 @@ function takeBy(place: (node: RaftNode, m: Append, index: number, i: number) => 
   };
 }
 
-/** A follower that lacks entries hears a bare heartbeat only while the leader gathers a batch. */
+/**
+ * Turns on batching. A follower that lacks entries gets an empty heartbeat only while the leader is filling a
+ * batch.
+ */
 const BATCHES = { batchMax: 4, batchDelay: 0.002 } as const;
 const FIVE = { nodes: 5 } as const;
 const RARE = "needs a chain of elections that chance hardly ever draws";
@@ -93,7 +98,8 @@ export const raftMutants: readonly Mutant[] = [
     "R13",
     "count-duplicate-votes",
     `${PAPER}, §5.2`,
-    { addVote: (votes) => Number(votes) | (Number(votes) + 1) }, // counts messages, not nodes
+    // Counts messages instead of distinct voters.
+    { addVote: (votes) => Number(votes) | (Number(votes) + 1) },
     FIVE,
   ),
   mutant("R14", "never-truncate-conflict", `${PAPER}, §5.3`, {

@@ -1,18 +1,30 @@
 /**
- * Raft whole: elections, replication, changes of the group, snapshots, sessions and reads.
+ * Raft, with leader election, log replication, membership changes, snapshots, client sessions, and
+ * linearizable reads.
  *
- * Source      Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", ATC 2014; Ongaro, "Consensus:
- *             Bridging Theory and Practice", Stanford 2014 ("thesis")
- * Promises    at most one leader in a term (§5.2); logs match (§5.3); a leader holds every committed entry (§5.4); an
- *             operation is applied once (thesis §6.3); reads are linearizable (thesis §6.4)
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persist() is durable; with leases
- *             clocks that run with less drift than `clockDriftBound` and never jump
- * Leaves out  sending a snapshot in parts (§7) and going back by whole terms after a mismatch (§5.3): one message, one
- *             entry; resending lost entries before the next heartbeat; the operator's repair of a lost quorum
+ * Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", ATC 2014; Ongaro,
+ * "Consensus: Bridging Theory and Practice", Stanford 2014. In this folder, section numbers refer to the
+ * paper unless they are marked "thesis".
  *
- * The parts: `raft-state` what there is · `raft-rules` the decisions that safety rests on · `raft-term`,
- * `raft-election`, `raft-replication`, `raft-commit`, `raft-membership`, `raft-snapshot`, `raft-reads` the handlers ·
- * `raft-durable` the disk · `raft-invariants` what must hold.
+ * Promises:
+ * - There is at most one leader per term (§5.2).
+ * - Logs that share an entry are identical through that entry (§5.3).
+ * - The leader has every committed entry (§5.4).
+ * - Each operation is applied at most once (thesis §6.3).
+ * - Reads are linearizable (thesis §6.4).
+ *
+ * Assumes: Nodes may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged. With leases, clocks drift by less than `clockDriftBound` and never jump.
+ *
+ * Leaves out:
+ * - Chunked snapshots (§7). A snapshot is a single message.
+ * - Backtracking a whole term at a time after a log mismatch (§5.3).
+ * - Retransmitting lost entries before the next heartbeat.
+ * - Manual recovery from the permanent loss of a quorum.
+ *
+ * Start with `state.ts` for the data types and `rules.ts` for the safety-critical decisions. The handlers are
+ * in `term.ts`, `election.ts`, `replication.ts`, `commit.ts`, `membership.ts`, `snapshot.ts`, and `reads.ts`.
+ * `durable.ts` models the disk, and `invariants.ts` lists the properties that are checked.
  */
 
 import { SlidingLog } from "../../../core/sliding-log.ts";
@@ -48,7 +60,7 @@ import { follow, observeTerm, restartElectionTimer, save } from "./term.ts";
 
 type Said<Kind extends RaftMessage["kind"]> = Extract<RaftMessage, { kind: Kind }>;
 
-/** The same for all nodes of a run: made once. */
+/** Caches the initial configuration, which all nodes of a run share. */
 let first: { readonly settings: Settings; readonly config: Configuration } | null = null;
 
 function configurationAtFirst(settings: Settings): Configuration {
@@ -74,11 +86,12 @@ function request(node: RaftNode, operation: Operation, ctx: Ctx): void {
     return;
   }
   if (lead.transferTo >= 0) {
-    node.waiting.push(operation); // nothing new while it hands over (thesis §3.10)
+    node.waiting.push(operation); // Accept no new entries during a leadership transfer (thesis §3.10).
     return;
   }
   appendToOwnLog(node, lead, { term: node.term, operation, config: null });
-  // Without a delay the batch leaves behind what waits for the processor by now: all that gathers while it is busy.
+  // Even with no `batchDelay`, the timer fires after the requests that are already waiting for the CPU, so
+  // batches form naturally under load.
   if (lead.unsent >= ctx.settings.batchMax) flush(node, ctx);
   else if (lead.unsent === 1) ctx.setTimer("batch", ctx.settings.batchDelay);
 }
@@ -91,12 +104,13 @@ function heartbeat(node: RaftNode, ctx: Ctx): void {
   ctx.setTimer("heartbeat", Math.min(next, renewal));
 }
 
-/** The own disk has the entries. */
+/** Counts the leader's own copy toward the quorum once its disk write has completed. */
 function stored(node: RaftNode, m: Said<"stored">, _from: NodeId, ctx: Ctx): void {
   const { lead } = node;
   if (lead !== null && m.term === node.term) noteMatch(node, lead, node.id, m.match, ctx);
 }
 
+/** Handles the leader's request to confirm its leadership, which it sends for ReadIndex reads and leases. */
 function confirm(node: RaftNode, m: Said<"confirm">, from: NodeId, ctx: Ctx): void {
   observeTerm(node, m.term, ctx);
   if (!ctx.rules.isFromStaleLeader(node, m.term)) follow(node, from, ctx);
@@ -154,7 +168,10 @@ function newNode(ctx: Ctx, config: Configuration): RaftNode {
   };
 }
 
-/** What the disk held, and nothing else: what is committed beyond its state must be learned again. */
+/**
+ * Restores a node from disk after a crash. The commit index restarts at the stored state machine's index, and
+ * the node must learn of later commits again.
+ */
 function recovered(node: RaftNode, disk: RaftDurable, ctx: Ctx): RaftNode {
   node.term = node.savedTerm = disk.term;
   node.votedFor = node.savedVote = disk.votedFor;
@@ -167,12 +184,16 @@ function recovered(node: RaftNode, disk: RaftDurable, ctx: Ctx): RaftNode {
   if (disk.config !== null) node.droppedConfig = disk.config;
   const { config, index } = configUpTo(node, lastIndex(node));
   if (disk.config !== null || config !== node.droppedConfig) goBy(node, config, index);
-  // It may have heard a leader just before it stopped, and a lease may rest on that (thesis §6.4.1).
+  // The node may have confirmed a leader's lease just before crashing, so it must not vote for another
+  // candidate until that lease has expired (thesis §6.4.1).
   if (node.loyal) node.heardAt = ctx.localTime();
   return node;
 }
 
-/** `leader of term 3, log 1 1 3, committed 2, values 0=4`; what was dropped is told by its number of entries. */
+/**
+ * Summarizes a node in one line, such as `leader of term 3, log 1 1 3, committed 2, values 0=4`. The log is
+ * shown as the terms of its entries, after a count of any dropped entries.
+ */
 function describe(node: RaftNode): string {
   const { log, config } = node;
   const terms = Array.from({ length: log.length }, (_, i) => String(termAt(node, log.first + i)));
@@ -192,7 +213,11 @@ function describe(node: RaftNode): string {
 }
 
 /**
- * A group that runs Raft.
+ * The Raft consensus protocol (Ongaro & Ousterhout, 2014), which replicates a log through an elected leader.
+ *
+ * Settings turn on PreVote, CheckQuorum, ReadIndex or lease reads, batching, and snapshots. Operator commands
+ * change the membership and transfer leadership.
+ *
  * @example raft({ network: network.lan({ nodes: 5, rtt: ms(1) }) }).settings.quorum; // => 3
  */
 export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurable, RaftRules> = {

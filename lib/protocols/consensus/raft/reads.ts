@@ -1,21 +1,26 @@
 /**
- * Reads that do not go through the log (thesis §6.4): by a round of messages that confirms the leader, or by a lease.
+ * Linearizable reads that bypass the log: ReadIndex and leader leases (thesis §6.4).
  *
- * A round is numbered; a read belongs to the first round that begins after it came. A lease counts from the moment the
- * round that earned it began, and is shorter than the shortest election timeout by twice the drift of clocks.
+ * The leader confirms that it still leads in numbered rounds of messages. A read waits for the first round
+ * that starts after it arrives. With leases, each successful round also grants a lease, measured from the
+ * start of the round. The lease is the minimum election timeout, shortened to allow for clock drift on both
+ * the leader and its followers.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { includes, including, just } from "../vote-sets.ts";
 import { type Ctx, LEASE_READ, type Leadership, type RaftNode, ROUND_READ, termAt } from "./state.ts";
 
-/** Clocks are read and timers set in floating point: an interval is over a little before its end. */
+/** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
 const ALMOST_NOTHING = 1e-9;
 
 function answer(node: RaftNode, operation: Operation, ctx: Ctx): void {
   node.machine.answer(operation, ctx);
 }
 
-/** A new leader does not know what is committed until an entry of its own term is (§6.4, step 1). */
+/**
+ * Starts a confirmation round. Does nothing until the leader has committed an entry in its current term,
+ * because its commit index may be stale until then (thesis §6.4, step 1).
+ */
 function begin(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   if (termAt(node, node.commit) !== node.term) return;
   lead.round++;
@@ -32,6 +37,7 @@ function ask(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   for (const peer of lead.peers) if (!includes(lead.roundFrom, peer)) ctx.send(peer, m);
 }
 
+/** Once a quorum has confirmed the round, extends the lease and serves the round's reads. */
 function conclude(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   if (!ctx.rules.isConfirmed(node)) return;
   if (ctx.settings.reads === "lease" && !lead.leaseLost)
@@ -41,6 +47,7 @@ function conclude(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   if (lead.laterReads.length > 0) begin(node, lead, ctx);
 }
 
+/** Serves a read immediately under a valid lease. Otherwise, queues it for the next confirmation round. */
 export function read(node: RaftNode, lead: Leadership, operation: Operation, ctx: Ctx): void {
   if (ctx.settings.reads === "lease" && ctx.rules.holdsLease(node, ctx.rules.leaseTime(ctx))) {
     node.happened |= LEASE_READ;
@@ -51,7 +58,10 @@ export function read(node: RaftNode, lead: Leadership, operation: Operation, ctx
   if (lead.reads.length === 0) begin(node, lead, ctx);
 }
 
-/** Once in a heartbeat interval: asks again, and renews the lease. Returns the seconds to the next time. */
+/**
+ * Once per heartbeat interval, retransmits the current round or starts a new one, which renews the lease.
+ * Returns the seconds until this is next due.
+ */
 export function renew(node: RaftNode, lead: Leadership, ctx: Ctx): number {
   const { heartbeatInterval } = ctx.settings;
   const now = ctx.localTime();
@@ -69,7 +79,7 @@ export function confirmed(node: RaftNode, lead: Leadership, round: number, from:
   conclude(node, lead, ctx);
 }
 
-/** Something of the own term has been committed: reads that waited for that begin. */
+/** Starts a round for any reads that were waiting for the leader's first commit in its term. */
 export function committed(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   if (lead.laterReads.length > 0 && lead.reads.length === 0) begin(node, lead, ctx);
 }

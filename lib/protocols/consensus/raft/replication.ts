@@ -1,8 +1,8 @@
 /**
- * Replication by the leader (§5.3): its log to the others, heartbeats, and what it does about those who lack something.
+ * Raft log replication on the leader (§5.3): AppendEntries, pipelining, heartbeats, and follower catch-up.
  *
- * What every node has stored is dropped (or, by setting, what a snapshot covers); a follower that needs more than the
- * leader has kept gets a snapshot (§7).
+ * The leader drops entries once every node has stored them or, with `snapshotAfter`, once a snapshot covers
+ * them. A follower that needs a dropped entry gets a snapshot instead (§7).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
@@ -18,7 +18,7 @@ import {
 } from "./state.ts";
 import { save } from "./term.ts";
 
-/** Clocks are read and timers set in floating point: an interval is over a little before its end. */
+/** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
 const ALMOST_NOTHING = 1e-9;
 
 export function appendToOwnLog(node: RaftNode, lead: Leadership, entry: Entry): void {
@@ -26,7 +26,10 @@ export function appendToOwnLog(node: RaftNode, lead: Leadership, entry: Entry): 
   lead.unsent++;
 }
 
-/** Sends every follower what it lacks, as far as the pipeline allows, then writes to the own disk (in parallel, thesis §10.2.1). */
+/**
+ * Sends each follower its missing entries, up to the pipeline limit, and then persists the new entries.
+ * Sending first lets the leader's disk write overlap with replication (thesis §10.2.1).
+ */
 export function flush(node: RaftNode, ctx: Ctx): void {
   const { lead, log } = node;
   if (lead === null) return;
@@ -54,7 +57,8 @@ export function flush(node: RaftNode, ctx: Ctx): void {
 function buildAppend(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): Append {
   const from = lead.nextIndex[peer];
   const { log } = node;
-  // Catching up takes one message for all that is lacking: single ones would overtake each other and be refused again.
+  // While probing, send all missing entries in one message. Separate messages could be reordered and rejected
+  // again.
   const upTo = lead.probing[peer] ? log.end : Math.min(log.end, from + ctx.settings.batchMax);
   const entries: Entry[] = [];
   for (let index = from; index < upTo; index++) entries.push(log.get(index) as Entry);
@@ -77,14 +81,17 @@ function sendAppend(node: RaftNode, lead: Leadership, peer: NodeId, m: Append, c
   const upTo = m.previousIndex + m.entries.length;
   lead.nextIndex[peer] = upTo + 1;
   if (lead.probing[peer]) lead.probe[peer] = m.previousIndex;
-  // A heartbeat carries nothing that the pipeline could be full of; while probing it asks like any other append.
+  // A heartbeat does not take a pipeline slot, unless it serves as a probe.
   if (lead.probing[peer] || m.entries.length > 0) lead.outstanding[peer]++;
   lead.sentAt[peer] = ctx.localTime();
   ctx.rules.afterSending(node, peer, upTo);
   ctx.send(peer, m);
 }
 
-/** §7: the state up to the commit index instead of entries that are gone; the answer is that to an append. */
+/**
+ * Sends a snapshot as of the commit index to a follower that needs dropped entries (§7). The follower replies
+ * as it would to AppendEntries.
+ */
 function sendSnapshot(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
   const index = node.commit;
   lead.nextIndex[peer] = index + 1;
@@ -104,16 +111,18 @@ function sendSnapshot(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx):
   });
 }
 
-/** It lives, and what is committed. */
+/** Sends an empty AppendEntries with the commit index, or a snapshot if the peer needs dropped entries. */
 export function heartbeat(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
   if (lead.nextIndex[peer] < node.log.first) sendSnapshot(node, lead, peer, ctx);
   else sendAppend(node, lead, peer, appendOf(node, lead.nextIndex[peer] - 1, NO_ENTRIES), ctx);
 }
 
 /**
- * §5.2: to each that it has sent nothing for a whole interval. Looking at the moment of the last message, not at whether there
- * was one since the last heartbeat, keeps every silence at one interval; else a new leader's first, and one after an
- * entry, would be nearly two, and a follower with a timeout between the two would stand.
+ * Sends a heartbeat to each peer that has been sent nothing for a full interval (§5.2). Returns the seconds
+ * until the next heartbeat is due.
+ *
+ * Tracking the last send time per peer limits every gap to one interval. Skipping a periodic heartbeat after
+ * any recent message would allow gaps of almost two intervals, which could trigger a needless election.
  */
 export function heartbeats(node: RaftNode, lead: Leadership, ctx: Ctx): number {
   const { heartbeatInterval } = ctx.settings;
@@ -127,7 +136,7 @@ export function heartbeats(node: RaftNode, lead: Leadership, ctx: Ctx): number {
   return next;
 }
 
-/** The leader's own write counts as one of the quorum once it is durable. */
+/** Persists the leader's new entries. Its own copy counts toward the quorum only once it is durable. */
 function storeUnsent(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const { log } = node;
   const entries: Entry[] = [];
@@ -139,8 +148,9 @@ function storeUnsent(node: RaftNode, lead: Leadership, ctx: Ctx): void {
 }
 
 /**
- * §5.3: a follower lacks what comes before. Messages under way will be refused for the same reason, so those
- * refusals count once: the leader goes back, and sends one append at a time until one succeeds.
+ * Handles a rejected AppendEntries (§5.3) by lowering `nextIndex` and probing, one message at a time, until
+ * the logs match. Other messages in flight will be rejected for the same reason, so their rejections are
+ * ignored.
  */
 export function stepBack(lead: Leadership, peer: NodeId, m: Appended): void {
   const known = lead.matchIndex[peer];
@@ -152,13 +162,14 @@ export function stepBack(lead: Leadership, peer: NodeId, m: Appended): void {
 }
 
 /**
- * A follower holds what was sent to it: one message with all that has come since, and the pipeline runs again. Under
- * load something always has; who waited for a follower that lacks nothing would never leave one append at a time.
+ * Resumes pipelining after a successful probe, first sending all newer entries in one message. Under load, a
+ * follower is never fully caught up, so waiting for that would keep it in probing mode forever.
  */
 export function endProbing(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
   const { nextIndex } = lead;
   const lacks = nextIndex[peer] < node.log.end && lead.unsent === 0;
-  if (lacks && nextIndex[peer] < node.log.first) return; // a snapshot first, which is a probe as well
+  // The follower needs a snapshot first, which also acts as a probe.
+  if (lacks && nextIndex[peer] < node.log.first) return;
   if (lacks) sendAppend(node, lead, peer, buildAppend(node, lead, peer, ctx), ctx);
   lead.probing[peer] = false;
 }

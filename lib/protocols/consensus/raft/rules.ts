@@ -1,7 +1,7 @@
 /**
- * The decisions on which Raft's safety rests, one function each. A known bug is one of them replaced.
+ * Raft's safety-critical decisions, one function each. A mutant injects a known bug by replacing one of them.
  *
- * Sections are those of Ongaro & Ousterhout, ATC 2014; "thesis" is Ongaro, Stanford 2014.
+ * Section numbers refer to Ongaro & Ousterhout, ATC 2014, and "thesis" to Ongaro, Stanford 2014.
  */
 
 import type { StateMachine } from "../../../semantics/state-machine.ts";
@@ -22,13 +22,13 @@ import {
   termAt,
 } from "./state.ts";
 
-/** Writes term, vote and entries before what is sent afterwards leaves. */
+/** Persists the term, the vote, and `entries` at index `from`. Later sends wait until they are durable. */
 export type Save = (node: RaftNode, from: number, entries: readonly Entry[], ctx: Ctx) => void;
 
 export interface RaftRules {
-  // -- terms and votes (§5.1, §5.2, §5.4.1)
+  // Terms and votes (§5.1, §5.2, §5.4.1)
   isNewTerm(node: RaftNode, term: number): boolean;
-  /** Whether an answer to a leader shows that its term is over. */
+  /** Returns whether a reply that carries `term` shows that the leader's term has ended. */
   isOverBy(node: RaftNode, term: number): boolean;
   enterTerm(node: RaftNode, term: number): void;
   mayVote(node: RaftNode, candidate: NodeId): boolean;
@@ -36,9 +36,9 @@ export interface RaftRules {
   isVoteFor(node: RaftNode, term: number): boolean;
   addVote(votes: NodeSet, from: NodeId): NodeSet;
   isQuorum(config: Configuration, nodes: NodeSet): boolean;
-  // -- what is durable, and when it is vouched for (figure 2)
+  // Persistence (Figure 2)
   record(node: RaftNode, from: number, entries: readonly Entry[]): RaftRecord;
-  /** Answers an append only once its entries are on the disk. */
+  /** Replies to AppendEntries only after the entries are durable. */
   saveAndAnswer(
     save: Save,
     node: RaftNode,
@@ -48,25 +48,31 @@ export interface RaftRules {
     answer: Appended,
     ctx: Ctx,
   ): void;
-  // -- replication (§5.3, §5.4.2)
+  // Log replication (§5.3, §5.4.2)
   isFromStaleLeader(node: RaftNode, term: number): boolean;
   matchesPrevious(node: RaftNode, m: Append): boolean;
-  /** A conflicting suffix goes, new entries come; returns the index from which the log changed, 0 for nowhere. */
+  /**
+   * Truncates any conflicting suffix and appends the new entries. Returns the first changed index, or 0 if
+   * the log is unchanged.
+   */
   takeEntries(node: RaftNode, m: Append): number;
+  /** Returns the match index that a follower reports after accepting `m`. */
   acknowledged(node: RaftNode, m: Append): number;
   commitOfFollower(node: RaftNode, m: Append): number;
+  /** Returns whether a reply belongs to the leader's current term. */
   isAnswerTo(node: RaftNode, answer: Appended): boolean;
   newMatch(known: number, match: number): number;
   afterSending(node: RaftNode, to: NodeId, upTo: number): void;
   mayCommit(node: RaftNode, index: number): boolean;
-  // -- members, sessions, reads (thesis §4, §6)
+  // Membership, sessions, and reads (thesis §4, §6)
   mayChangeMembers(node: RaftNode): boolean;
   isRepeated(machine: StateMachine, write: Operation): boolean;
   leaseLength(settings: Settings): number;
-  /** The clock by which a leader times its lease. */
+  /** Reads the clock that the leader uses to time its lease. */
   leaseTime(ctx: Ctx): number;
-  /** Whether the leader may answer a read at once, and whether a round has confirmed it. */
+  /** Returns whether the leader has a valid lease, and so may serve a read locally. */
   holdsLease(node: RaftNode, now: number): boolean;
+  /** Returns whether a quorum has confirmed the leader in the current round. */
   isConfirmed(node: RaftNode): boolean;
 }
 
@@ -80,14 +86,14 @@ export const raftRules: RaftRules = {
     node.votedFor = -1;
   },
   mayVote: (node, candidate) => node.votedFor === -1 || node.votedFor === candidate,
-  /** The later last term wins; on a tie the longer log does. */
+  /** The log with the higher last term wins. On a tie, the longer log wins. */
   isUpToDate(node, candidate) {
     const last = lastIndex(node);
     const term = termAt(node, last);
     return candidate.lastTerm > term || (candidate.lastTerm === term && candidate.lastIndex >= last);
   },
   isVoteFor: (node, term) => term === node.term,
-  /** A set: a repeated vote counts once. */
+  /** Votes form a set, so a duplicate counts once. */
   addVote: (votes, from) => including(votes, from),
   isQuorum: (config, nodes) =>
     countVotes(inBoth(nodes, config.voters)) >= config.quorum &&
@@ -98,7 +104,7 @@ export const raftRules: RaftRules = {
     ctx.send(to, answer);
   },
   isFromStaleLeader: (node, term) => term < node.term,
-  /** What comes before the first entry kept is committed, and committed logs match. */
+  /** Dropped entries were committed, so they are known to match. */
   matchesPrevious: (node, m) =>
     m.previousIndex < node.log.first - 1 || termAt(node, m.previousIndex) === m.previousTerm,
   takeEntries(node, m) {
@@ -107,9 +113,9 @@ export const raftRules: RaftRules = {
     let index = m.previousIndex;
     for (const entry of m.entries) {
       index++;
-      if (index < log.first) continue; // dropped, so held before
+      if (index < log.first) continue; // Already committed and dropped.
       if (index < log.end) {
-        if (termAt(node, index) === entry.term) continue; // held already
+        if (termAt(node, index) === entry.term) continue; // Already in the log.
         log.truncateFrom(index);
         node.happened |= TRUNCATED;
       }
@@ -119,17 +125,22 @@ export const raftRules: RaftRules = {
     return changed;
   },
   acknowledged: (_node, m) => m.previousIndex + m.entries.length,
-  /** What lies beyond the entries of this message may be an old leader's. */
+  /** Entries beyond those in this message may come from a stale leader, so they must not be committed. */
   commitOfFollower: (_node, m) => Math.min(m.commit, m.previousIndex + m.entries.length),
   isAnswerTo: (node, answer) => answer.term === node.term,
   newMatch: (known, match) => (match > known ? match : known),
   afterSending() {},
-  /** An entry of an earlier term is committed only by one of the own term after it (figure 8). */
+  /** An entry from an earlier term commits only through a later entry of the current term (Figure 8). */
   mayCommit: (node, index) => termAt(node, index) === node.term,
-  /** One change at a time, and only after an entry of the own term (Ongaro, raft-dev, July 2015). */
+  /**
+   * Allows one change at a time, and only after a commit in the current term (Ongaro, raft-dev, July 2015).
+   */
   mayChangeMembers: (node) => node.configIndex <= node.commit && hasCommittedInTerm(node),
   isRepeated: (machine, write) => machine.applied.mayHave(write.id),
-  /** The shortest timeout by the fastest clock, measured with the slowest; the first of its ticks may come at once. */
+  /**
+   * The lease must expire on the slowest clock before the minimum election timeout does on the fastest. One
+   * tick is subtracted because a follower's first tick may come immediately.
+   */
   leaseLength: ({ electionTimeoutMin, tick, clockDriftBound: drift }) =>
     ((electionTimeoutMin - tick) * (1 - drift)) / (1 + drift),
   leaseTime: (ctx) => ctx.localTime(),

@@ -1,4 +1,4 @@
-/** Raft's settings: what each means, what follows from the system, and which of them cannot go together. */
+/** Raft's settings, their derived defaults, and their validation. */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { SystemFacts } from "../../../simulation/protocol.ts";
@@ -18,7 +18,6 @@ const THESIS = "Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014";
 const electionSource =
   "Ongaro & Ousterhout 2014 §9.3: 150–300 ms on a LAN; otherwise own choice: 5 to 10 round trips";
 
-/** Settings of Raft. */
 export const parameters = {
   quorum: quorumSetting,
   members: {
@@ -115,7 +114,7 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Fills what follows from the system. */
+/** Resolves the defaults that depend on the cluster size and the network's round-trip times. */
 export function derive(settings: Settings, facts: SystemFacts): Settings {
   const members = settings.members || facts.nodes;
   const common = deriveCommon(settings, { ...facts, nodes: members });
@@ -126,9 +125,9 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
 }
 
 /**
- * Refuses settings that cannot work, and those that can give wrong answers.
+ * Rejects settings that cannot work and, unless `unsafe` is set, settings that could violate safety.
  *
- * @throws DomainError
+ * @throws DomainError if a setting is invalid
  */
 export function check(settings: Settings, nodes: number): void {
   const { members, heartbeatInterval: beat, electionTimeoutMin: min, electionTimeoutMax: max } = settings;

@@ -1,4 +1,4 @@
-/** Snapshots (§7, thesis §5): what a node has applied takes the place of the entries it came from. */
+/** Raft snapshots and log compaction (§7, thesis §5). */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { goBy } from "./config.ts";
@@ -15,12 +15,15 @@ import {
 } from "./state.ts";
 import { follow, observeTerm, save } from "./term.ts";
 
-/** §7, receiver steps 6 to 8: what follows the snapshot's last entry stays if the log has that entry. */
+/**
+ * Replaces the node's state with the leader's snapshot. If the log contains the snapshot's last entry, the
+ * entries after it are kept (§7, InstallSnapshot steps 6 to 8).
+ */
 function take(node: RaftNode, m: InstallSnapshot, ctx: Ctx): void {
   const fits = lastIndex(node) >= m.index && termAt(node, m.index) === m.lastTerm;
   if (fits) node.log.dropBefore(m.index + 1);
   else node.log = new SlidingLog<Entry>(m.index + 1);
-  node.machine = m.machine.copy(); // messages are never changed
+  node.machine = m.machine.copy(); // Copy, because messages are immutable.
   node.commit = m.index;
   node.droppedTerm = m.lastTerm;
   node.droppedConfig = m.config;
@@ -33,7 +36,10 @@ function take(node: RaftNode, m: InstallSnapshot, ctx: Ctx): void {
   ctx.persist({ ...ctx.rules.record(node, fits ? 0 : m.index + 1, []), snapshot: m });
 }
 
-/** Writes a snapshot of its own and drops what it covers, but for the newer half: somebody may be a little behind. */
+/**
+ * Writes a local snapshot and compacts the log. Keeps the last `snapshotAfter / 2` applied entries, so that a
+ * slightly lagging follower can catch up without a snapshot.
+ */
 export function compact(node: RaftNode, ctx: Ctx): void {
   const { snapshotAfter } = ctx.settings;
   if (node.commit - node.log.first + 1 < snapshotAfter) return;

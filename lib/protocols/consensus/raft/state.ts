@@ -1,8 +1,8 @@
 /**
- * Raft's state and messages, and what can be said of a node's log alone.
+ * Raft's node state and messages, and helpers for reading a node's log.
  *
- * Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", ATC 2014 (figure 2), and Ongaro,
- * "Consensus: Bridging Theory and Practice", Stanford 2014 ("thesis"): what moves it stands in the other `raft-` files.
+ * Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", ATC 2014 (Figure 2), and
+ * Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014 ("thesis").
  */
 import type { SlidingLog } from "../../../core/sliding-log.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
@@ -13,16 +13,22 @@ import type { Settings } from "./settings.ts";
 
 export type Ctx = Context<Settings, RaftMessage, RaftRules>;
 
-/** Who votes, as bit masks. While a change by joint consensus is under way both groups must agree (thesis §4.3). */
+/**
+ * A cluster configuration. During joint consensus, decisions need a quorum of both `voters` and `next`
+ * (thesis §4.3).
+ */
 export interface Configuration {
   readonly voters: NodeSet;
   readonly quorum: number;
-  /** The group to come, 0 when there is none. */
+  /** The new voters during joint consensus, and 0 otherwise. */
   readonly next: NodeSet;
   readonly nextQuorum: number;
 }
 
-/** A log entry: an operation, a configuration, or (a leader's first of a term) neither: a no-op (§8). */
+/**
+ * A log entry, which holds an operation or a configuration. An entry with neither is the no-op that a leader
+ * appends at the start of its term (§8).
+ */
 export interface Entry {
   readonly term: number;
   readonly operation: Operation | null;
@@ -31,6 +37,7 @@ export interface Entry {
 
 export const NO_ENTRIES: readonly Entry[] = [];
 
+/** An AppendEntries request. With no entries, it is a heartbeat. */
 export interface Append {
   readonly kind: "append";
   readonly term: number;
@@ -38,29 +45,30 @@ export interface Append {
   readonly previousTerm: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
-  /** Every node holds every entry up to this index. */
+  /** Index through which every node has stored the log, so that followers can drop those entries. */
   readonly held: number;
 }
 
+/** The reply to AppendEntries or InstallSnapshot. */
 export interface Appended {
   readonly kind: "appended";
   readonly term: number;
   readonly success: boolean;
-  /** Index up to which the logs are known (success) or guessed (otherwise) to match. */
+  /** On success, the last index known to match the leader's log. On failure, a hint for where to retry. */
   readonly match: number;
-  /** The previous index of the append that is answered. */
+  /** The request's `previousIndex`, which lets the leader recognize stale rejections. */
   readonly previousIndex: number;
 }
 
 export interface RequestVote {
   readonly kind: "requestVote";
-  /** The candidate's term; of a pre-vote, the term it would begin. */
+  /** The candidate's term or, in a pre-vote, the term that it would start. */
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Only asks whether it would be elected (thesis §9.6). */
+  /** True for a pre-vote, which only checks whether the sender could win (thesis §9.6). */
   readonly preVote: boolean;
-  /** The leader wishes it: those who hear that leader may vote too (thesis §4.2.3). */
+  /** True during a leadership transfer, which overrides leader stickiness (thesis §4.2.3). */
   readonly transfer: boolean;
 }
 
@@ -71,7 +79,7 @@ export interface Vote {
   readonly preVote: boolean;
 }
 
-/** The state up to an index, in the place of the entries before it (§7). */
+/** A snapshot of the state machine, which replaces the log through `index` (§7). */
 export interface InstallSnapshot {
   readonly kind: "installSnapshot";
   readonly term: number;
@@ -87,58 +95,69 @@ export type RaftMessage =
   | RequestVote
   | Vote
   | InstallSnapshot
-  /** To itself: entries up to `match` are on the own disk. */
+  /** Sent by the leader to itself. Arrives once its entries through `match` are durable. */
   | { readonly kind: "stored"; readonly term: number; readonly match: number }
-  /** To itself: write a snapshot and drop what it covers. */
+  /** Sent by a node to itself, to take a snapshot and compact the log. */
   | { readonly kind: "compact" }
-  /** "Do you still follow me?", numbered, and the answer (thesis §6.4). */
+  /** A numbered request to confirm the sender's leadership, and its reply (ReadIndex, thesis §6.4). */
   | { readonly kind: "confirm"; readonly term: number; readonly round: number }
   | { readonly kind: "confirmed"; readonly term: number; readonly round: number }
-  /** The leader hands over: stand at once (thesis §3.10). */
+  /** Makes the target of a leadership transfer start an election immediately (thesis §3.10). */
   | { readonly kind: "timeoutNow"; readonly term: number };
 
-/** A change of members that the leader has begun and not yet written into its log. */
+/** A membership change that the leader has accepted but not yet appended to its log. */
 export interface MemberChange {
-  /** The group to come: what is added to and taken from the one that holds then; by joint consensus all at once. */
+  /** The new voters are the current ones, minus `remove`, plus `add`. */
   readonly add: NodeSet;
   readonly remove: NodeSet;
+  /** Whether the change uses joint consensus, which can replace several servers at once. */
   readonly joint: boolean;
 }
 
-/** What a leader knows beside its log (figure 2, "volatile state on leaders", and thesis §6). By node where indexed. */
+/**
+ * Volatile state on the leader (Figure 2 and thesis §6). Arrays of per-peer values are indexed by node ID.
+ */
 export interface Leadership {
   readonly nextIndex: number[];
   readonly matchIndex: number[];
+  /** Number of unacknowledged AppendEntries requests, which the `pipeline` setting limits. */
   readonly outstanding: number[];
-  /** After a mismatch one append at a time is sent until the logs are known to match again. */
+  /** True after a log mismatch. The leader then sends one request at a time until the logs match again. */
   readonly probing: boolean[];
-  /** Previous index of the append sent while probing. */
+  /** The `previousIndex` of the latest probe. */
   readonly probe: number[];
-  /** When it was last sent entries or a heartbeat, by the own clock; −Infinity: it waits for the next heartbeat. */
+  /**
+   * Local time of the last AppendEntries or snapshot sent to the peer, or -Infinity if none has been sent.
+   */
   readonly sentAt: number[];
-  /** Nodes it sends entries to: members, and those coming or going. */
+  /** Nodes that the leader replicates to: the other voters, and any servers being added or removed. */
   peers: number[];
-  /** Entries appended since the last were sent, for batching. */
+  /** Number of entries in the current batch, which has been neither sent nor persisted. */
   unsent: number;
-  /** Nodes heard since the quorum was last checked, as a mask. */
+  /** Nodes that have responded since the last quorum check. */
   heard: NodeSet;
-  /** The round of confirmations under way: its number, when it began by the own clock, who has answered. */
+  /** Number of the current round of leadership confirmation. */
   round: number;
+  /** Local time at which the current round started. */
   roundSince: number;
-  /** When reads were last renewed, by the own clock. */
+  /** Local time of the last periodic retransmission or lease renewal. */
   renewedAt: number;
+  /** Nodes that have confirmed the current round. */
   roundFrom: NodeSet;
-  /** Reads that this round confirms, and reads that came after it began. */
+  /** Reads that are waiting for the current round. */
   reads: Operation[];
+  /** Reads that arrived after the current round started, and so must wait for the next one. */
   laterReads: Operation[];
-  /** Until when, by the own clock, nobody else can be elected; −Infinity where that must not be relied on. */
+  /** Local time before which no other leader can be elected, or -Infinity if there is no lease. */
   leaseUntil: number;
+  /** True once this leader has sent TimeoutNow, which rules out leases for the rest of its term. */
   leaseLost: boolean;
   change: MemberChange | null;
+  /** Target of the leadership transfer in progress, or -1. */
   transferTo: NodeId;
 }
 
-/** Things that have happened to a node since it started, for `sometimes`: one bit each. */
+/** Bit flags for `RaftNode.happened`, which the `sometimes` conditions read. */
 export const TRUNCATED = 1;
 export const VOTE_SPLIT = 2;
 export const DEPOSED = 4;
@@ -152,56 +171,57 @@ export const PRE_VOTE_LOST = 512;
 
 export interface RaftNode {
   readonly id: NodeId;
-  /** Durable: term, vote and log. Indices start at 1; index 0 is the empty prefix of term 0. */
+  /** The term, the vote, and the log are persistent. Log indices start at 1, and index 0 has term 0. */
   term: number;
   votedFor: NodeId;
   log: SlidingLog<Entry>;
-  /** Term and vote as last handed to the disk. */
+  /** The term and the vote most recently passed to `persist`. */
   savedTerm: number;
   savedVote: NodeId;
-  /** Term of the entry before the first one kept, and the configuration as of it. */
+  /** The term and the configuration as of the last dropped entry. */
   droppedTerm: number;
   droppedConfig: Configuration;
   role: "follower" | "candidate" | "leader";
-  /** Not null exactly while it leads. */
+  /** Leader state, or null if this node is not the leader. */
   lead: Leadership | null;
   leader: NodeId;
   votes: NodeSet;
-  /** Nodes that would vote for it; 0 while it does not ask. */
+  /** Nodes that have granted a pre-vote, or 0 if no pre-vote is in progress. */
   preVotes: NodeSet;
-  /** Last index known to be committed, and applied to the state machine. */
+  /** The commit index. Entries are applied as soon as they commit, so it is also the last applied index. */
   commit: number;
   held: number;
   machine: StateMachine;
-  /** The newest configuration in the log, committed or not, and where it stands; 0 for the first. */
+  /** The latest configuration in the log, committed or not. */
   config: Configuration;
+  /** Log index of `config`, or 0 for the initial configuration. */
   configIndex: number;
-  /** Whether to note when a leader was last heard (by the own clock), and to vote for nobody else meanwhile. */
+  /** Whether the node updates `heardAt`. PreVote and leader stickiness depend on it. */
   listens: boolean;
+  /** Whether the node ignores vote requests while it has a live leader (thesis §4.2.3). */
   loyal: boolean;
+  /** Local time of the last message from a leader. */
   heardAt: number;
-  /** Where between two ticks of time 0 its clock ticks, as a share of a tick; 0 where timers run continuously. */
+  /** Offset of this node's ticks, as a fraction of a tick. It is 0 if ticks are off. */
   readonly phase: number;
-  /** Operations that wait until a leader is known. */
+  /** Client operations that are on hold until a leader is known or a leadership transfer ends. */
   readonly waiting: Operation[];
+  /** Events that have occurred since the node booted, as bit flags such as `TRUNCATED`. */
   happened: number;
-  /** How often it began to lead since it started. */
+  /** Number of elections won since the node booted. */
   timesLed: number;
 }
 
-// ---- the log
-
-/** Index of the last entry. */
 export const lastIndex = (node: RaftNode): number => node.log.end - 1;
 
-/** Term of the entry at an index; 0 where it is not known. */
+/** Returns the term of the entry at `index`, or 0 if it is unknown. */
 export function termAt(node: RaftNode, index: number): number {
   const entry = node.log.get(index);
   if (entry !== undefined) return entry.term;
   return index === node.log.first - 1 ? node.droppedTerm : 0;
 }
 
-/** Bytes of the values that entries carry. */
+/** Returns the total size of the values that `entries` write, in bytes. */
 export function bytesOf(entries: readonly Entry[]): number {
   let bytes = 0;
   for (const { operation } of entries)
@@ -209,7 +229,10 @@ export function bytesOf(entries: readonly Entry[]): number {
   return bytes;
 }
 
-/** The newest configuration up to an index, and where it stands. */
+/**
+ * Returns the latest configuration at or before index `upTo`, and its index. If that entry has been dropped,
+ * the index is that of the last dropped entry.
+ */
 export function configUpTo(node: RaftNode, upTo: number): { config: Configuration; index: number } {
   for (let index = Math.min(upTo, lastIndex(node)); index >= node.log.first; index--) {
     const config = node.log.get(index)?.config ?? null;
@@ -218,7 +241,7 @@ export function configUpTo(node: RaftNode, upTo: number): { config: Configuratio
   return { config: node.droppedConfig, index: node.log.first - 1 };
 }
 
-/** Drops entries up to an index, which must be applied. */
+/** Drops the entries through `index` from memory, but never an entry that has not been applied. */
 export function dropUpTo(node: RaftNode, index: number): void {
   const upTo = Math.min(index, node.commit, lastIndex(node));
   if (upTo < node.log.first) return;

@@ -1,29 +1,37 @@
-/** Terms and roles (§5.1): how a node comes to follow, and what it writes down before it speaks (figure 2). */
+/**
+ * Raft terms, role transitions, and the election timer (§5.1), and persisting state before replying (Figure
+ * 2).
+ */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { noteConfigs } from "./config.ts";
 import { type Ctx, DEPOSED, type Entry, type RaftNode } from "./state.ts";
 
-/** Clocks are read and timers set in floating point: a timeout is over a little before its end. */
+/** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
 const ALMOST = 1 - 1e-9;
 
-/** Ticks that a timeout counts, at least one. */
+/** Converts a timeout to whole ticks, rounding down, with a minimum of 1. */
 const wholeTicks = (timeout: number, tick: number): number =>
   Math.max(1, Math.floor(timeout / tick / ALMOST));
 
-/** Ticks of a node's clock by a time; a tick that fires a little early has been. */
+/**
+ * Returns the node's tick count at local time `time`. A tick that is due within rounding error is counted.
+ */
 const ticksAt = (node: RaftNode, time: number, tick: number): number =>
   Math.floor(time / tick - node.phase + (1 - ALMOST) * Math.max(1, time / tick));
 
-/** Seconds until the node's clock has ticked so many times. */
+/** Returns the seconds until the node's clock has ticked `ticks` more times. */
 function untilTick(node: RaftNode, ticks: number, tick: number, ctx: Ctx): number {
   const now = ctx.localTime();
   return Math.max(0, (ticksAt(node, now, tick) + ticks + node.phase) * tick - now);
 }
 
-/** Writes term, vote and entries before what is sent afterwards leaves. */
+/**
+ * Persists the term, the vote, and `entries` at index `from` (0 for no log change). The handler's later sends
+ * wait until they are durable.
+ */
 export function save(node: RaftNode, from: number, entries: readonly Entry[], ctx: Ctx): void {
   if (node.savedTerm === node.term && node.savedVote === node.votedFor && from === 0) {
-    ctx.barrier(); // an answer must not vouch for entries still on their way to the disk
+    ctx.barrier(); // Nothing new to write, but a reply must not acknowledge entries that are not yet durable.
     return;
   }
   node.savedTerm = node.term;
@@ -45,7 +53,7 @@ export function stepDown(node: RaftNode, ctx: Ctx): void {
   restartElectionTimer(node, ctx);
 }
 
-/** §5.1: a larger term, in any message, ends the role this node had. */
+/** Adopts `term` and becomes a follower, if `term` is higher than the node's own (§5.1). */
 export function observeTerm(node: RaftNode, term: number, ctx: Ctx): void {
   if (!ctx.rules.isNewTerm(node, term)) return;
   ctx.rules.enterTerm(node, term);
@@ -54,7 +62,7 @@ export function observeTerm(node: RaftNode, term: number, ctx: Ctx): void {
   if (node.role !== "follower") stepDown(node, ctx);
 }
 
-/** A leader of this term has been heard. */
+/** Follows the current term's leader after a message from it, and redirects waiting clients to it. */
 export function follow(node: RaftNode, leader: NodeId, ctx: Ctx): void {
   if (node.role !== "follower") stepDown(node, ctx);
   node.leader = leader;
@@ -65,7 +73,7 @@ export function follow(node: RaftNode, leader: NodeId, ctx: Ctx): void {
   for (const operation of node.waiting.splice(0)) ctx.refuse(operation, leader);
 }
 
-/** Whether this node leads, or has heard the leader within the shortest election timeout. */
+/** Returns whether this node is the leader or has heard from one within the minimum election timeout. */
 export function hearsLeader(node: RaftNode, ctx: Ctx): boolean {
   if (node.lead !== null || !node.listens) return node.lead !== null;
   const { electionTimeoutMin: min, tick } = ctx.settings;
@@ -74,7 +82,10 @@ export function hearsLeader(node: RaftNode, ctx: Ctx): boolean {
   return ticksAt(node, now, tick) - ticksAt(node, node.heardAt, tick) < wholeTicks(min, tick);
 }
 
-/** What it has not answered waits for the next leader; entries that nobody has seen go. */
+/**
+ * Discards the leader state and truncates the entries that were never sent. Their operations, and any pending
+ * reads, wait to be redirected to the next leader.
+ */
 function endLeadership(node: RaftNode, ctx: Ctx): void {
   const { lead, log } = node;
   if (lead === null) return;

@@ -1,7 +1,6 @@
 /**
- * Zab, phases 0 and 1: whom to follow, and an epoch above all others.
- *
- * Source: Junqueira, Reed & Serafini, DSN 2011, §V-A, phase 1. Phase 0 is ours: the paper takes a leader oracle as given.
+ * Zab leader election (phase 0) and discovery (phase 1), from Junqueira, Reed & Serafini, DSN 2011, §V-A. The
+ * election is Protolab's own design, because the paper assumes a leader oracle.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { countVotes, includes, just } from "../vote-sets.ts";
@@ -21,7 +20,10 @@ export function restartElectionTimer(ctx: Ctx): void {
   ctx.setTimer("election", min + (max - min) * ctx.random.uniform(), "adaptive");
 }
 
-/** Ends whatever lead this node had; `leader` is whom it turns to, −1 for nobody. Reads it was asked for are dropped. */
+/**
+ * Gives up any leadership and switches to `leader`, or to no leader if it is -1. Drops any pending sync
+ * reads.
+ */
 export function turnTo(node: ZabNode, leader: NodeId, role: "looking" | "following", ctx: Ctx): void {
   if (isEstablished(node)) ctx.clearTimer("ping");
   node.confirming = [];
@@ -33,14 +35,14 @@ export function turnTo(node: ZabNode, leader: NodeId, role: "looking" | "followi
   restartElectionTimer(ctx);
 }
 
-/** CEPOCH. To an established leader it means: I lack something. */
+/** Sends CEPOCH. An established leader treats it as a request for missing transactions. */
 export function join(node: ZabNode, to: NodeId, ctx: Ctx): void {
   const { promised, current, delivered } = node;
   ctx.send(to, { kind: "join", promised, current, last: lastIndex(node), delivered });
 }
 
 export function askForMissing(node: ZabNode, leader: NodeId, ctx: Ctx): void {
-  if (node.asked) return; // what follows a gap is refused too; once is enough
+  if (node.asked) return; // Every proposal after a gap triggers this, but one request is enough.
   node.asked = true;
   join(node, leader, ctx);
 }
@@ -50,7 +52,7 @@ const standOf = (node: ZabNode): Extract<ZabMessage, { kind: "stand" }> => {
   return { kind: "stand", current, lastEpoch, last };
 };
 
-/** Nobody leads this node: it asks whoever has no leader either to follow it. */
+/** Becomes a candidate and invites all nodes without a leader to follow it. */
 export function stand(node: ZabNode, ctx: Ctx): void {
   turnTo(node, node.id, "looking", ctx);
   node.role = "standing";
@@ -60,7 +62,10 @@ export function stand(node: ZabNode, ctx: Ctx): void {
   openEpoch(node, ctx);
 }
 
-/** Its leader is gone. ZooKeeper's servers first exchange votes and get ready, which takes `electionWait`. */
+/**
+ * Starts an election after `electionWait`, which models the time that ZooKeeper's servers take to exchange
+ * votes.
+ */
 export function loseLeader(node: ZabNode, ctx: Ctx): void {
   const { electionWait } = ctx.settings;
   if (electionWait === 0) {
@@ -71,13 +76,15 @@ export function loseLeader(node: ZabNode, ctx: Ctx): void {
   ctx.setTimer("election", electionWait);
 }
 
-/** Heartbeats that a leader may miss before its followers listen to others. */
+/** Number of heartbeats that a follower must miss before it will join another candidate. */
 const MISSED = 2;
 
 /**
- * Somebody stands. Who has no leader joins; who has joined another candidate, or stands, goes to the better of the two:
- * the one with the newer history, of equal ones the higher number. A candidate says so to one that is worse, which may
- * not have heard of it. So all that look for a leader soon look to one, however many stand at once.
+ * Handles a candidacy. Its rules make concurrent elections converge quickly on one candidate:
+ * - A node without a live leader joins the sender.
+ * - A node that is a candidate, or has joined one, switches if the sender is better. The newer history wins,
+ *   and ties go to the higher node ID.
+ * - A better candidate replies with its own candidacy, which the sender may have missed.
  */
 export function heedCandidate(
   node: ZabNode,
@@ -98,7 +105,10 @@ export function heedCandidate(
   } else if (stands && !isBetter) ctx.send(from, standOf(node));
 }
 
-/** Phase 1, l.1.1: with a quorum of CEPOCHs, an epoch above all of theirs; durable first, so that it is used once. */
+/**
+ * Proposes an epoch higher than any reported, once a quorum has sent CEPOCH (step l.1.1). The epoch is
+ * persisted first, so that it is never reused.
+ */
 export function openEpoch(node: ZabNode, ctx: Ctx): void {
   if (countVotes(node.answers) < ctx.rules.quorum(ctx.settings)) return;
   node.role = "discovering";

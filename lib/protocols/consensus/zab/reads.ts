@@ -1,30 +1,33 @@
 /**
- * Reads of Zab: by sync, or from a server's own state.
+ * ZooKeeper's two kinds of read (Hunt, Konar, Junqueira & Reed, "ZooKeeper", USENIX ATC 2010, §4.4).
  *
- * By sync a server asks the leader how far it must have come, and the leader a quorum whether it still leads. A server that
- * answers from its own state may be behind, but not behind what the client has seen: answers say how far the state was,
- * and who has seen more has to wait, at whatever server (§4.4).
+ * A local read is served from the server's own state, which may be stale. Each reply carries the server's
+ * position in the history, and a server delays a read until it has caught up with the position that the
+ * client has seen.
  *
- * Source: Hunt, Konar, Junqueira & Reed, "ZooKeeper", USENIX ATC 2010, §4.4 (sync puts itself behind all that is under way
- * at the leader). There the leader trusts that it still leads; a read is linearizable only if somebody asks, so here a
- * quorum is asked, one round for all the reads that gathered during the round before.
+ * A sync read first gets the leader's commit point and waits until the server has reached it. In ZooKeeper,
+ * the leader assumes that it still leads, which is not linearizable. Here, it confirms its leadership with a
+ * quorum, using one round for all reads that arrived during the previous round.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { countVotes, just } from "../vote-sets.ts";
 import type { Ctx, Read, ZabNode } from "./state.ts";
 
-/** Answers a client of this server, from all that is delivered here. */
+/** Replies to a client from this server's current state. */
 export function answer(node: ZabNode, operation: Operation, ctx: Ctx): void {
   node.machine.answer(operation, ctx, ctx.settings.reads === "local" ? node.delivered : 0);
 }
 
-/** A read from this server's own state: now, or once that is as far as the client has seen. */
+/** Serves a local read as soon as this server has applied everything that the client has seen. */
 export function readLocally(node: ZabNode, operation: Operation, ctx: Ctx): void {
   if (ctx.rules.isFarEnough(node, operation)) answer(node, operation, ctx);
   else node.awaiting.push({ operation, origin: node.id, index: operation.seen ?? 0 });
 }
 
-/** A read must see whatever was delivered anywhere before it was asked: so much this leader has, if it still leads. */
+/**
+ * Queues a sync read at the leader. If a quorum confirms its leadership, its current commit point covers
+ * every write that completed before the read.
+ */
 export function gather(node: ZabNode, operation: Operation, origin: NodeId, ctx: Ctx): void {
   node.gathering.push({ operation, origin, index: node.delivered });
   if (node.confirming.length === 0) beginRound(node, ctx);
@@ -39,7 +42,7 @@ function beginRound(node: ZabNode, ctx: Ctx): void {
   endRound(node, ctx);
 }
 
-/** Lets the reads of a round go once enough have confirmed it. */
+/** Releases the current round's reads once a quorum has confirmed it, and starts the next round if needed. */
 export function endRound(node: ZabNode, ctx: Ctx): void {
   if (countVotes(node.confirmations) < ctx.rules.confirmationsNeeded(ctx.settings)) return;
   const reads = node.confirming;
@@ -53,7 +56,7 @@ function release(node: ZabNode, { operation, origin, index }: Read, ctx: Ctx): v
   else ctx.send(origin, { kind: "synced", operation, index });
 }
 
-/** Answers the reads of this server's clients for which it has come far enough. */
+/** Serves the waiting reads whose required position this server has reached. */
 export function answerReads(node: ZabNode, ctx: Ctx): void {
   const { awaiting, delivered } = node;
   node.awaiting = awaiting.filter((read) => read.index > delivered);

@@ -1,7 +1,8 @@
 /**
- * The decisions of Zab on which safety rests, one by one, so that each can be read, and broken (`zab.mutants.ts`).
+ * Zab's safety-critical decisions, one function each. Each mutant in `zab.mutants.ts` replaces one of them.
  *
- * Source: Junqueira, Reed & Serafini, DSN 2011, §V-A; steps are named as in its phases (f: follower, l: leader).
+ * Steps are numbered as in Junqueira, Reed & Serafini, DSN 2011, §V-A: f.1.2 is the follower's second step in
+ * phase 1, and l.1.2 is the leader's.
  */
 import type { Operation } from "../../../simulation/protocol.ts";
 import { countVotes } from "../vote-sets.ts";
@@ -18,29 +19,36 @@ import {
   type ZabRecord,
 } from "./state.ts";
 
-/** The decisions on which safety rests. */
 export interface ZabRules {
-  /** Phase 1, f.1.2: an epoch is promised once, and only above every other. */
+  /** A follower promises an epoch only if it is higher than all earlier promises (step f.1.2). */
   mayPromise(node: ZabNode, epoch: number): boolean;
   savePromise(node: ZabNode, ctx: Ctx): void;
-  /** Phase 1, l.1.2: is a follower's history newer than the best one known? */
+  /** Returns whether a follower's history is newer than the best one so far (step l.1.2). */
   isNewer(follower: Newness, best: Newness): boolean;
-  /** Phase 2, f.2.1: the leader's history takes the place of the own; returns from where it changed, −1 for nowhere. */
+  /**
+   * Replaces the node's history with the leader's (step f.2.1). Returns the first changed index, or -1 if
+   * none changed.
+   */
   takeHistory(node: ZabNode, epoch: number, from: number, txns: readonly Txn[]): number;
-  /** The history and the epoch it was taken in reach the disk together. */
+  /** Persists the history and its epoch atomically. */
   saveHistory(node: ZabNode, from: number, ctx: Ctx): void;
   saveTxn(node: ZabNode, index: number, ctx: Ctx): void;
-  /** Phase 2, l.2.2: broadcast begins when a quorum has the leader's history. */
+  /** Returns whether a quorum has the leader's history, so that broadcast can begin (step l.2.2). */
   isSynchronised(node: ZabNode, settings: Settings): boolean;
-  /** Phase 3, f.3.1: proposals are those of the leader whose history was taken, without a gap. */
+  /**
+   * A follower accepts proposals only from the leader that it has synchronized with, and without gaps (step
+   * f.3.1).
+   */
   mayTake(node: ZabNode, epoch: number): boolean;
   isNext(node: ZabNode, index: number): boolean;
-  /** A commit names a place in the history of its own epoch, and in no other. */
+  /** A commit applies only to the history of its own epoch. */
   mayDeliver(node: ZabNode, epoch: number): boolean;
   quorum(settings: Settings): number;
-  /** ZooKeeper (ATC 2010), §4.4: a server answers nobody who has seen more than it has. */
+  /**
+   * Returns whether this server has applied everything that the client has seen (ZooKeeper, ATC 2010, §4.4).
+   */
   isFarEnough(node: ZabNode, read: Operation): boolean;
-  /** Servers that must say the leader still leads before a read is answered. */
+  /** Returns the number of servers that must confirm the leader before a sync read is served. */
   confirmationsNeeded(settings: Settings): number;
   apply(node: ZabNode, txn: Txn): void;
 }
@@ -60,13 +68,14 @@ export const zabRules: ZabRules = {
     let changed = -1;
     txns.forEach((txn, i) => {
       const index = from + i;
-      if (index < log.first || epochAt(node, index) === txn.epoch) return; // a zxid names one transaction
+      // The same zxid means the same transaction.
+      if (index < log.first || epochAt(node, index) === txn.epoch) return;
       if (changed < 0) changed = index;
       log.truncateFrom(index);
       log.append(txn);
     });
     const end = from + txns.length;
-    // Sent again, and late, it must not take away what the same leader has proposed since.
+    // A delayed duplicate must not truncate proposals that the same leader has sent since.
     if (node.current === epoch || log.end <= end) return changed;
     log.truncateFrom(end);
     node.truncations++;

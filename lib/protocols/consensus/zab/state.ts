@@ -1,10 +1,9 @@
 /**
- * Zab's state: settings, transactions, messages, what the disk holds, and what a node's history alone says.
+ * Zab settings, messages, node state, and persistent state (Junqueira, Reed & Serafini, "Zab:
+ * High-performance broadcast for primary-backup systems", DSN 2011, §V).
  *
- * Source: Junqueira, Reed & Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011, §V.
- *
- * A zxid is a pair (epoch, counter). The paper's counter begins again in each epoch; here it runs on and is the
- * transaction's place in the history, which orders zxids in the same way and addresses the log.
+ * A zxid is a pair (epoch, counter). The paper resets the counter in each epoch. Here, it keeps increasing
+ * and doubles as the log index, which orders zxids in the same way.
  */
 
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
@@ -64,14 +63,20 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 export type Ctx = Context<Settings, ZabMessage, ZabRules>;
 
-/** A transaction: what is written, in which epoch it was proposed, and whose client asked for it. */
+/**
+ * A transaction: a write, the epoch in which it was proposed, and the server that received it from the
+ * client.
+ */
 export interface Txn {
   readonly epoch: number;
   readonly operation: Operation;
   readonly origin: NodeId;
 }
 
-/** A stretch of a history, and the epoch of what stands before it: a zxid names everything up to it. */
+/**
+ * A suffix of a history, starting at index `from`. `before` is the preceding transaction's epoch, which
+ * identifies the whole prefix.
+ */
 interface Stretch {
   readonly from: number;
   readonly before: number;
@@ -79,9 +84,9 @@ interface Stretch {
 }
 
 export type ZabMessage =
-  /** Election: whoever has no leader is asked to follow this node. */
+  /** A candidacy, which invites nodes without a leader to follow the sender. */
   | (Newness & { readonly kind: "stand" })
-  /** Phase 1, CEPOCH(f.p); also how a follower that lacks something asks its leader for it. */
+  /** Phase 1 (discovery): CEPOCH(f.p). A follower also sends it to request missing transactions. */
   | {
       readonly kind: "join";
       readonly promised: number;
@@ -91,10 +96,10 @@ export type ZabMessage =
     }
   | { readonly kind: "newEpoch"; readonly epoch: number; readonly delivered: number }
   | (Stretch & Newness & { readonly kind: "ackEpoch"; readonly epoch: number; readonly delivered: number })
-  /** Phase 2. */
+  /** Phase 2 (synchronization). */
   | (Stretch & { readonly kind: "newLeader"; readonly epoch: number })
   | { readonly kind: "ackLeader"; readonly epoch: number; readonly index: number }
-  /** Phase 3. */
+  /** Phase 3 (broadcast). */
   | {
       readonly kind: "propose";
       readonly epoch: number;
@@ -112,19 +117,22 @@ export type ZabMessage =
       readonly held: number;
     }
   | { readonly kind: "refused"; readonly promised: number }
-  /** What clients ask of a server that does not lead. */
+  /** Messages for client requests that arrive at a follower, and for confirming sync reads. */
   | { readonly kind: "forward"; readonly operation: Operation }
   | { readonly kind: "sync"; readonly operation: Operation }
   | { readonly kind: "synced"; readonly operation: Operation; readonly index: number }
   | { readonly kind: "confirm"; readonly epoch: number; readonly round: number }
   | { readonly kind: "confirmed"; readonly epoch: number; readonly round: number }
-  /** A machine has closed the connections of a server whose process was killed. */
+  /** The sender's process was killed, and its machine closed the connection. */
   | { readonly kind: "closed" };
 
-/** Looking: for a leader, or on the way to one that is not established; the last four lead, or are about to. */
+/**
+ * A node's role. A `looking` node has no established leader, and a `standing` node is a candidate. The last
+ * three roles are a leader's phases 1 to 3.
+ */
 export type Role = "looking" | "following" | "standing" | "discovering" | "synchronising" | "broadcasting";
 
-/** A read that waits for its server to have come so far. */
+/** A read that must wait until server `origin` has delivered the transaction at `index`. */
 export interface Read {
   readonly operation: Operation;
   readonly origin: NodeId;
@@ -134,58 +142,65 @@ export interface Read {
 export interface ZabNode {
   readonly id: NodeId;
   role: Role;
-  /** Whom this node follows, itself when it leads, −1 for nobody. */
+  /** The node that this one follows: itself if it is a candidate or leader, or -1 if none. */
   leader: NodeId;
-  /** The history of the candidate it has joined, until that one opens an epoch: a better one may still take its place. */
+  /**
+   * The history of the candidate that this node has joined. A better one may replace it until an epoch is
+   * proposed.
+   */
   candidate: Newness | null;
-  /** When it turned to its leader, or last heard it, by the own clock. */
+  /** Local time at which this node last chose or heard from its leader. */
   heardAt: number;
-  /** f.p, the last epoch promised, and f.a, the epoch whose leader's history was last taken (both durable). */
+  /** The last epoch promised, f.p in the paper (persistent). */
   promised: number;
   current: number;
-  /** The history (durable), from place 1 on; what every node has on its disk is dropped. */
+  /** The history, indexed from 1 (persistent). Transactions that every node has persisted are dropped. */
   log: SlidingLog<Txn>;
-  /** Epoch of the transaction before the first one kept. */
+  /** Epoch of the last dropped transaction. */
   droppedEpoch: number;
-  /** Transactions up to this place are committed and applied here. */
+  /** Index of the last transaction that is committed and applied here. */
   delivered: number;
-  /** Every node has everything up to this place on its disk. */
+  /** Every node has persisted the history through this index. */
   held: number;
-  /** Who answered in the present phase, and since the last look at whether a quorum still follows. */
+  /** Nodes that have replied in the current phase. */
   answers: NodeSet;
+  /** Nodes that have responded since the leader's last quorum check. */
   heard: NodeSet;
-  /** Phase 1: the highest epoch promised by anybody who answered, and the newest history among theirs. */
+  /** In phase 1, the highest promised epoch reported so far. `best` is the reply with the newest history. */
   highest: number;
   best: Extract<ZabMessage, { kind: "ackEpoch" }> | null;
-  /** Where the leader's history may begin for each node that answered: it has delivered everything before. */
+  /**
+   * For each follower, the index from which to send it the history. It has delivered all earlier
+   * transactions.
+   */
   readonly lacksFrom: number[];
-  /** Phases 2 and 3: up to where each node is known to have the leader's history on its disk. */
+  /** For each node, the index through which it is known to have persisted the leader's history. */
   readonly match: number[];
-  /** Reads whose round with a quorum is under way, and those that came since. */
+  /** Sync reads in the current confirmation round. `gathering` holds those waiting for the next one. */
   confirming: Read[];
   gathering: Read[];
   round: number;
   confirmations: NodeSet;
-  /** Reads of this server's own clients that wait for transactions. */
+  /** Local clients' reads that are waiting for this server to catch up. */
   awaiting: Read[];
-  /** A leader has been asked for what is missing: not again before it gives a sign. */
+  /** True after requesting missing transactions, to suppress repeats until the leader responds. */
   asked: boolean;
   readonly machine: StateMachine;
-  /** How often this node took over another's history when it came to lead. */
+  /** Number of times that this node adopted a follower's history while becoming leader. */
   adoptions: number;
-  /** How often it began to lead since it started. */
+  /** Number of times that the node has become leader since it booted. */
   timesLed: number;
   truncations: number;
 }
 
 export const lastIndex = (node: ZabNode): number => node.log.end - 1;
 
-/** Epoch of the transaction at a place; 0 before the first, −1 where nothing is known. */
+/** Returns the epoch of the transaction at `index`. Returns 0 for index 0, and -1 if the epoch is unknown. */
 export function epochAt(node: ZabNode, index: number): number {
   return node.log.get(index)?.epoch ?? (index === node.log.first - 1 ? node.droppedEpoch : -1);
 }
 
-/** A node's history from a place on, as far as it is still kept. */
+/** Returns the retained part of a node's history from `index` on. */
 export function stretchFrom(node: ZabNode, index: number): Stretch {
   const from = Math.max(index, node.log.first);
   const txns: Txn[] = [];
@@ -193,7 +208,9 @@ export function stretchFrom(node: ZabNode, index: number): Stretch {
   return { from, before: epochAt(node, from - 1), txns };
 }
 
-/** How new a history is: the epoch whose leader it was taken from, then the zxid of its last transaction. */
+/**
+ * The recency of a history, compared first by the epoch in which it was adopted and then by its last zxid.
+ */
 export interface Newness {
   readonly current: number;
   readonly lastEpoch: number;
@@ -205,7 +222,7 @@ export const newnessOf = (node: ZabNode): Newness => ({
   last: lastIndex(node),
 });
 
-/** What a node answers when it promises an epoch: how new its history is, and the stretch of it that is asked for. */
+/** Builds the ACK-E reply to a new epoch, with the recency of the node's history and the requested suffix. */
 export function ackEpochOf(
   node: ZabNode,
   epoch: number,
@@ -216,14 +233,19 @@ export function ackEpochOf(
   return { kind: "ackEpoch", epoch, delivered, current, lastEpoch, last, from, before, txns };
 }
 
-/** §V-A, phase 1, step l.1.2: which of two histories is newer; negative when `a` is older, 0 when they are the same. */
+/**
+ * Compares two histories (§V-A, step l.1.2). The result is negative if `a` is older, and 0 if they are the
+ * same.
+ */
 export function compareHistories(a: Newness, b: Newness): number {
   return a.current - b.current || a.lastEpoch - b.lastEpoch || a.last - b.last;
 }
 
-// ---- the disk
+// Persistent state
 
-/** What reaches the disk: epochs always; from `from` on the history is replaced, −1 leaves it alone. */
+/**
+ * A disk record. It always sets both epochs, and replaces the history from index `from` on unless that is -1.
+ */
 export interface ZabRecord {
   readonly promised: number;
   readonly current: number;
@@ -232,7 +254,7 @@ export interface ZabRecord {
   readonly held: number;
 }
 
-/** Epochs, history, and a snapshot of what the history before it had written. */
+/** The epochs, the retained history, and a snapshot of the dropped transactions. */
 export interface ZabDurable {
   promised: number;
   current: number;
@@ -260,7 +282,8 @@ export const durable = {
         if (from + i >= log.first) log.append(txn);
       });
     }
-    // What every node has is committed for good: nobody will ask for it, and the snapshot may take its place.
+    // Transactions that every node has are committed and will never be requested, so fold them into the
+    // snapshot.
     while (log.first <= held && log.first < log.end) {
       const txn = log.get(log.first) as Txn;
       apply(disk, txn);
@@ -270,7 +293,7 @@ export const durable = {
   },
 };
 
-/** Applies a transaction, unless its write has been applied: a client that asked twice wrote once. */
+/** Applies a transaction's write at most once, even if the client retried it. */
 export function apply({ machine }: { readonly machine: StateMachine }, txn: Txn): void {
   machine.writeOnce(txn.operation);
 }
@@ -309,7 +332,7 @@ export function newNode(id: NodeId, group: number, disk: ZabDurable): ZabNode {
   };
 }
 
-/** Drops what every node has on its disk and this one has applied. */
+/** Drops the transactions that every node has persisted and this node has applied. */
 export function dropHeld(node: ZabNode): void {
   const upTo = Math.min(node.held, node.delivered);
   if (upTo < node.log.first) return;
@@ -317,7 +340,7 @@ export function dropHeld(node: ZabNode): void {
   node.log.dropBefore(upTo + 1);
 }
 
-// ---- sizes, and what must always hold
+// Sizes and invariants
 
 const writeBytes = (operation: Operation): number => (operation.kind === "write" ? operation.bytes : 0);
 
@@ -335,7 +358,7 @@ export const recordBytes = (record: object, { headerBytes }: Settings): number =
 export const isEstablished = (node: ZabNode): boolean =>
   node.role === "synchronising" || node.role === "broadcasting";
 
-/** The last transactions both have delivered are the same, as far as both still keep them. */
+/** Checks that two nodes agree on the last 16 transactions that both have delivered and still retain. */
 export function sameDelivered(a: ZabNode, b: ZabNode): boolean {
   const upTo = Math.min(a.delivered, b.delivered);
   for (let index = Math.max(a.log.first, b.log.first, upTo - 15); index <= upTo; index++) {
@@ -347,7 +370,7 @@ export function sameDelivered(a: ZabNode, b: ZabNode): boolean {
   return true;
 }
 
-/** The leader of the newest epoch has every transaction that anybody delivered. */
+/** Checks that the newest epoch's leader has a history at least as long as any node's delivered prefix. */
 export function leaderHasDelivered(nodes: readonly ZabNode[]): boolean {
   let newest = 0;
   for (let i = 0; i < nodes.length; i++) if (nodes[i].promised > newest) newest = nodes[i].promised;
@@ -359,11 +382,11 @@ export function leaderHasDelivered(nodes: readonly ZabNode[]): boolean {
   return true;
 }
 
-/** Epochs, histories, what is delivered and who leads: all that is read here. */
+/** Returns a number that changes with any state that the invariants read. */
 export const revision = (node: ZabNode): number =>
   (((node.promised * 1024 + node.delivered) * 1024 + node.log.end) * 1024 + node.log.rewrites) * 2 +
   (isEstablished(node) ? 1 : 0);
 
-/** No two lead one epoch. */
+/** Checks that two nodes do not lead the same epoch. */
 export const notBothLead = (a: ZabNode, b: ZabNode): boolean =>
   a.promised !== b.promised || !isEstablished(a) || !isEstablished(b);

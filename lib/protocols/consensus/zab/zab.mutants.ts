@@ -1,10 +1,13 @@
 /**
- * Zab with one rule broken at a time.
+ * Zab mutants: variants that each break one rule of Junqueira, Reed & Serafini, DSN 2011, §V.
  *
- * Source: the rules are Junqueira, Reed & Serafini's (DSN 2011, §V). Z4 and Z5 were real: an epoch on the disk before
- * the history it stands for (ZOOKEEPER-4643), and an acknowledgement before the history is on the disk (ZOOKEEPER-4646),
- * both found by checking models against the code: Ouyang et al., "Leveraging TLA+ Specifications to Improve the
- * Reliability of the ZooKeeper Coordination Service", 2023. Z12 is how ZooKeeper's sync works (ZOOKEEPER-1675).
+ * Three come from ZooKeeper itself:
+ * - Z4 persists the epoch before its history (ZOOKEEPER-4643).
+ * - Z5 acknowledges a history before persisting it (ZOOKEEPER-4646).
+ * - Z12 serves sync reads without a quorum (ZOOKEEPER-1675).
+ *
+ * The first two were found with TLA+ (Ouyang et al., "Leveraging TLA+ Specifications to Improve the
+ * Reliability of the ZooKeeper Coordination Service", 2023).
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -25,7 +28,7 @@ function mutant(
     name,
     source: SOURCE,
     kind: "safety",
-    // Read what was written last: judged strictly, fewer walks are needed.
+    // Sync reads are checked for linearizability, which exposes a bug in fewer random walks.
     settings: { reads: "sync" },
     ...more,
     protocol: erased({ ...zab, rules: { ...zabRules, ...patch } }),

@@ -1,18 +1,27 @@
 /**
- * Zab: the atomic broadcast of ZooKeeper.
+ * Zab, ZooKeeper's atomic broadcast protocol.
  *
- * Source      Junqueira, Reed & Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011, §V;
- *             reads: Hunt, Konar, Junqueira & Reed, "ZooKeeper", USENIX ATC 2010, §2.3 and §4.4
- * Promises    servers deliver the same transactions in one order; what was delivered survives leaders; writes, and reads
- *             by sync, are linearizable; local reads keep the session guarantees
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persist() is durable
- * Leaves out  of Fast Leader Election its votes and their count: a server whose leader falls silent stands after a random
- *             wait, and whoever looks for a leader goes to the newest history it hears of, as there (`heedCandidate`);
- *             observers, reconfiguration, snapshots sent to followers (transactions are kept until every server has them)
+ * Source: Junqueira, Reed & Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011,
+ * §V. Reads follow Hunt, Konar, Junqueira & Reed, "ZooKeeper", USENIX ATC 2010, §2.3 and §4.4.
  *
- * Discovery finds an epoch above all others and the newest history of a quorum; synchronisation gives that history to a
- * quorum; broadcast then takes three messages a follower: propose, ack, commit. Channels here may lose and reorder,
- * where the paper's are those of TCP: a follower that finds a gap joins its leader again and is sent what it lacks.
+ * Promises: All servers deliver the same transactions in the same order, and delivered transactions survive
+ * leader changes. Writes and sync reads are linearizable. Local reads satisfy the session guarantees.
+ *
+ * Assumes: Nodes may crash and recover, and persisted records survive. Messages may be lost, duplicated, or
+ * reordered, but not forged.
+ *
+ * Leaves out:
+ * - The vote exchange of Fast Leader Election. Instead, a server becomes a candidate after a randomized
+ *   timeout, and the others join the candidate with the newest history (see `discovery.ts`).
+ * - Observers and reconfiguration.
+ * - Snapshot transfer. Transactions are kept until every server has them.
+ *
+ * Zab has three phases. Discovery establishes a new epoch and finds the newest history in a quorum.
+ * Synchronization copies that history to a quorum. Broadcast then takes three messages per follower and
+ * transaction: propose, ack, and commit.
+ *
+ * The paper assumes TCP's FIFO channels. Here, a follower that detects a gap rejoins its leader, which sends
+ * it the missing transactions.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -58,7 +67,10 @@ import {
   type ZabNode,
 } from "./state.ts";
 
-/** Transactions are told apart in claims by epoch and operation: ids stay below this. */
+/**
+ * Exclusive upper bound on operation IDs. A claim packs a transaction's epoch and operation ID into one
+ * number.
+ */
 const MOST_OPERATIONS = 2 ** 32;
 
 function checkSettings(settings: Settings, nodes: number): void {
@@ -70,7 +82,7 @@ function checkSettings(settings: Settings, nodes: number): void {
     throw new DomainError(`zab: heartbeatInterval must be < electionTimeoutMin ${min} s, got ${beat} s`);
 }
 
-/** Phase 1, l.1.2 and phase 2, l.2.1: takes over the newest history of the quorum and gives it to its members. */
+/** Adopts the newest history in the quorum and sends it to the quorum's members (steps l.1.2 and l.2.1). */
 function establish(node: ZabNode, ctx: Ctx): void {
   const { promised: epoch, best, answers } = node;
   ctx.claim("leader", epoch, node.id);
@@ -98,7 +110,10 @@ function sendHistory(node: ZabNode, to: NodeId, wanted: number, ctx: Ctx): void 
   ctx.send(to, { kind: "newLeader", epoch: node.promised, from, before, txns });
 }
 
-/** Phase 3, l.3.1. The leader is one of the quorum: its own write goes on beside the messages. */
+/**
+ * Proposes a transaction (step l.3.1). The leader's disk write overlaps with replication and counts toward
+ * the quorum.
+ */
 function propose(node: ZabNode, operation: Operation, origin: NodeId, ctx: Ctx): void {
   const { current: epoch, held } = node;
   const txn: Txn = { epoch, operation, origin };
@@ -121,7 +136,10 @@ function deliver(node: ZabNode, upTo: number, ctx: Ctx): void {
   if (node.awaiting.length > 0) answerReads(node, ctx);
 }
 
-/** Phase 3, l.3.2: a follower's disk has the history up to a place; commits what a quorum has. */
+/**
+ * Records that `peer` has persisted the history through `match`, and commits all that a quorum has (step
+ * l.3.2).
+ */
 function noteMatch(node: ZabNode, peer: NodeId, match: number, ctx: Ctx): void {
   const { match: matches } = node;
   node.heard = including(node.heard, peer);
@@ -150,7 +168,7 @@ function commit(node: ZabNode, index: number, ctx: Ctx): void {
   ctx.broadcast({ kind: "commit", epoch: node.current, index });
 }
 
-/** A message of an epoch below the promised one is answered so that its sender learns of the newer. */
+/** Returns true if `epoch` is below the promised one, after notifying the sender of the newer epoch. */
 function isOld(node: ZabNode, epoch: number, from: NodeId, ctx: Ctx): boolean {
   if (epoch >= node.promised) return false;
   ctx.send(from, { kind: "refused", promised: node.promised });
@@ -161,7 +179,11 @@ function leads(node: ZabNode, epoch: number): boolean {
 }
 
 /**
- * A group that runs Zab, ZooKeeper's atomic broadcast: any server takes requests, the leader orders the writes.
+ * Zab (Junqueira et al., 2011), the atomic broadcast protocol behind ZooKeeper.
+ *
+ * Any server accepts requests and forwards writes to the leader, which orders them. By default, reads are
+ * served locally and may be stale. Set `reads: "sync"` to make them linearizable.
+ *
  * @example zab({ network: network.lan({ nodes: 3, rtt: ms(1) }) }).settings.reads; // => "local"
  */
 export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, ZabRules> = {
@@ -206,7 +228,10 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     else propose(node, operation, node.id, ctx);
   },
   timers: {
-    /** No word from a leader: stand. A leader without word from a quorum leads nobody (§V-B). */
+    /**
+     * Starts an election, unless this node is a leader that has heard from a quorum since the last timeout
+     * (§V-B).
+     */
     election(node, ctx) {
       const followed = countVotes(including(node.heard, node.id)) >= ctx.settings.quorum;
       node.heard = 0;
@@ -218,7 +243,8 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       if (!isEstablished(node)) return;
       const { promised: epoch, delivered, held, round } = node;
       ctx.broadcast({ kind: "ping", epoch, last: lastIndex(node), delivered, held });
-      if (node.confirming.length > 0) ctx.broadcast({ kind: "confirm", epoch, round }); // it may have been lost
+      // Retransmit, in case the request was lost.
+      if (node.confirming.length > 0) ctx.broadcast({ kind: "confirm", epoch, round });
       ctx.setTimer("ping", ctx.settings.heartbeatInterval);
     },
   },
@@ -226,7 +252,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     ack(node, m, from, ctx) {
       if (leads(node, m.epoch)) noteMatch(node, from, m.index, ctx);
     },
-    /** Phase 3, f.3.1. */
+    /** Accepts the next proposal, or requests the missing ones after a gap (step f.3.1). */
     propose(node, m, from, ctx) {
       if (!ctx.rules.mayTake(node, m.epoch)) {
         isOld(node, m.epoch, from, ctx);
@@ -260,7 +286,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       else if (m.promised > epoch) turnTo(node, -1, "looking", ctx);
       else sendHistory(node, from, m.current === epoch ? m.last + 1 : m.delivered + 1, ctx);
     },
-    /** Phase 1, f.1.2. */
+    /** Promises the new epoch and reports this node's history (step f.1.2). */
     newEpoch(node, m, from, ctx) {
       if (node.leader !== from || node.role !== "looking" || !ctx.rules.mayPromise(node, m.epoch)) return;
       node.promised = m.epoch;
@@ -278,7 +304,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       node.answers = including(node.answers, from);
       if (countVotes(node.answers) >= ctx.rules.quorum(ctx.settings)) establish(node, ctx);
     },
-    /** Phase 2, f.2.1. Of an established leader it says what NEWEPOCH says, too. */
+    /** Adopts the leader's history (step f.2.1). For a node that joins late, this also serves as NEWEPOCH. */
     newLeader(node, m, from, ctx) {
       if (isOld(node, m.epoch, from, ctx)) return;
       node.asked = false;
@@ -295,7 +321,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       ctx.rules.saveHistory(node, changed, ctx);
       ctx.send(from, { kind: "ackLeader", epoch: m.epoch, index: lastIndex(node) });
     },
-    /** Phase 2, l.2.2: once a quorum has the history, all of it is committed. */
+    /** Commits the leader's whole history once a quorum has it (step l.2.2). */
     ackLeader(node, m, from, ctx) {
       if (!leads(node, m.epoch)) return;
       noteMatch(node, from, m.index, ctx);
@@ -318,7 +344,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       if (!synchronised) return;
       node.held = Math.max(node.held, m.held);
       deliver(node, Math.min(m.delivered, lastIndex(node)), ctx);
-      ctx.barrier(); // vouches for what the disk has
+      ctx.barrier(); // Acknowledge only transactions that are durable.
       ctx.send(from, { kind: "ack", epoch: m.epoch, index: lastIndex(node) });
     },
     refused(node, m, _from, ctx) {
