@@ -2,7 +2,7 @@
 import type { AnyProtocol, Operation } from "../simulation/protocol.ts";
 
 /** The fields of a definition that the defaults depend on. */
-interface Stated {
+interface PartialDefinition {
   readonly name: string;
   readonly answers?: unknown;
   readonly durable?: unknown;
@@ -14,7 +14,7 @@ const HEADER_BYTES = 64;
 /**
  * Estimates the size of a message or record: a header plus any writes found in its fields or array fields.
  */
-function carried(body: object): number {
+function estimateBytes(body: object): number {
   let bytes = HEADER_BYTES;
   for (const part of Object.values(body) as unknown[])
     for (const value of Array.isArray(part) ? (part as unknown[]) : [part]) {
@@ -25,15 +25,15 @@ function carried(body: object): number {
 }
 
 /** Returns a complete protocol, with defaults for the fields that the definition omits. */
-export function completeProtocol(definition: Stated): AnyProtocol {
+export function completeProtocol(definition: PartialDefinition): AnyProtocol {
   const given = Object.fromEntries(
     Object.entries(definition).filter(([key, value]) => value !== undefined && key !== "mutants"),
   );
-  const judged = (definition.answers ?? "register") === "register";
+  const isRegister = (definition.answers ?? "register") === "register";
   return {
     title: definition.name.replaceAll("-", " "),
     source: "defined by its user",
-    promises: judged ? "every read gives the value last written" : "not stated",
+    promises: isRegister ? "every read gives the value last written" : "not stated",
     assumes: definition.durable === undefined ? "nodes do not crash" : "persisted records are durable",
     leavesOut: "not stated",
     parameters: {},
@@ -42,8 +42,8 @@ export function completeProtocol(definition: Stated): AnyProtocol {
     timers: {},
     always: {},
     sometimes: {},
-    bytes: carried,
-    recordBytes: carried,
+    bytes: estimateBytes,
+    recordBytes: estimateBytes,
     refuses: true,
     ...given,
   } as unknown as AnyProtocol;

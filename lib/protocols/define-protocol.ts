@@ -62,14 +62,14 @@ interface Handlers<Table extends ParameterTable, Node, Message extends MessageSh
  * A mutant's rule overrides. Inferred type predicates, as in `(node) => node === 0`, are widened to `boolean`
  * so that any condition can replace them.
  */
-type OtherRules<Rules> = {
+type RuleOverrides<Rules> = {
   readonly [Rule in keyof Rules]?: Rules[Rule] extends (...given: infer Given) => infer Answer
     ? (...given: Given) => Answer
     : Rules[Rule];
 };
 
 /** The fields that have the same type as in `Protocol` but are optional in a definition. */
-type Stated<
+type OptionalFields<
   Table extends ParameterTable,
   Node extends object,
   Message extends MessageShape,
@@ -88,7 +88,7 @@ export interface ProtocolDefinition<
   Durable extends object = object,
   Rules = unknown,
 > extends Handlers<Table, Node, Message, Durable, Rules>,
-    Stated<Table, Node, Message, Durable, Rules> {
+    OptionalFields<Table, Node, Message, Durable, Rules> {
   /** The protocol's name, made of letters, digits, and dashes, such as `my-store`. */
   readonly name: string;
   /**
@@ -116,7 +116,7 @@ export interface ProtocolDefinition<
       string,
       Partial<Omit<Handlers<Table, Node, Message, Durable, Rules>, "messages">> & {
         readonly messages?: Partial<Handlers<Table, Node, Message, Durable, Rules>["messages"]>;
-        readonly rules?: OtherRules<Rules>;
+        readonly rules?: RuleOverrides<Rules>;
       }
     >
   >;
@@ -128,10 +128,10 @@ export interface OwnSystemBuilder<Table extends ParameterTable = Readonly<Record
   (given: Machines & GivenFor<Table>): SystemSpec;
 }
 
-const FUNCTIONS = ["boot", "request"] as const;
-const TABLES = ["messages", "timers", "always", "sometimes", "moments", "commands"] as const;
+const REQUIRED_FUNCTIONS = ["boot", "request"] as const;
+const HANDLER_TABLES = ["messages", "timers", "always", "sometimes", "moments", "commands"] as const;
 /** Optional fields that must be functions if present. */
-const CALLED = [
+const OPTIONAL_FUNCTIONS = [
   ...([
     "bytes",
     "recordBytes",
@@ -158,12 +158,12 @@ const CALLED = [
     "cachedEntries",
   ] as const),
 ] as const;
-const TEXTS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
+const TEXT_FIELDS = ["title", "source", "promises", "assumes", "leavesOut", "latencyTitle"] as const;
 const KEYS = [
   "name",
-  ...FUNCTIONS,
-  ...TABLES,
-  ...CALLED,
+  ...REQUIRED_FUNCTIONS,
+  ...HANDLER_TABLES,
+  ...OPTIONAL_FUNCTIONS,
   "parameters",
   "defaults",
   "rules",
@@ -181,7 +181,7 @@ const KEYS = [
   "mutants",
   "walkLength",
   "conditions",
-  ...TEXTS,
+  ...TEXT_FIELDS,
 ];
 
 type AnyDefinition = ProtocolDefinition<ParameterTable, object, MessageShape, object, object>;
@@ -200,19 +200,19 @@ function checkDefinition(definition: AnyDefinition): void {
   if (protocolIndex.has(name))
     throw new DomainError(`defineProtocol: name must be new, got ${show(name)}, which comes with protolab`);
   refuseUnknown(name, "field", Object.keys(definition), KEYS);
-  for (const field of FUNCTIONS) mustBeFunction(name, field, definition[field]);
-  for (const field of TABLES) {
+  for (const field of REQUIRED_FUNCTIONS) mustBeFunction(name, field, definition[field]);
+  for (const field of HANDLER_TABLES) {
     const table: unknown = definition[field] ?? (field === "messages" ? undefined : {});
     if (table === null || typeof table !== "object")
       throw new DomainError(`${name}: ${field} must be functions by name, got ${show(table)}`);
     for (const [key, handler] of Object.entries(table)) mustBeFunction(name, `${field}.${key}`, handler);
   }
-  for (const field of CALLED)
+  for (const field of OPTIONAL_FUNCTIONS)
     if (definition[field] !== undefined) mustBeFunction(name, field, definition[field]);
-  for (const field of TEXTS)
+  for (const field of TEXT_FIELDS)
     if (definition[field] !== undefined && typeof definition[field] !== "string")
       throw new DomainError(`${name}: ${field} must be a text, got ${show(definition[field])}`);
-  checkWords(definition);
+  checkDeclarations(definition);
   checkConditions(definition);
 }
 
@@ -229,7 +229,7 @@ function checkConditions({ name, parameters = {}, conditions = {} }: AnyDefiniti
 }
 
 /** The allowed values of the enumerated fields. */
-const WORDS = {
+const ENUM_VALUES = {
   entry: ["leader", "any"],
   answers: ["register", "sessions", "eventual", "timestamps", "decision", "none"],
 } as const;
@@ -291,7 +291,7 @@ function checkDefault(name: string, key: string, setting: Parameter): void {
 }
 
 /** Validates the declarations of settings and metrics, `durable`, `defaults`, and the enumerated fields. */
-function checkWords({ name, parameters = {}, ...definition }: AnyDefinition): void {
+function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefinition): void {
   for (const [key, setting] of Object.entries(parameters)) checkSetting(name, `parameters.${key}`, setting);
   const { measures = {}, durable } = definition;
   for (const [key, measure] of Object.entries(measures)) {
@@ -318,7 +318,7 @@ function checkWords({ name, parameters = {}, ...definition }: AnyDefinition): vo
   for (const field of ["entry", "answers"] as const) {
     const given: unknown = definition[field];
     if (given !== undefined && typeof given !== "function")
-      refuseUnknown(name, field, [String(given)], WORDS[field]);
+      refuseUnknown(name, field, [String(given)], ENUM_VALUES[field]);
   }
 }
 
@@ -363,11 +363,11 @@ export const builderOf = (own: OwnProtocol): OwnSystemBuilder =>
   ) as unknown as OwnSystemBuilder;
 
 /** Returns the source location of the top-level statement that called `defineProtocol`. */
-function callPlace(): Place | undefined {
-  const usual = Error.stackTraceLimit;
+function callerLocation(): Place | undefined {
+  const savedLimit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
   const { stack } = new Error();
-  Error.stackTraceLimit = usual;
+  Error.stackTraceLimit = savedLimit;
   return definedAt(stack);
 }
 
@@ -390,7 +390,7 @@ export function defineProtocol<
   Durable extends object = object,
   Rules = unknown,
 >(definition: ProtocolDefinition<Table, Node, Message, Durable, Rules>): OwnSystemBuilder<Table> {
-  const own = makeProtocol(definition as unknown as AnyDefinition, callPlace());
+  const own = makeProtocol(definition as unknown as AnyDefinition, callerLocation());
   registerProtocol(own);
   return builderOf(own) as unknown as OwnSystemBuilder<Table>;
 }

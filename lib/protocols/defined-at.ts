@@ -8,7 +8,7 @@ export interface Place {
 }
 
 /** Matches a stack frame, capturing the function name, file, line, and column. */
-export const CALL = /^ +at (?:(?:async )?(.*) \()?(.*?):(\d+):(\d+)\)?$/;
+export const STACK_FRAME = /^ +at (?:(?:async )?(.*) \()?(.*?):(\d+):(\d+)\)?$/;
 /** Matches the module loader's frames. Any frames beyond them belong to the importer. */
 const LOADER = /node:internal|Module\._compile|evalmachine/;
 
@@ -22,7 +22,7 @@ export function definedAt(stack = ""): Place | undefined {
   let place: Place | undefined;
   for (const frame of stack.split("\n").slice(1)) {
     if (LOADER.test(frame)) return /evalmachine/.test(frame) ? undefined : place;
-    const [, , file = "", line, column] = CALL.exec(frame) ?? [];
+    const [, , file = "", line, column] = STACK_FRAME.exec(frame) ?? [];
     if (/^(?:file:\/\/|\/|[A-Za-z]:[\\/])/.test(file) && !/[\\/]define-protocol\.[jt]s$/.test(file))
       place = { file, line: Number(line), column: Number(column) };
   }

@@ -1,19 +1,19 @@
 /** Annotates errors thrown by a user-defined protocol with the file, line, and handler. */
 import { DomainError, show, UsageError } from "../core/errors.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { CALL } from "./defined-at.ts";
+import { STACK_FRAME } from "./defined-at.ts";
 
 /** The file name that stack traces show for a protocol loaded from a string of code. */
 export const CODE_NAME = "protolab-own-protocol.js";
 /** Number of lines that `new Function` inserts before the body. */
-const HEAD = 2;
+const FUNCTION_HEADER_LINES = 2;
 
 /**
  * Finds where the user's code threw an error, and in which handler.
  *
  * @param file the file that defined the protocol, or null if it was loaded from a string of code
  */
-function blamed(
+function locateError(
   protocol: AnyProtocol,
   error: Error,
   file: string | null,
@@ -21,18 +21,18 @@ function blamed(
   let [place, called] = [protocol.name, ""];
   let found = false;
   for (const frame of (error.stack ?? "").split("\n")) {
-    const [, what = "", path = "", line, column] = CALL.exec(frame) ?? [];
+    const [, functionName = "", path = "", line, column] = STACK_FRAME.exec(frame) ?? [];
     const isOwn = path !== "" && path.endsWith(file ?? CODE_NAME);
     if (!isOwn && found) break;
     if (!isOwn) continue;
     // The innermost user frame gives the location, and the outermost gives the handler.
     const own =
       file === null
-        ? `${CODE_NAME}:${Number(line) - HEAD}:${column}`
+        ? `${CODE_NAME}:${Number(line) - FUNCTION_HEADER_LINES}:${column}`
         : `${file.split(/[\\/]/).at(-1)}:${line}`;
     if (!found) place = own;
     found = true;
-    called = what;
+    called = functionName;
   }
   return { place, handler: handlerOf(protocol, called) };
 }
@@ -48,7 +48,7 @@ function handlerOf(protocol: AnyProtocol, name: string): string {
 /** Formats a handler's error in one line: `my-store.ts:23: messages.put must not throw, got TypeError: …`. */
 export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, file: string | null): string {
   const error = thrown instanceof Error ? thrown : new Error(show(thrown));
-  const { place, handler } = blamed(protocol, error, file);
+  const { place, handler } = locateError(protocol, error, file);
   return `${place}: ${handler} must not throw, got ${error.name}: ${error.message}`;
 }
 
@@ -60,26 +60,26 @@ type Table = Readonly<Record<string, Handler>>;
  * my-store.ts:23)`.
  */
 export function tellingPlaces(protocol: AnyProtocol, file: string): AnyProtocol {
-  const telling =
+  const annotating =
     (handler: Handler): Handler =>
     (...given) => {
       try {
         return handler(...given);
       } catch (error) {
         if (error instanceof Error && !(error instanceof DomainError || error instanceof UsageError)) {
-          const told = blamed(protocol, error, file);
-          error.message += ` (${told.handler}, ${told.place})`;
+          const origin = locateError(protocol, error, file);
+          error.message += ` (${origin.handler}, ${origin.place})`;
         }
         throw error;
       }
     };
   const all = (table: Table): Table =>
-    Object.fromEntries(Object.entries(table).map(([name, handler]) => [name, telling(handler)]));
+    Object.fromEntries(Object.entries(table).map(([name, handler]) => [name, annotating(handler)]));
   const { boot, request, messages, timers } = protocol as unknown as Readonly<Record<string, never>>;
   return {
     ...protocol,
-    boot: telling(boot),
-    request: telling(request),
+    boot: annotating(boot),
+    request: annotating(request),
     messages: all(messages),
     timers: all(timers),
   } as unknown as AnyProtocol;

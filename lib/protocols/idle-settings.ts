@@ -28,7 +28,7 @@ export interface IdleSetting {
 }
 
 /** The command line's default payload, in bytes. */
-const USUAL_PAYLOAD = 1024;
+const DEFAULT_PAYLOAD = 1024;
 
 /** Whether each shared setting differs from its default. */
 const IS_GIVEN: Readonly<Record<SharedName, (setup: Setup<Settings>) => boolean>> = {
@@ -36,7 +36,7 @@ const IS_GIVEN: Readonly<Record<SharedName, (setup: Setup<Settings>) => boolean>
   cpuPerByte: ({ system }) => system.cpu.perByte > 0,
   cpuDelay: ({ system }) => system.cpu.delay !== undefined,
   fsync: ({ system }) => system.disk !== null,
-  payload: ({ workload }) => ![0, USUAL_PAYLOAD].includes(meanOf(workload.payload)),
+  payload: ({ workload }) => ![0, DEFAULT_PAYLOAD].includes(meanOf(workload.payload)),
 };
 
 /**

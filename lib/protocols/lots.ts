@@ -3,7 +3,7 @@ import { UsageError } from "../core/errors.ts";
 import type { RandomStream } from "../core/random.ts";
 
 /** The part of `Context` that provides shared random streams. */
-interface Drawing {
+interface SharedRandomSource {
   lots?(thing: number): RandomStream;
 }
 
@@ -12,8 +12,8 @@ interface Drawing {
  *
  * @throws UsageError if a custom context does not implement `lots`
  */
-export function lotsOf(context: Drawing, thing: number): RandomStream {
-  const lots = context.lots?.(thing);
+export function lotsOf(context: SharedRandomSource, id: number): RandomStream {
+  const lots = context.lots?.(id);
   if (lots === undefined)
     throw new UsageError(
       "context: lots must be a function here, got none: random choices need the run's seed",

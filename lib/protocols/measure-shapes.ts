@@ -69,11 +69,11 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
 /**
  * Builds the metric for the fraction of client requests that were rejected, from the names of two counters.
  */
-export const refusedShare = (refused: string, asked: string): OwnMeasure => ({
+export const refusedShare = (refused: string, requested: string): OwnMeasure => ({
   dimension: "one",
   title: "requests refused",
   meaning: "fraction of client requests that were rejected, on arrival or because their last attempt failed",
-  of: partOf(refused, asked),
+  of: partOf(refused, requested),
 });
 
 /** Builds the metric for the busiest server's fraction of the counter named by `served`. */

@@ -36,20 +36,20 @@ export function readMachines(
   const where = `${name}: machines`;
   const all = Array.from({ length: nodes }, (_, node) => node);
   const roles = new Set(role === undefined ? [] : all.map((node) => role(node, settings)));
-  const made = Object.entries(given).map(([who, machine]) => {
-    const at = /^node (\d+)$/.exec(who)?.[1];
-    if (at === undefined && !roles.has(who))
-      throw unknownName(where, "node or role", who, ["node 0", ...roles]);
+  const made = Object.entries(given).map(([target, machine]) => {
+    const at = /^node (\d+)$/.exec(target)?.[1];
+    if (at === undefined && !roles.has(target))
+      throw unknownName(where, "node or role", target, ["node 0", ...roles]);
     if (Number(at) >= nodes)
       throw new DomainError(`${where}: node must be from 0 to ${nodes - 1}, got ${at}`);
     if (machine === null || typeof machine !== "object")
-      throw new DomainError(`${where}: ${who} must be { cpu, disk, bandwidth }, got ${show(machine)}`);
-    refuseUnknown(where, `part of ${who}`, Object.keys(machine), ["cpu", "disk", "bandwidth"]);
-    if (machine.cpu !== undefined) checkCpu(`${where}: ${who}`, machine.cpu, cpu);
-    const named = at === undefined ? all.filter((node) => role?.(node, settings) === who) : [Number(at)];
+      throw new DomainError(`${where}: ${target} must be { cpu, disk, bandwidth }, got ${show(machine)}`);
+    refuseUnknown(where, `part of ${target}`, Object.keys(machine), ["cpu", "disk", "bandwidth"]);
+    if (machine.cpu !== undefined) checkCpu(`${where}: ${target}`, machine.cpu, cpu);
+    const named = at === undefined ? all.filter((node) => role?.(node, settings) === target) : [Number(at)];
     const { bandwidth: _, ...plain } = machine;
-    const port = bandwidthOf(`${where}: ${who}`, machine);
-    return { nodes: named, ...plain, ...port, isNode: at !== undefined };
+    const link = bandwidthOf(`${where}: ${target}`, machine);
+    return { nodes: named, ...plain, ...link, isNode: at !== undefined };
   });
   made.sort((a, b) => Number(a.isNode) - Number(b.isNode));
   return made.map(({ isNode: _, ...machine }) => machine);
@@ -67,7 +67,7 @@ function bandwidthOf(where: string, { bandwidth }: OwnMachine): { bandwidth?: nu
  *
  * @throws UsageError if the protocol has no such role
  */
-export function byNode(
+export function expandRoleFaults(
   { name, role }: AnyProtocol,
   faults: readonly FaultSpec[],
   nodes: number,

@@ -12,6 +12,8 @@ export function requireCalls(
   settings: ValuesOf<ParameterTable>,
   asked: AskedFor,
 ): void {
-  const able = [...protocolIndex.values()].filter(({ calls }) => calls === true).map(({ name }) => name);
-  checkCalls(where, protocol, settings, asked, able);
+  const supporting = [...protocolIndex.values()]
+    .filter(({ calls }) => calls === true)
+    .map(({ name }) => name);
+  checkCalls(where, protocol, settings, asked, supporting);
 }

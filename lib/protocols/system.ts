@@ -16,7 +16,7 @@ import {
 } from "../simulation/protocol.ts";
 import { checkFaults } from "../simulation/timed/faults/fault-check.ts";
 import { recordGiven } from "./given-settings.ts";
-import { byNode, type MachinesGiven, readMachines } from "./node-machines.ts";
+import { expandRoleFaults, type MachinesGiven, readMachines } from "./node-machines.ts";
 
 /** The hardware that a protocol runs on, and the faults to inject. */
 export interface Machines {
@@ -73,7 +73,7 @@ export function buildSystem(
   const { network, cpu, disk, machines: own = {}, faults, leaderIn, ...settingsGiven } = given;
   refuseMisplaced(where, "parameter", settingsGiven, [...Object.keys(protocol.parameters), ...MACHINE_KEYS]);
   if (network === undefined) throw new DomainError(`${where}: network must be given, got undefined`);
-  for (const [machine, made] of Object.entries({ network, cpu, disk })) refuseUnmade(where, machine, made);
+  for (const [machine, made] of Object.entries({ network, cpu, disk })) requireBuilt(where, machine, made);
   refuseStrayMachines(where, given);
   const settings: Record<string, unknown> = { ...settingsGiven };
   if (leaderIn !== undefined) settings.initialLeader = firstNodeAt(where, network, leaderIn);
@@ -91,9 +91,9 @@ export function buildSystem(
   const machines = { ...group, ...(others.length === 0 ? {} : { machines: others }) };
   if (faults === undefined || faults.length === 0)
     return { protocol: protocol.name, settings: filled, ...machines };
-  const struck = byNode(protocol, faults, nodes, filled as ValuesOf<ParameterTable>);
-  checkFaults(protocol, struck, nodes, filled as ValuesOf<ParameterTable>);
-  return { protocol: protocol.name, settings: filled, ...machines, faults: struck };
+  const nodeFaults = expandRoleFaults(protocol, faults, nodes, filled as ValuesOf<ParameterTable>);
+  checkFaults(protocol, nodeFaults, nodes, filled as ValuesOf<ParameterTable>);
+  return { protocol: protocol.name, settings: filled, ...machines, faults: nodeFaults };
 }
 
 /** Returns the facts about a system that derived defaults may depend on. */
@@ -105,16 +105,16 @@ export const factsOf = (network: NetworkSpec, disk: DiskSpec | null): SystemFact
 });
 
 /** For each kind of hardware, the fields that its builder produces and an example call for error messages. */
-const MADE: Readonly<Record<string, readonly [fields: readonly string[], example: string]>> = {
+const BUILDER_OUTPUT: Readonly<Record<string, readonly [fields: readonly string[], example: string]>> = {
   network: [["sites", "placement", "oneWay"], 'network.lan({ nodes: 3, rtt: "1 ms" })'],
   cpu: [["receive", "send", "perByte", "cores"], 'cpu({ receive: "10 us" })'],
   disk: [["fsync", "bandwidth"], 'disk.fsync("1 ms")'],
 };
 
 /** Rejects hardware that was not created by its builder, which would otherwise fail obscurely much later. */
-function refuseUnmade(where: string, machine: string, given: unknown): void {
+function requireBuilt(where: string, machine: string, given: unknown): void {
   if (given === undefined || (given === null && machine !== "network")) return;
-  const [fields, example] = MADE[machine];
+  const [fields, example] = BUILDER_OUTPUT[machine];
   if (given !== null && typeof given === "object" && fields.every((field) => field in given)) return;
   throw new DomainError(`${where}: ${machine} must be made by its builder, ${example}, got ${show(given)}`);
 }

@@ -22,8 +22,8 @@ import { headerBytesSetting } from "../consensus/settings.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
 import {
   type HybridTime,
+  happenedBefore,
   isBeforeHybrid,
-  isCauseOf,
   nextHybrid,
   nextLamport,
   nextVector,
@@ -111,21 +111,21 @@ function physicalTime(ctx: Ctx): number {
 }
 
 /** Advances all three clocks for a new event. For a receive, `received` holds the message's timestamps. */
-function happen(node: CausalNode, ctx: Ctx, heard?: Times): void {
+function recordEvent(node: CausalNode, ctx: Ctx, received?: Times): void {
   const { rules, self, settings } = ctx;
   const { times } = node;
-  const shown = physicalTime(ctx);
+  const physicalNow = physicalTime(ctx);
   node.times = {
-    lamport: rules.nextLamport(times.lamport, heard?.lamport),
-    vector: rules.nextVector(times.vector, self, heard?.vector),
-    hybrid: rules.nextHybrid(times.hybrid, shown, heard?.hybrid),
+    lamport: rules.nextLamport(times.lamport, received?.lamport),
+    vector: rules.nextVector(times.vector, self, received?.vector),
+    hybrid: rules.nextHybrid(times.hybrid, physicalNow, received?.hybrid),
   };
-  node.causes = heard === undefined ? [times] : [times, heard];
+  node.causes = received === undefined ? [times] : [times, received];
   node.events++;
   ctx.claim("event", rules.place(node.times.lamport, self, ctx.nodes), node.events * ctx.nodes + self);
   const { physical, counter } = node.times.hybrid;
   node.counters[counter] = (node.counters[counter] ?? 0) + 1;
-  const ahead = (physical - shown) * settings.tick;
+  const ahead = (physical - physicalNow) * settings.tick;
   node.secondsAhead += ahead;
   // Rounding to whole ticks can add one tick to the difference between two clocks.
   if (ahead <= settings.skew + 1.000001 * settings.tick) node.withinSkew++;
@@ -133,36 +133,36 @@ function happen(node: CausalNode, ctx: Ctx, heard?: Times): void {
 
 /** Sends a message to a uniformly random peer. */
 function sendOne(node: CausalNode, ctx: Ctx): void {
-  happen(node, ctx);
+  recordEvent(node, ctx);
   node.sent++;
   const other = ctx.random.integer(ctx.nodes - 1);
   ctx.send(other < ctx.self ? other : other + 1, { kind: "message", times: node.times });
 }
 
-const waitForNext = (ctx: Ctx): void =>
+const scheduleNextSend = (ctx: Ctx): void =>
   ctx.setTimer("send", ctx.random.exponential() / ctx.settings.messageRate);
 
 const areInOrder = (before: Times, after: Times): boolean =>
   before.lamport < after.lamport &&
-  isCauseOf(before.vector, after.vector) &&
+  happenedBefore(before.vector, after.vector) &&
   isBeforeHybrid(before.hybrid, after.hybrid);
 
 /** Counter values below this have their own histogram bucket. All others share the last one. */
-const TOLD = 8;
+const COUNTER_BUCKETS = 8;
 
 /** Converts the histogram to counts named `counter0`, `counter1`, and so on. */
 const countersOf = (counters: readonly number[]): Record<string, number> =>
   Object.fromEntries(
-    Array.from({ length: TOLD + 1 }, (_, counter) => [
+    Array.from({ length: COUNTER_BUCKETS + 1 }, (_, counter) => [
       `counter${counter}`,
-      (counter < TOLD ? [counters[counter]] : counters.slice(TOLD)).reduce(
+      (counter < COUNTER_BUCKETS ? [counters[counter]] : counters.slice(COUNTER_BUCKETS)).reduce(
         (sum, events = 0) => sum + events,
         0,
       ),
     ]),
   );
 
-const share = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure => ({
+const fractionMetric = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure => ({
   dimension: "one",
   title,
   meaning,
@@ -170,11 +170,11 @@ const share = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure
 });
 
 const counterShares = Object.fromEntries(
-  Array.from({ length: TOLD + 1 }, (_, counter) => {
-    const which = counter < TOLD ? `${counter}` : `${counter} or more`;
+  Array.from({ length: COUNTER_BUCKETS + 1 }, (_, counter) => {
+    const which = counter < COUNTER_BUCKETS ? `${counter}` : `${counter} or more`;
     return [
       `counter${counter}Share`,
-      share(
+      fractionMetric(
         `counter ${which}`,
         `share of the events whose hybrid time has the counter ${which}`,
         counted.part(`counter${counter}`, "events"),
@@ -183,7 +183,7 @@ const counterShares = Object.fromEntries(
   }),
 );
 
-const BYTES = 8;
+const TIMESTAMP_BYTES = 8;
 
 /**
  * Nodes that exchange random messages stamped with Lamport, vector, and hybrid logical clocks.
@@ -206,15 +206,15 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
   answers: "none",
   commits: false,
   boot(ctx) {
-    const nothing: Times = {
+    const initial: Times = {
       lamport: 0,
       vector: new Array<number>(ctx.nodes).fill(0),
       hybrid: { physical: Number.NEGATIVE_INFINITY, counter: 0 },
     };
-    if (ctx.nodes > 1) waitForNext(ctx);
+    if (ctx.nodes > 1) scheduleNextSend(ctx);
     return {
       self: ctx.self,
-      times: nothing,
+      times: initial,
       causes: [],
       counters: [],
       hasSentAll: false,
@@ -229,27 +229,30 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
   ready: () => true,
   /** A client request counts as a local event. */
   request(node, operation, ctx) {
-    happen(node, ctx);
+    recordEvent(node, ctx);
     ctx.reply(operation, node.times.lamport);
   },
   timers: {
     send(node, ctx) {
       sendOne(node, ctx);
-      if (node.sent < ctx.settings.messages) waitForNext(ctx);
+      if (node.sent < ctx.settings.messages) scheduleNextSend(ctx);
       else node.hasSentAll = true;
     },
   },
   messages: {
     message(node, { times }, _from, ctx) {
       // The send is concurrent with the receiver's last event if neither vector timestamp precedes the other.
-      if (!isCauseOf(times.vector, node.times.vector) && !isCauseOf(node.times.vector, times.vector))
+      if (
+        !happenedBefore(times.vector, node.times.vector) &&
+        !happenedBefore(node.times.vector, times.vector)
+      )
         node.concurrent++;
       node.received++;
-      happen(node, ctx, times);
+      recordEvent(node, ctx, times);
     },
   },
   bytes: ({ times }, { clock, headerBytes }) =>
-    headerBytes + BYTES * (clock === "vector" ? times.vector.length : 1),
+    headerBytes + TIMESTAMP_BYTES * (clock === "vector" ? times.vector.length : 1),
   always: {
     clockCondition: (nodes, changed) =>
       (changed === undefined ? nodes : [changed]).every(({ times, causes }) =>
@@ -279,7 +282,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
       title: "time until all have sent",
       meaning: "from the beginning until every node has sent its messages",
     }),
-    concurrentShare: share(
+    concurrentShare: fractionMetric(
       "concurrent messages",
       "share of the messages whose sending was concurrent with the receiver's last event",
       counted.part("concurrent", "received"),
@@ -290,12 +293,12 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
       meaning: "mean distance of a hybrid time from the node's physical clock",
       of: counted.per("secondsAhead", "events"),
     },
-    hybridWithinSkew: share(
+    hybridWithinSkew: fractionMetric(
       "hybrid times within the skew",
       "share of the events whose hybrid time is ahead of the node's physical clock by no more than the skew",
       counted.part("withinSkew", "events"),
     ),
-    hybridCounter: share(
+    hybridCounter: fractionMetric(
       "counter of the hybrid clock",
       "mean counter of hybrid times",
       counted.per("counterSum", "events"),

@@ -8,7 +8,7 @@ import { workload } from "../../core/workloads.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { clockSync } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
-import { clockRules, narrowest, sharedByMost } from "./time-bounds.ts";
+import { bestOverlap, clockRules, narrowest } from "./time-bounds.ts";
 
 type Given = Omit<Parameters<typeof clockSync>[0], "network">;
 
@@ -81,9 +81,9 @@ test("the interval that the most share is that of brute force", () => {
     const most = Math.max(...times.map(sharing));
     const earliest = times.find((time) => sharing(time) === most) as number;
     const end = times.find((time) => time > earliest && sharing(time) < most) as number;
-    assert.deepEqual(sharedByMost(intervals), { earliest, latest: end - 0.25 });
+    assert.deepEqual(bestOverlap(intervals), { earliest, latest: end - 0.25 });
   }
-  assert.equal(sharedByMost([]), null);
+  assert.equal(bestOverlap([]), null);
   assert.equal(narrowest([]), null);
 });
 

@@ -22,7 +22,7 @@ import { clockMeasures } from "../../simulation/timed/clock-judge.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { messageRateMeasure } from "../measure-shapes.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
-import { type ClockRules, clockRules, narrowest, type Sample, sharedByMost } from "./time-bounds.ts";
+import { bestOverlap, type ClockRules, clockRules, narrowest, type Sample } from "./time-bounds.ts";
 
 const parameters = {
   method: {
@@ -61,7 +61,7 @@ export type ClockMessage =
 
 interface ClockNode {
   /** Local time of the outstanding request to each server, or NaN once the server has replied. */
-  readonly asked: number[];
+  readonly requestedAt: number[];
   /** The last sample (Cristian), the last eight (NTP), or the last from each server (TrueTime). */
   readonly samples: Sample[];
   /** Number of replies accepted. */
@@ -72,10 +72,10 @@ interface ClockNode {
 type Ctx = Context<Settings, ClockMessage, ClockRules>;
 
 /** Number of samples in NTP's clock filter (RFC 5905, §10, NSTAGE). */
-const STAGES = 8;
+const NTP_FILTER_SIZE = 8;
 
 /** Retry interval, in seconds, until a node gets its first reply (the initial burst of RFC 5905, §13.1). */
-const BURST = 2;
+const BURST_INTERVAL = 2;
 
 const isServer = (node: NodeId, { servers }: Pick<Settings, "servers">): boolean => node < servers;
 
@@ -84,10 +84,10 @@ function serversOf(node: NodeId, { method, servers }: Settings): NodeId[] {
   return method === "truetime" ? Array.from({ length: servers }, (_, server) => server) : [node % servers];
 }
 
-function ask(node: ClockNode, ctx: Ctx): void {
+function pollServers(node: ClockNode, ctx: Ctx): void {
   for (const server of serversOf(ctx.self, ctx.settings)) {
     const sent = ctx.localTime();
-    node.asked[server] = sent;
+    node.requestedAt[server] = sent;
     node.sent++;
     ctx.send(server, { kind: "askTime", sent });
   }
@@ -104,7 +104,7 @@ function read(
   const now = ctx.localTime();
   const known = samples.filter((sample) => sample !== undefined);
   const intervals = known.map((sample) => ctx.rules.aged(sample, now, maxDrift));
-  return method === "truetime" ? sharedByMost(intervals) : narrowest(intervals);
+  return method === "truetime" ? bestOverlap(intervals) : narrowest(intervals);
 }
 
 /**
@@ -133,10 +133,10 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   },
   durable: { empty: () => ({}), store: () => {} },
   boot(ctx) {
-    const node: ClockNode = { asked: [], samples: [], answers: 0, sent: 0 };
+    const node: ClockNode = { requestedAt: [], samples: [], answers: 0, sent: 0 };
     if (isServer(ctx.self, ctx.settings)) return node;
-    ask(node, ctx);
-    ctx.setTimer("unanswered", Math.min(BURST, ctx.settings.pollInterval));
+    pollServers(node, ctx);
+    ctx.setTimer("unanswered", Math.min(BURST_INTERVAL, ctx.settings.pollInterval));
     // Start at a random offset, so that nodes do not poll in lockstep.
     ctx.setTimer("poll", ctx.random.uniform() * ctx.settings.pollInterval);
     return node;
@@ -147,11 +147,11 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   timers: {
     unanswered(node, ctx) {
       if (node.answers > 0) return;
-      ask(node, ctx);
-      ctx.setTimer("unanswered", Math.min(BURST, ctx.settings.pollInterval));
+      pollServers(node, ctx);
+      ctx.setTimer("unanswered", Math.min(BURST_INTERVAL, ctx.settings.pollInterval));
     },
     poll(node, ctx) {
-      ask(node, ctx);
+      pollServers(node, ctx);
       ctx.setTimer("poll", ctx.settings.pollInterval);
     },
   },
@@ -163,14 +163,18 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
     },
     time(node, { sent, received, answered }, from, ctx) {
       const { settings } = ctx;
-      if (!ctx.rules.isExpected(sent, node.asked[from])) return;
-      const exchange = { sent: ctx.rules.sentAt(sent, node.asked[from]), received, answered };
+      if (!ctx.rules.isExpected(sent, node.requestedAt[from])) return;
+      const exchange = { sent: ctx.rules.sentAt(sent, node.requestedAt[from]), received, answered };
       const at = ctx.localTime();
       const sample = { at, interval: ctx.rules.bounds({ back: at, ...exchange }, settings) };
-      const place =
-        settings.method === "truetime" ? from : settings.method === "ntp" ? node.answers % STAGES : 0;
-      node.samples[place] = sample;
-      node.asked[from] = Number.NaN;
+      const index =
+        settings.method === "truetime"
+          ? from
+          : settings.method === "ntp"
+            ? node.answers % NTP_FILTER_SIZE
+            : 0;
+      node.samples[index] = sample;
+      node.requestedAt[from] = Number.NaN;
       node.answers++;
     },
   },

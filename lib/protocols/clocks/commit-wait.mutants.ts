@@ -7,30 +7,30 @@
 import type { Mutant } from "../../simulation/mutant.ts";
 import { type AnyProtocol, erased } from "../../simulation/protocol.ts";
 import { clockSyncMutants } from "./clock-sync.mutants.ts";
-import { type CommitRules, commitRules, commitWait, commitWaitBy } from "./commit-wait.ts";
+import { type CommitRules, commitRules, commitWait, commitWaitWith } from "./commit-wait.ts";
 
 const SPANNER = "Corbett et al., Spanner, OSDI 2012, §4.1.2";
 
 /** Uses two single-node groups, and a drift large enough to matter within a random walk of 200 actions. */
-const HUNTED = { kind: "safety", settings: { groups: 2, maxDrift: 0.1 } } as const;
+const MUTANT_DEFAULTS = { kind: "safety", settings: { groups: 2, maxDrift: 0.1 } } as const;
 
 const mutant = (id: string, name: string, patch: Partial<CommitRules>): Mutant => ({
   id,
   name,
   source: SPANNER,
-  ...HUNTED,
+  ...MUTANT_DEFAULTS,
   protocol: erased({ ...commitWait, rules: { ...commitRules, ...patch } }),
 });
 
 /** Builds a mutant that runs commit wait on top of the named clock-sync mutant. */
-function inClocks(id: string, bug: string): Mutant {
+function withClockBug(id: string, bug: string): Mutant {
   const { source, protocol } = clockSyncMutants.find(({ name }) => name === bug) as Mutant;
   return {
     id,
     name: `clock-${bug}`,
     source,
-    ...HUNTED,
-    protocol: erased(commitWaitBy(protocol as AnyProtocol)),
+    ...MUTANT_DEFAULTS,
+    protocol: erased(commitWaitWith(protocol as AnyProtocol)),
   };
 }
 
@@ -40,5 +40,5 @@ export const commitWaitMutants: readonly Mutant[] = [
     stamp: ({ earliest, latest }) => (earliest + latest) / 2,
   }),
   mutant("CW3", "wait-by-the-latest-time", { hasPassed: (stamp, { latest }) => latest > stamp }),
-  inClocks("CW4", "drift-between-polls-forgotten"),
+  withClockBug("CW4", "drift-between-polls-forgotten"),
 ];

@@ -114,7 +114,7 @@ function request(node: CommitNode, operation: Operation, ctx: Ctx): void {
 }
 
 /** Acknowledges the replicated commits whose timestamps have passed, and sets a timer for the next one. */
-function answerPassed(node: CommitNode, ctx: Ctx): void {
+function acknowledgePassed(node: CommitNode, ctx: Ctx): void {
   const time = now(node) as TimeInterval;
   let next = Number.POSITIVE_INFINITY;
   for (const { operation, stamp, logged } of node.commits.values()) {
@@ -128,11 +128,12 @@ function answerPassed(node: CommitNode, ctx: Ctx): void {
     node.secondsWaited += ctx.localTime() - logged;
     ctx.reply(operation, stamp);
   }
-  if (next < Number.POSITIVE_INFINITY) ctx.setTimer("passed", Math.max(next - time.earliest, SHORTEST));
+  if (next < Number.POSITIVE_INFINITY)
+    ctx.setTimer("passed", Math.max(next - time.earliest, MIN_TIMER_DELAY));
 }
 
 /** Minimum timer delay in seconds, which ensures that the clock has advanced when the timer fires. */
-const SHORTEST = 1e-9;
+const MIN_TIMER_DELAY = 1e-9;
 
 function boot(_ctx: Ctx, _disk: object | null, parts: readonly Part[]): CommitNode {
   return { parts, commits: new Map(), answered: 0, secondsWaited: 0 };
@@ -171,13 +172,13 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
   boot,
   ready: (nodes) => nodes.every((node) => node.parts.length === 1 || now(node) !== null),
   request,
-  timers: { passed: answerPassed },
+  timers: { passed: acknowledgePassed },
   messages: {
     replied(node, { operation }, _from, ctx) {
       const commit = node.commits.get(operation.id);
       if (commit === undefined) return; // Already acknowledged.
       commit.logged = ctx.localTime();
-      answerPassed(node, ctx);
+      acknowledgePassed(node, ctx);
     },
     turnedAway(node, { operation, leader }, _from, ctx) {
       node.commits.delete(operation.id);
@@ -214,17 +215,17 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
 type CommitWait = Protocol<typeof parameters, CommitNode, PartAnswer, SharedDisk<object>, CommitRules>;
 
 /** Placeholder system facts for the clock-sync part, whose settings do not depend on them. */
-const CLOCKS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
+const CLOCK_FACTS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
 
 /** Builds the commit wait protocol on top of `clock`, which is `clock-sync` or one of its mutants. */
-export const commitWaitBy = (clock: AnyProtocol): CommitWait =>
+export const commitWaitWith = (clock: AnyProtocol): CommitWait =>
   withParts(own, {
     protocols: [...LOGS, clock],
     groups: ({ groups }) => groups + 1,
     inner: (settings, group) =>
       group < settings.groups
         ? logOf(LOGS, settings)
-        : { protocol: clock, settings: settingsOfPart(clock, settings, CLOCKS) },
+        : { protocol: clock, settings: settingsOfPart(clock, settings, CLOCK_FACTS) },
     seatsOf(node, { groups, replicas }, nodes) {
       const others = Array.from({ length: nodes - 1 }, (_, other) => other);
       const clocks = { group: groups, members: [nodes - 1, ...others] };
@@ -243,4 +244,4 @@ export const commitWaitBy = (clock: AnyProtocol): CommitWait =>
  *
  * @example commitWait({ network: network.lan({ nodes: 7, rtt: ms(1) }), groups: 2 }).settings.maxDrift; // => 0.0002
  */
-export const commitWait = commitWaitBy(erased(clockSync));
+export const commitWait = commitWaitWith(erased(clockSync));

@@ -10,8 +10,8 @@ import { causalMessages } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 import {
   type HybridTime,
+  happenedBefore,
   isBeforeHybrid,
-  isCauseOf,
   nextHybrid,
   nextLamport,
   nextVector,
@@ -65,7 +65,7 @@ test("who may have caused an event has the lesser time; by vector clocks nobody 
     for (const [i, a] of events.entries())
       for (const [j, b] of events.entries()) {
         const isCause = b.past.has(i);
-        assert.equal(isCauseOf(a.vector, b.vector), isCause, `${i} and ${j}`);
+        assert.equal(happenedBefore(a.vector, b.vector), isCause, `${i} and ${j}`);
         if (isCause) assert.ok(a.lamport < b.lamport && isBeforeHybrid(a.hybrid, b.hybrid));
       }
   }

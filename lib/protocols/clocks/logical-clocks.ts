@@ -30,7 +30,7 @@ export function nextVector(time: VectorTime, self: number, received?: VectorTime
 }
 
 /** Returns whether the event with timestamp `a` happened before the event with timestamp `b`. */
-export function isCauseOf(a: VectorTime, b: VectorTime): boolean {
+export function happenedBefore(a: VectorTime, b: VectorTime): boolean {
   let isLess = false;
   for (let node = 0; node < a.length; node++) {
     if (a[node] > b[node]) return false;
@@ -46,8 +46,8 @@ export interface HybridTime {
 }
 
 /** Returns the next hybrid timestamp, given the current reading of the node's physical clock. */
-export function nextHybrid(time: HybridTime, shown: number, received?: HybridTime): HybridTime {
-  const physical = Math.max(time.physical, shown, received?.physical ?? Number.NEGATIVE_INFINITY);
+export function nextHybrid(time: HybridTime, physicalNow: number, received?: HybridTime): HybridTime {
+  const physical = Math.max(time.physical, physicalNow, received?.physical ?? Number.NEGATIVE_INFINITY);
   const known = Math.max(
     physical === time.physical ? time.counter : -1,
     physical === received?.physical ? received.counter : -1,

@@ -54,8 +54,8 @@ export interface ClockRules {
 
 export const clockRules: ClockRules = {
   bounds({ sent, received, answered, back }, { maxDrift, leastDelay }) {
-    const onTheWay = (back - sent) / (1 - maxDrift) - (answered - received);
-    return { earliest: answered + leastDelay, latest: answered + onTheWay - leastDelay };
+    const roundTrip = (back - sent) / (1 - maxDrift) - (answered - received);
+    return { earliest: answered + leastDelay, latest: answered + roundTrip - leastDelay };
   },
   aged({ at, interval }, localTime, maxDrift) {
     const age = localTime - at;
@@ -87,7 +87,7 @@ export function narrowest(intervals: readonly TimeInterval[]): TimeInterval | nu
  * A wrong input is outvoted if it lies outside the correct majority's intersection. If it overlaps only part
  * of that intersection, the result can exclude the true time.
  */
-export function sharedByMost(intervals: readonly TimeInterval[]): TimeInterval | null {
+export function bestOverlap(intervals: readonly TimeInterval[]): TimeInterval | null {
   let [best, most]: [TimeInterval | null, number] = [null, 0];
   for (const { earliest } of intervals) {
     // The region of maximum overlap always starts where some interval starts.

@@ -191,19 +191,19 @@ export const keysText = (keys: number): string =>
   `the workload has only ${keys} ${keys === 1 ? "key" : "keys"}`;
 
 /** Returns a warning if the workload has too few keys to reach all `count` partitions, or else null. */
-export function tooFewKeys(workload: WorkloadSpec, count: number, things: string): string | null {
+export function tooFewKeys(workload: WorkloadSpec, count: number, noun: string): string | null {
   const { keys } = workload;
   if (!hasClients(workload) || keys >= count) return null;
   const used = keys === 1 ? "1" : `at most ${keys}`;
-  return `requests go to ${used} of ${count} ${things}, because ${keysText(keys)}; set keys`;
+  return `requests go to ${used} of ${count} ${noun}, because ${keysText(keys)}; set keys`;
 }
 
 /** Builds the shortfall for a setting that spreads keys over partitions, groups, or servers. */
 export const keysFor = <Settings>(
-  things: string,
+  noun: string,
   count: (settings: Settings) => number,
 ): Shortfall<Settings> => ({
-  shortfall: ({ settings, workload }) => tooFewKeys(workload, count(settings), things),
+  shortfall: ({ settings, workload }) => tooFewKeys(workload, count(settings), noun),
 });
 
 /** Builds the shortfall for `cores` in a protocol whose work does not run on the simulated CPU. */

@@ -21,7 +21,7 @@ import { TRANSACTIONS } from "./transactions.ts";
 
 type AnyConditions = Conditions<ValuesOf<ParameterTable>>;
 
-const SHIPPED: Readonly<Record<string, object | undefined>> = {
+const BUILT_IN: Readonly<Record<string, object | undefined>> = {
   ...APPLICATIONS,
   ...BALANCING,
   ...CLOCKS,
@@ -41,7 +41,7 @@ const NO_WRITES = { unless: "the protocol writes to a disk, which it never does"
 export function conditionsOf(protocol: AnyProtocol): AnyConditions {
   const { name, parameters, recordBytes, conditions } = protocol;
   if (!protocolIndex.has(name)) return { cpuDelay: [peers], ...conditions };
-  const own = SHIPPED[name] as AnyConditions | undefined;
+  const own = BUILT_IN[name] as AnyConditions | undefined;
   return {
     ...("headerBytes" in parameters ? { headerBytes: [bytesCost] } : {}),
     ...(recordBytes === undefined ? { fsync: [NO_WRITES] } : {}),

@@ -40,7 +40,7 @@ export function idleServiceOptions(
   const stated = given?.services ? readServices("services", String(given.services)) : undefined;
   const graph = new Graph(services);
   return services.flatMap((service, index) => [
-    ...broken(service.name, serviceRules(service)),
+    ...idleOptions(service.name, serviceRules(service)),
     ...service.steps.flatMap((step, at) =>
       idleInStep(`${service.name}.steps[${at}]`, step, service, graph, setup.workload),
     ),
@@ -100,7 +100,7 @@ function cached(cache: Map<Service, boolean>, service: Service, compute: () => b
   return value;
 }
 
-const broken = (path: string, rules: readonly Rule[]): IdleSetting[] =>
+const idleOptions = (path: string, rules: readonly Rule[]): IdleSetting[] =>
   rules
     .filter(([, isIdle]) => isIdle)
     .map(([option, , unless]) => exact(`${path}.${option}`, `has no effect unless ${unless}`));
@@ -137,7 +137,7 @@ function idleInStep(
     const place = step.calls.length === 1 ? path : `${path}.calls[${at}]`;
     const { name, servers } = graph.services[call.to];
     return [
-      ...broken(place, callRules(call, service, graph)),
+      ...idleOptions(place, callRules(call, service, graph)),
       ...shortfall(`${place}.byKey`, call.byKey ? tooFewKeys(workload, servers, `servers of ${name}`) : null),
       ...shortfall(`${place}.hedge`, hedgeShortfall(call, graph.services[call.to])),
     ];

@@ -14,23 +14,27 @@ import type { Context, MessageShape } from "../../simulation/protocol.ts";
 type Link = Pick<Context<unknown, MessageShape>, "backlog" | "transferDelay">;
 
 /** Maximum number of checks between retransmissions, so that a repaired link is noticed quickly. */
-const LONGEST = 16;
+const MAX_BACKOFF_CHECKS = 16;
 /** The send queue counts as backed up if draining it takes more than this fraction of the check interval. */
-const SHORT = 0.5;
+const BUSY_FRACTION = 0.5;
 
 /**
  * Returns whether the send queue is so long that a missing reply is no evidence of loss. Both arguments are
  * in seconds.
  */
-export const isBusy = (backlog: number, interval: number): boolean => backlog > SHORT * interval;
+export const isBusy = (backlog: number, interval: number): boolean => backlog > BUSY_FRACTION * interval;
 
 /**
  * Returns whether a retransmission is due after `checks` checks without progress. The first is due after
  * `least` checks, which must be a power of two, and later ones back off exponentially.
  */
-export function isDue(looks: number, least: number): boolean {
-  const times = looks / least;
-  return times >= 1 && Number.isInteger(times) && ((times & (times - 1)) === 0 || looks % LONGEST === 0);
+export function isDue(checks: number, least: number): boolean {
+  const times = checks / least;
+  return (
+    times >= 1 &&
+    Number.isInteger(times) &&
+    ((times & (times - 1)) === 0 || checks % MAX_BACKOFF_CHECKS === 0)
+  );
 }
 
 /**
@@ -47,7 +51,7 @@ export function leastChecks(least: number, interval: number, link: Link): number
 export class Patience {
   private readonly least: number;
   private settled = 0;
-  private still = 0;
+  private stalledChecks = 0;
 
   /** @param least checks without progress before the first retransmission, which must be a power of two */
   constructor(least: number) {
@@ -65,10 +69,12 @@ export class Patience {
   look(settled: number, next: number, link: Link, interval: number): boolean {
     if (settled > this.settled || settled >= next) {
       this.settled = settled;
-      this.still = 0;
+      this.stalledChecks = 0;
       return false;
     }
     if (isBusy(link.backlog(), interval)) return false;
-    return isDue(++this.still, this.least) && this.still >= leastChecks(this.least, interval, link);
+    return (
+      isDue(++this.stalledChecks, this.least) && this.stalledChecks >= leastChecks(this.least, interval, link)
+    );
   }
 }

@@ -14,13 +14,13 @@ import {
   except,
   firstNodes,
   fromMask,
-  inBoth,
   includes,
   including,
-  just,
+  intersection,
   memberAt,
   type NodeSet,
   nodesIn,
+  singleton,
   union,
 } from "./vote-sets.ts";
 
@@ -35,7 +35,7 @@ test("sets of nodes do what sets do, and of one set there is one value", () => {
     const [first, second] = [made(a), made(b)];
     const both = [...a].filter((one) => b.has(one));
     const rest = [...a].filter((one) => !b.has(one));
-    assert.equal(inBoth(first, second), made(both));
+    assert.equal(intersection(first, second), made(both));
     assert.equal(except(first, second), made(rest));
     assert.equal(union(first, second), made([...a, ...b]));
     assert.equal(countVotes(first), a.size);
@@ -48,7 +48,7 @@ test("sets of nodes do what sets do, and of one set there is one value", () => {
     assert.equal(firstNodes(nodes), made(Array.from({ length: nodes }, (_, node) => node)));
     if (nodes > 0 && nodes < 53) assert.equal(fromMask(2 ** nodes - 1), firstNodes(nodes));
   }
-  assert.equal(just(40), including(0, 40));
+  assert.equal(singleton(40), including(0, 40));
 });
 
 /** Of the protocols that answer by quorums: what a group of 101 needs for one write, and that it has no less. */

@@ -14,7 +14,7 @@ const FIRST_WIDE = 31;
 const NARROW = 0x7fffffff;
 
 /** Returns the set that contains only `node`. */
-export const just = (node: NodeId): NodeSet => (node < FIRST_WIDE ? 1 << node : 1n << BigInt(node));
+export const singleton = (node: NodeId): NodeSet => (node < FIRST_WIDE ? 1 << node : 1n << BigInt(node));
 
 /** Returns `set` with `node` added. */
 export const including = (set: NodeSet, node: NodeId): NodeSet =>
@@ -29,7 +29,7 @@ export const union = (a: NodeSet, b: NodeSet): NodeSet =>
   typeof a === "number" && typeof b === "number" ? a | b : BigInt(a) | BigInt(b);
 
 /** Returns the intersection of two sets. */
-export const inBoth = (a: NodeSet, b: NodeSet): NodeSet =>
+export const intersection = (a: NodeSet, b: NodeSet): NodeSet =>
   typeof a === "number" && typeof b === "number" ? a & b : narrowed(BigInt(a) & BigInt(b));
 
 /** Returns the nodes that are in `a` but not in `b`. */
@@ -52,17 +52,18 @@ export function firstNodes(count: number): NodeSet {
 export const fromMask = (mask: number): NodeSet => narrowed(BigInt(mask));
 
 /** Returns the number of nodes in a set. */
-export const countVotes = (set: NodeSet): number => (typeof set === "number" ? ones(set) : wideOnes(set));
+export const countVotes = (set: NodeSet): number =>
+  typeof set === "number" ? popCount(set) : bigPopCount(set);
 
-function ones(mask: number): number {
+function popCount(mask: number): number {
   let votes = mask - ((mask >>> 1) & 0x55555555);
   votes = (votes & 0x33333333) + ((votes >>> 2) & 0x33333333);
   return (((votes + (votes >>> 4)) & 0x0f0f0f0f) * 0x01010101) >>> 24;
 }
 
-function wideOnes(set: bigint): number {
+function bigPopCount(set: bigint): number {
   let votes = 0;
-  for (let rest = set; rest !== 0n; rest >>= 32n) votes += ones(Number(BigInt.asIntN(32, rest)));
+  for (let rest = set; rest !== 0n; rest >>= 32n) votes += popCount(Number(BigInt.asIntN(32, rest)));
   return votes;
 }
 

@@ -8,7 +8,7 @@ import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts
 import { isBusy, isDue } from "../consensus/patience.ts";
 
 /** Number of timer ticks before the first retry, which therefore comes after one to two timeout periods. */
-const LEAST = 2;
+const TICKS_BEFORE_RETRY = 2;
 
 /**
  * A set of nodes of which one handles requests, such as the members of a replica group.
@@ -112,7 +112,7 @@ export class Calls<Message extends MessageShape> {
     ctx.setTimer(this.timer, this.patience, "adaptive");
     if (isBusy(ctx.backlog(), this.patience)) return;
     for (const call of this.open.values()) {
-      if (!isDue(++call.looks, LEAST)) continue;
+      if (!isDue(++call.looks, TICKS_BEFORE_RETRY)) continue;
       if (call.asked === call.group.to) call.group.turn();
       call.redirects = 0;
       call.again = true;

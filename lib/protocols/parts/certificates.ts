@@ -38,7 +38,7 @@ class SignedVote<Of extends object> implements Vote<Of> {
  * A certificate that records the rule it was validated under, so that its receivers need not count the votes
  * again.
  */
-class Collected<Of extends object> implements Certificate<Of> {
+class VerifiedCertificate<Of extends object> implements Certificate<Of> {
   readonly of: Of;
   readonly votes: readonly Vote<Of>[];
   readonly #rule: unknown;
@@ -56,7 +56,7 @@ class Collected<Of extends object> implements Certificate<Of> {
   }
 }
 
-const oneOfEach = ({ by }: Vote<object>): unknown => by;
+const signerOf = ({ by }: Vote<object>): unknown => by;
 
 /** Returns the calling node's signed vote for `of`. */
 export const signed = <Of extends object>(of: Of, context: { readonly self: NodeId }): Vote<Of> =>
@@ -79,7 +79,7 @@ export class Certificates<Of extends object> {
    * @param quorum number of votes that a certificate needs
    * @param voterOf identifies a vote's voter. Only one vote per voter counts.
    */
-  constructor(quorum: number, voterOf: (vote: Vote<Of>) => unknown = oneOfEach) {
+  constructor(quorum: number, voterOf: (vote: Vote<Of>) => unknown = signerOf) {
     this.quorum = quorum;
     this.voterOf = voterOf;
   }
@@ -101,12 +101,12 @@ export class Certificates<Of extends object> {
     if (votes.has(voter)) return null;
     votes.set(voter, vote);
     if (votes.size !== this.quorum) return null;
-    return new Collected(vote.of, [...votes.values()], this.voterOf, this.quorum);
+    return new VerifiedCertificate(vote.of, [...votes.values()], this.voterOf, this.quorum);
   }
 
   /** Returns whether a certificate from another node is valid. */
   holds(certificate: Certificate<Of>): boolean {
-    if (Collected.isBy(certificate, this.voterOf, this.quorum)) return true;
+    if (VerifiedCertificate.isBy(certificate, this.voterOf, this.quorum)) return true;
     const { of, votes } = certificate;
     const voters = new Set(votes.map(this.voterOf));
     return voters.size >= this.quorum && votes.every((vote) => SignedVote.is(vote) && vote.of === of);

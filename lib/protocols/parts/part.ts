@@ -43,7 +43,7 @@ export type PartAnswer =
  * Wraps a message that a part sends after a reply. It loops through the enclosing node first, which keeps it
  * behind the reply.
  */
-export interface Onward {
+export interface DeferredSend {
   readonly kind: "onward";
   readonly to: NodeId;
   readonly message: MessageShape;
@@ -112,7 +112,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   private readonly isOneOfSeveral: boolean;
   private outer: Outer;
   /** Whether the running handler has sent a reply. */
-  private hasAnswered = false;
+  private hasReplied = false;
   /**
    * Caches of group-qualified timer and claim names. The last claim is cached separately, since it usually
    * repeats.
@@ -158,7 +158,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
   /**
    * Delivers a message to the embedded protocol's handler, translating the sender to its ID within the group.
    */
-  take(handle: PartHandler, message: MessageShape, from: NodeId, outer: object): void {
+  deliver(handle: PartHandler, message: MessageShape, from: NodeId, outer: object): void {
     this.begin(outer as Outer);
     const { members } = this;
     let sender = 0;
@@ -181,7 +181,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   private begin(outer: Outer): void {
     this.outer = outer;
-    this.hasAnswered = false;
+    this.hasReplied = false;
   }
 
   // The context for the embedded protocol's handlers
@@ -190,29 +190,30 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     return this.outer.random;
   }
 
-  lots(thing: number): RandomStream {
-    const lots = lotsOf(this.outer, thing);
+  lots(id: number): RandomStream {
+    const lots = lotsOf(this.outer, id);
     // Different groups use the same item numbers, so derive a stream per group.
     lots.restart(this.group, lots.nextInt32());
     return lots;
   }
 
   send(to: NodeId, message: MessageShape): void {
-    this.put(this.members[to], this.addressed(message));
+    this.transmit(this.members[to], this.tagWithGroup(message));
   }
 
   broadcast(message: MessageShape): void {
-    const addressed = this.addressed(message);
-    for (let to = 0; to < this.nodes; to++) if (to !== this.self) this.put(this.members[to], addressed);
+    const tagWithGroup = this.tagWithGroup(message);
+    for (let to = 0; to < this.nodes; to++)
+      if (to !== this.self) this.transmit(this.members[to], tagWithGroup);
   }
 
-  private addressed(message: MessageShape): MessageShape {
+  private tagWithGroup(message: MessageShape): MessageShape {
     return this.isOneOfSeveral ? new GroupMessage(this.group, message) : message;
   }
 
-  private put(to: NodeId, message: MessageShape): void {
+  private transmit(to: NodeId, message: MessageShape): void {
     const { outer } = this;
-    if (this.hasAnswered) outer.send(outer.self, { kind: "onward", to, message } as Onward);
+    if (this.hasReplied) outer.send(outer.self, { kind: "onward", to, message } as DeferredSend);
     else outer.send(to, message);
   }
 
@@ -275,7 +276,7 @@ export class Part implements HandlerContext<Settings, MessageShape> {
 
   private answer(answer: PartAnswer): void {
     this.outer.send(this.outer.self, answer);
-    this.hasAnswered = true;
+    this.hasReplied = true;
   }
 
   compute(seconds: number): void {
@@ -331,11 +332,11 @@ export class Part implements HandlerContext<Settings, MessageShape> {
     this.outer.observed?.(name, value);
   }
 
-  claim(what: string, slot: number, value: number): void {
-    if (what !== this.lastClaim) {
-      const name = this.claims.get(what) ?? `${what} in group ${this.group}`;
-      this.claims.set(what, name);
-      [this.lastClaim, this.lastName] = [what, name];
+  claim(fact: string, slot: number, value: number): void {
+    if (fact !== this.lastClaim) {
+      const name = this.claims.get(fact) ?? `${fact} in group ${this.group}`;
+      this.claims.set(fact, name);
+      [this.lastClaim, this.lastName] = [fact, name];
     }
     this.outer.claim(this.lastName, slot, value);
   }

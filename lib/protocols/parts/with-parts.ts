@@ -17,9 +17,9 @@ import type {
   SystemFacts,
 } from "../../simulation/protocol.ts";
 import {
+  type DeferredSend,
   GroupMessage,
   type Inner,
-  type Onward,
   Part,
   type PartHandler,
   PartRecord,
@@ -106,19 +106,20 @@ export function withParts<
   parts: Parts<ValuesOf<Table>>,
 ): Protocol<Table, Node, Message, SharedDisk<Durable>, Rules> {
   type Whole = Protocol<Table, Node, Message, SharedDisk<Durable>, Rules>;
-  const innerOf = remembered(parts);
+  const innerOf = memoizeInner(parts);
   const { always = {}, revision, describe } = own;
   const several = parts.groups !== undefined;
   return {
     ...own,
     // The parts' messages are the most frequent, so they go first for faster dispatch.
     messages: {
-      ...ofParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
-      onward: (_node: Node, { to, message }: Onward, _from: NodeId, ctx: Outer) => ctx.send(to, message),
+      ...tableForParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
+      onward: (_node: Node, { to, message }: DeferredSend, _from: NodeId, ctx: Outer) =>
+        ctx.send(to, message),
       ...own.messages,
     } as unknown as Whole["messages"],
     timers: {
-      ...ofParts(own, parts, "timers", (name) => (node: Node, ctx: object, group = 0) => {
+      ...tableForParts(own, parts, "timers", (name) => (node: Node, ctx: object, group = 0) => {
         (several ? partIn(node, group) : node.parts[0])?.fire(name, ctx);
       }),
       ...own.timers,
@@ -126,7 +127,7 @@ export function withParts<
     ...(parts.groups === undefined
       ? {}
       : { timerSets: (settings) => Math.max(1, parts.groups?.(settings) ?? 1) }),
-    always: { ...ofParts(own, parts, "always", invariantOf), ...always },
+    always: { ...tableForParts(own, parts, "always", invariantOf), ...always },
     revision: (node) =>
       node.parts.reduce(
         (sum, part) => sum + part.countChanges(),
@@ -167,7 +168,7 @@ const emptyDisk = ({ protocol, settings }: Inner, { members }: Seat): object | n
 type Outer = Context<ValuesOf<ParameterTable>, MessageShape>;
 
 /** Memoizes each group's protocol and settings for the current run's settings. */
-function remembered<Settings>(parts: Parts<Settings>): (settings: Settings, group: number) => Inner {
+function memoizeInner<Settings>(parts: Parts<Settings>): (settings: Settings, group: number) => Inner {
   let known: Settings | null = null;
   let inners: Inner[] = [];
   return (settings, group) => {
@@ -183,7 +184,7 @@ function remembered<Settings>(parts: Parts<Settings>): (settings: Settings, grou
 /**
  * Builds a table with an entry for every message, timer, or invariant name that any embedded protocol uses.
  */
-function ofParts<T>(
+function tableForParts<T>(
   own: { readonly name: string; readonly [table: string]: unknown },
   { protocols }: Pick<Parts<never>, "protocols">,
   table: "messages" | "timers" | "always",
@@ -203,11 +204,11 @@ function handlerOf(kind: string, { protocols, groups }: Pick<Parts<never>, "prot
   if (groups === undefined)
     return ({ parts }: Holder, message: MessageShape, from: NodeId, ctx: object): void => {
       const part = parts[0];
-      part.take(handlers[part.which], message, from, ctx);
+      part.deliver(handlers[part.which], message, from, ctx);
     };
   return (node: Holder, { group, message }: GroupMessage, from: NodeId, ctx: object): void => {
     const part = partIn(node, group);
-    if (part !== undefined) part.take(handlers[part.which], message, from, ctx);
+    if (part !== undefined) part.deliver(handlers[part.which], message, from, ctx);
   };
 }
 

@@ -13,9 +13,9 @@ import { workload } from "../../../core/workloads.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
-import { noteExecutedAt } from "./memory.ts";
-import { type KeyState, newNode, noteWrite, sameValues } from "./state.ts";
-import { leastFastQuorum } from "./trial.ts";
+import { recordExecutedAt } from "./memory.ts";
+import { type KeyState, markRecentlyWritten, newNode, sameValues } from "./state.ts";
+import { minFastQuorum } from "./trial.ts";
 
 const epaxos = protocolNamed("epaxos");
 
@@ -224,9 +224,9 @@ test("a value goes to each disk once: with the vote, or with a commit that came 
 });
 
 test("the fewest that may commit in one round meet every majority, and are the paper's up to seven", () => {
-  assert.deepEqual([3, 5, 7, 9].map(leastFastQuorum), [2, 3, 5, 8]);
+  assert.deepEqual([3, 5, 7, 9].map(minFastQuorum), [2, 3, 5, 8]);
   for (let n = 1; n <= 30; n++) {
-    const fast = leastFastQuorum(n);
+    const fast = minFastQuorum(n);
     const majority = (n >> 1) + 1;
     // What is committed is known to a majority, so it meets every other; and somebody of it is left when a majority is.
     assert.ok(fast >= majority && fast <= n, `${fast} of ${n}`);
@@ -297,7 +297,7 @@ test("replicas compare the keys written lately, however many there are", () => {
     const written = a.store.get(key) as KeyState;
     written.value = -5; // not what the other has
     a.writes++;
-    noteWrite(a, written);
+    markRecentlyWritten(a, written);
     assert.ok(!sameValues(a, b) && !sameValues(b, a), `key ${key}`);
     written.value = key;
   }
@@ -331,7 +331,7 @@ test("what every replica has executed is the least that any has told, whoever te
   for (let step = 0; step < 3000; step++) {
     const by = random.integer(group);
     told[by] = told[by].map((executed) => executed + random.integer(3));
-    noteExecutedAt(node, by, told[by]);
+    recordExecutedAt(node, by, told[by]);
     const least = node.executed.map((_, replica) => Math.min(...told.map((one) => one[replica])));
     assert.deepEqual(node.executedEverywhere, least);
     if (least[0] > moves) moves = least[0];

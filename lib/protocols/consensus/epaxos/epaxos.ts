@@ -43,13 +43,19 @@ import { fastPathMeasures, timeToCommit } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";
 import { everyPair } from "../pairs.ts";
 import { countVotes, includes, including } from "../vote-sets.ts";
-import { execute, executeWoken, wakeStrangers } from "./execution.ts";
-import { noteExecutedAt, noteExecutedEverywhere, restore, saveHeard } from "./memory.ts";
-import { noteUsual, nudge } from "./nudge.ts";
-import { holdBack, isBehind, letGo, noteCommitted, proposedAndOpen } from "./pending.ts";
+import { execute, executeWoken, wakeIndependentWaiters } from "./execution.ts";
+import { recordExecutedAt, recordExecutedEverywhere, restore, saveHeard } from "./memory.ts";
+import { checkStalledInstances, recordCommitTime } from "./nudge.ts";
+import {
+  holdBack,
+  isBacklogged,
+  markCommitted,
+  releaseHeldRequests,
+  uncommittedProposalTimes,
+} from "./pending.ts";
 import { durable, fingerprint, messageBytes, recordBytes, save } from "./records.ts";
-import { answerPrepare, considerPromises } from "./recovery.ts";
-import { beginAccept, beginPreAccept, type EPaxosRules, noteAnswer, vote } from "./rounds.ts";
+import { decideRecovery, handlePrepare } from "./recovery.ts";
+import { beginAccept, beginPreAccept, type EPaxosRules, recordPreAcceptReply, vote } from "./rounds.ts";
 import { parameters } from "./settings.ts";
 import {
   type Attributes,
@@ -61,13 +67,13 @@ import {
   type Instance,
   instanceOf,
   isCommitted,
-  type Lead,
   newNode,
+  type Round,
   sameAttributes,
   sameValues,
   union,
 } from "./state.ts";
-import { leastFastQuorum, noteVerdict, take, verdictOf } from "./trial.ts";
+import { handleTryPreAccept, handleVerdict, minFastQuorum, verdictOf } from "./trial.ts";
 
 export const epaxosRules: EPaxosRules = {
   mayCommitFast: (answers, alike, fastQuorum) => alike && answers >= fastQuorum,
@@ -89,29 +95,29 @@ export function commit(node: EPaxosNode, instance: Instance, attributes: Attribu
   if (isCommitted(instance)) return;
   const { replica, index, operation, lead } = instance;
   if (replica === node.id && lead !== null) {
-    noteUsual(node, replica, ctx.localTime() - lead.begun, ctx);
+    recordCommitTime(node, replica, ctx.localTime() - lead.startedAt, ctx);
     node.ownCommits++;
     node.commitSeconds += ctx.localTime() - lead.proposed;
   }
   instance.seq = attributes.seq;
   instance.deps = attributes.deps;
-  noteCommitted(node, instance);
-  const answersFirst = ctx.settings.fastVotes === "first";
-  if (answersFirst) executeWhatCan(node, instance, ctx);
+  markCommitted(node, instance);
+  const repliesBeforePersisting = ctx.settings.fastVotes === "first";
+  if (repliesBeforePersisting) tryExecute(node, instance, ctx);
   ctx.rules.saveCommit(instance, ctx);
   const { seq, deps } = instance;
   const executed = node.executedEverywhere;
-  const told = { kind: "commit", replica, index, operation, seq, deps, executed, brief: true } as const;
-  ctx.broadcast(told);
-  ctx.send(node.id, told); // Records the `committed` claim once the commit is durable.
-  if (!answersFirst) executeWhatCan(node, instance, ctx);
+  const message = { kind: "commit", replica, index, operation, seq, deps, executed, brief: true } as const;
+  ctx.broadcast(message);
+  ctx.send(node.id, message); // Records the `committed` claim once the commit is durable.
+  if (!repliesBeforePersisting) tryExecute(node, instance, ctx);
 }
 
 /**
  * With a named fast quorum, delays client replies until the commits that they depend on are durable. With
  * `first`, there is no need, because recovery always reconstructs the same attributes.
  */
-function holdAnswers(ctx: Ctx): void {
+function delayRepliesUntilDurable(ctx: Ctx): void {
   if (ctx.settings.fastVotes === "named") ctx.barrier();
 }
 
@@ -119,39 +125,40 @@ function holdAnswers(ctx: Ctx): void {
  * Creates placeholders for dependencies that this replica has not seen yet, and starts their recovery
  * timeouts.
  */
-function noteUnheardOf(node: EPaxosNode, { deps }: Instance, ctx: Ctx): void {
+function trackUnknownDependencies(node: EPaxosNode, { deps }: Instance, ctx: Ctx): void {
   for (let replica = 0; replica < node.group; replica++)
     for (let index = node.logs[replica].end; index <= deps[replica]; index++) {
       const unheardOf = instanceOf(node, replica, index);
-      if (unheardOf !== null) unheardOf.touched = ctx.localTime();
+      if (unheardOf !== null) unheardOf.lastActivity = ctx.localTime();
     }
 }
 
 /**
  * Executes a newly committed instance, or marks it as blocked, and then executes anything it has unblocked.
  */
-export function executeWhatCan(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
-  instance.touched = ctx.localTime();
-  noteUnheardOf(node, instance, ctx);
-  holdAnswers(ctx);
+export function tryExecute(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
+  instance.lastActivity = ctx.localTime();
+  trackUnknownDependencies(node, instance, ctx);
+  delayRepliesUntilDurable(ctx);
   if (!ctx.rules.execute(node, instance, ctx)) {
     node.blocked.add(instance);
-    wakeStrangers(node, instance);
+    wakeIndependentWaiters(node, instance);
   }
-  executeFreed(node, ctx);
+  executeUnblocked(node, ctx);
 }
 
 /** Unblocks the waiters that turn out not to depend on `instance`, once its command is known. */
-export function freeStrangers(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
+export function unblockIndependent(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   if (instance.waiters === null || instance.operation === null) return;
-  holdAnswers(ctx);
-  wakeStrangers(node, instance);
-  executeFreed(node, ctx);
+  delayRepliesUntilDurable(ctx);
+  wakeIndependentWaiters(node, instance);
+  executeUnblocked(node, ctx);
 }
 
-function executeFreed(node: EPaxosNode, ctx: Ctx): void {
+function executeUnblocked(node: EPaxosNode, ctx: Ctx): void {
   executeWoken(node, ctx);
-  if (node.held.size > 0) for (const operation of letGo(node, ctx)) propose(node, operation, ctx);
+  if (node.held.size > 0)
+    for (const operation of releaseHeldRequests(node, ctx)) propose(node, operation, ctx);
 }
 
 function propose(node: EPaxosNode, operation: Operation, ctx: Ctx): void {
@@ -165,20 +172,20 @@ function propose(node: EPaxosNode, operation: Operation, ctx: Ctx): void {
  * Returns the instance that reply `m` refers to, or null unless this replica is leading `phase` of that
  * ballot.
  */
-function leadOf(
+function instanceInPhase(
   node: EPaxosNode,
   m: { readonly replica: NodeId; readonly index: number; readonly ballot: number },
-  phase: Lead["phase"],
+  phase: Round["phase"],
 ): Instance | null {
   const instance = instanceOf(node, m.replica, m.index);
   return instance?.lead?.phase === phase && instance.lead.ballot === m.ballot ? instance : null;
 }
-function refuse(instance: Instance, to: NodeId, ctx: Ctx): void {
+function rejectBallot(instance: Instance, to: NodeId, ctx: Ctx): void {
   const { replica, index, ballot } = instance;
   ctx.send(to, { kind: "refused", replica, index, ballot });
 }
 /** Sends Commit for an instance that is already committed, after any pending disk writes. */
-function tellCommitted(node: EPaxosNode, instance: Instance, to: NodeId, ctx: Ctx, brief = false): void {
+function sendCommit(node: EPaxosNode, instance: Instance, to: NodeId, ctx: Ctx, brief = false): void {
   const { replica, index, operation, seq, deps } = instance;
   ctx.barrier();
   const executed = node.executedEverywhere;
@@ -206,12 +213,12 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   derive(settings, { nodes, longestRtt }) {
     return {
       ...settings,
-      fastQuorum: settings.fastQuorum || leastFastQuorum(nodes),
+      fastQuorum: settings.fastQuorum || minFastQuorum(nodes),
       patience: settings.patience || 2 * longestRtt + 0.02,
     };
   },
   check({ fastQuorum }, nodes) {
-    const least = leastFastQuorum(nodes);
+    const least = minFastQuorum(nodes);
     if (fastQuorum < least || fastQuorum > nodes)
       throw new DomainError(
         `epaxos: fastQuorum must be >= ${least} (or recovery could not decide) and <= nodes ${nodes}, got ${fastQuorum}`,
@@ -225,27 +232,27 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
     for (const log of node.logs)
       for (let index = log.first; index < log.end; index++) {
         const instance = log.get(index);
-        if (instance?.status === "committed") executeWhatCan(node, instance, ctx);
+        if (instance?.status === "committed") tryExecute(node, instance, ctx);
       }
     return node;
   },
   ready: () => true,
   request(node, operation, ctx) {
-    if (isBehind(node, operation.key, ctx)) holdBack(node, operation);
+    if (isBacklogged(node, operation.key, ctx)) holdBack(node, operation);
     else propose(node, operation, ctx);
   },
-  timers: { nudge: (node, ctx) => nudge(node, ctx) },
+  timers: { nudge: (node, ctx) => checkStalledInstances(node, ctx) },
   messages: {
     preAccept(node, m, from, ctx) {
       node.heardAt[from] = ctx.localTime();
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null) return;
       if (isCommitted(instance)) {
-        tellCommitted(node, instance, from, ctx);
+        sendCommit(node, instance, from, ctx);
         return;
       }
       if (!ctx.rules.mayVote(instance, m.ballot)) {
-        refuse(instance, from, ctx);
+        rejectBallot(instance, from, ctx);
         return;
       }
       // Vote only once per ballot. A retransmission gets the same reply, or none if the instance has since
@@ -256,24 +263,24 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
         const command = { seq: answer.seq, deps: answer.deps, operation: m.operation };
         const mayBeFast = ctx.settings.fastVotes === "named" || sameAttributes(answer, m);
         vote(node, instance, "preaccepted", m.ballot, command, mayBeFast ? m.quorum : 0);
-        instance.touched = ctx.localTime();
+        instance.lastActivity = ctx.localTime();
         ctx.rules.saveVote(instance, ctx);
       } else if (instance.status !== "preaccepted") return;
       else ctx.barrier();
       const { replica, index, seq, deps } = instance;
       const executed = node.executedAt[node.id];
       ctx.send(from, { kind: "preAccepted", ballot: m.ballot, replica, index, seq, deps, executed });
-      freeStrangers(node, instance, ctx);
+      unblockIndependent(node, instance, ctx);
     },
     preAccepted(node, m, from, ctx) {
-      noteExecutedAt(node, from, m.executed);
-      const instance = leadOf(node, m, "preaccept");
+      recordExecutedAt(node, from, m.executed);
+      const instance = instanceInPhase(node, m, "preaccept");
       const lead = instance?.lead;
       if (instance === null || lead === null || lead === undefined || includes(lead.answers, from)) return;
-      noteAnswer(node, lead, m, from, ctx);
-      if (ctx.rules.mayCommitFast(countVotes(lead.fastAnswers), lead.fast, ctx.settings.fastQuorum)) {
+      recordPreAcceptReply(node, lead, m, from, ctx);
+      if (ctx.rules.mayCommitFast(countVotes(lead.fastReplies), lead.fast, ctx.settings.fastQuorum)) {
         node.fastCommits++;
-        commit(node, instance, lead.alike ?? lead, ctx);
+        commit(node, instance, lead.fastAttributes ?? lead, ctx);
       } else if (
         !(lead.fast && lead.quorum !== 0) &&
         countVotes(lead.answers) >= ctx.rules.majority(node.group)
@@ -285,24 +292,24 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null) return;
       if (isCommitted(instance)) {
-        tellCommitted(node, instance, from, ctx);
+        sendCommit(node, instance, from, ctx);
         return;
       }
       if (!ctx.rules.mayVote(instance, m.ballot)) {
-        refuse(instance, from, ctx);
+        rejectBallot(instance, from, ctx);
         return;
       }
       instance.lead = null;
       vote(node, instance, "accepted", m.ballot, m);
-      instance.touched = ctx.localTime();
+      instance.lastActivity = ctx.localTime();
       ctx.rules.saveVote(instance, ctx);
       const { ballot, replica, index } = m;
       ctx.send(from, { kind: "accepted", ballot, replica, index, executed: node.executedAt[node.id] });
-      freeStrangers(node, instance, ctx);
+      unblockIndependent(node, instance, ctx);
     },
     accepted(node, m, from, ctx) {
-      noteExecutedAt(node, from, m.executed);
-      const instance = leadOf(node, m, "accept");
+      recordExecutedAt(node, from, m.executed);
+      const instance = instanceInPhase(node, m, "accept");
       const lead = instance?.lead;
       if (instance === null || lead === null || lead === undefined) return;
       lead.answers = including(lead.answers, from);
@@ -311,7 +318,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       commit(node, instance, lead, ctx);
     },
     commit(node, m, from, ctx) {
-      noteExecutedEverywhere(node, m.executed);
+      recordExecutedEverywhere(node, m.executed);
       ctx.claim("committed", m.index * node.group + m.replica, fingerprint(m));
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null || isCommitted(instance)) return;
@@ -320,51 +327,52 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
         ctx.send(from, { kind: "ask", replica: m.replica, index: m.index, lacks: true });
         return;
       }
-      if (instance.status !== "none") noteUsual(node, m.replica, ctx.localTime() - instance.touched, ctx);
+      if (instance.status !== "none")
+        recordCommitTime(node, m.replica, ctx.localTime() - instance.lastActivity, ctx);
       node.heardAt[from] = ctx.localTime();
       instance.operation = m.operation;
       instance.seq = m.seq;
       instance.deps = m.deps;
-      noteCommitted(node, instance);
+      markCommitted(node, instance);
       node.unsaved.push(instance);
-      executeWhatCan(node, instance, ctx);
+      tryExecute(node, instance, ctx);
     },
     ask(node, m, from, ctx) {
       const instance = instanceOf(node, m.replica, m.index);
-      if (instance !== null && isCommitted(instance)) tellCommitted(node, instance, from, ctx, !m.lacks);
+      if (instance !== null && isCommitted(instance)) sendCommit(node, instance, from, ctx, !m.lacks);
     },
-    saved: (node, m) => noteExecutedAt(node, node.id, m.executed),
+    saved: (node, m) => recordExecutedAt(node, node.id, m.executed),
     prepare(node, m, from, ctx) {
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null) return;
-      if (isCommitted(instance)) tellCommitted(node, instance, from, ctx);
-      else if (!answerPrepare(instance, m.ballot, from, ctx)) refuse(instance, from, ctx);
+      if (isCommitted(instance)) sendCommit(node, instance, from, ctx);
+      else if (!handlePrepare(instance, m.ballot, from, ctx)) rejectBallot(instance, from, ctx);
     },
     promise(node, m, from, ctx) {
-      const instance = leadOf(node, m, "prepare");
+      const instance = instanceInPhase(node, m, "prepare");
       const lead = instance?.lead;
       if (instance === null || lead === null || lead === undefined || includes(lead.answers, from)) return;
       lead.answers = including(lead.answers, from);
       lead.promises.push({ by: from, promise: m });
-      if (countVotes(lead.answers) >= ctx.rules.majority(node.group)) considerPromises(node, instance, ctx);
+      if (countVotes(lead.answers) >= ctx.rules.majority(node.group)) decideRecovery(node, instance, ctx);
     },
     tryPreAccept(node, m, from, ctx) {
       const instance = instanceOf(node, m.replica, m.index);
       if (instance === null) return;
-      if (isCommitted(instance)) tellCommitted(node, instance, from, ctx);
-      else if (!ctx.rules.mayVote(instance, m.ballot)) refuse(instance, from, ctx);
+      if (isCommitted(instance)) sendCommit(node, instance, from, ctx);
+      else if (!ctx.rules.mayVote(instance, m.ballot)) rejectBallot(instance, from, ctx);
       else {
         instance.lead = null;
-        instance.touched = ctx.localTime();
+        instance.lastActivity = ctx.localTime();
         const { replica, index, ballot } = m;
-        const verdict = take(node, instance, m, ctx);
+        const verdict = handleTryPreAccept(node, instance, m, ctx);
         ctx.send(from, { kind: "tried", replica, index, ballot, verdict });
       }
     },
     tried(node, m, from, ctx) {
-      const instance = leadOf(node, m, "try");
+      const instance = instanceInPhase(node, m, "try");
       if (instance !== null && instance.lead !== null)
-        noteVerdict(node, instance, instance.lead, from, m.verdict, ctx);
+        handleVerdict(node, instance, instance.lead, from, m.verdict, ctx);
     },
     refused(node, m, _from, ctx) {
       const instance = instanceOf(node, m.replica, m.index);
@@ -372,19 +380,19 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
       instance.ballot = m.ballot;
       // Another replica is recovering the instance. If it fails, the timer retries here.
       instance.lead = null;
-      instance.touched = ctx.localTime();
+      instance.lastActivity = ctx.localTime();
     },
   },
   bytes: messageBytes,
   recordBytes,
   describe(node) {
-    const told = node.logs.flatMap((log) =>
+    const instances = node.logs.flatMap((log) =>
       Array.from({ length: log.length }, (_, i) => {
         const instance = log.get(log.first + i);
         return instance === undefined ? "" : `${instance.replica}.${instance.index} ${instance.status}`;
       }).filter((text) => text !== ""),
     );
-    return told.length === 0 ? "nothing" : told.join(", ");
+    return instances.length === 0 ? "nothing" : instances.join(", ");
   },
   always: {
     sameWritesSameValue: (nodes, changed) => everyPair(nodes, changed, sameValues),
@@ -399,7 +407,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   },
   counts(node, at) {
     const { fastCommits, slowCommits, heldBack, ownCommits, commitSeconds } = node;
-    const late = overdue(proposedAndOpen(node), at);
+    const late = overdue(uncommittedProposalTimes(node), at);
     return {
       fastCommits,
       slowCommits,

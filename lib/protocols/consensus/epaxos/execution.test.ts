@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../../core/random.ts";
-import { epaxosRules, executeWhatCan, freeStrangers } from "./epaxos.ts";
-import { noteCommitted } from "./pending.ts";
+import { epaxosRules, tryExecute, unblockIndependent } from "./epaxos.ts";
+import { markCommitted } from "./pending.ts";
 import { type Ctx, type Instance, instanceOf, interfere, newNode } from "./state.ts";
 
 const REPLICAS = 3;
@@ -86,7 +86,7 @@ test("whatever order commits come in, what may be executed is, after each of the
         instance.operation = commands[at];
         if (commands[at] !== null) known.add(at); // nothing may still become a command
         const before = executed.length;
-        freeStrangers(node, instance, ctx);
+        unblockIndependent(node, instance, ctx);
         freed += executed.length - before;
         check();
         continue;
@@ -104,8 +104,8 @@ test("whatever order commits come in, what may be executed is, after each of the
           isExecuted.add(at);
         },
       });
-      noteCommitted(node, instance);
-      executeWhatCan(node, instance, ctx);
+      markCommitted(node, instance);
+      tryExecute(node, instance, ctx);
       check();
       waited += node.blocked.size;
     }

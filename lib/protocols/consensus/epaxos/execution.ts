@@ -12,11 +12,24 @@
  * is one shorter.
  */
 import { dropExecuted } from "./memory.ts";
-import { enlist, forgetPending, type PendingOfKey, pendingBeside, uncommittedBefore } from "./pending.ts";
-import { type Ctx, type EPaxosNode, type Instance, interfere, isCommitted, noteWrite } from "./state.ts";
+import {
+  addPending,
+  type PendingOfKey,
+  pendingOnSameKey,
+  removePending,
+  uncommittedDependency,
+} from "./pending.ts";
+import {
+  type Ctx,
+  type EPaxosNode,
+  type Instance,
+  interfere,
+  isCommitted,
+  markRecentlyWritten,
+} from "./state.ts";
 
 /** A vertex in Tarjan's algorithm, which represents either an instance or a prefix of a pending list. */
-interface Mark {
+interface Vertex {
   readonly instance: Instance;
   /** For a prefix, the pending list, in which `instance` is at position `at`. For an instance, null. */
   readonly list: readonly Instance[] | null;
@@ -30,11 +43,11 @@ interface Mark {
 
 /** State of one depth-first search through an instance's dependencies. */
 interface Search {
-  readonly instances: Map<Instance, Mark>;
+  readonly instances: Map<Instance, Vertex>;
   /** Prefix vertices, keyed by their last instance. */
-  readonly prefixes: Map<Instance, Mark>;
-  readonly stack: Mark[];
-  readonly path: Mark[];
+  readonly prefixes: Map<Instance, Vertex>;
+  readonly stack: Vertex[];
+  readonly path: Vertex[];
 }
 
 /**
@@ -47,16 +60,16 @@ interface Search {
  */
 export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
   if (root.status === "executed") return true;
-  let stop = stopOf(node, root);
-  if (stop === null && comesAfterNothing(node, root)) {
+  let blocker = blockerOf(node, root);
+  if (blocker === null && hasNoPendingDependencies(node, root)) {
     apply(node, root, ctx); // The common case.
     return true;
   }
-  enlist(node, root);
+  addPending(node, root);
   const components: Instance[][] = [];
-  stop ??= search(node, root, components);
-  if (stop !== null) {
-    if (standsBehind(root) === null) waitFor(root, stop);
+  blocker ??= search(node, root, components);
+  if (blocker !== null) {
+    if (knownBlockerOf(root) === null) waitFor(root, blocker);
     return false;
   }
   for (const members of components) for (const instance of members) apply(node, instance, ctx);
@@ -64,11 +77,11 @@ export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
 }
 
 /** Returns an uncommitted instance that blocks `instance`, or null if none can be found without a search. */
-const stopOf = (node: EPaxosNode, instance: Instance): Instance | null =>
-  standsBehind(instance) ?? uncommittedBefore(node, instance);
+const blockerOf = (node: EPaxosNode, instance: Instance): Instance | null =>
+  knownBlockerOf(instance) ?? uncommittedDependency(node, instance);
 
 /** Follows the `waitsFor` chain and returns the uncommitted instance at its end, or null if there is none. */
-function standsBehind(instance: Instance): Instance | null {
+function knownBlockerOf(instance: Instance): Instance | null {
   let last = instance;
   while (last.waitsFor !== null && isCommitted(last.waitsFor)) last = last.waitsFor;
   // Compress the path, but only up to the last committed instance, because its blocker may turn out not to
@@ -86,7 +99,7 @@ function standsBehind(instance: Instance): Instance | null {
  * to assume that it interferes. They include commands on other keys and, if `known` is a read, other reads
  * and indirect waiters.
  */
-export function wakeStrangers(node: EPaxosNode, known: Instance): void {
+export function wakeIndependentWaiters(node: EPaxosNode, known: Instance): void {
   if (known.waiters === null) return;
   const { replica, index, operation } = known;
   for (const waiting of known.waiters) {
@@ -109,10 +122,10 @@ export function executeWoken(node: EPaxosNode, ctx: Ctx): void {
   }
 }
 
-function waitFor(instance: Instance, stop: Instance): void {
-  instance.waitsFor = stop;
-  stop.waiters ??= new Set();
-  stop.waiters.add(instance);
+function waitFor(instance: Instance, blocker: Instance): void {
+  instance.waitsFor = blocker;
+  blocker.waiters ??= new Set();
+  blocker.waiters.add(instance);
 }
 
 /**
@@ -124,21 +137,21 @@ function search(node: EPaxosNode, root: Instance, components: Instance[][]): Ins
   const { stack, path } = found;
   enter(found, root, null, 0);
   while (path.length > 0) {
-    const mark = path[path.length - 1];
-    const next = follow(node, found, mark);
+    const vertex = path[path.length - 1];
+    const next = followNextEdge(node, found, vertex);
     if (next === "entered") {
       const entered = path[path.length - 1];
-      const stop = entered.list === null ? stopOf(node, entered.instance) : null;
-      if (stop === null) continue;
+      const blocker = entered.list === null ? blockerOf(node, entered.instance) : null;
+      if (blocker === null) continue;
       // Every vertex on Tarjan's stack can reach this one, so all of them are blocked.
-      for (const { instance, list } of stack) if (list === null) waitFor(instance, stop);
-      return stop;
+      for (const { instance, list } of stack) if (list === null) waitFor(instance, blocker);
+      return blocker;
     }
     if (next === "known") continue;
     path.pop();
-    if (path.length > 0) path[path.length - 1].low = Math.min(path[path.length - 1].low, mark.low);
-    if (mark.low === mark.number) {
-      const members = component(stack, mark);
+    if (path.length > 0) path[path.length - 1].low = Math.min(path[path.length - 1].low, vertex.low);
+    if (vertex.low === vertex.number) {
+      const members = popComponent(stack, vertex);
       if (members.length > 0) components.push(members);
     }
   }
@@ -146,14 +159,14 @@ function search(node: EPaxosNode, root: Instance, components: Instance[][]): Ins
 }
 
 /** Returns whether `root` has no dependency that is committed but not yet executed. */
-function comesAfterNothing(node: EPaxosNode, root: Instance): boolean {
-  const pending = pendingBeside(node, root);
+function hasNoPendingDependencies(node: EPaxosNode, root: Instance): boolean {
+  const pending = pendingOnSameKey(node, root);
   if (pending === null) return true;
   const { deps } = root;
   for (let replica = 0; replica < node.group; replica++) {
     if (deps[replica] < 0) continue;
     for (let edge = 2 * replica; edge < 2 * replica + 2; edge++) {
-      const list = listBefore(root, pending, edge);
+      const list = pendingListOf(root, pending, edge);
       const first = list.length > 0 && list[0] === root ? 1 : 0;
       if (first < list.length && list[first].index <= deps[replica]) return false;
     }
@@ -161,38 +174,38 @@ function comesAfterNothing(node: EPaxosNode, root: Instance): boolean {
   return true;
 }
 
-const NOTHING: readonly Instance[] = [];
+const NO_INSTANCES: readonly Instance[] = [];
 
 /**
  * Returns the pending list that an instance's edge leads to. Edge 2r leads to replica r's writes, and edge 2r
  * + 1 to its reads, on which only a write depends.
  */
-function listBefore({ operation }: Instance, pending: PendingOfKey, edge: number): readonly Instance[] {
+function pendingListOf({ operation }: Instance, pending: PendingOfKey, edge: number): readonly Instance[] {
   if ((edge & 1) === 0) return pending.writes[edge >> 1];
-  return operation?.kind === "write" ? pending.reads[edge >> 1] : NOTHING;
+  return operation?.kind === "write" ? pending.reads[edge >> 1] : NO_INSTANCES;
 }
 
 /**
  * Follows a vertex's next edge. Returns "entered" if it leads to a new vertex, "known" if it leads to a
  * visited one or nowhere, and "done" if no edges remain.
  */
-function follow(node: EPaxosNode, found: Search, mark: Mark): "entered" | "known" | "done" {
-  const { instance, list, at } = mark;
-  const edge = mark.followed++;
+function followNextEdge(node: EPaxosNode, found: Search, vertex: Vertex): "entered" | "known" | "done" {
+  const { instance, list, at } = vertex;
+  const edge = vertex.followed++;
   if (list !== null) {
-    if (edge === 0) return go(found, mark, found.instances, instance, null, 0);
-    return edge === 1 && at > 0 ? go(found, mark, found.prefixes, list[at - 1], list, at - 1) : "done";
+    if (edge === 0) return visit(found, vertex, found.instances, instance, null, 0);
+    return edge === 1 && at > 0 ? visit(found, vertex, found.prefixes, list[at - 1], list, at - 1) : "done";
   }
   if (edge >= 2 * node.group) return "done";
-  const before = instance.pending === null ? NOTHING : listBefore(instance, instance.pending, edge);
+  const before = instance.pending === null ? NO_INSTANCES : pendingListOf(instance, instance.pending, edge);
   const last = lastUpTo(before, instance.deps[edge >> 1]);
-  return last < 0 ? "known" : go(found, mark, found.prefixes, before[last], before, last);
+  return last < 0 ? "known" : visit(found, vertex, found.prefixes, before[last], before, last);
 }
 
-function go(
+function visit(
   found: Search,
-  from: Mark,
-  marks: Map<Instance, Mark>,
+  from: Vertex,
+  marks: Map<Instance, Vertex>,
   instance: Instance,
   list: readonly Instance[] | null,
   at: number,
@@ -209,10 +222,10 @@ function go(
 function enter(found: Search, instance: Instance, list: readonly Instance[] | null, at: number): void {
   const { instances, prefixes, stack, path } = found;
   const number = instances.size + prefixes.size;
-  const mark: Mark = { instance, list, at, number, low: number, onStack: true, followed: 0 };
-  (list === null ? instances : prefixes).set(instance, mark);
-  stack.push(mark);
-  path.push(mark);
+  const vertex: Vertex = { instance, list, at, number, low: number, onStack: true, followed: 0 };
+  (list === null ? instances : prefixes).set(instance, vertex);
+  stack.push(vertex);
+  path.push(vertex);
 }
 
 /**
@@ -229,13 +242,13 @@ function lastUpTo(list: readonly Instance[], index: number): number {
 }
 
 /** Pops the component rooted at `root` off the stack, and returns its instances in execution order. */
-function component(stack: Mark[], root: Mark): Instance[] {
+function popComponent(stack: Vertex[], root: Vertex): Instance[] {
   const members: Instance[] = [];
   for (;;) {
-    const mark = stack.pop() as Mark;
-    mark.onStack = false;
-    if (mark.list === null) members.push(mark.instance);
-    if (mark === root) break;
+    const vertex = stack.pop() as Vertex;
+    vertex.onStack = false;
+    if (vertex.list === null) members.push(vertex.instance);
+    if (vertex === root) break;
   }
   return members.sort((a, b) => a.seq - b.seq || a.replica - b.replica || a.index - b.index);
 }
@@ -243,7 +256,7 @@ function component(stack: Mark[], root: Mark): Instance[] {
 function apply(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   const { operation, replica } = instance;
   instance.status = "executed";
-  forgetPending(instance);
+  removePending(instance);
   instance.waitsFor = null; // Otherwise, the last instance of a chain would keep the whole chain in memory.
   if (instance.waiters !== null) for (const waiting of instance.waiters) node.woken.push(waiting);
   instance.waiters = null;
@@ -260,7 +273,7 @@ function apply(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
     key.value = operation.id;
     key.version++;
     node.writes++;
-    noteWrite(node, key);
+    markRecentlyWritten(node, key);
   }
   if (replica === node.id) ctx.reply(operation, operation.kind === "write" ? operation.id : key.value);
 }

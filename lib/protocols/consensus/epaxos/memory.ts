@@ -11,7 +11,7 @@
  * peers have dropped it.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { enlist, noteCommitted } from "./pending.ts";
+import { addPending, markCommitted } from "./pending.ts";
 import { recordOf } from "./records.ts";
 import {
   type Ctx,
@@ -20,9 +20,9 @@ import {
   type EPaxosNode,
   instanceOf,
   isCommitted,
-  noteConflict,
+  recordConflict,
 } from "./state.ts";
-import { greatest } from "./vectors.ts";
+import { elementwiseMax } from "./vectors.ts";
 
 /**
  * Persists the commits learned since the last checkpoint. Once they are durable, the replica may report its
@@ -30,7 +30,7 @@ import { greatest } from "./vectors.ts";
  */
 export function checkpoint(node: EPaxosNode, ctx: Ctx): void {
   const saved = node.executedAt[node.id];
-  if (node.unsaved.length === 0 && greatest(saved, node.executed) === saved) return;
+  if (node.unsaved.length === 0 && elementwiseMax(saved, node.executed) === saved) return;
   if (node.unsaved.length > 0) ctx.rules.saveHeard(node, ctx);
   node.unsaved = [];
   ctx.send(node.id, { kind: "saved", executed: [...node.executed] });
@@ -59,20 +59,20 @@ export function restore(node: EPaxosNode, disk: EPaxosDurable, ctx: Ctx): void {
       forgot: record.replica === node.id && ctx.settings.fastVotes === "first",
     });
     if (isCommitted(instance)) {
-      noteCommitted(node, instance);
-      enlist(node, instance);
-    } else noteConflict(node, instance);
+      markCommitted(node, instance);
+      addPending(node, instance);
+    } else recordConflict(node, instance);
     if (record.replica === node.id) node.next = Math.max(node.next, record.index + 1);
   }
 }
 
 /** Records replica `by`'s durable execution progress. `by` may be this replica. */
-export function noteExecutedAt(node: EPaxosNode, by: NodeId, executed: readonly number[]): void {
+export function recordExecutedAt(node: EPaxosNode, by: NodeId, executed: readonly number[]): void {
   const known = node.executedAt[by];
-  const now = greatest(known, executed);
+  const now = elementwiseMax(known, executed);
   if (now === known) return; // The common case, because progress changes only once per checkpoint.
   node.executedAt[by] = now;
-  noteExecutedEverywhere(node, leastExecuted(node, known, now));
+  recordExecutedEverywhere(node, leastExecuted(node, known, now));
 }
 
 /**
@@ -100,8 +100,8 @@ function leastExecuted(
 }
 
 /** Records the progress that all replicas have reached, and drops the instances that it covers. */
-export function noteExecutedEverywhere(node: EPaxosNode, executed: readonly number[]): void {
-  const now = greatest(node.executedEverywhere, executed);
+export function recordExecutedEverywhere(node: EPaxosNode, executed: readonly number[]): void {
+  const now = elementwiseMax(node.executedEverywhere, executed);
   if (now === node.executedEverywhere) return;
   node.executedEverywhere = now;
   for (let replica = 0; replica < node.group; replica++) dropExecuted(node, replica);
@@ -118,7 +118,7 @@ export function dropExecuted(node: EPaxosNode, replica: NodeId): void {
     const operation = log.get(index)?.operation ?? null;
     const known = operation === null ? undefined : node.conflicts.get(operation.key);
     if (operation === null || known === undefined) continue;
-    (operation.kind === "write" ? known.goneWrites : known.goneReads)[replica] = index;
+    (operation.kind === "write" ? known.droppedWrites : known.droppedReads)[replica] = index;
   }
   if (end > log.first) log.dropBefore(end);
 }

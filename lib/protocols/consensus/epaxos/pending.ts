@@ -14,7 +14,7 @@ import {
   instanceOf,
   interfere,
   isCommitted,
-  noteConflict,
+  recordConflict,
 } from "./state.ts";
 import { perReplica } from "./vectors.ts";
 
@@ -29,22 +29,22 @@ export interface PendingOfKey {
  * Above this many pending instances on a key, hold back requests even if `patience` has not elapsed, because
  * it may be longer than the run.
  */
-const MANY = 1000;
+const MAX_PENDING_PER_KEY = 1000;
 
 /**
  * Returns whether new commands on `key` must be held back, because a pending one has waited longer than
  * `patience` or too many are pending. Otherwise, new commands could keep extending the dependency chain
  * (execution livelock).
  */
-export function isBehind(node: EPaxosNode, key: number, ctx: Ctx): boolean {
+export function isBacklogged(node: EPaxosNode, key: number, ctx: Ctx): boolean {
   const pending = node.pending.get(key);
   if (pending === undefined || pending.count === 0) return false;
-  if (pending.count > MANY) return true;
+  if (pending.count > MAX_PENDING_PER_KEY) return true;
   const since = ctx.localTime() - ctx.settings.patience;
   const { writes, reads } = pending;
   for (let replica = 0; replica < node.group; replica++)
     for (const list of [writes[replica], reads[replica]])
-      if (list.length > 0 && list[0].touched < since) return true;
+      if (list.length > 0 && list[0].lastActivity < since) return true;
   return false;
 }
 
@@ -60,10 +60,10 @@ export function holdBack(node: EPaxosNode, operation: Operation): void {
 }
 
 /** Removes and returns the held requests whose keys are no longer backlogged. */
-export function letGo(node: EPaxosNode, ctx: Ctx): Operation[] {
+export function releaseHeldRequests(node: EPaxosNode, ctx: Ctx): Operation[] {
   const free: Operation[] = [];
   for (const [key, held] of node.held) {
-    if (isBehind(node, key, ctx)) continue;
+    if (isBacklogged(node, key, ctx)) continue;
     node.held.delete(key);
     free.push(...held.values());
   }
@@ -71,18 +71,18 @@ export function letGo(node: EPaxosNode, ctx: Ctx): Operation[] {
 }
 
 /** Marks an instance as committed with its current attributes. */
-export function noteCommitted(node: EPaxosNode, instance: Instance): void {
+export function markCommitted(node: EPaxosNode, instance: Instance): void {
   instance.status = "committed";
   instance.lead = null;
   instance.waitsFor = null; // Execution will determine the blocker, if any.
-  noteConflict(node, instance);
+  recordConflict(node, instance);
 }
 
 /**
  * Adds an instance to its key's pending list. Most instances execute as soon as they commit and are never
  * added.
  */
-export function enlist(node: EPaxosNode, instance: Instance): void {
+export function addPending(node: EPaxosNode, instance: Instance): void {
   if (instance.operation === null || instance.pending !== null) return; // A no-op interferes with nothing.
   instance.pending = pendingOf(node, instance.operation.key);
   instance.pending.count++;
@@ -94,7 +94,7 @@ export function enlist(node: EPaxosNode, instance: Instance): void {
 }
 
 /** Removes an executed instance from its pending list. */
-export function forgetPending(instance: Instance): void {
+export function removePending(instance: Instance): void {
   if (instance.pending === null) return;
   const list = listOf(instance, instance.pending);
   instance.pending.count--;
@@ -108,7 +108,7 @@ const listOf = ({ operation, replica }: Instance, { writes, reads }: PendingOfKe
   (operation?.kind === "write" ? writes : reads)[replica];
 
 /** Returns the pending lists for an instance's key, whether or not the instance is in them, or null. */
-export const pendingBeside = (node: EPaxosNode, { operation, pending }: Instance): PendingOfKey | null =>
+export const pendingOnSameKey = (node: EPaxosNode, { operation, pending }: Instance): PendingOfKey | null =>
   operation === null ? null : (pending ?? node.pending.get(operation.key) ?? null);
 
 const none = (): Instance[] => [];
@@ -128,7 +128,7 @@ function pendingOf(node: EPaxosNode, key: number): PendingOfKey {
  * `deps[r]` covers all of replica r's instances up to that index. An instance whose command is known not to
  * interfere is skipped, because it can commit only that command or a no-op.
  */
-export function uncommittedBefore(node: EPaxosNode, { deps, operation }: Instance): Instance | null {
+export function uncommittedDependency(node: EPaxosNode, { deps, operation }: Instance): Instance | null {
   for (let replica = 0; replica < node.group; replica++) {
     if (deps[replica] < node.gaps[replica]) continue;
     const log = node.logs[replica];
@@ -153,7 +153,7 @@ function firstGap(node: EPaxosNode, replica: number): number {
 }
 
 /** Returns the proposal times of this replica's uncommitted commands. */
-export function proposedAndOpen({ id, logs, gaps, next }: EPaxosNode): number[] {
+export function uncommittedProposalTimes({ id, logs, gaps, next }: EPaxosNode): number[] {
   const proposed: number[] = [];
   for (let index = gaps[id]; index < next; index++) {
     const instance = logs[id].get(index);

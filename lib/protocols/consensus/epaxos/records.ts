@@ -45,11 +45,11 @@ export function save(instance: Instance, ctx: Ctx): void {
 }
 
 /** Exclusive upper bound on replica IDs, used to pack an instance's index and replica into one map key. */
-const MOST_REPLICAS = 2 ** 20;
+const REPLICA_ID_LIMIT = 2 ** 20;
 
 export const durable = {
   empty: (): EPaxosDurable => ({ instances: new Map() }),
   store(disk: EPaxosDurable, record: object): void {
-    for (const one of recordsOf(record)) disk.instances.set(one.index * MOST_REPLICAS + one.replica, one);
+    for (const one of recordsOf(record)) disk.instances.set(one.index * REPLICA_ID_LIMIT + one.replica, one);
   },
 };

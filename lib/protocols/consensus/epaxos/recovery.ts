@@ -12,37 +12,37 @@
  * have voted for the command leader's attributes.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { countVotes, except, firstNodes, includes, just } from "../vote-sets.ts";
+import { countVotes, except, firstNodes, includes, singleton } from "../vote-sets.ts";
 import { save } from "./records.ts";
-import { beginAccept, beginPreAccept, type EPaxosRules, newLead, sendLead } from "./rounds.ts";
+import { beginAccept, beginPreAccept, broadcastRound, type EPaxosRules, newRound } from "./rounds.ts";
 import {
   type Ctx,
   type EPaxosMessage,
   type EPaxosNode,
   type Instance,
-  type Lead,
+  type Round,
   sameAttributes,
 } from "./state.ts";
-import { beginTrial, type Trace } from "./trial.ts";
+import { beginTryPreAccept, type Trace } from "./trial.ts";
 
-type Promised = Extract<EPaxosMessage, { kind: "promise" }>;
+type PromiseMessage = Extract<EPaxosMessage, { kind: "promise" }>;
 
 /**
  * Starts recovery by sending Prepare with a ballot higher than any that this replica has seen for the
  * instance.
  */
-export function takeOver(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
+export function startRecovery(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   const ballot = (Math.floor(instance.ballot / node.group) + 1) * node.group + node.id;
   node.recoveries++;
   const own = { by: node.id, promise: promiseOf(instance, ballot, ctx.rules) };
   instance.ballot = ballot;
-  instance.lead = newLead(node, "prepare", ballot, { seq: 0, deps: [] }, ctx);
+  instance.lead = newRound(node, "prepare", ballot, { seq: 0, deps: [] }, ctx);
   instance.lead.promises.push(own);
   save(instance, ctx);
-  sendLead(instance, ctx);
+  broadcastRound(instance, ctx);
 }
 
-function promiseOf(instance: Instance, ballot: number, rules: EPaxosRules): Promised {
+function promiseOf(instance: Instance, ballot: number, rules: EPaxosRules): PromiseMessage {
   const { replica, index, operation, seq, deps, status, voted, quorum } = instance;
   const forgot = rules.hasForgotten(instance);
   return { kind: "promise", ballot, replica, index, operation, seq, deps, status, voted, quorum, forgot };
@@ -52,19 +52,19 @@ function promiseOf(instance: Instance, ballot: number, rules: EPaxosRules): Prom
  * Handles Prepare by promising `ballot` and reporting the last vote. Returns false if a higher ballot was
  * already promised.
  */
-export function answerPrepare(instance: Instance, ballot: number, from: NodeId, ctx: Ctx): boolean {
+export function handlePrepare(instance: Instance, ballot: number, from: NodeId, ctx: Ctx): boolean {
   if (ballot < instance.ballot || !ctx.rules.mayVote(instance, ballot)) return false;
   instance.ballot = ballot;
   instance.lead = null;
-  instance.touched = ctx.localTime();
+  instance.lastActivity = ctx.localTime();
   ctx.rules.saveVote(instance, ctx);
   ctx.send(from, promiseOf(instance, ballot, ctx.rules));
   return true;
 }
 
 /** Decides how to finish the instance once a majority has promised (Figure 3, lines 28–40). */
-export function considerPromises(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
-  const { promises, ballot } = instance.lead as Lead;
+export function decideRecovery(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
+  const { promises, ballot } = instance.lead as Round;
   const highest = Math.max(...promises.map(({ promise }) => promise.voted));
   const latest = promises
     .map(({ promise }) => promise)
@@ -75,14 +75,14 @@ export function considerPromises(node: EPaxosNode, instance: Instance, ctx: Ctx)
     return;
   }
   // A fast commit is possible only in the initial ballot, whose number is the command leader's ID.
-  const find = ctx.settings.fastVotes === "first" ? traceOfFirstAnswers : traceOfFastCommit;
+  const find = ctx.settings.fastVotes === "first" ? findTraceInAnyQuorum : findTraceInNamedQuorum;
   const trace =
     highest === instance.replica
       ? find(promises, instance.replica, node.group, ctx.settings.fastQuorum)
       : null;
   const read = trace === null ? "ignore" : ctx.rules.readTrace(trace.votes, node.group);
   if (trace !== null && read === "accept") beginAccept(node, instance, ballot, trace.command, ctx);
-  else if (trace !== null && read === "try") beginTrial(node, instance, trace, ctx);
+  else if (trace !== null && read === "try") beginTryPreAccept(node, instance, trace, ctx);
   else {
     const known = latest.find((p) => p.status === "preaccepted");
     beginPreAccept(node, instance, ballot, known?.operation ?? null, false, ctx);
@@ -91,7 +91,7 @@ export function considerPromises(node: EPaxosNode, instance: Instance, ctx: Ctx)
 
 /** Finds identical votes that could be part of a fast commit. Returns null if a fast commit is ruled out. */
 type FindTrace = (
-  promises: Lead["promises"],
+  promises: Round["promises"],
   leader: NodeId,
   group: number,
   fastQuorum: number,
@@ -102,16 +102,16 @@ type FindTrace = (
  * command leader's attributes and those that have not responded. A leader that has restarted cannot rule out
  * a commit, but its vote counts.
  */
-const traceOfFirstAnswers: FindTrace = (promises, leader, group, fastQuorum) => {
+const findTraceInAnyQuorum: FindTrace = (promises, leader, group, fastQuorum) => {
   const own = promises.find(({ by }) => by === leader)?.promise;
   // If the leader had committed, it would have replied with Commit.
   if (own !== undefined && !own.forgot) return null;
-  const votes: Promised[] = [];
+  const votes: PromiseMessage[] = [];
   let quorum = firstNodes(group);
   for (const { by, promise } of promises) {
     if (by === leader) continue;
     if (promise.voted === leader && promise.quorum !== 0) votes.push(promise);
-    else quorum = except(quorum, just(by));
+    else quorum = except(quorum, singleton(by));
   }
   const spare = countVotes(quorum) - fastQuorum;
   const command = votes[0] ?? own;
@@ -122,7 +122,7 @@ const traceOfFirstAnswers: FindTrace = (promises, leader, group, fastQuorum) => 
  * Finds a trace when the fast quorum is named. A fast commit is ruled out if the command leader has promised,
  * or if a responding member's vote is missing or different.
  */
-const traceOfFastCommit: FindTrace = (promises, leader) => {
+const findTraceInNamedQuorum: FindTrace = (promises, leader) => {
   if (promises.some(({ by }) => by === leader)) return null;
   const quorum = promises.find(({ promise }) => promise.voted === leader)?.promise.quorum ?? 0;
   const votes = promises.filter(({ by }) => includes(quorum, by)).map(({ promise }) => promise);

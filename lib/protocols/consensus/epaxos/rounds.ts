@@ -3,7 +3,7 @@
  * 2013, §4.3 and Figure 2).
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { firstNodes, inBoth, includes, including, just, type NodeSet } from "../vote-sets.ts";
+import { firstNodes, includes, including, intersection, type NodeSet, singleton } from "../vote-sets.ts";
 import {
   type Attributes,
   attributesFor,
@@ -11,14 +11,14 @@ import {
   type EPaxosMessage,
   type EPaxosNode,
   type Instance,
-  type Lead,
-  noteConflict,
+  type Round,
+  recordConflict,
   sameAttributes,
   type TryPreAccept,
   type Verdict,
 } from "./state.ts";
 
-export type Of<K extends EPaxosMessage["kind"]> = Extract<EPaxosMessage, { kind: K }>;
+export type MessageOf<K extends EPaxosMessage["kind"]> = Extract<EPaxosMessage, { kind: K }>;
 
 /** The safety-critical decisions. A mutant injects a known bug by replacing one of them. */
 export interface EPaxosRules {
@@ -28,9 +28,9 @@ export interface EPaxosRules {
    */
   mayCommitFast(answers: number, alike: boolean, fastQuorum: number): boolean;
   /** Returns whether a reply from `from` counts toward the fast quorum. */
-  isOfFastQuorum(lead: Lead, from: NodeId): boolean;
+  isOfFastQuorum(lead: Round, from: NodeId): boolean;
   /** Returns the attributes for a PreAccept reply: the leader's, extended with locally known conflicts. */
-  answerTo(node: EPaxosNode, instance: Instance, m: Of<"preAccept">): Attributes;
+  answerTo(node: EPaxosNode, instance: Instance, m: MessageOf<"preAccept">): Attributes;
   /** Merges a reply into the slow path's attributes, which are the union of all replies. */
   merge(known: Attributes, answer: Attributes): Attributes;
   /** Returns the quorum size for the slow path and for recovery. */
@@ -70,18 +70,18 @@ export function vote(
   instance.operation = command.operation;
   instance.seq = command.seq;
   instance.deps = command.deps;
-  noteConflict(node, instance);
+  recordConflict(node, instance);
 }
 
 /** Creates the leader's state for a new round, with only its own vote counted. */
-export function newLead(
+export function newRound(
   node: EPaxosNode,
-  phase: Lead["phase"],
+  phase: Round["phase"],
   ballot: number,
   { seq, deps }: Attributes,
   ctx: Ctx,
-): Lead {
-  const answers = just(node.id);
+): Round {
+  const answers = singleton(node.id);
   const begun = ctx.localTime();
   return {
     proposed: begun,
@@ -89,10 +89,10 @@ export function newLead(
     ballot,
     answers,
     quorum: 0,
-    fastAnswers: 0,
-    alike: null,
+    fastReplies: 0,
+    fastAttributes: null,
     fast: true,
-    begun,
+    startedAt: begun,
     seq,
     deps,
     promises: [],
@@ -103,8 +103,8 @@ export function newLead(
 /**
  * Returns a quorum of `size` replicas: this one and its fastest peers. Ties go to the next ID in ring order.
  */
-function nearest({ id, group, lag }: EPaxosNode, size: number): NodeSet {
-  let quorum = just(id);
+function fastestQuorum({ id, group, lag }: EPaxosNode, size: number): NodeSet {
+  let quorum = singleton(id);
   for (let k = 1; k < size; k++) {
     let best = -1;
     for (let step = 1; step < group; step++) {
@@ -126,17 +126,17 @@ export function beginPreAccept(
   ctx: Ctx,
 ): void {
   const { seq, deps } = attributesFor(node, operation, instance);
-  const anybody = ctx.settings.fastVotes === "first";
-  const everybody = firstNodes(node.group);
-  const quorum = fast ? (anybody ? everybody : nearest(node, ctx.settings.fastQuorum)) : 0;
+  const usesFirstReplies = ctx.settings.fastVotes === "first";
+  const allReplicas = firstNodes(node.group);
+  const quorum = fast ? (usesFirstReplies ? allReplicas : fastestQuorum(node, ctx.settings.fastQuorum)) : 0;
   vote(node, instance, "preaccepted", ballot, { seq, deps, operation }, quorum);
-  instance.lead = newLead(node, "preaccept", ballot, { seq, deps }, ctx);
+  instance.lead = newRound(node, "preaccept", ballot, { seq, deps }, ctx);
   instance.lead.quorum = quorum;
-  instance.lead.fastAnswers = inBoth(quorum, just(node.id));
-  if (anybody) instance.lead.alike = { seq, deps }; // Replies must match the leader's own attributes.
-  instance.touched = ctx.localTime();
+  instance.lead.fastReplies = intersection(quorum, singleton(node.id));
+  if (usesFirstReplies) instance.lead.fastAttributes = { seq, deps }; // Replies must match the leader's own attributes.
+  instance.lastActivity = ctx.localTime();
   ctx.rules.saveVote(instance, ctx);
-  sendLead(instance, ctx);
+  broadcastRound(instance, ctx);
 }
 
 /** Starts phase 2 (Accept), which commits the attributes once a majority accepts them. */
@@ -149,15 +149,15 @@ export function beginAccept(
 ): void {
   const proposed = instance.lead?.proposed;
   vote(node, instance, "accepted", ballot, command);
-  instance.lead = newLead(node, "accept", ballot, command, ctx);
+  instance.lead = newRound(node, "accept", ballot, command, ctx);
   if (proposed !== undefined) instance.lead.proposed = proposed;
-  instance.touched = ctx.localTime();
+  instance.lastActivity = ctx.localTime();
   ctx.rules.saveVote(instance, ctx);
-  sendLead(instance, ctx);
+  broadcastRound(instance, ctx);
 }
 
 /** Broadcasts or retransmits the request for the round that this replica is leading. */
-export function sendLead(instance: Instance, ctx: Ctx): void {
+export function broadcastRound(instance: Instance, ctx: Ctx): void {
   const { replica, index, operation, quorum, lead } = instance;
   if (lead === null) return;
   const { ballot, seq, deps, phase } = lead;
@@ -169,14 +169,20 @@ export function sendLead(instance: Instance, ctx: Ctx): void {
 }
 
 /** Records a PreAccept reply and updates the sender's latency estimate. */
-export function noteAnswer(node: EPaxosNode, lead: Lead, m: Attributes, from: NodeId, ctx: Ctx): void {
+export function recordPreAcceptReply(
+  node: EPaxosNode,
+  lead: Round,
+  m: Attributes,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   lead.answers = including(lead.answers, from);
-  const took = ctx.localTime() - lead.begun;
+  const took = ctx.localTime() - lead.startedAt;
   node.lag[from] = node.lag[from] === 0 ? took : node.lag[from] + (took - node.lag[from]) / 8;
   if (ctx.rules.isOfFastQuorum(lead, from)) {
-    lead.fastAnswers = including(lead.fastAnswers, from);
-    if (lead.alike === null) lead.alike = m;
-    else if (!sameAttributes(m, lead.alike)) lead.fast = false;
+    lead.fastReplies = including(lead.fastReplies, from);
+    if (lead.fastAttributes === null) lead.fastAttributes = m;
+    else if (!sameAttributes(m, lead.fastAttributes)) lead.fast = false;
   }
   if (sameAttributes(m, lead)) return;
   const merged = ctx.rules.merge(lead, m);

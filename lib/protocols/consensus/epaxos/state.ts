@@ -10,7 +10,7 @@ import type { NodeSet } from "../vote-sets.ts";
 import type { PendingOfKey } from "./pending.ts";
 import type { EPaxosRules } from "./rounds.ts";
 import type { Settings } from "./settings.ts";
-import { comesAfterNone, greatest, noDeps, perReplica } from "./vectors.ts";
+import { elementwiseMax, noDeps, perReplica, sharedEmptyDeps } from "./vectors.ts";
 
 export type Ctx = Context<Settings, EPaxosMessage, EPaxosRules>;
 
@@ -23,26 +23,26 @@ export interface Attributes {
   readonly deps: readonly number[];
 }
 
-interface OfInstance {
+interface InstanceId {
   /** The replica that owns the instance. `index` is the instance's position in that replica's log. */
   readonly replica: NodeId;
   readonly index: number;
 }
-interface Command extends OfInstance, Attributes {
+interface Command extends InstanceId, Attributes {
   /** Null for a no-op, which recovery commits if it finds no command. */
   readonly operation: Operation | null;
 }
 
 export type EPaxosMessage =
   | (Command & { readonly kind: "preAccept"; readonly ballot: number; readonly quorum: NodeSet })
-  | (OfInstance &
+  | (InstanceId &
       Attributes & {
         readonly kind: "preAccepted";
         readonly ballot: number;
         readonly executed: readonly number[];
       })
   | (Command & { readonly kind: "accept"; readonly ballot: number })
-  | (OfInstance & {
+  | (InstanceId & {
       readonly kind: "accepted";
       readonly ballot: number;
       readonly executed: readonly number[];
@@ -53,8 +53,8 @@ export type EPaxosMessage =
    * Requests Commit for an instance, if it has committed. `lacks` is true if the sender needs the command
    * too.
    */
-  | (OfInstance & { readonly kind: "ask"; readonly lacks: boolean })
-  | (OfInstance & { readonly kind: "prepare"; readonly ballot: number })
+  | (InstanceId & { readonly kind: "ask"; readonly lacks: boolean })
+  | (InstanceId & { readonly kind: "prepare"; readonly ballot: number })
   | (Command & {
       readonly kind: "promise";
       readonly ballot: number;
@@ -67,8 +67,8 @@ export type EPaxosMessage =
       readonly forgot: boolean;
     })
   | TryPreAccept
-  | (OfInstance & { readonly kind: "tried"; readonly ballot: number; readonly verdict: Verdict })
-  | (OfInstance & { readonly kind: "refused"; readonly ballot: number })
+  | (InstanceId & { readonly kind: "tried"; readonly ballot: number; readonly verdict: Verdict })
+  | (InstanceId & { readonly kind: "refused"; readonly ballot: number })
   /** Sent by a replica to itself. Arrives once the checkpoint that covers `executed` is durable. */
   | { readonly kind: "saved"; readonly executed: readonly number[] };
 
@@ -116,15 +116,15 @@ export interface Instance {
    */
   forgot: boolean;
   /** The round that this replica is leading for the instance, or null. */
-  lead: Lead | null;
+  lead: Round | null;
   /** Local time of the last activity on this instance. */
-  touched: number;
+  lastActivity: number;
   /**
    * Multiplier for the instance's timeout. It starts higher on replicas that are later in the recovery order.
    */
-  calm: number;
+  backoff: number;
   /** Whether this replica has queried the command leader. If so, the next timeout starts recovery. */
-  asked: boolean;
+  queriedLeader: boolean;
   /** The instance that blocks this one's execution, directly or transitively, or null. */
   waitsFor: Instance | null;
   /** The pending lists for this instance's key while the instance is in them, and null otherwise. */
@@ -134,7 +134,7 @@ export interface Instance {
 }
 
 /** The leader's state for one phase of one ballot of an instance. */
-export interface Lead {
+export interface Round {
   phase: "preaccept" | "accept" | "prepare" | "try";
   ballot: number;
   /** Replicas that have replied, including this one. */
@@ -142,13 +142,13 @@ export interface Lead {
   /** Replicas whose replies count toward the fast path, or 0 if the fast path is disabled. */
   quorum: NodeSet;
   /** Members of `quorum` that have replied. */
-  fastAnswers: NodeSet;
+  fastReplies: NodeSet;
   /** The attributes that all fast-quorum replies must match, or null until the first reply sets them. */
-  alike: Attributes | null;
+  fastAttributes: Attributes | null;
   /** True while all fast-quorum replies match. */
   fast: boolean;
   /** Local time at which this round started. */
-  begun: number;
+  startedAt: number;
   /** Local time at which this leader started its first round on the instance. */
   proposed: number;
   /** `seq` and `deps` accumulate the union of all replies, for the slow path. */
@@ -179,8 +179,8 @@ export interface KeyConflicts {
   readonly writes: number[];
   readonly reads: number[];
   /** Each replica's latest write and latest read among the garbage-collected instances. */
-  readonly goneWrites: number[];
-  readonly goneReads: number[];
+  readonly droppedWrites: number[];
+  readonly droppedReads: number[];
   /** The highest sequence numbers of any write and any read. Reads may share a sequence number. */
   writeSeq: number;
   readSeq: number;
@@ -225,7 +225,7 @@ export interface EPaxosNode {
    * For each replica, a moving average of the time from first seeing one of its commands to learning the
    * commit.
    */
-  readonly usual: number[];
+  readonly meanCommitTime: number[];
   /** Local time of the last PreAccept or Commit received from each replica. */
   readonly heardAt: number[];
   /**
@@ -254,24 +254,24 @@ export interface EPaxosNode {
 }
 
 /** Number of recently written keys that the invariant compares. Comparing all keys would be too slow. */
-const COMPARED = 16;
+const KEYS_COMPARED = 16;
 
 /** Moves a key that was just written into the tail of `stored`, so that the invariant checks it. */
-export function noteWrite({ stored, writes }: EPaxosNode, state: KeyState): void {
-  const first = stored.length - COMPARED;
+export function markRecentlyWritten({ stored, writes }: EPaxosNode, state: KeyState): void {
+  const first = stored.length - KEYS_COMPARED;
   if (state.place >= first) return;
-  const other = stored[first + (writes % COMPARED)];
+  const other = stored[first + (writes % KEYS_COMPARED)];
   [stored[state.place], stored[other.place]] = [other, state];
   [state.place, other.place] = [other.place, state.place];
 }
 
 /** Checks that two replicas agree on each recently written key that is at the same version on both. */
 export function sameValues(a: EPaxosNode, b: EPaxosNode): boolean {
-  return agreesWith(a, b) && (b.stored.length <= COMPARED || agreesWith(b, a));
+  return agreesWith(a, b) && (b.stored.length <= KEYS_COMPARED || agreesWith(b, a));
 }
 
 function agreesWith({ stored }: EPaxosNode, { store }: EPaxosNode): boolean {
-  for (let i = Math.max(0, stored.length - COMPARED); i < stored.length; i++) {
+  for (let i = Math.max(0, stored.length - KEYS_COMPARED); i < stored.length; i++) {
     const { key, value, version } = stored[i];
     const other = store.get(key);
     if (other !== undefined && other.version === version && other.value !== value) return false;
@@ -293,7 +293,7 @@ export const newNode = (id: NodeId, group: number): EPaxosNode => ({
   stored: [],
   applied: new IdSet(),
   lag: new Array<number>(group).fill(0),
-  usual: new Array<number>(group).fill(0),
+  meanCommitTime: new Array<number>(group).fill(0),
   heardAt: new Array<number>(group).fill(Number.NEGATIVE_INFINITY),
   blocked: new Set(),
   woken: [],
@@ -320,17 +320,17 @@ export function instanceOf(node: EPaxosNode, replica: NodeId, index: number): In
     index,
     operation: null,
     seq: 0,
-    deps: comesAfterNone(node.group),
+    deps: sharedEmptyDeps(node.group),
     status: "none",
     ballot: replica, // The initial ballot is the command leader's ID.
     voted: -1,
     quorum: 0,
     forgot: false,
     lead: null,
-    touched: 0,
-    asked: false,
+    lastActivity: 0,
+    queriedLeader: false,
     // Stagger recovery in ring order, so that the command leader and its successor time out first.
-    calm: Math.max(1, (node.id - replica + node.group) % node.group),
+    backoff: Math.max(1, (node.id - replica + node.group) % node.group),
     waitsFor: null,
     pending: null,
     waiters: null,
@@ -353,7 +353,7 @@ export function attributesFor(
   operation: Operation | null,
   { replica, index, voted, seq, deps }: Instance,
 ): Attributes {
-  const latest = (voted < 0 ? comesAfterNone(node.group) : deps).slice();
+  const latest = (voted < 0 ? sharedEmptyDeps(node.group) : deps).slice();
   const before = voted < 0 ? 0 : seq;
   const known = operation === null ? undefined : node.conflicts.get(operation.key);
   if (operation === null || known === undefined)
@@ -378,7 +378,7 @@ export function interfere(a: Operation | null, b: Operation | null): boolean {
 }
 
 /** Records an instance in its key's conflict table. */
-export function noteConflict(node: EPaxosNode, instance: Instance): void {
+export function recordConflict(node: EPaxosNode, instance: Instance): void {
   const { operation, replica, index, seq } = instance;
   if (operation === null) return;
   let known = node.conflicts.get(operation.key);
@@ -387,8 +387,8 @@ export function noteConflict(node: EPaxosNode, instance: Instance): void {
     known = {
       writes: noDeps(group),
       reads: noDeps(group),
-      goneWrites: noDeps(group),
-      goneReads: noDeps(group),
+      droppedWrites: noDeps(group),
+      droppedReads: noDeps(group),
       writeSeq: 0,
       readSeq: 0,
     };
@@ -404,7 +404,7 @@ export function noteConflict(node: EPaxosNode, instance: Instance): void {
 /** Merges two sets of attributes by taking the maximum of `seq` and of each dependency. */
 export const union = (a: Attributes, b: Attributes): Attributes => ({
   seq: Math.max(a.seq, b.seq),
-  deps: greatest(a.deps, b.deps),
+  deps: elementwiseMax(a.deps, b.deps),
 });
 
 export function sameAttributes(a: Attributes, b: Attributes): boolean {

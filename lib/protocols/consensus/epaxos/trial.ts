@@ -31,17 +31,17 @@
  * each other until an unreachable replica returns, because only that replica knows which came first.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { countVotes, except, includes, including, just, type NodeSet } from "../vote-sets.ts";
-import { beginAccept, beginPreAccept, newLead, sendLead } from "./rounds.ts";
+import { countVotes, except, includes, including, type NodeSet, singleton } from "../vote-sets.ts";
+import { beginAccept, beginPreAccept, broadcastRound, newRound } from "./rounds.ts";
 import {
   type Attributes,
   type Ctx,
   type EPaxosNode,
   type Instance,
   interfere,
-  type Lead,
   latestInterfering,
-  noteConflict,
+  type Round,
+  recordConflict,
   sameAttributes,
   type TryPreAccept,
   type Verdict,
@@ -51,7 +51,7 @@ import {
  * Returns the smallest safe fast quorum. Up to seven replicas, this is the paper's optimized size. Beyond
  * that, recoveries could wait in a cycle, so it is the basic protocol's size.
  */
-export function leastFastQuorum(nodes: number): number {
+export function minFastQuorum(nodes: number): number {
   if (nodes > 7) return 2 * (nodes >> 1);
   const faults = (nodes - 1) >> 1;
   return nodes - Math.min(faults, (nodes - faults + 1) >> 1);
@@ -70,36 +70,36 @@ export interface Trace {
 }
 
 /** Starts TryPreAccept for the attributes in a trace. */
-export function beginTrial(
+export function beginTryPreAccept(
   node: EPaxosNode,
   instance: Instance,
   { command: { operation, seq, deps }, quorum, spare }: Trace,
   ctx: Ctx,
 ): void {
   const { replica, index, ballot } = instance;
-  const lead = newLead(node, "try", ballot, { seq, deps }, ctx);
+  const lead = newRound(node, "try", ballot, { seq, deps }, ctx);
   lead.tried = { kind: "tryPreAccept", ballot, replica, index, operation, seq, deps, quorum, spare };
   lead.answers = 0;
   instance.lead = lead;
-  instance.touched = ctx.localTime();
-  askAgain(node, instance, lead, ctx);
+  instance.lastActivity = ctx.localTime();
+  sendTryPreAccept(node, instance, lead, ctx);
 }
 
 /**
  * Evaluates TryPreAccept locally and then broadcasts it. Also used for retries, since open verdicts can
  * change.
  */
-export function askAgain(node: EPaxosNode, instance: Instance, lead: Lead, ctx: Ctx): void {
+export function sendTryPreAccept(node: EPaxosNode, instance: Instance, lead: Round, ctx: Ctx): void {
   const m = lead.tried as TryPreAccept;
-  noteVerdict(node, instance, lead, node.id, take(node, instance, m, ctx), ctx);
-  if (instance.lead === lead) sendLead(instance, ctx);
+  handleVerdict(node, instance, lead, node.id, handleTryPreAccept(node, instance, m, ctx), ctx);
+  if (instance.lead === lead) broadcastRound(instance, ctx);
 }
 
 /** Handles a verdict. One "impossible" restarts phase 1, and a majority of "possible" starts phase 2. */
-export function noteVerdict(
+export function handleVerdict(
   node: EPaxosNode,
   instance: Instance,
-  lead: Lead,
+  lead: Round,
   from: NodeId,
   verdict: Verdict,
   ctx: Ctx,
@@ -118,7 +118,7 @@ export function noteVerdict(
  * Handles TryPreAccept and returns the verdict. Preaccepts the attributes if the verdict is "possible".
  * Always promises the ballot, so that the replica cannot vote in an earlier one afterward.
  */
-export function take(node: EPaxosNode, instance: Instance, m: TryPreAccept, ctx: Ctx): Verdict {
+export function handleTryPreAccept(node: EPaxosNode, instance: Instance, m: TryPreAccept, ctx: Ctx): Verdict {
   const verdict = ctx.rules.verdict(node, instance, m);
   const promised = instance.ballot === m.ballot;
   instance.ballot = m.ballot;
@@ -127,7 +127,7 @@ export function take(node: EPaxosNode, instance: Instance, m: TryPreAccept, ctx:
     // outside the fast quorum does not matter.
     const { operation, seq, deps, replica, quorum } = m;
     Object.assign(instance, { operation, seq, deps, quorum, status: "preaccepted", voted: replica });
-    noteConflict(node, instance);
+    recordConflict(node, instance);
     ctx.rules.saveVote(instance, ctx);
   } else if (promised) ctx.barrier();
   else ctx.rules.saveVote(instance, ctx);
@@ -147,7 +147,7 @@ export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept)
   if (node.id === replica) return instance.forgot && hasVotedFor(instance, m) ? "possible" : "impossible";
   if (includes(quorum, node.id)) {
     if (hasVotedFor(instance, m)) return "possible";
-    quorum = except(quorum, just(node.id));
+    quorum = except(quorum, singleton(node.id));
     if (--spare < 0) return "impossible";
   }
   const known = operation === null ? undefined : node.conflicts.get(operation.key);
@@ -155,7 +155,9 @@ export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept)
   let verdict: Verdict = "possible";
   for (let r = 0; r < node.group; r++) {
     const gone =
-      operation.kind === "write" ? Math.max(known.goneWrites[r], known.goneReads[r]) : known.goneWrites[r];
+      operation.kind === "write"
+        ? Math.max(known.droppedWrites[r], known.droppedReads[r])
+        : known.droppedWrites[r];
     // An interfering command outside `deps` has already executed everywhere, without waiting for this one.
     if (gone > deps[r]) return "impossible";
     const last = latestInterfering(operation, known, r);
@@ -165,7 +167,7 @@ export function verdictOf(node: EPaxosNode, instance: Instance, m: TryPreAccept)
       if (other.deps[replica] >= instance.index) continue; // `other` depends on this instance.
       if (other.status !== "preaccepted") return "impossible";
       if (other.voted === r && includes(quorum, r)) {
-        quorum = except(quorum, just(r));
+        quorum = except(quorum, singleton(r));
         if (--spare < 0) return "impossible";
       }
       verdict = "open";

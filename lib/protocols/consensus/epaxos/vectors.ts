@@ -22,28 +22,28 @@ export function noDeps(group: number): number[] {
 }
 
 /** Cache of empty dependency vectors, indexed by the number of replicas. */
-const afterNone: (readonly number[])[] = [];
+const emptyDepsCache: (readonly number[])[] = [];
 
 /**
  * Returns a shared, empty dependency vector. Every replica creates an instance for every command, so separate
  * vectors would dominate allocation in a large cluster.
  */
-export function comesAfterNone(group: number): readonly number[] {
-  afterNone[group] ??= noDeps(group);
-  return afterNone[group];
+export function sharedEmptyDeps(group: number): readonly number[] {
+  emptyDepsCache[group] ??= noDeps(group);
+  return emptyDepsCache[group];
 }
 
 /**
  * Returns the element-wise maximum of two vectors. If one dominates, it is returned itself, so replicas that
  * agree share an array and can compare it by identity.
  */
-export function greatest(known: readonly number[], told: readonly number[]): readonly number[] {
-  if (known === told) return known;
+export function elementwiseMax(known: readonly number[], other: readonly number[]): readonly number[] {
+  if (known === other) return known;
   let [adds, lacks] = [false, false];
-  for (let r = 0; r < told.length; r++) {
-    if (told[r] > known[r]) adds = true;
-    else if (told[r] < known[r]) lacks = true;
+  for (let r = 0; r < other.length; r++) {
+    if (other[r] > known[r]) adds = true;
+    else if (other[r] < known[r]) lacks = true;
   }
   if (!adds) return known;
-  return lacks ? known.map((n, r) => Math.max(n, told[r])) : told;
+  return lacks ? known.map((n, r) => Math.max(n, other[r])) : other;
 }

@@ -9,9 +9,18 @@
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, isDue, leastChecks } from "../patience.ts";
-import { countVotes, except, inBoth, includes, including, just, type NodeSet, union } from "../vote-sets.ts";
+import {
+  countVotes,
+  except,
+  includes,
+  including,
+  intersection,
+  type NodeSet,
+  singleton,
+  union,
+} from "../vote-sets.ts";
 import * as member from "./member.ts";
-import { PATIENT } from "./member.ts";
+import { CHECKS_BEFORE_RETRY } from "./member.ts";
 import { mostVotes } from "./rules.ts";
 import type { Ctx, FastPaxosNode, PromiseMessage, Tally, Vote, Voted } from "./state.ts";
 import * as state from "./state.ts";
@@ -20,7 +29,7 @@ const { CHOSE_FAST, CHOSEN, COLLIDED, classicRound, FILLED_GAP, fastRound, idOf,
   state;
 
 /** Maximum number of slots examined per periodic check. */
-const AT_ONCE = 64;
+const MAX_SLOTS_PER_CHECK = 64;
 
 export function promiseOf(node: FastPaxosNode, from: number, ballot: number): PromiseMessage {
   const votes: Vote[] = [];
@@ -39,7 +48,7 @@ const isSettled = (node: FastPaxosNode, slot: number): boolean =>
  */
 function* unsettled(node: FastPaxosNode): Generator<number> {
   const upTo = Math.max(node.tallies.end, node.next);
-  for (let slot = node.applied, left = AT_ONCE; slot < upTo && left > 0; slot++) {
+  for (let slot = node.applied, left = MAX_SLOTS_PER_CHECK; slot < upTo && left > 0; slot++) {
     if (isSettled(node, slot)) continue;
     left--;
     yield slot;
@@ -60,17 +69,17 @@ export function campaign(node: FastPaxosNode, ctx: Ctx): void {
   ctx.send(ctx.self, own);
 }
 
-export function promise(node: FastPaxosNode, m: PromiseMessage, from: NodeId, ctx: Ctx): void {
+export function handlePromise(node: FastPaxosNode, m: PromiseMessage, from: NodeId, ctx: Ctx): void {
   if (node.role !== "candidate" || m.ballot !== node.promised) return;
   node.promises[from] = m;
-  member.hold(node, m.held, ctx);
+  member.compactBefore(node, m.held, ctx);
   for (const { slot, round, operation } of m.votes)
-    if (round === CHOSEN) member.settle(node, slot, operation, ctx);
+    if (round === CHOSEN) member.markChosen(node, slot, operation, ctx);
   const promises = node.promises.filter((known): known is PromiseMessage => known !== undefined);
-  if (promises.length >= ctx.rules.promisesNeeded(ctx.settings)) lead(node, promises, ctx);
+  if (promises.length >= ctx.rules.promisesNeeded(ctx.settings)) becomeCoordinator(node, promises, ctx);
 }
 
-function lead(node: FastPaxosNode, promises: readonly PromiseMessage[], ctx: Ctx): void {
+function becomeCoordinator(node: FastPaxosNode, promises: readonly PromiseMessage[], ctx: Ctx): void {
   ctx.claim("leader", node.promised, ctx.self);
   node.timesLed++;
   node.role = "coordinator";
@@ -91,9 +100,9 @@ function lead(node: FastPaxosNode, promises: readonly PromiseMessage[], ctx: Ctx
       node.happened |= FILLED_GAP;
     }
     const { fastQuorum } = ctx.settings;
-    begin(node, slot, ctx.rules.pick(votes, promises.length, ctx.nodes, fastQuorum), ctx);
+    beginClassicRound(node, slot, ctx.rules.pick(votes, promises.length, ctx.nodes, fastQuorum), ctx);
   }
-  sayOpen(node, ctx);
+  announceFastRound(node, ctx);
   member.proposePending(node, ctx);
 }
 
@@ -101,15 +110,15 @@ function lead(node: FastPaxosNode, promises: readonly PromiseMessage[], ctx: Ctx
  * Broadcasts the "any" message, which lets acceptors vote for any value in all remaining slots (phase 2a of
  * the fast round, §3.1).
  */
-function sayOpen(node: FastPaxosNode, ctx: Ctx): void {
+function announceFastRound(node: FastPaxosNode, ctx: Ctx): void {
   const { promised: ballot, fastFrom: from, applied: known, held } = node;
   ctx.broadcast({ kind: "any", ballot, from, known, held });
 }
 
 /** Starts phase 2a of the classic round, which fixes the slot's value for this ballot. */
-function begin(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
+function beginClassicRound(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   const tally = tallyOf(node, slot);
-  tally.settling = true;
+  tally.isClassic = true;
   tally.value = operation;
   tally.age = 0;
   ctx.broadcast({ kind: "accept", ballot: node.promised, slot, operation });
@@ -124,13 +133,13 @@ function tallyOf(node: FastPaxosNode, slot: number): Tally {
   return made;
 }
 
-export function voted(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): void {
+export function handleVote(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): void {
   if (m.applied > node.appliedAt[from]) node.appliedAt[from] = m.applied;
-  node.silent = except(node.silent, just(from));
+  node.silent = except(node.silent, singleton(from));
   const { slot } = m;
   if (isSettled(node, slot)) return;
   const tally = tallyOf(node, slot);
-  if (tally.settling) {
+  if (tally.isClassic) {
     if (!ctx.rules.isOfRound(m.round, classicRound(node.promised))) return;
     tally.classic = ctx.rules.addVote(tally.classic, from);
     if (countVotes(tally.classic) >= ctx.rules.classicNeeded(ctx.settings))
@@ -140,7 +149,7 @@ export function voted(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): vo
   if (m.round !== fastRound(node.promised) || tally.ids[from] !== undefined) return;
   tally.ids[from] = m.id;
   tally.voters++;
-  consider(node, slot, tally, ctx);
+  evaluateFastVotes(node, slot, tally, ctx);
 }
 
 /**
@@ -150,7 +159,7 @@ export function voted(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): vo
  * Unresponsive acceptors are assumed not to vote. If too few remain for a fast quorum, slots go straight to
  * the classic round.
  */
-function consider(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
+function evaluateFastVotes(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   const most = mostVotes(tally);
   const needed = ctx.rules.fastNeeded(ctx.settings);
   if (most >= needed) {
@@ -160,39 +169,39 @@ function consider(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): vo
     decideById(node, slot, tally, ctx);
     return;
   }
-  const unawaited = node.silent === 0 ? 0 : countVotes(inBoth(absent(tally), node.silent));
+  const unresponsive = node.silent === 0 ? 0 : countVotes(intersection(missingVoters(tally), node.silent));
   if (
-    most + ctx.nodes - tally.voters - unawaited < needed &&
+    most + ctx.nodes - tally.voters - unresponsive < needed &&
     tally.voters >= ctx.rules.promisesNeeded(ctx.settings)
   )
-    recover(node, slot, tally, ctx);
+    recoverFromCollision(node, slot, tally, ctx);
 }
 
 /** Returns the acceptors that have not voted in the fast round. */
-function absent({ ids }: Tally): NodeSet {
+function missingVoters({ ids }: Tally): NodeSet {
   return ids.reduce<NodeSet>((set, id, node) => (id === undefined ? including(set, node) : set), 0);
 }
 
 /** Recovers from a collision by treating the fast round's votes as promises for the classic round (§3.2). */
-function recover(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
+function recoverFromCollision(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   const round = fastRound(node.promised);
   const votes: Vote[] = [];
   for (let voter = 0; voter < ctx.nodes; voter++) {
     const id = tally.ids[voter];
     if (id === undefined) continue;
-    const operation = valueNumbered(node, slot, tally, id);
+    const operation = valueWithId(node, slot, tally, id);
     if (operation === undefined) ctx.send(voter, { kind: "fetch", slot });
     else votes.push({ slot, round, operation });
   }
   if (votes.length < tally.voters) return; // Wait until the missing values have been fetched.
   node.happened |= COLLIDED;
   node.slowCommits++;
-  begin(node, slot, ctx.rules.pick(votes, tally.voters, ctx.nodes, ctx.settings.fastQuorum), ctx);
+  beginClassicRound(node, slot, ctx.rules.pick(votes, tally.voters, ctx.nodes, ctx.settings.fastQuorum), ctx);
 }
 
 function decideById(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
   const id = tally.chosenId as number;
-  const operation = valueNumbered(node, slot, tally, id);
+  const operation = valueWithId(node, slot, tally, id);
   if (operation !== undefined) decide(node, slot, operation, ctx);
   else ctx.send(tally.ids.indexOf(id), { kind: "fetch", slot });
 }
@@ -201,7 +210,7 @@ function decideById(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): 
  * Looks up the value with ID `id` among the slot's known proposals. Returns null for the no-op, and undefined
  * if the value is unknown.
  */
-function valueNumbered(
+function valueWithId(
   node: FastPaxosNode,
   slot: number,
   tally: Tally,
@@ -215,41 +224,41 @@ function valueNumbered(
 
 function decide(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   ctx.broadcast({ kind: "chosen", slot, id: idOf(operation) });
-  member.settle(node, slot, operation, ctx);
+  member.markChosen(node, slot, operation, ctx);
   node.tallies.dropBefore(node.applied);
 }
 
 /** Runs once per heartbeat interval. Announces the fast round again, and retries stalled slots. */
-export function watch(node: FastPaxosNode, ctx: Ctx): void {
-  member.hold(node, Math.min(node.applied, ...node.appliedAt), ctx);
+export function checkProgress(node: FastPaxosNode, ctx: Ctx): void {
+  member.compactBefore(node, Math.min(node.applied, ...node.appliedAt), ctx);
   ctx.barrier(); // A retransmission must not go out before the state behind the original message is durable.
-  sayOpen(node, ctx);
+  announceFastRound(node, ctx);
   if (isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
-  const leastAge = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
+  const leastAge = leastChecks(CHECKS_BEFORE_RETRY, ctx.settings.heartbeatInterval, ctx);
   for (const slot of unsettled(node)) {
     const tally = tallyOf(node, slot);
     const age = tally.age++;
-    if (age >= leastAge && isDue(age, PATIENT)) move(node, slot, tally, ctx);
+    if (age >= leastAge && isDue(age, CHECKS_BEFORE_RETRY)) retrySlot(node, slot, tally, ctx);
   }
 }
 
 /**
  * Retries a slot that has stalled because messages were lost or too few acceptors are up for a fast quorum.
  */
-function move(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
-  if (tally.settling) {
+function retrySlot(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
+  if (tally.isClassic) {
     const accept = { kind: "accept", ballot: node.promised, slot, operation: tally.value } as const;
     for (let to = 0; to < ctx.nodes; to++)
       if (to !== ctx.self && !includes(tally.classic, to)) ctx.send(to, accept);
   } else if (tally.chosenId !== undefined) {
     decideById(node, slot, tally, ctx);
   } else if (tally.voters >= ctx.rules.promisesNeeded(ctx.settings)) {
-    node.silent = union(node.silent, absent(tally));
-    consider(node, slot, tally, ctx);
+    node.silent = union(node.silent, missingVoters(tally));
+    evaluateFastVotes(node, slot, tally, ctx);
   } else {
     const [id] = tally.ids.filter((known) => known !== undefined);
     if (id === undefined && !ctx.rules.fillsGaps) return;
-    const operation = id === undefined ? null : valueNumbered(node, slot, tally, id);
+    const operation = id === undefined ? null : valueWithId(node, slot, tally, id);
     if (id === undefined) node.happened |= FILLED_GAP;
     if (operation === undefined) {
       ctx.send(tally.ids.indexOf(id), { kind: "fetch", slot });
@@ -263,13 +272,18 @@ function move(node: FastPaxosNode, slot: number, tally: Tally, ctx: Ctx): void {
 /**
  * Remembers a value proposed for a slot, even if this node voted for another, since it may still be chosen.
  */
-export function see(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
+export function recordProposal(
+  node: FastPaxosNode,
+  slot: number,
+  operation: Operation | null,
+  ctx: Ctx,
+): void {
   if (isSettled(node, slot)) return;
   const tally = tallyOf(node, slot);
   const vote = node.log.get(slot);
-  if (tally.settling || (vote !== undefined && idOf(vote.operation) === idOf(operation))) return;
+  if (tally.isClassic || (vote !== undefined && idOf(vote.operation) === idOf(operation))) return;
   if (tally.seen.some((known) => idOf(known) === idOf(operation))) return;
   tally.seen.push(operation);
   if (tally.chosenId !== undefined) decideById(node, slot, tally, ctx);
-  else if (tally.voters > 0) consider(node, slot, tally, ctx);
+  else if (tally.voters > 0) evaluateFastVotes(node, slot, tally, ctx);
 }

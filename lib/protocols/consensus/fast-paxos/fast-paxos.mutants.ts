@@ -25,10 +25,16 @@ function mutant(
 
 const nothing = (): void => {};
 const { pick } = fastPaxosRules;
-const FIVE = { nodes: 5 } as const;
+const FIVE_NODES = { nodes: 5 } as const;
 
 export const fastPaxosMutants: readonly Mutant[] = [
-  mutant("FP1", "fast-quorum-of-classic-size", "§3.3", { fastNeeded: (settings) => settings.quorum }, FIVE),
+  mutant(
+    "FP1",
+    "fast-quorum-of-classic-size",
+    "§3.3",
+    { fastNeeded: (settings) => settings.quorum },
+    FIVE_NODES,
+  ),
   mutant(
     "FP2",
     "any-value-after-a-collision",
@@ -46,7 +52,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
         return rare === undefined ? pick(votes, ...given) : rare.operation;
       },
     },
-    FIVE,
+    FIVE_NODES,
   ),
   mutant("FP4", "votes-of-all-rounds-counted-together", "§3.2", {
     pick: (votes, quorum, nodes, fastQuorum) =>
@@ -86,7 +92,13 @@ export const fastPaxosMutants: readonly Mutant[] = [
   mutant("FP11", "fast-votes-counted-in-the-classic-round", "§3.2", { isOfRound: () => true }),
   mutant("FP12", "fast-round-opened-over-open-slots", "§3.1", { openFrom: (applied) => applied }),
   mutant("FP13", "own-vote-taken-for-the-chosen-value", "§2.1", { isSame: () => true }),
-  mutant("FP14", "count-duplicate-votes", "§2.2", { addVote: (votes) => (Number(votes) << 1) | 1 }, FIVE),
+  mutant(
+    "FP14",
+    "count-duplicate-votes",
+    "§2.2",
+    { addVote: (votes) => (Number(votes) << 1) | 1 },
+    FIVE_NODES,
+  ),
   mutant("FP15", "gap-not-filled-with-no-op", "§2.3", { fillsGaps: false }, { kind: "liveness" }),
   mutant("FP16", "retry-applied-twice", "§2.3", { isRepeated: () => false }),
 ];

@@ -36,7 +36,7 @@ import { Patience } from "../patience.ts";
 import { deriveCommon } from "../settings.ts";
 import * as coordinator from "./coordinator.ts";
 import * as member from "./member.ts";
-import { coordinatorOf, isOpen } from "./member.ts";
+import { coordinatorOf, isFastRoundOpen } from "./member.ts";
 import { type FastPaxosRules, fastPaxosRules } from "./rules.ts";
 import {
   applyWrite,
@@ -55,25 +55,25 @@ import {
   type Promised,
   parameters,
   REPEATED,
+  RETRIED,
   recordBytes,
   type Settings,
   type Tally,
   TOOK_OVER,
-  TRIED_AGAIN,
   type VoteRecord,
 } from "./state.ts";
 
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
-const ALMOST = 1 - 1e-9;
+const ROUNDING_FACTOR = 1 - 1e-9;
 /** Minimum number of slots to fold into the stored state machine at once. */
-const FOLD_AT_ONCE = 64;
+const MIN_FOLD_BATCH = 64;
 
 const happened =
   (bit: number) =>
   (nodes: readonly FastPaxosNode[]): boolean =>
     nodes.some((node) => (node.happened & bit) !== 0);
 
-function waitForCoordinator(node: FastPaxosNode, ctx: Ctx): void {
+function restartElectionTimer(node: FastPaxosNode, ctx: Ctx): void {
   const { electionTimeoutMin: min, electionTimeoutMax: max } = ctx.settings;
   node.patience = min + (max - min) * ctx.random.uniform();
   ctx.setTimer("election", node.patience);
@@ -87,7 +87,7 @@ function follow(node: FastPaxosNode, ballot: number, ctx: Ctx): void {
   node.heardAt = ctx.localTime();
 }
 /** Adopts a coordinator's ballot and returns true, or rejects it as stale and returns false. */
-function heeds(node: FastPaxosNode, ballot: number, from: NodeId, ctx: Ctx): boolean {
+function acceptBallot(node: FastPaxosNode, ballot: number, from: NodeId, ctx: Ctx): boolean {
   if (!ctx.rules.mayAccept(node, ballot)) {
     ctx.send(from, { kind: "refused", ballot: node.promised });
     return false;
@@ -101,7 +101,7 @@ function store(disk: FastPaxosDurable, record: Promised | VoteRecord, rules: Fas
   if (!("slot" in record)) return;
   const { slot, round, operation, held } = record;
   if (slot >= disk.log.first) disk.log.set(slot, { slot, round, operation });
-  if (held - disk.base < FOLD_AT_ONCE) return;
+  if (held - disk.base < MIN_FOLD_BATCH) return;
   for (let vote = disk.log.get(disk.base); vote !== undefined && disk.base < held; ) {
     const write = vote.operation?.kind === "write" ? vote.operation : null;
     if (write !== null) applyWrite(disk.machine, write, rules.isRepeated(disk.machine, write));
@@ -136,8 +136,8 @@ function newNode(disk: FastPaxosDurable | null, ctx: Ctx): FastPaxosNode {
     held: disk?.base ?? 0,
     machine: disk?.machine.copy() ?? emptyMachine(),
     next: log.end,
-    mine: new Map(),
-    asked: new Set(),
+    ownProposals: new Map(),
+    proposedIds: new Set(),
     pending: [],
     role: "acceptor",
     heardAt: ctx.localTime(),
@@ -179,19 +179,19 @@ function deriveFast(settings: Settings, facts: SystemFacts): Settings {
 function checkFast(settings: Settings, nodes: number): void {
   const { quorum, fastQuorum, initialLeader, heartbeatInterval: beat, unsafe } = settings;
   const { electionTimeoutMin: min, electionTimeoutMax: max } = settings;
-  const refuse = (text: string): never => {
+  const fail = (text: string): never => {
     throw new DomainError(`fast-paxos: ${text}`);
   };
-  if (quorum > nodes) refuse(`quorum must be <= nodes ${nodes}, got ${quorum}`);
-  if (fastQuorum > nodes) refuse(`fastQuorum must be <= nodes ${nodes}, got ${fastQuorum}`);
-  if (initialLeader >= nodes) refuse(`initialLeader must be < nodes ${nodes}, got ${initialLeader}`);
-  if (max < min) refuse(`electionTimeoutMin must be <= electionTimeoutMax ${max} s, got ${min} s`);
-  if (beat >= min) refuse(`heartbeatInterval must be < electionTimeoutMin ${min} s, got ${beat} s`);
+  if (quorum > nodes) fail(`quorum must be <= nodes ${nodes}, got ${quorum}`);
+  if (fastQuorum > nodes) fail(`fastQuorum must be <= nodes ${nodes}, got ${fastQuorum}`);
+  if (initialLeader >= nodes) fail(`initialLeader must be < nodes ${nodes}, got ${initialLeader}`);
+  if (max < min) fail(`electionTimeoutMin must be <= electionTimeoutMax ${max} s, got ${min} s`);
+  if (beat >= min) fail(`heartbeatInterval must be < electionTimeoutMin ${min} s, got ${beat} s`);
   if (unsafe) return;
   if (2 * quorum <= nodes)
-    refuse(`quorum must be > nodes/2 = ${nodes / 2} so that any two quorums meet, got ${quorum}`);
+    fail(`quorum must be > nodes/2 = ${nodes / 2} so that any two quorums meet, got ${quorum}`);
   if (quorum + 2 * fastQuorum <= 2 * nodes)
-    refuse(
+    fail(
       `quorum + 2 fastQuorum must be > 2 nodes = ${2 * nodes} so that any two fast quorums meet within any quorum, got ${quorum} and ${fastQuorum}`,
     );
 }
@@ -229,58 +229,58 @@ export const fastPaxos: Protocol<
   },
   boot(ctx, disk) {
     const node = newNode(disk, ctx);
-    waitForCoordinator(node, ctx);
+    restartElectionTimer(node, ctx);
     ctx.setTimer("watch", ctx.settings.heartbeatInterval);
     if (disk !== null || ctx.self !== ctx.settings.initialLeader) return node;
     node.heardAt = Number.NEGATIVE_INFINITY;
     ctx.setTimer("election", 0);
     return node;
   },
-  ready: (nodes) => nodes.every(isOpen),
-  request: member.ask,
+  ready: (nodes) => nodes.every(isFastRoundOpen),
+  request: member.handleRequest,
   timers: {
     election(node, ctx) {
       if (node.role === "coordinator") return;
       const waited = ctx.localTime() - node.heardAt;
       const timeout = adaptiveTimeout(node.patience, ctx);
-      if (waited < timeout * ALMOST) {
+      if (waited < timeout * ROUNDING_FACTOR) {
         ctx.setTimer("election", Math.min(node.patience, timeout - waited));
         return;
       }
-      waitForCoordinator(node, ctx);
+      restartElectionTimer(node, ctx);
       coordinator.campaign(node, ctx);
     },
     watch(node, ctx) {
       ctx.setTimer("watch", ctx.settings.heartbeatInterval);
       const interval = ctx.settings.heartbeatInterval;
       const isLost = node.resends.look(node.applied, node.next, ctx, interval);
-      if (node.role === "coordinator") coordinator.watch(node, ctx);
-      else if (isLost && node.known > node.applied && isOpen(node))
+      if (node.role === "coordinator") coordinator.checkProgress(node, ctx);
+      else if (isLost && node.known > node.applied && isFastRoundOpen(node))
         ctx.send(coordinatorOf(node), { kind: "learn", from: node.applied });
-      if (node.mine.size > 0) member.proposeAgain(node, ctx);
+      if (node.ownProposals.size > 0) member.retransmitProposals(node, ctx);
     },
   },
   messages: {
     voted(node, m, from, ctx) {
       if (node.role === "coordinator" && Math.floor(m.round / 2) === node.promised)
-        coordinator.voted(node, m, from, ctx);
-      else member.countOwn(node, m, from, ctx);
+        coordinator.handleVote(node, m, from, ctx);
+      else member.countOwnVote(node, m, from, ctx);
     },
     propose(node, m, from, ctx) {
       member.voteFast(node, m.slot, m.operation, from, ctx);
-      if (node.role === "coordinator") coordinator.see(node, m.slot, m.operation, ctx);
+      if (node.role === "coordinator") coordinator.recordProposal(node, m.slot, m.operation, ctx);
     },
-    chosen: member.hearChosen,
+    chosen: member.handleChosen,
     any(node, m, from, ctx) {
-      if (!heeds(node, m.ballot, from, ctx)) return;
+      if (!acceptBallot(node, m.ballot, from, ctx)) return;
       node.fastBallot = m.ballot;
       node.fastFrom = m.from;
       if (m.known > node.known) node.known = m.known;
-      member.hold(node, m.held, ctx);
+      member.compactBefore(node, m.held, ctx);
       member.proposePending(node, ctx);
     },
     accept(node, m, from, ctx) {
-      if (heeds(node, m.ballot, from, ctx)) member.voteClassic(node, m.slot, m.operation, ctx);
+      if (acceptBallot(node, m.ballot, from, ctx)) member.voteClassic(node, m.slot, m.operation, ctx);
     },
     prepare(node, m, from, ctx) {
       if (!ctx.rules.mayPromise(node, m.ballot)) {
@@ -292,17 +292,17 @@ export const fastPaxos: Protocol<
       ctx.rules.savePromise(node, ctx);
       ctx.send(from, promise);
     },
-    promise: coordinator.promise,
+    promise: coordinator.handlePromise,
     refused(node, m, _from, ctx) {
       // Ensures that this node's next ballot is higher.
       if (m.ballot > node.promised) follow(node, m.ballot, ctx);
     },
-    fetch: (node, m, from, ctx) => member.tell(node, m.slot, from, ctx),
+    fetch: (node, m, from, ctx) => member.sendSlot(node, m.slot, from, ctx),
     value(node, m, _from, ctx) {
-      if (node.role === "coordinator") coordinator.see(node, m.slot, m.operation, ctx);
+      if (node.role === "coordinator") coordinator.recordProposal(node, m.slot, m.operation, ctx);
     },
-    learn: (node, m, from, ctx) => member.teach(node, m.from, from, ctx),
-    learned: member.learned,
+    learn: (node, m, from, ctx) => member.sendCatchUp(node, m.from, from, ctx),
+    learned: member.handleCatchUp,
   },
   bytes: messageBytes,
   recordBytes,
@@ -313,7 +313,7 @@ export const fastPaxos: Protocol<
     somethingApplied: (nodes) => nodes.some((node) => node.applied > 0),
     chosenFast: happened(CHOSE_FAST),
     votesCollided: happened(COLLIDED),
-    loserTriedAgain: happened(TRIED_AGAIN),
+    loserTriedAgain: happened(RETRIED),
     coordinatorChanged: happened(TOOK_OVER),
     gapFilled: happened(FILLED_GAP),
     nodeCaughtUp: happened(CAUGHT_UP),

@@ -6,7 +6,7 @@
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, isDue, leastChecks } from "../patience.ts";
 import { countVotes } from "../vote-sets.ts";
-import type { Ctx, FastPaxosMessage, FastPaxosNode, Mine, Vote, Voted } from "./state.ts";
+import type { Ctx, FastPaxosMessage, FastPaxosNode, OwnProposal, Vote, Voted } from "./state.ts";
 import {
   applyWrite,
   CAUGHT_UP,
@@ -17,39 +17,45 @@ import {
   idOf,
   isFast,
   REPEATED,
-  TRIED_AGAIN,
+  RETRIED,
 } from "./state.ts";
 
 /** Batch size, in slots, for catch-up replies and retransmissions. */
-const AT_ONCE = 256;
+const MAX_BATCH = 256;
 /** Number of periodic checks before a message is presumed lost. Checks are at least one round trip apart. */
-export const PATIENT = 2;
+export const CHECKS_BEFORE_RETRY = 2;
 
-type Of<K extends FastPaxosMessage["kind"]> = Extract<FastPaxosMessage, { kind: K }>;
+type MessageOf<K extends FastPaxosMessage["kind"]> = Extract<FastPaxosMessage, { kind: K }>;
 
 /** Returns whether a fast round is open in the ballot that this node has promised. */
-export const isOpen = (node: FastPaxosNode): boolean =>
+export const isFastRoundOpen = (node: FastPaxosNode): boolean =>
   node.promised >= 0 && node.fastBallot === node.promised;
 export const coordinatorOf = (node: FastPaxosNode): NodeId => node.promised % node.group;
 
 function propose(node: FastPaxosNode, operation: Operation, ctx: Ctx): void {
-  if (!isOpen(node)) {
+  if (!isFastRoundOpen(node)) {
     node.pending.push(operation);
     return;
   }
   const slot = Math.max(node.next, node.fastFrom);
-  node.mine.set(slot, { operation, ballot: node.promised, votes: 0, age: 0 });
+  node.ownProposals.set(slot, { operation, ballot: node.promised, votes: 0, age: 0 });
   ctx.broadcast({ kind: "propose", slot, operation });
   voteFast(node, slot, operation, ctx.self, ctx);
 }
 
 /** Retransmits proposals that may have been lost. */
-export function proposeAgain(node: FastPaxosNode, ctx: Ctx): void {
-  if (!isOpen(node) || isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
-  const leastAge = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
-  let left = AT_ONCE;
-  for (const [slot, mine] of node.mine) {
-    if (!isDue(++mine.age, PATIENT) || mine.age < leastAge || slot < node.fastFrom || left-- === 0) continue;
+export function retransmitProposals(node: FastPaxosNode, ctx: Ctx): void {
+  if (!isFastRoundOpen(node) || isBusy(ctx.backlog(), ctx.settings.heartbeatInterval)) return;
+  const leastAge = leastChecks(CHECKS_BEFORE_RETRY, ctx.settings.heartbeatInterval, ctx);
+  let left = MAX_BATCH;
+  for (const [slot, mine] of node.ownProposals) {
+    if (
+      !isDue(++mine.age, CHECKS_BEFORE_RETRY) ||
+      mine.age < leastAge ||
+      slot < node.fastFrom ||
+      left-- === 0
+    )
+      continue;
     if (node.log.get(slot)?.round === CHOSEN) continue;
     if (mine.ballot !== node.promised) Object.assign(mine, { ballot: node.promised, votes: 0 });
     ctx.broadcast({ kind: "propose", slot, operation: mine.operation });
@@ -81,7 +87,7 @@ export function voteFast(
   if (slot < node.log.first) return; // Every node has already applied this slot.
   const known = node.log.get(slot);
   if (known?.round === CHOSEN) {
-    if (proposer !== ctx.self) tell(node, slot, proposer, ctx);
+    if (proposer !== ctx.self) sendSlot(node, slot, proposer, ctx);
   } else if (ctx.rules.mayVoteFast(node, slot)) {
     const vote = { slot, round: fastRound(node.promised), operation };
     put(node, vote);
@@ -114,15 +120,15 @@ export function voteClassic(node: FastPaxosNode, slot: number, operation: Operat
 
 /** Proposes this node's operation again in a later slot, if it has lost `slot` to `winner`. */
 function retryLoser(node: FastPaxosNode, slot: number, winner: Operation | null, ctx: Ctx): void {
-  const mine = node.mine.get(slot);
+  const mine = node.ownProposals.get(slot);
   if (mine === undefined || mine.operation.id === idOf(winner)) return;
-  node.mine.delete(slot);
-  node.happened |= TRIED_AGAIN;
+  node.ownProposals.delete(slot);
+  node.happened |= RETRIED;
   propose(node, mine.operation, ctx);
 }
 
 /** Records the value chosen for a slot, and applies all slots that have become ready. */
-export function settle(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
+export function markChosen(node: FastPaxosNode, slot: number, operation: Operation | null, ctx: Ctx): void {
   const vote = node.log.get(slot);
   if (slot < node.log.first || vote?.round === CHOSEN) return;
   ctx.claim("chosen", slot, idOf(operation) + 1);
@@ -141,22 +147,22 @@ export function settle(node: FastPaxosNode, slot: number, operation: Operation |
 function apply(node: FastPaxosNode, { slot, operation }: Vote, ctx: Ctx): void {
   node.applied = slot + 1;
   if (operation === null) return;
-  node.asked.delete(operation.id);
-  const mine: Mine | undefined = node.mine.get(slot);
-  const answers = mine?.operation.id === operation.id;
-  if (answers) node.mine.delete(slot);
+  node.proposedIds.delete(operation.id);
+  const mine: OwnProposal | undefined = node.ownProposals.get(slot);
+  const isOwnProposal = mine?.operation.id === operation.id;
+  if (isOwnProposal) node.ownProposals.delete(slot);
   const { machine } = node;
   if (operation.kind === "read") {
-    if (answers) machine.answer(operation, ctx);
+    if (isOwnProposal) machine.answer(operation, ctx);
     return;
   }
   const repeated = ctx.rules.isRepeated(machine, operation);
   if (repeated) node.happened |= REPEATED;
   applyWrite(machine, operation, repeated);
-  if (answers && machine.applied.has(operation.id)) machine.answer(operation, ctx);
+  if (isOwnProposal && machine.applied.has(operation.id)) machine.answer(operation, ctx);
 }
 
-export function tell(node: FastPaxosNode, slot: number, to: NodeId, ctx: Ctx): void {
+export function sendSlot(node: FastPaxosNode, slot: number, to: NodeId, ctx: Ctx): void {
   const vote = node.log.get(slot);
   if (vote === undefined) return;
   if (vote.round === CHOSEN) ctx.send(to, { kind: "learned", entries: [vote], known: 0 });
@@ -164,59 +170,64 @@ export function tell(node: FastPaxosNode, slot: number, to: NodeId, ctx: Ctx): v
 }
 
 /** Proposes a client's operation in the next free slot, or queues it until a fast round opens. */
-export function ask(node: FastPaxosNode, operation: Operation, ctx: Ctx): void {
-  if (node.asked.has(operation.id)) return;
-  node.asked.add(operation.id);
+export function handleRequest(node: FastPaxosNode, operation: Operation, ctx: Ctx): void {
+  if (node.proposedIds.has(operation.id)) return;
+  node.proposedIds.add(operation.id);
   propose(node, operation, ctx);
 }
 
 /** Proposes the operations that were waiting for a fast round to open. */
 export function proposePending(node: FastPaxosNode, ctx: Ctx): void {
-  if (node.pending.length === 0 || !isOpen(node)) return;
+  if (node.pending.length === 0 || !isFastRoundOpen(node)) return;
   for (const operation of node.pending.splice(0)) propose(node, operation, ctx);
 }
 
 /** Counts a vote for this node's own proposal, which is chosen once it has a fast quorum. */
-export function countOwn(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): void {
-  const mine = node.mine.get(m.slot);
+export function countOwnVote(node: FastPaxosNode, m: Voted, from: NodeId, ctx: Ctx): void {
+  const mine = node.ownProposals.get(m.slot);
   if (mine === undefined || !isFast(m.round) || m.id !== mine.operation.id) return;
   if (m.round !== fastRound(mine.ballot)) return;
   mine.votes = ctx.rules.addVote(mine.votes, from);
   if (countVotes(mine.votes) < ctx.rules.fastNeeded(ctx.settings)) return;
   node.happened |= CHOSE_FAST;
-  settle(node, m.slot, mine.operation, ctx);
+  markChosen(node, m.slot, mine.operation, ctx);
 }
 
 /**
  * Drops the slots below `held`, which every node has applied. If this node has restarted since, it first
  * reapplies them from its log.
  */
-export function hold(node: FastPaxosNode, held: number, ctx: Ctx): void {
+export function compactBefore(node: FastPaxosNode, held: number, ctx: Ctx): void {
   if (held <= node.held) return;
   node.held = held;
   while (node.applied < held) {
     const vote = node.log.get(node.applied);
     if (vote === undefined) return;
-    settle(node, vote.slot, vote.operation, ctx);
+    markChosen(node, vote.slot, vote.operation, ctx);
   }
   node.log.dropBefore(held);
 }
 
-export function hearChosen(node: FastPaxosNode, { slot, id }: Of<"chosen">, from: NodeId, ctx: Ctx): void {
+export function handleChosen(
+  node: FastPaxosNode,
+  { slot, id }: MessageOf<"chosen">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   if (slot < node.log.first) return;
   const vote = node.log.get(slot);
-  const own = node.mine.get(slot)?.operation;
+  const own = node.ownProposals.get(slot)?.operation;
   if (vote?.round === CHOSEN) return;
-  if (vote !== undefined && ctx.rules.isSame(vote, id)) settle(node, slot, vote.operation, ctx);
-  else if (own?.id === id) settle(node, slot, own, ctx);
-  else if (id < 0) settle(node, slot, null, ctx);
+  if (vote !== undefined && ctx.rules.isSame(vote, id)) markChosen(node, slot, vote.operation, ctx);
+  else if (own?.id === id) markChosen(node, slot, own, ctx);
+  else if (id < 0) markChosen(node, slot, null, ctx);
   else ctx.send(from, { kind: "fetch", slot });
 }
 
 /** Sends node `to` a batch of chosen slots, starting at slot `from`. */
-export function teach(node: FastPaxosNode, from: number, to: NodeId, ctx: Ctx): void {
+export function sendCatchUp(node: FastPaxosNode, from: number, to: NodeId, ctx: Ctx): void {
   const entries: Vote[] = [];
-  const upTo = Math.min(node.log.end, from + AT_ONCE);
+  const upTo = Math.min(node.log.end, from + MAX_BATCH);
   for (let slot = Math.max(from, node.log.first); slot < upTo; slot++) {
     const vote = node.log.get(slot);
     if (vote?.round === CHOSEN) entries.push(vote);
@@ -224,9 +235,9 @@ export function teach(node: FastPaxosNode, from: number, to: NodeId, ctx: Ctx): 
   if (entries.length > 0) ctx.send(to, { kind: "learned", entries, known: node.applied });
 }
 
-export function learned(node: FastPaxosNode, m: Of<"learned">, from: NodeId, ctx: Ctx): void {
+export function handleCatchUp(node: FastPaxosNode, m: MessageOf<"learned">, from: NodeId, ctx: Ctx): void {
   const before = node.applied;
-  for (const { slot, operation } of m.entries) settle(node, slot, operation, ctx);
+  for (const { slot, operation } of m.entries) markChosen(node, slot, operation, ctx);
   if (node.applied === before) return;
   node.happened |= CAUGHT_UP;
   if (m.known > node.applied) ctx.send(from, { kind: "learn", from: node.applied });

@@ -123,7 +123,7 @@ export interface Tally {
   /** Acceptors that have voted in the classic round. */
   classic: NodeSet;
   /** Whether the classic round has started. If so, `value` is its proposal. */
-  settling: boolean;
+  isClassic: boolean;
   value: Operation | null;
   /** ID of the value chosen in the fast round, kept while the coordinator fetches the value itself. */
   chosenId: number | undefined;
@@ -134,7 +134,7 @@ export interface Tally {
 }
 
 /** A proposal by this node that has not been applied yet. */
-export interface Mine {
+export interface OwnProposal {
   readonly operation: Operation;
   /** The ballot whose fast round `votes` belongs to. */
   ballot: number;
@@ -143,7 +143,7 @@ export interface Mine {
 }
 
 /** Bit flags for `FastPaxosNode.happened`, which the `sometimes` conditions read. */
-export const [CHOSE_FAST, COLLIDED, TRIED_AGAIN, TOOK_OVER, FILLED_GAP, CAUGHT_UP, REPEATED] = [
+export const [CHOSE_FAST, COLLIDED, RETRIED, TOOK_OVER, FILLED_GAP, CAUGHT_UP, REPEATED] = [
   1, 2, 4, 8, 16, 32, 64,
 ];
 
@@ -171,9 +171,9 @@ export interface FastPaxosNode {
   // Proposer state
   /** One past the highest slot that this node has seen. */
   next: number;
-  readonly mine: Map<number, Mine>;
+  readonly ownProposals: Map<number, OwnProposal>;
   /** IDs of the operations proposed here and not yet applied, so that client retries can be ignored. */
-  readonly asked: Set<number>;
+  readonly proposedIds: Set<number>;
   /** Operations that are waiting for a fast round to open. */
   pending: Operation[];
   // Coordinator state
@@ -214,7 +214,7 @@ export const newTally = (nodes: number): Tally => ({
   ids: new Array<number | undefined>(nodes).fill(undefined),
   voters: 0,
   classic: 0,
-  settling: false,
+  isClassic: false,
   value: null,
   chosenId: undefined,
   seen: [],

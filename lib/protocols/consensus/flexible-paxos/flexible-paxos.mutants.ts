@@ -8,12 +8,12 @@
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type MultiPaxosRules, multiPaxosRules } from "../multi-paxos/rules.ts";
-import { countVotes, inBoth } from "../vote-sets.ts";
+import { countVotes, intersection } from "../vote-sets.ts";
 import { flexiblePaxos } from "./flexible-paxos.ts";
 
 const SOURCE = "Howard, Malkhi & Spiegelman, Flexible Paxos, OPODIS 2016, §3";
-const FOUR = { nodes: 4, settings: { quorum: 2, prepareQuorum: 3 } } as const;
-const FIVE = { nodes: 5, settings: { quorum: 2, prepareQuorum: 4 } } as const;
+const FOUR_NODES = { nodes: 4, settings: { quorum: 2, prepareQuorum: 3 } } as const;
+const FIVE_NODES = { nodes: 5, settings: { quorum: 2, prepareQuorum: 4 } } as const;
 const { quorums } = multiPaxosRules;
 
 function mutant(
@@ -36,7 +36,7 @@ export const flexiblePaxosMutants: readonly Mutant[] = [
         return { prepareQuorum: quorum, quorum };
       },
     },
-    { ...FOUR, scenario: "flexible-paxos-prepare" },
+    { ...FOUR_NODES, scenario: "flexible-paxos-prepare" },
   ),
   mutant(
     "F2",
@@ -47,7 +47,7 @@ export const flexiblePaxosMutants: readonly Mutant[] = [
         prepareQuorum: Math.floor(members / 2) + 1,
       }),
     },
-    FIVE,
+    FIVE_NODES,
   ),
   mutant(
     "F3",
@@ -58,19 +58,19 @@ export const flexiblePaxosMutants: readonly Mutant[] = [
         return { prepareQuorum, quorum: quorum - 1 };
       },
     },
-    FOUR,
+    FOUR_NODES,
   ),
   mutant(
     "F4",
     "promises-of-others-assumed",
     {
       hasPromises: (config, promises) =>
-        countVotes(inBoth(promises, config.members)) + 1 >= config.prepareQuorum,
+        countVotes(intersection(promises, config.members)) + 1 >= config.prepareQuorum,
     },
-    FOUR,
+    FOUR_NODES,
   ),
-  mutant("F5", "promises-of-an-earlier-ballot-kept", { forget() {} }, FOUR),
-  mutant("F6", "ignore-accepted-values", { adopts: () => false }, FOUR),
+  mutant("F5", "promises-of-an-earlier-ballot-kept", { forget() {} }, FOUR_NODES),
+  mutant("F6", "ignore-accepted-values", { adopts: () => false }, FOUR_NODES),
   mutant(
     "F7",
     "quorums-swapped",
@@ -81,7 +81,7 @@ export const flexiblePaxosMutants: readonly Mutant[] = [
       },
     },
     {
-      ...FOUR,
+      ...FOUR_NODES,
       kind: "equivalent",
       reason:
         "quorums that meet meet either way round; they differ only in which answers are waited for, and when",

@@ -46,7 +46,7 @@ export function reserve(node: MenciusNode, next: number, ctx: Ctx): void {
 }
 
 /** Extends the reservation before it runs out, which happens quickly when a server skips many slots. */
-export function reserveInTime(node: MenciusNode, ctx: Ctx): void {
+export function maybeExtendReservation(node: MenciusNode, ctx: Ctx): void {
   if (node.next - node.savingNext < reservedAhead(ctx.settings) / 4 || ctx.settings.writeFirst) return;
   node.savingNext = node.next;
   ctx.send(node.id, { kind: "saved", next: node.next });
@@ -56,7 +56,7 @@ export function reserveInTime(node: MenciusNode, ctx: Ctx): void {
  * Marks `owner`'s slots from `from` up to `next` as skipped. A skip is chosen immediately, because other
  * servers can propose only no-ops in those slots.
  */
-export function noteSkips(node: MenciusNode, owner: NodeId, from: number, next: number, ctx: Ctx): void {
+export function recordSkips(node: MenciusNode, owner: NodeId, from: number, next: number, ctx: Ctx): void {
   const { notedFrom, notedTo } = node;
   let begin = ctx.rules.skipsBegin(node, owner, from);
   if (begin >= notedFrom[owner] && begin <= notedTo[owner]) {
@@ -86,7 +86,7 @@ export function choose(node: MenciusNode, slot: number, operation: Operation | n
   known.suggestion = null;
   if (ownerOf(node, slot) === node.id) {
     if (slot >= node.next) ctx.rules.passRevoked(node, slot + 1);
-    if (suggestion !== null && operation === null) node.again.push(suggestion);
+    if (suggestion !== null && operation === null) node.toSuggestAgain.push(suggestion);
     else if (operation !== null) ctx.rules.whenChosen(node, operation, ctx);
   }
   return differs;
@@ -96,7 +96,7 @@ export function choose(node: MenciusNode, slot: number, operation: Operation | n
  * Executes all ready slots in order and replies to local clients. Then suggests again any operations whose
  * slots were revoked (Rule 4).
  */
-export function proceed(node: MenciusNode, ctx: Ctx): void {
+export function executeReady(node: MenciusNode, ctx: Ctx): void {
   const { slots, machine } = node;
   while (node.executed < slots.end) {
     const slot = slots.get(node.executed);
@@ -106,15 +106,15 @@ export function proceed(node: MenciusNode, ctx: Ctx): void {
       node.operations++;
       if (operation.kind === "write") ctx.rules.apply(node, operation);
       if (ownerOf(node, node.executed) === node.id) {
-        node.asked.delete(operation.id);
+        node.suggestedIds.delete(operation.id);
         machine.answer(operation, ctx);
       }
     }
     node.executed++;
   }
-  if (node.again.length === 0) return;
-  const again = node.again;
-  node.again = [];
+  if (node.toSuggestAgain.length === 0) return;
+  const again = node.toSuggestAgain;
+  node.toSuggestAgain = [];
   node.suggestedAgain += again.length;
   for (const operation of again) suggest(node, operation, ctx);
 }

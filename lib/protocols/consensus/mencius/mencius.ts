@@ -30,10 +30,19 @@ import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { greatestIn } from "../in-the-end.ts";
 import { everyPair } from "../pairs.ts";
 import { checkGroup } from "../settings.ts";
-import { countVotes, except, firstNodes, includes, including, just, memberAt, union } from "../vote-sets.ts";
-import { choose, noteSkips, proceed, reserve, reserveInTime, suggest } from "./execution.ts";
-import { missAnything, remind, sendChosen, settledUntil, wantedUntil } from "./repair.ts";
-import { onAccept, onAcceptedRange, onPrepare, onPromise, revoke, takeChosen } from "./revocation.ts";
+import {
+  countVotes,
+  except,
+  firstNodes,
+  includes,
+  including,
+  memberAt,
+  singleton,
+  union,
+} from "../vote-sets.ts";
+import { choose, executeReady, maybeExtendReservation, recordSkips, reserve, suggest } from "./execution.ts";
+import { fetchMissing, retransmitSuggestions, sendChosen, settledUntil, wantedUntil } from "./repair.ts";
+import { learnChosen, onAccept, onAcceptedRange, onPrepare, onPromise, revoke } from "./revocation.ts";
 import { type MenciusRules, menciusRules } from "./rules.ts";
 import {
   CHOSEN,
@@ -61,7 +70,7 @@ const nextIsOwn = (node: MenciusNode): boolean => ownerOf(node, node.next) === n
  * Revokes the slots of the server that is blocking execution, if nothing has executed since the previous
  * check.
  */
-function unblock(node: MenciusNode, ctx: Ctx): void {
+function revokeIfBlocked(node: MenciusNode, ctx: Ctx): void {
   const until = node.executed === node.executedWatched ? wantedUntil(node) : node.executed;
   node.blocked = until > node.executed ? node.blocked + 1 : 0;
   node.executedWatched = node.executed;
@@ -79,7 +88,7 @@ const suspect = (node: MenciusNode, peer: number): void => {
  * Counts each peer's missed heartbeat intervals, and suspects a peer as soon as it has been silent for
  * `suspectAfter`.
  */
-function listen(node: MenciusNode, ctx: Ctx): void {
+function updateSuspicions(node: MenciusNode, ctx: Ctx): void {
   const { skipDelay } = ctx.settings;
   const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
   for (let peer = 0; peer < node.group; peer++) {
@@ -114,7 +123,7 @@ function revokeAhead(node: MenciusNode, ctx: Ctx): void {
  * Revokes this server's own undecided slots at boot, as if it were a failed peer. Before a crash, it may have
  * sent suggestions that never reached its disk, so it must not reuse those slots.
  */
-function begin(node: MenciusNode, ctx: Ctx): void {
+function revokeOwnOpenSlots(node: MenciusNode, ctx: Ctx): void {
   if (ctx.settings.writeFirst) return;
   const open: number[] = [];
   const first = firstOf(node, node.id, node.slots.first);
@@ -122,7 +131,7 @@ function begin(node: MenciusNode, ctx: Ctx): void {
   save(node, open, ctx);
   ctx.send(node.id, { kind: "saved", next: node.next });
   if (open.length === 0) return;
-  node.isRefused = true; // Makes the server retry the revocation until these slots are decided.
+  node.mustRevokeOwnSlots = true; // Makes the server retry the revocation until these slots are decided.
   revoke(node, node.id, open[0], node.next, ctx);
 }
 
@@ -173,14 +182,14 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       ctx.setTimer("watch", suspectAfter * (1 + ctx.random.uniform()), "adaptive");
       // Replay the log before writing anything. Peers have dropped the slots that this server reported as
       // executed, so its next disk record must not report fewer.
-      proceed(node, ctx);
-      begin(node, ctx);
+      executeReady(node, ctx);
+      revokeOwnOpenSlots(node, ctx);
       return node;
     },
     ready: () => true,
     request(node, operation, ctx) {
-      if (node.asked.has(operation.id)) return;
-      node.asked.add(operation.id);
+      if (node.suggestedIds.has(operation.id)) return;
+      node.suggestedIds.add(operation.id);
       suggest(node, operation, ctx);
       if (node.suspected !== 0) revokeAhead(node, ctx);
     },
@@ -192,17 +201,17 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         const beat = { kind: "beat", from, next, executed, settled: settledUntil(node) } as const;
         ctx.broadcast(beat);
         ctx.send(node.id, beat);
-        listen(node, ctx);
-        remind(node, ctx);
+        updateSuspicions(node, ctx);
+        retransmitSuggestions(node, ctx);
         revokeAhead(node, ctx);
         ctx.setTimer("beat", ctx.settings.skipDelay);
       },
       watch(node, ctx) {
-        const everybody = firstNodes(node.group);
-        node.suspected = except(everybody, including(union(node.heardWatched, node.heard), node.id));
+        const allServers = firstNodes(node.group);
+        node.suspected = except(allServers, including(union(node.heardWatched, node.heard), node.id));
         node.heardWatched = 0;
         node.revocation = null; // Abandon any revocation that has not finished by now.
-        unblock(node, ctx);
+        revokeIfBlocked(node, ctx);
         ctx.setTimer("watch", ctx.settings.suspectAfter * (1 + ctx.random.uniform()), "adaptive");
       },
     },
@@ -210,9 +219,9 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       /** Votes for the owner's suggestion in ballot 0, and skips this server's earlier slots (Rule 2). */
       suggest(node, m, from, ctx) {
         node.heard = including(node.heard, from);
-        noteSkips(node, from, m.from, m.slot, ctx);
+        recordSkips(node, from, m.from, m.slot, ctx);
         if (isSettled(node, m.slot)) {
-          proceed(node, ctx);
+          executeReady(node, ctx);
           ctx.rules.saveVotes(node, [], ctx); // The reply may reveal skips that are not durable yet.
           sendChosen(node, from, [m.slot], ctx);
           return;
@@ -225,16 +234,16 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         known.ballot = 0;
         known.operation = m.operation;
         ctx.rules.skipTo(node, m.slot);
-        proceed(node, ctx);
+        executeReady(node, ctx);
         ctx.rules.saveVotes(node, [m.slot], ctx);
         ctx.send(from, { kind: "accepted", slot: m.slot, from: node.skippedFrom, next: node.next });
-        reserveInTime(node, ctx);
+        maybeExtendReservation(node, ctx);
         if (node.suspected !== 0) revokeAhead(node, ctx);
       },
       accepted(node, m, from, ctx) {
         node.heard = including(node.heard, from);
         if (from === node.id) reserve(node, m.next, ctx);
-        else noteSkips(node, from, m.from, m.next, ctx);
+        else recordSkips(node, from, m.from, m.next, ctx);
         const own = node.slots.get(m.slot);
         if (own?.ballot === 0) {
           own.votes = including(own.votes, from);
@@ -243,7 +252,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
             ctx.broadcast({ kind: "learn", slot: m.slot });
           }
         }
-        proceed(node, ctx);
+        executeReady(node, ctx);
       },
       learn(node, m, from, ctx) {
         node.heard = including(node.heard, from);
@@ -251,7 +260,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         // The suggestion was lost. It will be fetched once it blocks execution.
         if (known === undefined || known.ballot < 0) return;
         choose(node, m.slot, known.operation, ctx);
-        proceed(node, ctx);
+        executeReady(node, ctx);
       },
       beat(node, m, from, ctx) {
         node.executedAt[from] = Math.max(node.executedAt[from], m.executed);
@@ -267,14 +276,14 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         }
         node.heard = including(node.heard, from);
         // The peer is keeping up with the log.
-        if (m.next > node.executed) node.suspected = except(node.suspected, just(from));
-        noteSkips(node, from, m.from, m.next, ctx);
-        proceed(node, ctx);
+        if (m.next > node.executed) node.suspected = except(node.suspected, singleton(from));
+        recordSkips(node, from, m.from, m.next, ctx);
+        executeReady(node, ctx);
         const { skipDelay } = ctx.settings;
         const suspectAfter = adaptiveTimeout(ctx.settings.suspectAfter, ctx);
         // The peer sends heartbeats, but its slot has long been blocked, so it probably cannot receive
         // messages.
-        if (missAnything(node, from, m, ctx) * skipDelay >= 2 * suspectAfter) suspect(node, from);
+        if (fetchMissing(node, from, m, ctx) * skipDelay >= 2 * suspectAfter) suspect(node, from);
       },
       fetch(node, m, from, ctx) {
         ctx.rules.skipTo(node, m.until);
@@ -282,7 +291,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
         sendChosen(node, from, m.slots, ctx);
       },
       chosen(node, m, _from, ctx) {
-        takeChosen(node, m.votes, ctx);
+        learnChosen(node, m.votes, ctx);
       },
       saved: (node, m, _from, ctx) => reserve(node, m.next, ctx),
       prepare: (node, m, from, ctx) => onPrepare(node, m, from, ctx),
@@ -291,7 +300,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
       acceptedRange: (node, m, from, ctx) => onAcceptedRange(node, m, from, ctx),
       refused(node, m) {
         node.highestBallot = Math.max(node.highestBallot, m.ballot);
-        if (node.revocation === null) node.isRefused = true;
+        if (node.revocation === null) node.mustRevokeOwnSlots = true;
         else if (m.ballot > node.revocation.ballot) node.revocation = null;
       },
     },

@@ -19,7 +19,7 @@ import {
 } from "./state.ts";
 
 /** Maximum number of slots fetched, or suggestions retransmitted, at once. */
-const BATCH = 256;
+const MAX_BATCH = 256;
 
 /** Sends the values of those `slots` that are known to be chosen. */
 export function sendChosen(node: MenciusNode, to: NodeId, slots: readonly number[], ctx: Ctx): void {
@@ -56,19 +56,19 @@ export function settledUntil(node: MenciusNode): number {
  * information. If one was rejected, a peer may have started to revoke it and given up, so the server revokes
  * the slots itself.
  */
-export function remind(node: MenciusNode, ctx: Ctx): void {
-  const { resends, nextThen } = node;
-  node.nextThen = node.next;
+export function retransmitSuggestions(node: MenciusNode, ctx: Ctx): void {
+  const { resends, nextAtLastBeat } = node;
+  node.nextAtLastBeat = node.next;
   const from = settledUntil(node);
   if (!resends.look(from, node.next, ctx, ctx.settings.skipDelay)) return;
-  if (node.isRefused) {
-    node.isRefused = false;
-    revoke(node, node.id, from, nextThen, ctx);
+  if (node.mustRevokeOwnSlots) {
+    node.mustRevokeOwnSlots = false;
+    revoke(node, node.id, from, nextAtLastBeat, ctx);
     return;
   }
   ctx.barrier();
-  let left = BATCH;
-  for (let slot = from; slot < nextThen && left > 0; slot += node.group) {
+  let left = MAX_BATCH;
+  for (let slot = from; slot < nextAtLastBeat && left > 0; slot += node.group) {
     const known = node.slots.get(slot);
     if (known === undefined || known.ballot !== 0 || known.operation === null) continue;
     ctx.broadcast({ kind: "suggest", slot, operation: known.operation, from: slot });
@@ -85,11 +85,11 @@ export function remind(node: MenciusNode, ctx: Ctx): void {
  *
  * @returns the number of heartbeats for which the slot has blocked execution
  */
-export function missAnything(node: MenciusNode, from: NodeId, m: Beat, ctx: Ctx): number {
+export function fetchMissing(node: MenciusNode, from: NodeId, m: Beat, ctx: Ctx): number {
   const { executed, group } = node;
   if (ownerOf(node, executed) !== from) return 0;
-  if (node.missed !== executed) {
-    node.missed = executed;
+  if (node.blockingSlot !== executed) {
+    node.blockingSlot = executed;
     node.waited = 0;
     node.misses = m.settled > executed ? 0 : -1;
   }
@@ -101,7 +101,7 @@ export function missAnything(node: MenciusNode, from: NodeId, m: Beat, ctx: Ctx)
   const misses = ++node.misses;
   if (misses <= 0 || (misses & (misses - 1)) !== 0) return node.waited;
   const slots: number[] = [];
-  for (let slot = executed; slot < m.settled && slots.length < BATCH; slot += group)
+  for (let slot = executed; slot < m.settled && slots.length < MAX_BATCH; slot += group)
     if (!isSettled(node, slot)) slots.push(slot);
   ctx.send(from, { kind: "fetch", slots, until });
   return node.waited;

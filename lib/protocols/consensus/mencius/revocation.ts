@@ -7,7 +7,7 @@
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { countVotes, including } from "../vote-sets.ts";
-import { choose, proceed } from "./execution.ts";
+import { choose, executeReady } from "./execution.ts";
 import {
   CHOSEN,
   type Ctx,
@@ -19,7 +19,7 @@ import {
   type Vote,
 } from "./state.ts";
 
-type Of<K extends MenciusMessage["kind"]> = Extract<MenciusMessage, { kind: K }>;
+type MessageOf<K extends MenciusMessage["kind"]> = Extract<MenciusMessage, { kind: K }>;
 
 /** Starts revoking `owner`'s slots in the range [`from`, `to`). */
 export function revoke(node: MenciusNode, owner: NodeId, from: number, to: number, ctx: Ctx): void {
@@ -38,7 +38,7 @@ export function revoke(node: MenciusNode, owner: NodeId, from: number, to: numbe
  */
 function openSlots(
   node: MenciusNode,
-  { owner, from, to, ballot }: Of<"prepare"> | Of<"accept">,
+  { owner, from, to, ballot }: MessageOf<"prepare"> | MessageOf<"accept">,
   sender: NodeId,
   ctx: Ctx,
 ): number[] | null {
@@ -56,7 +56,7 @@ function openSlots(
   return open;
 }
 
-export function onPrepare(node: MenciusNode, m: Of<"prepare">, sender: NodeId, ctx: Ctx): void {
+export function onPrepare(node: MenciusNode, m: MessageOf<"prepare">, sender: NodeId, ctx: Ctx): void {
   if (m.owner === node.id) ctx.rules.passRevoked(node, m.to);
   const open = openSlots(node, m, sender, ctx);
   if (open === null) return;
@@ -72,7 +72,7 @@ export function onPrepare(node: MenciusNode, m: Of<"prepare">, sender: NodeId, c
   ctx.send(sender, { kind: "promise", ballot, owner, from, to, votes });
 }
 
-export function onPromise(node: MenciusNode, m: Of<"promise">, sender: NodeId, ctx: Ctx): void {
+export function onPromise(node: MenciusNode, m: MessageOf<"promise">, sender: NodeId, ctx: Ctx): void {
   const { revocation } = node;
   if (revocation === null || revocation.ballot !== m.ballot || revocation.phase !== "prepare") return;
   const { best, ballot, owner, from, to } = revocation;
@@ -92,12 +92,12 @@ export function onPromise(node: MenciusNode, m: Of<"promise">, sender: NodeId, c
   ctx.send(node.id, accept);
 }
 
-export function onAccept(node: MenciusNode, m: Of<"accept">, sender: NodeId, ctx: Ctx): void {
+export function onAccept(node: MenciusNode, m: MessageOf<"accept">, sender: NodeId, ctx: Ctx): void {
   if (m.owner === node.id) ctx.rules.passRevoked(node, m.to);
   const open = openSlots(node, m, sender, ctx);
   if (open === null) return;
   const values = m.votes.length === 0 ? NO_VALUES : valuesOf(m.votes);
-  const others = chosenOtherwise(node, m, values);
+  const others = conflictingChosenValues(node, m, values);
   if (others.length > 0) {
     ctx.send(sender, { kind: "chosen", votes: others });
     return;
@@ -125,9 +125,9 @@ function valuesOf(votes: readonly Vote[]): ReadonlyMap<number, Operation | null>
  * Returns the chosen values in a range that conflict with the proposal. A conflict means that a higher ballot
  * has preempted the proposer without its knowledge.
  */
-function chosenOtherwise(
+function conflictingChosenValues(
   node: MenciusNode,
-  { owner, from, to }: Of<"accept">,
+  { owner, from, to }: MessageOf<"accept">,
   values: ReadonlyMap<number, Operation | null>,
 ): Vote[] {
   const others: Vote[] = [];
@@ -139,7 +139,12 @@ function chosenOtherwise(
   return others;
 }
 
-export function onAcceptedRange(node: MenciusNode, m: Of<"acceptedRange">, sender: NodeId, ctx: Ctx): void {
+export function onAcceptedRange(
+  node: MenciusNode,
+  m: MessageOf<"acceptedRange">,
+  sender: NodeId,
+  ctx: Ctx,
+): void {
   const { revocation } = node;
   if (revocation === null || revocation.ballot !== m.ballot || revocation.phase !== "accept") return;
   revocation.answers = including(revocation.answers, sender);
@@ -151,13 +156,13 @@ export function onAcceptedRange(node: MenciusNode, m: Of<"acceptedRange">, sende
   for (let slot = firstOf(node, owner, Math.max(from, node.slots.first)); slot < to; slot += node.group)
     votes.push({ slot, ballot: CHOSEN, operation: ctx.rules.valueToPropose(best.get(slot)) });
   ctx.broadcast({ kind: "chosen", votes });
-  takeChosen(node, votes, ctx);
+  learnChosen(node, votes, ctx);
 }
 
 /** Records and persists chosen values, and executes the slots that have become ready. */
-export function takeChosen(node: MenciusNode, votes: readonly Vote[], ctx: Ctx): void {
+export function learnChosen(node: MenciusNode, votes: readonly Vote[], ctx: Ctx): void {
   const changed: number[] = [];
   for (const { slot, operation } of votes) if (choose(node, slot, operation, ctx)) changed.push(slot);
   if (changed.length > 0) ctx.rules.saveVotes(node, changed, ctx);
-  proceed(node, ctx);
+  executeReady(node, ctx);
 }

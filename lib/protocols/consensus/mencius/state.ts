@@ -13,7 +13,7 @@ import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { Patience } from "../patience.ts";
 import { headerBytesSetting, quorumSetting } from "../settings.ts";
-import { just, type NodeSet } from "../vote-sets.ts";
+import { type NodeSet, singleton } from "../vote-sets.ts";
 import type { MenciusRules } from "./rules.ts";
 
 export const parameters = {
@@ -182,15 +182,15 @@ export interface MenciusNode {
   /** This server's own slots below this one are decided. */
   settled: number;
   /** The value of `next` at the last heartbeat. */
-  nextThen: number;
+  nextAtLastBeat: number;
   readonly resends: Patience;
   /** True if this server must revoke its own open slots, usually because a suggestion was rejected. */
-  isRefused: boolean;
+  mustRevokeOwnSlots: boolean;
   /**
    * The slot that blocked execution at its owner's last heartbeat. `waited` counts the owner's heartbeats
    * since it began to block, and `misses` those that indicated a lost message.
    */
-  missed: number;
+  blockingSlot: number;
   waited: number;
   misses: number;
   /**
@@ -202,9 +202,9 @@ export interface MenciusNode {
   highestBallot: number;
   revocation: Revocation | null;
   /** IDs of local clients' unexecuted operations, so that a retry does not take another slot. */
-  readonly asked: Set<number>;
+  readonly suggestedIds: Set<number>;
   /** Operations to suggest again, because a no-op was chosen in their slots (Rule 4). */
-  again: Operation[];
+  toSuggestAgain: Operation[];
   readonly machine: StateMachine;
   operations: number;
   skips: number;
@@ -304,11 +304,11 @@ export function save(node: MenciusNode, slots: readonly number[], ctx: Ctx): voi
  * Size of the slot reservation, as a multiple of `revokeAhead`. It far exceeds the slots used during one disk
  * write.
  */
-const RESERVED = 8;
+const RESERVATION_FACTOR = 8;
 
 /** Returns how far past its persisted next slot a server may suggest. */
 export const reservedAhead = ({ writeFirst, revokeAhead }: Settings): number =>
-  writeFirst ? 0 : RESERVED * revokeAhead;
+  writeFirst ? 0 : RESERVATION_FACTOR * revokeAhead;
 
 /**
  * Creates a server from its persistent state.
@@ -340,7 +340,7 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
     }
     const { promised, operation } = stored;
     const ballot = slot < disk.executed ? CHOSEN : stored.ballot;
-    slots.set(slot, { promised, ballot, operation, votes: just(id), suggestion: null });
+    slots.set(slot, { promised, ballot, operation, votes: singleton(id), suggestion: null });
   }
   return {
     id,
@@ -360,18 +360,18 @@ export function newNode(id: NodeId, group: number, disk: MenciusDurable, ahead: 
     suspected: 0,
     silence: new Array<number>(group).fill(0),
     settled: 0,
-    nextThen: 0,
+    nextAtLastBeat: 0,
     resends: new Patience(2),
-    isRefused: false,
-    missed: -1,
+    mustRevokeOwnSlots: false,
+    blockingSlot: -1,
     waited: 0,
     misses: 0,
     executedWatched: -1,
     blocked: 0,
     highestBallot: disk.highestBallot,
     revocation: null,
-    asked: new Set(),
-    again: [],
+    suggestedIds: new Set(),
+    toSuggestAgain: [],
     machine: disk.machine.copy(),
     operations: 0,
     skips: 0,

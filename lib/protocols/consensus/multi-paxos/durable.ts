@@ -10,7 +10,7 @@ import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { DurableState } from "../../../simulation/protocol.ts";
 import { Patience } from "../patience.ts";
 import { firstNodes, type NodeSet } from "../vote-sets.ts";
-import { configuration, type MultiPaxosRules, regrouped } from "./rules.ts";
+import { configuration, type MultiPaxosRules, withNewConfiguration } from "./rules.ts";
 import {
   type Accept,
   bytesOf,
@@ -45,12 +45,12 @@ export interface MultiPaxosDurable {
 }
 
 /** Returns the initial configuration, in which nodes 0 to `members` - 1 vote. */
-export const firstConfigs = (settings: Settings, rules: MultiPaxosRules): readonly Configuration[] => [
+export const initialConfigs = (settings: Settings, rules: MultiPaxosRules): readonly Configuration[] => [
   configuration(0, firstNodes(settings.members), settings, rules),
 ];
 
 /** Minimum number of slots to fold at once, if `keep` is 0. */
-const FOLD_AT_ONCE = 64;
+const MIN_FOLD_BATCH = 64;
 
 function put(disk: MultiPaxosDurable, accept: Accept): void {
   if (accept.slot >= disk.accepted.first && disk.accepted.get(accept.slot)?.ballot !== CHOSEN)
@@ -71,7 +71,7 @@ function fold(disk: MultiPaxosDurable, upTo: number, rules: MultiPaxosRules): vo
       disk.machine.applied.add(operation.id);
       disk.machine.write(operation);
     }
-    if (accept.members !== 0) disk.configs = regrouped(disk.configs, accept, disk.settings, rules);
+    if (accept.members !== 0) disk.configs = withNewConfiguration(disk.configs, accept, disk.settings, rules);
   }
   disk.accepted.dropBefore(disk.base);
 }
@@ -82,7 +82,7 @@ export const durable: DurableState<Settings, MultiPaxosDurable, MultiPaxosRules>
     accepted: new SlidingLog<Accept>(0),
     base: 0,
     machine: new StateMachine(settings.keep > 0),
-    configs: firstConfigs(settings, rules),
+    configs: initialConfigs(settings, rules),
     told: 0,
     toldBy: -1,
     held: 0,
@@ -110,8 +110,8 @@ export const durable: DurableState<Settings, MultiPaxosDurable, MultiPaxosRules>
         disk.toldBy = record.ballot;
       }
       const { keep } = disk.settings;
-      const ripe = keep === 0 ? disk.held : Math.max(disk.held, disk.told - keep);
-      if (ripe - disk.base >= (keep === 0 ? FOLD_AT_ONCE : 1)) fold(disk, ripe, rules);
+      const foldableUpTo = keep === 0 ? disk.held : Math.max(disk.held, disk.told - keep);
+      if (foldableUpTo - disk.base >= (keep === 0 ? MIN_FOLD_BATCH : 1)) fold(disk, foldableUpTo, rules);
     }
   },
 };
@@ -151,17 +151,17 @@ export function newNode(disk: MultiPaxosDurable | null, ctx: Ctx): MultiPaxosNod
     answered: 0,
     answeredAt: 0,
     pending: [],
-    gathering: false,
+    isBatching: false,
     chosen: disk?.base ?? 0,
     resends: new Patience(1),
     chosenBefore: 0,
     told: 0,
     held: disk?.held ?? 0,
     window: Math.min(Number.POSITIVE_INFINITY, ...limits),
-    spokeAt: Number.NEGATIVE_INFINITY,
-    lookedAt: Number.NEGATIVE_INFINITY,
+    lastBroadcastAt: Number.NEGATIVE_INFINITY,
+    lastCheckAt: Number.NEGATIVE_INFINITY,
     machine: disk?.machine.copy() ?? new StateMachine(settings.keep > 0),
-    configs: disk?.configs ?? firstConfigs(settings, ctx.rules),
+    configs: disk?.configs ?? initialConfigs(settings, ctx.rules),
     happened: 0,
     timesLed: 0,
   };

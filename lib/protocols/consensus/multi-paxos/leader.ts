@@ -13,26 +13,26 @@ import {
   countVotes,
   except,
   firstNodes,
-  inBoth,
   includes,
   including,
+  intersection,
   type NodeSet,
   union,
 } from "../vote-sets.ts";
-import { applyUpTo, drop } from "./learner.ts";
+import { applyUpTo, compactLog } from "./learner.ts";
 import type { Accept, Ctx, MultiPaxosNode, PromiseMessage } from "./state.ts";
 import { ADOPTED, CHOSEN, configOf, FILLED_GAP, fingerprint, RESENT, TOOK_OVER } from "./state.ts";
 
-const NONE: readonly Operation[] = [];
+const NO_OPERATIONS: readonly Operation[] = [];
 /**
  * Number of heartbeat intervals without progress before a message is presumed lost. An interval is at least
  * one round trip.
  */
-const PATIENT = 2;
+const CHECKS_BEFORE_RETRY = 2;
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
-const ALMOST = 1 - 1e-9;
+const ROUNDING_FACTOR = 1 - 1e-9;
 /** Maximum number of slots to retransmit at once. */
-const AGAIN = 64;
+const MAX_RETRANSMITS = 64;
 
 /**
  * Builds a promise with the values accepted from slot `from` on. Values known to be chosen get ballot
@@ -64,12 +64,12 @@ export function campaign(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.broadcast(prepare);
   if (ctx.nodes === 1)
     // A single node has no peers that could see the ballot, so it need not wait for the disk.
-    promise(node, own, ctx.self, ctx);
+    handlePromise(node, own, ctx.self, ctx);
   else ctx.send(ctx.self, own);
 }
 
 /** Handles a promise (phase 1b). For each slot, keeps the value accepted in the highest ballot (P2c). */
-export function promise(node: MultiPaxosNode, m: PromiseMessage, from: NodeId, ctx: Ctx): void {
+export function handlePromise(node: MultiPaxosNode, m: PromiseMessage, from: NodeId, ctx: Ctx): void {
   // The promise is for an earlier ballot.
   if (node.role === "acceptor" || !ctx.rules.isOfBallot(node, m.ballot)) return;
   if (m.chosen > node.holds[from]) node.holds[from] = m.chosen;
@@ -97,10 +97,10 @@ export function promise(node: MultiPaxosNode, m: PromiseMessage, from: NodeId, c
     return;
   }
   applyUpTo(node, node.accepted.end, CHOSEN, 0, ctx);
-  if (ctx.rules.hasPromises(configOf(node, node.chosen), node.promises)) lead(node, ctx);
+  if (ctx.rules.hasPromises(configOf(node, node.chosen), node.promises)) becomeLeader(node, ctx);
 }
 
-function lead(node: MultiPaxosNode, ctx: Ctx): void {
+function becomeLeader(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.claim("leader", node.promised, ctx.self);
   node.timesLed++;
   node.role = "leader";
@@ -115,9 +115,9 @@ function lead(node: MultiPaxosNode, ctx: Ctx): void {
   node.silent = 0;
   node.answered = 0;
   node.answeredAt = ctx.localTime();
-  node.resends = new Patience(PATIENT);
-  node.spokeAt = Number.NEGATIVE_INFINITY;
-  node.lookedAt = ctx.localTime();
+  node.resends = new Patience(CHECKS_BEFORE_RETRY);
+  node.lastBroadcastAt = Number.NEGATIVE_INFINITY;
+  node.lastCheckAt = ctx.localTime();
   ctx.clearTimer("election");
   flush(node, ctx);
   heartbeat(node, ctx);
@@ -133,7 +133,7 @@ function propose(node: MultiPaxosNode, operations: readonly Operation[], members
   const accept: Accept = { kind: "accept", ballot, slot, operations, members, chosen, held, vote };
   node.accepted.set(slot, accept);
   node.votes.set(slot, 0);
-  node.spokeAt = ctx.localTime();
+  node.lastBroadcastAt = ctx.localTime();
   ctx.broadcast(accept);
   ctx.rules.saveAccept(accept, ctx);
   ctx.send(ctx.self, vote);
@@ -146,7 +146,7 @@ function mayPropose(node: MultiPaxosNode, ctx: Ctx): boolean {
 }
 
 /** Proposes a single operation without batching, or queues it if it cannot be proposed yet. */
-export function ask(node: MultiPaxosNode, operation: Operation, ctx: Ctx): void {
+export function proposeOrQueue(node: MultiPaxosNode, operation: Operation, ctx: Ctx): void {
   if (node.pending.length > 0 || node.next < node.fill || !mayPropose(node, ctx)) {
     node.pending.push(operation);
     flush(node, ctx);
@@ -159,13 +159,13 @@ export function ask(node: MultiPaxosNode, operation: Operation, ctx: Ctx): void 
  */
 export function flush(node: MultiPaxosNode, ctx: Ctx): void {
   const { batchMax } = ctx.settings;
-  while (node.next < node.fill && mayPropose(node, ctx)) settle(node, ctx);
+  while (node.next < node.fill && mayPropose(node, ctx)) fillNextSlot(node, ctx);
   while (node.next >= node.fill && node.pending.length > 0 && mayPropose(node, ctx)) {
     const batch = node.pending.length > batchMax ? node.pending.splice(0, batchMax) : node.pending;
     if (batch === node.pending) node.pending = [];
     propose(node, batch, 0, ctx);
   }
-  node.gathering = false;
+  node.isBatching = false;
   ctx.clearTimer("batch");
 }
 
@@ -175,18 +175,18 @@ export function flush(node: MultiPaxosNode, ctx: Ctx): void {
  * A client's operation must not fill a gap. It would be ordered before later slots, whose operations may have
  * completed before it was submitted.
  */
-function settle(node: MultiPaxosNode, ctx: Ctx): void {
+function fillNextSlot(node: MultiPaxosNode, ctx: Ctx): void {
   const found = node.accepted.get(node.next);
   node.happened |= found === undefined ? FILLED_GAP : ADOPTED;
   if (found !== undefined) propose(node, found.operations, found.members, ctx);
-  else if (ctx.rules.fillsGaps) propose(node, NONE, 0, ctx);
+  else if (ctx.rules.fillsGaps) propose(node, NO_OPERATIONS, 0, ctx);
   else node.next++;
 }
 
 /** Proposes a new configuration, unless the leader is still filling gaps or cannot propose yet. */
-export function regroup(node: MultiPaxosNode, members: NodeSet, ctx: Ctx): void {
+export function proposeConfiguration(node: MultiPaxosNode, members: NodeSet, ctx: Ctx): void {
   if (node.next < node.fill || !mayPropose(node, ctx)) return;
-  propose(node, NONE, members, ctx);
+  propose(node, NO_OPERATIONS, members, ctx);
   // Pad with no-ops so that the new configuration takes effect promptly (§3).
   node.fill = node.next + ctx.settings.alpha;
   flush(node, ctx);
@@ -196,7 +196,7 @@ export function regroup(node: MultiPaxosNode, members: NodeSet, ctx: Ctx): void 
  * Handles a slot that has just reached its quorum. With `answerWhen: "chosen"`, acknowledges its plain writes
  * immediately, since their result does not depend on earlier slots.
  */
-function settledNow(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
+function onSlotChosen(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
   const early = ctx.settings.answerWhen === "chosen";
   if (slot === node.chosen && !early) return; // The caller is about to apply this slot.
   const accept = node.accepted.get(slot) as Accept;
@@ -209,45 +209,51 @@ function settledNow(node: MultiPaxosNode, slot: number, ctx: Ctx): void {
 /**
  * Checks whether a new vote completes a slot's quorum and, if so, applies the slots that have become ready.
  */
-function count(node: MultiPaxosNode, slot: number, before: NodeSet, after: NodeSet, ctx: Ctx): void {
+function checkSlotQuorum(
+  node: MultiPaxosNode,
+  slot: number,
+  before: NodeSet,
+  after: NodeSet,
+  ctx: Ctx,
+): void {
   const { configs } = node;
   const { quorum, members } = configs.length === 1 ? configs[0] : configOf(node, slot);
-  const votes = countVotes(inBoth(after, members));
+  const votes = countVotes(intersection(after, members));
   if (votes < quorum) return;
-  if (votes === quorum && inBoth(except(after, before), members) !== 0) settledNow(node, slot, ctx);
+  if (votes === quorum && intersection(except(after, before), members) !== 0) onSlotChosen(node, slot, ctx);
   if (slot !== node.chosen) return;
-  applyUpTo(node, chosenFrom(node, slot + 1), node.promised, 0, ctx);
-  if ((node.pending.length > 0 && !node.gathering) || node.next < node.fill) flush(node, ctx);
+  applyUpTo(node, firstUnchosenSlot(node, slot + 1), node.promised, 0, ctx);
+  if ((node.pending.length > 0 && !node.isBatching) || node.next < node.fill) flush(node, ctx);
 }
 
-export function vote(node: MultiPaxosNode, from: NodeId, slot: number, ctx: Ctx): void {
+export function handleVote(node: MultiPaxosNode, from: NodeId, slot: number, ctx: Ctx): void {
   if (from !== ctx.self) node.heard = including(node.heard, from);
   const before = node.votes.get(slot);
   if (before === undefined) return; // Every node already has this slot.
   const after = ctx.rules.addVote(before, from);
   node.votes.set(slot, after);
-  if (slot >= node.chosen) count(node, slot, before, after, ctx); // Earlier slots are already chosen.
-  const everybody = firstNodes(ctx.nodes);
-  if (after === everybody && slot === node.held) {
+  if (slot >= node.chosen) checkSlotQuorum(node, slot, before, after, ctx); // Earlier slots are already chosen.
+  const allNodes = firstNodes(ctx.nodes);
+  if (after === allNodes && slot === node.held) {
     let held = slot;
-    while (held < node.chosen && node.votes.get(held) === everybody) held++;
-    hold(node, held, ctx);
+    while (held < node.chosen && node.votes.get(held) === allNodes) held++;
+    compactBefore(node, held, ctx);
   }
 }
 
 /** Returns the first slot at or after `from` that lacks a quorum of votes. */
-function chosenFrom(node: MultiPaxosNode, from: number): number {
+function firstUnchosenSlot(node: MultiPaxosNode, from: number): number {
   let slot = from;
   while (slot < node.votes.end) {
     const { members, quorum } = configOf(node, slot);
-    if (countVotes(inBoth(node.votes.get(slot) ?? 0, members)) < quorum) break;
+    if (countVotes(intersection(node.votes.get(slot) ?? 0, members)) < quorum) break;
     slot++;
   }
   return slot;
 }
 
-function hold(node: MultiPaxosNode, held: number, ctx: Ctx): void {
-  drop(node, held, ctx);
+function compactBefore(node: MultiPaxosNode, held: number, ctx: Ctx): void {
+  compactLog(node, held, ctx);
   const { first } = node.accepted;
   node.votes.dropBefore(first < node.chosen ? first : node.chosen);
 }
@@ -263,21 +269,21 @@ export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role !== "leader") return;
   const { heartbeatInterval } = ctx.settings;
   const now = ctx.localTime();
-  const over = now - heartbeatInterval * ALMOST;
-  if (node.spokeAt <= over) {
+  const over = now - heartbeatInterval * ROUNDING_FACTOR;
+  if (node.lastBroadcastAt <= over) {
     const { promised: ballot, chosen, held } = node;
     ctx.broadcast({ kind: "heartbeat", ballot, chosen, held });
-    node.spokeAt = now;
+    node.lastBroadcastAt = now;
   }
-  if (node.lookedAt <= over) {
+  if (node.lastCheckAt <= over) {
     if (ctx.settings.checkQuorum && hasLostQuorum(node, ctx)) {
       stepDown(node, ctx);
       return;
     }
-    lookAfter(node, ctx);
-    node.lookedAt = now;
+    checkFollowers(node, ctx);
+    node.lastCheckAt = now;
   }
-  ctx.setTimer("heartbeat", heartbeatInterval - (now - Math.min(node.spokeAt, node.lookedAt)));
+  ctx.setTimer("heartbeat", heartbeatInterval - (now - Math.min(node.lastBroadcastAt, node.lastCheckAt)));
 }
 
 /**
@@ -287,17 +293,17 @@ function hasLostQuorum(node: MultiPaxosNode, ctx: Ctx): boolean {
   const { members, quorum } = configOf(node, node.chosen);
   const now = ctx.localTime();
   node.answered = including(union(node.answered, node.heard), ctx.self);
-  if (countVotes(inBoth(node.answered, members)) >= quorum) {
+  if (countVotes(intersection(node.answered, members)) >= quorum) {
     node.answered = 0;
     node.answeredAt = now;
   }
-  return now - node.answeredAt >= adaptiveTimeout(ctx.settings.electionTimeoutMin, ctx) * ALMOST;
+  return now - node.answeredAt >= adaptiveTimeout(ctx.settings.electionTimeoutMin, ctx) * ROUNDING_FACTOR;
 }
 
 /** Updates each follower's progress from its votes, compacts the log, and retransmits after a stall. */
-function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
+function checkFollowers(node: MultiPaxosNode, ctx: Ctx): void {
   const { votes, holds, stalled } = node;
-  const leastStall = leastChecks(PATIENT, ctx.settings.heartbeatInterval, ctx);
+  const leastStall = leastChecks(CHECKS_BEFORE_RETRY, ctx.settings.heartbeatInterval, ctx);
   let held = node.next;
   if (node.heard !== 0) {
     node.silent = except(firstNodes(ctx.nodes), union(node.heard, node.heardBefore));
@@ -318,19 +324,20 @@ function lookAfter(node: MultiPaxosNode, ctx: Ctx): void {
     ctx.send(peer, { kind: "prepare", ballot: node.promised, from: node.next });
     node.happened |= RESENT;
   }
-  hold(node, Math.min(held, node.chosen), ctx);
-  if (node.resends.look(node.chosen, node.next, ctx, ctx.settings.heartbeatInterval)) sendAgain(node, ctx);
+  compactBefore(node, Math.min(held, node.chosen), ctx);
+  if (node.resends.look(node.chosen, node.next, ctx, ctx.settings.heartbeatInterval))
+    retransmitOpenSlots(node, ctx);
 }
 
 /** Retransmits open slots to the nodes that have not voted on them. */
-function sendAgain(node: MultiPaxosNode, ctx: Ctx): void {
-  const everybody = firstNodes(ctx.nodes);
+function retransmitOpenSlots(node: MultiPaxosNode, ctx: Ctx): void {
+  const allNodes = firstNodes(ctx.nodes);
   node.happened |= RESENT;
-  let left = AGAIN;
+  let left = MAX_RETRANSMITS;
   for (let slot = node.chosen; slot < node.next && left > 0; slot++) {
     const accept = node.accepted.get(slot);
     const votes = node.votes.get(slot) ?? 0;
-    if (accept === undefined || votes === everybody) continue;
+    if (accept === undefined || votes === allNodes) continue;
     left--;
     for (let peer = 0; peer < ctx.nodes; peer++)
       if (peer !== ctx.self && !includes(votes, peer)) ctx.send(peer, accept);
@@ -344,7 +351,7 @@ function sendAgain(node: MultiPaxosNode, ctx: Ctx): void {
 export function stepDown(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role === "leader") {
     for (const operation of node.pending.splice(0)) ctx.refuse(operation, null);
-    node.gathering = false;
+    node.isBatching = false;
     ctx.clearTimer("heartbeat");
     ctx.clearTimer("batch");
     ctx.setTimer("election", node.patience);

@@ -7,17 +7,17 @@
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { regrouped } from "./rules.ts";
+import { withNewConfiguration } from "./rules.ts";
 import type { Accept, Ctx, Learned, MultiPaxosNode, StateTransfer } from "./state.ts";
-import { CAUGHT_UP, CHOSEN, fingerprint, GOT_STATE, REGROUPED, REPEATED } from "./state.ts";
+import { CAUGHT_UP, CHOSEN, fingerprint, RECONFIGURED, REPEATED, SNAPSHOT_INSTALLED } from "./state.ts";
 
 /** Maximum number of slots in one catch-up reply. */
-const AT_ONCE = 256;
+const MAX_CATCH_UP_SLOTS = 256;
 
-function apply(node: MultiPaxosNode, operation: Operation, answers: boolean, ctx: Ctx): void {
+function apply(node: MultiPaxosNode, operation: Operation, shouldReply: boolean, ctx: Ctx): void {
   const { machine } = node;
   if (operation.kind === "read") {
-    if (answers) machine.answer(operation, ctx);
+    if (shouldReply) machine.answer(operation, ctx);
     return;
   }
   if (!ctx.rules.isRepeated(machine, operation)) {
@@ -27,7 +27,8 @@ function apply(node: MultiPaxosNode, operation: Operation, answers: boolean, ctx
     node.happened |= REPEATED;
     if (!machine.applied.has(operation.id)) return; // The session has expired, so the outcome is unknown.
   }
-  if (answers && (operation.call || ctx.settings.answerWhen === "applied")) machine.answer(operation, ctx);
+  if (shouldReply && (operation.call || ctx.settings.answerWhen === "applied"))
+    machine.answer(operation, ctx);
 }
 
 /**
@@ -40,17 +41,17 @@ export function applyUpTo(node: MultiPaxosNode, upTo: number, ballot: number, he
     if (accept === undefined || !ctx.rules.isChosen(accept, ballot, held)) break;
     ctx.claim("chosen", accept.slot, fingerprint(accept));
     node.chosen++;
-    const answers = node.role === "leader";
+    const shouldReply = node.role === "leader";
     const { operations } = accept;
-    for (let i = 0; i < operations.length; i++) apply(node, operations[i], answers, ctx);
+    for (let i = 0; i < operations.length; i++) apply(node, operations[i], shouldReply, ctx);
     if (accept.members === 0) continue;
-    node.configs = regrouped(node.configs, accept, ctx.settings, ctx.rules);
-    node.happened |= REGROUPED;
+    node.configs = withNewConfiguration(node.configs, accept, ctx.settings, ctx.rules);
+    node.happened |= RECONFIGURED;
   }
 }
 
 /** Drops the applied slots that every node has and, with `keep`, those older than the retention limit. */
-export function drop(node: MultiPaxosNode, held: number, ctx: Ctx): void {
+export function compactLog(node: MultiPaxosNode, held: number, ctx: Ctx): void {
   if (held > node.held) node.held = held;
   const { keep } = ctx.settings;
   const { chosen } = node;
@@ -61,20 +62,20 @@ export function drop(node: MultiPaxosNode, held: number, ctx: Ctx): void {
 /**
  * Sends node `to` a batch of chosen slots starting at `from`, or a snapshot if that slot has been dropped.
  */
-export function teach(node: MultiPaxosNode, from: number, to: NodeId, ctx: Ctx): void {
+export function sendCatchUp(node: MultiPaxosNode, from: number, to: NodeId, ctx: Ctx): void {
   const { accepted, chosen, machine, configs } = node;
   if (from < accepted.first && from < chosen) {
     ctx.send(to, { kind: "state", chosen, machine: machine.copy(), configs });
     return;
   }
   const entries: Accept[] = [];
-  const upTo = Math.min(chosen, from + AT_ONCE);
+  const upTo = Math.min(chosen, from + MAX_CATCH_UP_SLOTS);
   for (let slot = from; slot < upTo; slot++)
     entries.push({ ...(accepted.get(slot) as Accept), ballot: CHOSEN });
   if (entries.length > 0) ctx.send(to, { kind: "learned", entries, chosen });
 }
 
-export function learned(node: MultiPaxosNode, m: Learned, from: NodeId, ctx: Ctx): void {
+export function handleCatchUp(node: MultiPaxosNode, m: Learned, from: NodeId, ctx: Ctx): void {
   if (node.role === "leader") return; // A leader fills its gaps by proposing in them.
   const before = node.chosen;
   for (const entry of m.entries) if (entry.slot >= node.accepted.first) node.accepted.set(entry.slot, entry);
@@ -85,13 +86,13 @@ export function learned(node: MultiPaxosNode, m: Learned, from: NodeId, ctx: Ctx
   if (m.chosen > node.chosen) ctx.send(from, { kind: "learn", from: node.chosen });
 }
 
-export function takeState(node: MultiPaxosNode, m: StateTransfer, ctx: Ctx): void {
+export function installSnapshot(node: MultiPaxosNode, m: StateTransfer, ctx: Ctx): void {
   if (node.role === "leader" || m.chosen <= node.chosen) return;
   node.machine = m.machine.copy();
   node.configs = m.configs;
   node.chosen = m.chosen;
   if (node.accepted.end <= m.chosen) node.accepted = new SlidingLog<Accept>(m.chosen);
   else node.accepted.dropBefore(m.chosen);
-  node.happened |= GOT_STATE;
+  node.happened |= SNAPSHOT_INSTALLED;
   ctx.persist(m);
 }

@@ -28,7 +28,7 @@ const { quorums, nextBallot } = multiPaxosRules;
 /**
  * Double counting needs five nodes to matter. With three, the leader and any one peer are already a quorum.
  */
-const FIVE = { nodes: 5 } as const;
+const FIVE_NODES = { nodes: 5 } as const;
 
 export const multiPaxosMutants: readonly Mutant[] = [
   mutant("P1", "promise-not-recorded", {
@@ -46,7 +46,7 @@ export const multiPaxosMutants: readonly Mutant[] = [
     "P6",
     "accept-does-not-promise",
     { noteAccept: nothing },
-    { ...FIVE, scenario: "multi-paxos-accept-promises" },
+    { ...FIVE_NODES, scenario: "multi-paxos-accept-promises" },
   ),
   mutant("P7", "ignore-accepted-values", { adopts: () => false }),
   mutant("P8", "first-accepted-wins", { adopts: (known) => known === undefined }),
@@ -81,7 +81,7 @@ export const multiPaxosMutants: readonly Mutant[] = [
     },
     { scenario: "multi-paxos-ballot-reuse" },
   ),
-  mutant("P13", "count-duplicate-promises", { addPromise: addMessage }, FIVE),
+  mutant("P13", "count-duplicate-promises", { addPromise: addMessage }, FIVE_NODES),
   mutant("P14", "mix-ballot-promises", { isOfBallot: () => true }),
   mutant(
     "P15",
@@ -94,7 +94,7 @@ export const multiPaxosMutants: readonly Mutant[] = [
         "one node must lead twice and propose two values in a slot, which takes a crash before its own write is durable",
     },
   ),
-  mutant("P16", "count-duplicate-votes", { addVote: addMessage }, FIVE),
+  mutant("P16", "count-duplicate-votes", { addVote: addMessage }, FIVE_NODES),
   mutant("P18", "ballots-not-unique", {
     // Acceptors promise an equal ballot again, because Prepare also serves as a progress query.
     nextBallot: (node, ctx) => (Math.floor(node.promised / ctx.nodes) + 1) * ctx.nodes,

@@ -26,10 +26,10 @@ import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
 import { greatestIn, leaderIn } from "../in-the-end.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
-import { firstNodes, fromMask, inBoth } from "../vote-sets.ts";
+import { firstNodes, fromMask, intersection } from "../vote-sets.ts";
 import { durable, type MultiPaxosDurable, newNode, recordBytes } from "./durable.ts";
 import * as leader from "./leader.ts";
-import { applyUpTo, drop, learned, takeState, teach } from "./learner.ts";
+import { applyUpTo, compactLog, handleCatchUp, installSnapshot, sendCatchUp } from "./learner.ts";
 import { type MultiPaxosRules, multiPaxosRules } from "./rules.ts";
 import {
   ADOPTED,
@@ -37,45 +37,45 @@ import {
   CHOSEN,
   type Ctx,
   FILLED_GAP,
-  GOT_STATE,
   type MultiPaxosMessage,
   type MultiPaxosNode,
   messageBytes,
   parameters,
-  REGROUPED,
+  RECONFIGURED,
   REPEATED,
   RESENT,
   type Settings,
+  SNAPSHOT_INSTALLED,
   TOOK_OVER,
 } from "./state.ts";
 
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
-const ALMOST = 1 - 1e-9;
+const ROUNDING_FACTOR = 1 - 1e-9;
 
 const happened =
   (bit: number) =>
   (nodes: readonly MultiPaxosNode[]): boolean =>
     nodes.some((node) => (node.happened & bit) !== 0);
 
-function waitForLeader(node: MultiPaxosNode, ctx: Ctx): void {
+function restartElectionTimer(node: MultiPaxosNode, ctx: Ctx): void {
   const { electionTimeoutMin: min, electionTimeoutMax: max } = ctx.settings;
   node.patience = min + (max - min) * ctx.random.uniform();
   ctx.setTimer("election", node.patience);
 }
 
 /** Steps down if `ballot` is higher than this leader's or candidate's own. */
-function yieldTo(node: MultiPaxosNode, ballot: number, ctx: Ctx): void {
+function stepDownIfPreempted(node: MultiPaxosNode, ballot: number, ctx: Ctx): void {
   if (ballot > node.promised && node.role !== "acceptor") leader.stepDown(node, ctx);
 }
 
 /** Follows the leader of `ballot` and returns true, or rejects the ballot as stale and returns false. */
-function heeds(node: MultiPaxosNode, ballot: number, from: number, ctx: Ctx): boolean {
+function acceptBallot(node: MultiPaxosNode, ballot: number, from: number, ctx: Ctx): boolean {
   if (ballot !== node.promised) {
     if (!ctx.rules.mayAccept(node, ballot)) {
       ctx.send(from, { kind: "refused", ballot: node.promised });
       return false;
     }
-    yieldTo(node, ballot, ctx);
+    stepDownIfPreempted(node, ballot, ctx);
     ctx.rules.noteAccept(node, ballot);
   }
   node.leader = from;
@@ -87,21 +87,21 @@ function heeds(node: MultiPaxosNode, ballot: number, from: number, ctx: Ctx): bo
  * Returns whether to ignore `candidate` because this node has a live leader (leader stickiness, on with
  * `checkQuorum`). Otherwise, a partitioned node could depose a healthy leader.
  */
-function isLoyal(node: MultiPaxosNode, candidate: number, ctx: Ctx): boolean {
+function sticksToLeader(node: MultiPaxosNode, candidate: number, ctx: Ctx): boolean {
   const { checkQuorum, electionTimeoutMin } = ctx.settings;
   if (!checkQuorum || node.leader < 0 || node.leader === candidate) return false;
-  return node.role === "leader" || ctx.localTime() - node.heardAt < electionTimeoutMin * ALMOST;
+  return node.role === "leader" || ctx.localTime() - node.heardAt < electionTimeoutMin * ROUNDING_FACTOR;
 }
 
 /**
  * Handles the election timer. Messages from the leader only update `heardAt` and do not reset the timer, so
  * this checks whether the timeout has really elapsed.
  */
-function election(node: MultiPaxosNode, ctx: Ctx): void {
+function handleElectionTimer(node: MultiPaxosNode, ctx: Ctx): void {
   if (node.role === "leader") return;
   const waited = ctx.localTime() - node.heardAt;
   const timeout = adaptiveTimeout(node.patience, ctx);
-  if (waited < timeout * ALMOST) {
+  if (waited < timeout * ROUNDING_FACTOR) {
     ctx.setTimer("election", Math.min(node.patience, timeout - waited));
     if (node.told > node.chosen && node.chosen === node.chosenBefore && node.leader >= 0)
       // This node is behind and has made no progress since the last check.
@@ -109,14 +109,14 @@ function election(node: MultiPaxosNode, ctx: Ctx): void {
     node.chosenBefore = node.chosen;
     return;
   }
-  waitForLeader(node, ctx);
+  restartElectionTimer(node, ctx);
   leader.campaign(node, ctx);
 }
 
 /** `sometimes` conditions that are reachable only if `alpha` or `keep` is above 0. */
 export const multiPaxosOnRequest = {
-  groupChanged: happened(REGROUPED),
-  stateTransferred: happened(GOT_STATE),
+  groupChanged: happened(RECONFIGURED),
+  stateTransferred: happened(SNAPSHOT_INSTALLED),
 } as const;
 
 function oneLeaderPerBallot(nodes: readonly MultiPaxosNode[]): boolean {
@@ -190,7 +190,7 @@ export const multiPaxos: Protocol<
   boot(ctx, disk) {
     const node = newNode(disk, ctx);
     if (disk !== null) applyUpTo(node, Math.max(disk.told, disk.held), disk.toldBy, disk.held, ctx);
-    waitForLeader(node, ctx);
+    restartElectionTimer(node, ctx);
     if (disk !== null || ctx.self !== ctx.settings.initialLeader) return node;
     node.heardAt = Number.NEGATIVE_INFINITY;
     ctx.setTimer("election", 0);
@@ -204,46 +204,47 @@ export const multiPaxos: Protocol<
     }
     const { batchDelay, batchMax } = ctx.settings;
     if (batchMax === 1) {
-      leader.ask(node, operation, ctx);
+      leader.proposeOrQueue(node, operation, ctx);
       return;
     }
     node.pending.push(operation);
     if (node.pending.length >= batchMax) leader.flush(node, ctx);
-    else if (!node.gathering) {
-      node.gathering = true;
+    else if (!node.isBatching) {
+      node.isBatching = true;
       ctx.setTimer("batch", batchDelay);
     }
   },
-  timers: { election, batch: leader.flush, heartbeat: leader.heartbeat },
+  timers: { election: handleElectionTimer, batch: leader.flush, heartbeat: leader.heartbeat },
   commands: {
     /** Changes the voters to the given bit mask of nodes. Ignored unless this node leads and `alpha` > 0. */
     regroup(node, argument, ctx) {
-      const members = inBoth(fromMask(argument), firstNodes(ctx.nodes));
+      const members = intersection(fromMask(argument), firstNodes(ctx.nodes));
       if (node.role === "leader" && ctx.settings.alpha > 0 && members !== 0)
-        leader.regroup(node, members, ctx);
+        leader.proposeConfiguration(node, members, ctx);
     },
   },
   messages: {
     accepted(node, m, from, ctx) {
-      if (node.role === "leader" && ctx.rules.isVoteFor(node, m.ballot)) leader.vote(node, from, m.slot, ctx);
+      if (node.role === "leader" && ctx.rules.isVoteFor(node, m.ballot))
+        leader.handleVote(node, from, m.slot, ctx);
     },
     accept(node, m, from, ctx) {
-      if (!heeds(node, m.ballot, from, ctx)) return;
+      if (!acceptBallot(node, m.ballot, from, ctx)) return;
       const { accepted } = node;
       const { slot } = m;
       if (slot >= accepted.end || (slot >= accepted.first && accepted.get(slot)?.ballot !== CHOSEN))
         accepted.set(slot, m);
       if (m.chosen > node.told) node.told = m.chosen;
       if (m.chosen > node.chosen) applyUpTo(node, m.chosen, m.ballot, m.held, ctx);
-      drop(node, m.held, ctx);
+      compactLog(node, m.held, ctx);
       ctx.rules.saveAccept(m, ctx); // The vote must be durable before it is sent (§2.2).
       ctx.send(from, m.vote);
     },
     heartbeat(node, m, from, ctx) {
-      if (!heeds(node, m.ballot, from, ctx)) return;
+      if (!acceptBallot(node, m.ballot, from, ctx)) return;
       if (m.chosen > node.told) node.told = m.chosen;
       applyUpTo(node, m.chosen, m.ballot, m.held, ctx);
-      drop(node, m.held, ctx);
+      compactLog(node, m.held, ctx);
       // Acknowledge the heartbeat for CheckQuorum.
       if (ctx.settings.checkQuorum) ctx.send(from, { kind: "accepted", ballot: m.ballot, slot: -1 });
     },
@@ -252,28 +253,28 @@ export const multiPaxos: Protocol<
         ctx.send(from, { kind: "refused", ballot: node.promised });
         return;
       }
-      if (isLoyal(node, from, ctx)) return;
-      yieldTo(node, m.ballot, ctx);
+      if (sticksToLeader(node, from, ctx)) return;
+      stepDownIfPreempted(node, m.ballot, ctx);
       ctx.rules.notePromise(node, m.ballot);
       node.leader = from;
       node.heardAt = ctx.localTime(); // Give the candidate time to win.
-      const told = { ...leader.promiseOf(node, m.from), ballot: m.ballot };
+      const promise = { ...leader.promiseOf(node, m.from), ballot: m.ballot };
       ctx.rules.savePromise(node, ctx);
-      ctx.send(from, told);
+      ctx.send(from, promise);
     },
-    promise: leader.promise,
+    promise: leader.handlePromise,
     refused(node, m, _from, ctx) {
       if (m.ballot <= node.promised) return;
       const leads = node.role === "leader";
-      yieldTo(node, m.ballot, ctx);
+      stepDownIfPreempted(node, m.ballot, ctx);
       node.promised = m.ballot; // Ensures that this node's next ballot is higher.
       // A failed candidate raised one acceptor's ballot while the others still follow this leader. Retake the
       // lead with a higher ballot.
       if (leads && ctx.settings.checkQuorum) leader.campaign(node, ctx);
     },
-    learn: (node, m, from, ctx) => teach(node, m.from, from, ctx),
-    learned,
-    state: (node, m, _from, ctx) => takeState(node, m, ctx),
+    learn: (node, m, from, ctx) => sendCatchUp(node, m.from, from, ctx),
+    learned: handleCatchUp,
+    state: (node, m, _from, ctx) => installSnapshot(node, m, ctx),
   },
   bytes: messageBytes,
   recordBytes,

@@ -7,7 +7,7 @@
 import { majority } from "../../../core/system.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
-import { countVotes, inBoth, including, type NodeSet } from "../vote-sets.ts";
+import { countVotes, including, intersection, type NodeSet } from "../vote-sets.ts";
 import {
   type Accept,
   CHOSEN,
@@ -111,7 +111,8 @@ export const multiPaxosRules: MultiPaxosRules = {
       prepareQuorum: members === first ? prepareQuorum : Math.max(prepareQuorum, members - quorum + 1),
     };
   },
-  hasPromises: (config, promises) => countVotes(inBoth(promises, config.members)) >= config.prepareQuorum,
+  hasPromises: (config, promises) =>
+    countVotes(intersection(promises, config.members)) >= config.prepareQuorum,
   canTell: (firstKept, firstOpen) => firstKept <= firstOpen,
   fillsGaps: true,
   /**
@@ -135,7 +136,7 @@ export function configuration(
 }
 
 /** Adds the configuration chosen in `slot`, and removes those that no open slot can still need. */
-export function regrouped(
+export function withNewConfiguration(
   configs: readonly Configuration[],
   { slot, members }: Accept,
   settings: Settings,

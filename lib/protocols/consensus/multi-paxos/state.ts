@@ -16,7 +16,8 @@ import {
 import type { NodeSet } from "../vote-sets.ts";
 import type { MultiPaxosRules } from "./rules.ts";
 
-const PATIENCE = "own choice, as for Raft: at least 150 ms, three heartbeats and five longest round trips";
+const ELECTION_TIMEOUT_SOURCE =
+  "own choice, as for Raft: at least 150 ms, three heartbeats and five longest round trips";
 
 export const parameters = {
   quorum: quorumSetting,
@@ -43,14 +44,14 @@ export const parameters = {
     default: 0,
     meaning:
       "shortest time without a leader after which a node runs for election; 0 follows the longest round trip",
-    source: PATIENCE,
+    source: ELECTION_TIMEOUT_SOURCE,
   },
   electionTimeoutMax: {
     dimension: "time",
     min: 0,
     default: 0,
     meaning: "longest such time, each node draws its own; 0 is twice the shortest",
-    source: PATIENCE,
+    source: ELECTION_TIMEOUT_SOURCE,
   },
   checkQuorum: {
     kind: "boolean",
@@ -178,9 +179,8 @@ export interface Configuration {
 }
 
 /** Bit flags for `MultiPaxosNode.happened`, which the `sometimes` conditions read. */
-export const [TOOK_OVER, FILLED_GAP, ADOPTED, CAUGHT_UP, REPEATED, RESENT, GOT_STATE, REGROUPED] = [
-  1, 2, 4, 8, 16, 32, 64, 128,
-];
+export const [TOOK_OVER, FILLED_GAP, ADOPTED, CAUGHT_UP, REPEATED, RESENT, SNAPSHOT_INSTALLED, RECONFIGURED] =
+  [1, 2, 4, 8, 16, 32, 64, 128];
 
 export interface MultiPaxosNode {
   readonly id: NodeId;
@@ -222,7 +222,7 @@ export interface MultiPaxosNode {
   answeredAt: number;
   pending: Operation[];
   /** True while pending operations are waiting for the batch timer. */
-  gathering: boolean;
+  isBatching: boolean;
   /** All slots below this one are chosen and applied. */
   chosen: number;
   /** Schedules the leader's retransmissions. */
@@ -236,9 +236,9 @@ export interface MultiPaxosNode {
   /** Maximum number of slots that may be open at once. */
   readonly window: number;
   /** Local time of this leader's last broadcast. */
-  spokeAt: number;
+  lastBroadcastAt: number;
   /** Local time of this leader's last follower check. */
-  lookedAt: number;
+  lastCheckAt: number;
   /** The result of applying all slots below `chosen`. */
   machine: StateMachine;
   /** The current and future configurations, ordered by their first slot. */
@@ -263,13 +263,13 @@ export const bytesOf = (operations: readonly Operation[]): number => {
 };
 
 /** The largest prime below 2^53. */
-const FINGERPRINTS = 9_007_199_254_740_881n;
+const FINGERPRINT_MODULUS = 9_007_199_254_740_881n;
 
 /** Hashes a slot's value for use in claims. A no-op is 0, and a configuration is negative. */
 export function fingerprint({ operations, members }: Accept): number {
   if (operations.length === 1) return operations[0].id + 1;
   // A large cluster's bit mask is a bigint, so reduce it to a safe integer.
-  if (members !== 0) return typeof members === "number" ? -members : -Number(members % FINGERPRINTS);
+  if (members !== 0) return typeof members === "number" ? -members : -Number(members % FINGERPRINT_MODULUS);
   let value = 0;
   for (const operation of operations) value = ((value * 31) % 2 ** 40) + operation.id + 1;
   return value;

@@ -31,14 +31,14 @@ function mutant(
 const nothing = (): void => {};
 /** Counts messages instead of distinct nodes. */
 const addMessage = (votes: NodeSet): NodeSet => (Number(votes) << 1) | 1;
-const notUnique: PaxosRules["nextBallot"] = (node, ctx) =>
+const nonUniqueBallot: PaxosRules["nextBallot"] = (node, ctx) =>
   (Math.floor(Math.max(node.promised, 0) / ctx.nodes) + 1) * ctx.nodes;
-const equalToo: PaxosRules["mayPromise"] = (node, ballot) => ballot >= node.promised;
+const promisesEqualBallot: PaxosRules["mayPromise"] = (node, ballot) => ballot >= node.promised;
 
 /**
  * Double counting needs five nodes to matter. With three, the proposer and any one peer are already a quorum.
  */
-const FIVE = { nodes: 5 } as const;
+const FIVE_NODES = { nodes: 5 } as const;
 
 export const paxosMutants: readonly Mutant[] = [
   mutant("P1", "promise-not-recorded", { notePromise: nothing }),
@@ -88,15 +88,15 @@ export const paxosMutants: readonly Mutant[] = [
     },
     { scenario: "paxos-ballot-reuse" },
   ),
-  mutant("P13", "count-duplicate-promises", { addPromise: addMessage }, FIVE),
+  mutant("P13", "count-duplicate-promises", { addPromise: addMessage }, FIVE_NODES),
   mutant("P14", "mix-ballot-promises", { isPromiseTo: () => true }),
   mutant(
     "P15",
     "mix-ballot-acceptances",
     { isAcceptanceOf: () => true },
-    { ...FIVE, scenario: "paxos-stale-acceptance" },
+    { ...FIVE_NODES, scenario: "paxos-stale-acceptance" },
   ),
-  mutant("P16", "count-duplicate-acceptances", { addAcceptance: addMessage }, FIVE),
+  mutant("P16", "count-duplicate-acceptances", { addAcceptance: addMessage }, FIVE_NODES),
   mutant(
     "P17",
     "learn-across-ballots",
@@ -107,13 +107,16 @@ export const paxosMutants: readonly Mutant[] = [
         node.highestAccepted = -1;
       },
     },
-    { ...FIVE, scenario: "paxos-counts-across-ballots" },
+    { ...FIVE_NODES, scenario: "paxos-counts-across-ballots" },
   ),
-  mutant("P18", "equal-ballots-promised-and-not-unique", { nextBallot: notUnique, mayPromise: equalToo }),
+  mutant("P18", "equal-ballots-promised-and-not-unique", {
+    nextBallot: nonUniqueBallot,
+    mayPromise: promisesEqualBallot,
+  }),
   mutant(
     "P19",
     "ballots-not-unique",
-    { nextBallot: notUnique },
+    { nextBallot: nonUniqueBallot },
     {
       kind: "equivalent",
       reason:
@@ -123,7 +126,7 @@ export const paxosMutants: readonly Mutant[] = [
   mutant(
     "P20",
     "promise-equal-ballot",
-    { mayPromise: equalToo },
+    { mayPromise: promisesEqualBallot },
     {
       kind: "equivalent",
       reason:

@@ -188,7 +188,7 @@ const defaults = {
  * Starts phase 1a (§2.2). The proposer first persists its own promise, so that it never reuses a ballot after
  * a crash.
  */
-function attempt(node: PaxosNode, ctx: Ctx): void {
+function startBallot(node: PaxosNode, ctx: Ctx): void {
   if (node.learned !== null || node.waiting.length === 0) return;
   const [own] = node.waiting;
   node.ballot = ctx.rules.nextBallot(node, ctx);
@@ -295,9 +295,9 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
       return;
     }
     node.waiting.push(operation);
-    if (node.phase === "idle") attempt(node, ctx);
+    if (node.phase === "idle") startBallot(node, ctx);
   },
-  timers: { retry: attempt },
+  timers: { retry: startBallot },
   messages: {
     /** Phase 1b: promises not to accept lower ballots, and reports the last accepted proposal. */
     prepare(node, m, from, ctx) {

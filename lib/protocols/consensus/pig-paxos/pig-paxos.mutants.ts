@@ -20,7 +20,7 @@ function mutant(id: string, name: string, patch: Partial<PigPaxosRules>, more: M
 }
 
 const nothing = (): void => {};
-const FIVE = { nodes: 5 } as const;
+const FIVE_NODES = { nodes: 5 } as const;
 /** Puts all followers in one group, so that a single relay collects every vote. */
 const ONE_GROUP = { nodes: 5, settings: { groups: 1 } } as const;
 const SIMPLE = { source: "Lamport, Paxos Made Simple, 2001, §2.2" } as const;
@@ -29,7 +29,7 @@ export const pigPaxosMutants: readonly Mutant[] = [
   mutant(
     "G1",
     "silence-is-consent",
-    { answersFor: (gathering) => gathering.group },
+    { answersFor: (aggregate) => aggregate.group },
     { scenario: "pig-paxos-silence" },
   ),
   mutant(
@@ -40,17 +40,17 @@ export const pigPaxosMutants: readonly Mutant[] = [
         relayGroups(ctx.self, ctx.nodes, ctx.settings.groups).find((group) => includes(group, from)) ??
         m.voters,
     },
-    FIVE,
+    FIVE_NODES,
   ),
   mutant(
     "G3",
     "relay-votes-before-its-disk",
     {
-      countsOwn(gathering, relay) {
-        gathering.voters = including(gathering.voters, relay);
+      countsOwn(aggregate, relay) {
+        aggregate.voters = including(aggregate.voters, relay);
       },
     },
-    { ...FIVE, scenario: "pig-paxos-relay-votes" },
+    { ...FIVE_NODES, scenario: "pig-paxos-relay-votes" },
   ),
   mutant("G4", "refusal-counts-as-vote", {
     isVote: (answer) => answer.kind === "accepted" || answer.kind === "refused",

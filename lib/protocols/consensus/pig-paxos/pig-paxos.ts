@@ -36,10 +36,10 @@ import {
   parameters as multiPaxosParameters,
 } from "../multi-paxos/state.ts";
 import { checkGroup } from "../settings.ts";
-import { countVotes, except, including, just, memberAt, type NodeSet, nodesIn } from "../vote-sets.ts";
+import { countVotes, except, including, memberAt, type NodeSet, nodesIn, singleton } from "../vote-sets.ts";
 import {
+  type Aggregate,
   type Forward,
-  type Gathering,
   LATE_VOTE,
   type PigPaxosNode,
   type Relay,
@@ -92,26 +92,26 @@ type PigCtx = Context<Settings, PigPaxosMessage, PigPaxosRules>;
 /** The Multi-Paxos safety rules, extended with the rules for relays. */
 export interface PigPaxosRules extends MultiPaxosRules {
   /** Returns whether a vote in `ballot` belongs in this aggregate. */
-  belongsTo(gathering: Gathering, ballot: number): boolean;
+  belongsTo(aggregate: Aggregate, ballot: number): boolean;
   addRelayed(voters: NodeSet, from: NodeId): NodeSet;
   /** Returns the voters that a relay reports to the leader. */
-  answersFor(gathering: Gathering): NodeSet;
+  answersFor(aggregate: Aggregate): NodeSet;
   /** Returns the voters that the leader counts for a relay's reply. */
   votersOf(m: Votes, from: NodeId, ctx: PigCtx): NodeSet;
   /**
    * Called when an aggregate starts. It must not add the relay's own vote, which counts only once it is
    * durable.
    */
-  countsOwn(gathering: Gathering, relay: NodeId): void;
+  countsOwn(aggregate: Aggregate, relay: NodeId): void;
   /** Returns whether a follower's reply to an Accept is a vote, as opposed to a rejection. */
   isVote(answer: MultiPaxosMessage): boolean;
 }
 
 export const pigPaxosRules: PigPaxosRules = {
   ...multiPaxosRules,
-  belongsTo: (gathering, ballot) => gathering.ballot === ballot,
+  belongsTo: (aggregate, ballot) => aggregate.ballot === ballot,
   addRelayed: (voters, from) => including(voters, from),
-  answersFor: (gathering) => gathering.voters,
+  answersFor: (aggregate) => aggregate.voters,
   votersOf: (m) => m.voters,
   countsOwn() {},
   isVote: (answer) => answer.kind === "accepted",
@@ -127,15 +127,15 @@ class RelayingContext implements Ctx {
   private inner: PigCtx | null = null;
   private node: PigPaxosNode | null = null;
   /** The relayed Accept being handled and the relay that expects the vote, or null. */
-  private answering: { readonly m: Forward; readonly relay: NodeId } | null = null;
+  private relayedAccept: { readonly m: Forward; readonly relay: NodeId } | null = null;
   /** Cache of relay groups, indexed by leader. */
   private groups: (readonly NodeSet[] | undefined)[] = [];
   private groupsOf: Settings | null = null;
 
-  by(node: PigPaxosNode | null, inner: PigCtx, m: Forward | null = null, relay: NodeId = -1): this {
+  wrap(node: PigPaxosNode | null, inner: PigCtx, m: Forward | null = null, relay: NodeId = -1): this {
     this.node = node;
     this.inner = inner;
-    this.answering = m === null ? null : { m, relay };
+    this.relayedAccept = m === null ? null : { m, relay };
     return this;
   }
 
@@ -160,11 +160,11 @@ class RelayingContext implements Ctx {
   }
 
   send(to: NodeId, message: MultiPaxosMessage): void {
-    const { answering } = this;
-    if (answering === null || !this.rules.isVote(message)) this.real.send(to, message);
+    const { relayedAccept } = this;
+    if (relayedAccept === null || !this.rules.isVote(message)) this.real.send(to, message);
     else {
-      const { accept, leader } = answering.m;
-      this.real.send(answering.relay, { kind: "vote", ballot: accept.ballot, slot: accept.slot, leader });
+      const { accept, leader } = relayedAccept.m;
+      this.real.send(relayedAccept.relay, { kind: "vote", ballot: accept.ballot, slot: accept.slot, leader });
     }
   }
 
@@ -176,8 +176,8 @@ class RelayingContext implements Ctx {
     }
     for (const group of this.groupsFrom(real.self)) {
       // Avoid unresponsive nodes as relays, unless the whole group is unresponsive.
-      const lively = except(group, this.node?.silent ?? 0) || group;
-      const relay = memberAt(lively, real.random.integer(countVotes(lively)));
+      const responsive = except(group, this.node?.silent ?? 0) || group;
+      const relay = memberAt(responsive, real.random.integer(countVotes(responsive)));
       real.send(relay, { kind: "relay", accept: message, group });
     }
   }
@@ -257,54 +257,61 @@ class RelayingContext implements Ctx {
 }
 
 /** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
-const ALMOST_NOTHING = 1e-9;
+const TIMER_TOLERANCE = 1e-9;
 
 const happened =
   (bit: number) =>
   (nodes: readonly PigPaxosNode[]): boolean =>
     nodes.some((node) => (node.relayHappened & bit) !== 0);
 
-const out = new RelayingContext();
+const relayingContext = new RelayingContext();
 
-function answer(node: PigPaxosNode, slot: number, gathered: Gathering, ctx: PigCtx): void {
-  const { ballot, leader } = gathered;
+function sendAggregate(node: PigPaxosNode, slot: number, aggregate: Aggregate, ctx: PigCtx): void {
+  const { ballot, leader } = aggregate;
   node.relayed.delete(slot);
-  ctx.send(leader, { kind: "votes", ballot, slot, voters: ctx.rules.answersFor(gathered) });
+  ctx.send(leader, { kind: "votes", ballot, slot, voters: ctx.rules.answersFor(aggregate) });
 }
 
 /** Sends the aggregates that have timed out, oldest first, and sets the timer for the next one. */
-function timeout(node: PigPaxosNode, ctx: PigCtx): void {
+function handleRelayTimer(node: PigPaxosNode, ctx: PigCtx): void {
   const relayTimeout = adaptiveTimeout(ctx.settings.relayTimeout, ctx);
   const now = ctx.localTime();
   node.relaying = false;
-  for (const [slot, gathered] of node.relayed) {
-    const left = relayTimeout - (now - gathered.since);
-    if (left > relayTimeout * ALMOST_NOTHING) {
+  for (const [slot, aggregate] of node.relayed) {
+    const left = relayTimeout - (now - aggregate.since);
+    if (left > relayTimeout * TIMER_TOLERANCE) {
       node.relaying = true;
       ctx.setTimer("relay", left);
       return;
     }
     node.relayHappened |= TIMED_OUT;
-    answer(node, slot, gathered, ctx);
+    sendAggregate(node, slot, aggregate, ctx);
   }
 }
 
-function gather(node: PigPaxosNode, { accept, group }: Relay, leader: NodeId, ctx: PigCtx): void {
+function startAggregate(node: PigPaxosNode, { accept, group }: Relay, leader: NodeId, ctx: PigCtx): void {
   const { ballot, slot } = accept;
   const before = node.relayed.get(slot);
   // The request is a duplicate or comes from a stale leader.
   if (before !== undefined && before.ballot >= ballot) return;
-  const gathered: Gathering = { ballot, leader, group, voters: 0, isTold: false, since: ctx.localTime() };
-  ctx.rules.countsOwn(gathered, ctx.self);
+  const aggregate: Aggregate = {
+    ballot,
+    leader,
+    group,
+    voters: 0,
+    sentPartial: false,
+    since: ctx.localTime(),
+  };
+  ctx.rules.countsOwn(aggregate, ctx.self);
   node.relayed.delete(slot); // Reinsert to keep the map ordered by age.
-  node.relayed.set(slot, gathered);
+  node.relayed.set(slot, aggregate);
   if (node.relaying) return;
   node.relaying = true;
   ctx.setTimer("relay", ctx.settings.relayTimeout);
 }
 
-function accept(node: PigPaxosNode, m: Forward, relay: NodeId, ctx: PigCtx): void {
-  multiPaxos.messages.accept(node, m.accept, m.leader, out.by(node, ctx, m, relay));
+function handleForward(node: PigPaxosNode, m: Forward, relay: NodeId, ctx: PigCtx): void {
+  multiPaxos.messages.accept(node, m.accept, m.leader, relayingContext.wrap(node, ctx, m, relay));
 }
 
 /**
@@ -344,7 +351,7 @@ export const pigPaxos: Protocol<
       throw new DomainError(`pig-paxos: groups must be <= followers ${nodes - 1}, got ${settings.groups}`);
   },
   boot: (ctx, disk) =>
-    Object.assign(multiPaxos.boot(out.by(null, ctx), disk), {
+    Object.assign(multiPaxos.boot(relayingContext.wrap(null, ctx), disk), {
       relayed: new Map(),
       relaying: false,
       relayHappened: 0,
@@ -358,57 +365,70 @@ export const pigPaxos: Protocol<
     // slot.
     if (node.asked.has(operation.id)) return;
     node.asked.add(operation.id);
-    multiPaxos.request(node, operation, out.by(node, ctx));
+    multiPaxos.request(node, operation, relayingContext.wrap(node, ctx));
   },
   timers: {
-    election: (node, ctx) => multiPaxos.timers.election(node, out.by(node, ctx)),
-    batch: (node, ctx) => multiPaxos.timers.batch(node, out.by(node, ctx)),
-    heartbeat: (node, ctx) => multiPaxos.timers.heartbeat(node, out.by(node, ctx)),
-    relay: timeout,
+    election: (node, ctx) => multiPaxos.timers.election(node, relayingContext.wrap(node, ctx)),
+    batch: (node, ctx) => multiPaxos.timers.batch(node, relayingContext.wrap(node, ctx)),
+    heartbeat: (node, ctx) => multiPaxos.timers.heartbeat(node, relayingContext.wrap(node, ctx)),
+    relay: handleRelayTimer,
   },
   commands: {
-    regroup: (node, members, ctx) => multiPaxos.commands?.regroup(node, members, out.by(node, ctx)),
+    regroup: (node, members, ctx) =>
+      multiPaxos.commands?.regroup(node, members, relayingContext.wrap(node, ctx)),
   },
   messages: {
     relay(node, m, from, ctx) {
-      gather(node, m, from, ctx);
+      startAggregate(node, m, from, ctx);
       const forward: Forward = { kind: "forward", accept: m.accept, leader: from };
       for (const one of nodesIn(m.group)) if (one !== ctx.self) ctx.send(one, forward);
-      accept(node, forward, ctx.self, ctx);
+      handleForward(node, forward, ctx.self, ctx);
     },
-    forward: accept,
+    forward: handleForward,
     vote(node, m, from, ctx) {
-      const gathered = node.relayed.get(m.slot);
-      if (gathered === undefined || !ctx.rules.belongsTo(gathered, m.ballot)) {
+      const aggregate = node.relayed.get(m.slot);
+      if (aggregate === undefined || !ctx.rules.belongsTo(aggregate, m.ballot)) {
         node.relayHappened |= LATE_VOTE;
-        ctx.send(m.leader, { kind: "votes", ballot: m.ballot, slot: m.slot, voters: just(from) });
+        ctx.send(m.leader, { kind: "votes", ballot: m.ballot, slot: m.slot, voters: singleton(from) });
         return;
       }
-      gathered.voters = ctx.rules.addRelayed(gathered.voters, from);
-      const missing = countVotes(except(gathered.group, gathered.voters));
+      aggregate.voters = ctx.rules.addRelayed(aggregate.voters, from);
+      const missing = countVotes(except(aggregate.group, aggregate.voters));
       if (missing === 0) {
         node.relayHappened |= WHOLE_GROUP;
-        answer(node, m.slot, gathered, ctx);
-      } else if (missing <= ctx.settings.relaySlack && !gathered.isTold) {
-        gathered.isTold = true;
-        const { ballot, leader } = gathered;
-        ctx.send(leader, { kind: "votes", ballot, slot: m.slot, voters: ctx.rules.answersFor(gathered) });
+        sendAggregate(node, m.slot, aggregate, ctx);
+      } else if (missing <= ctx.settings.relaySlack && !aggregate.sentPartial) {
+        aggregate.sentPartial = true;
+        const { ballot, leader } = aggregate;
+        ctx.send(leader, { kind: "votes", ballot, slot: m.slot, voters: ctx.rules.answersFor(aggregate) });
       }
     },
     votes(node, m, from, ctx) {
       const { ballot, slot } = m;
       for (const voter of nodesIn(ctx.rules.votersOf(m, from, ctx)))
-        multiPaxos.messages.accepted(node, { kind: "accepted", ballot, slot }, voter, out.by(node, ctx));
+        multiPaxos.messages.accepted(
+          node,
+          { kind: "accepted", ballot, slot },
+          voter,
+          relayingContext.wrap(node, ctx),
+        );
     },
-    accepted: (node, m, from, ctx) => multiPaxos.messages.accepted(node, m, from, out.by(node, ctx)),
-    accept: (node, m, from, ctx) => multiPaxos.messages.accept(node, m, from, out.by(node, ctx)),
-    heartbeat: (node, m, from, ctx) => multiPaxos.messages.heartbeat(node, m, from, out.by(node, ctx)),
-    prepare: (node, m, from, ctx) => multiPaxos.messages.prepare(node, m, from, out.by(node, ctx)),
-    promise: (node, m, from, ctx) => multiPaxos.messages.promise(node, m, from, out.by(node, ctx)),
-    refused: (node, m, from, ctx) => multiPaxos.messages.refused(node, m, from, out.by(node, ctx)),
-    learn: (node, m, from, ctx) => multiPaxos.messages.learn(node, m, from, out.by(node, ctx)),
-    learned: (node, m, from, ctx) => multiPaxos.messages.learned(node, m, from, out.by(node, ctx)),
-    state: (node, m, from, ctx) => multiPaxos.messages.state(node, m, from, out.by(node, ctx)),
+    accepted: (node, m, from, ctx) =>
+      multiPaxos.messages.accepted(node, m, from, relayingContext.wrap(node, ctx)),
+    accept: (node, m, from, ctx) =>
+      multiPaxos.messages.accept(node, m, from, relayingContext.wrap(node, ctx)),
+    heartbeat: (node, m, from, ctx) =>
+      multiPaxos.messages.heartbeat(node, m, from, relayingContext.wrap(node, ctx)),
+    prepare: (node, m, from, ctx) =>
+      multiPaxos.messages.prepare(node, m, from, relayingContext.wrap(node, ctx)),
+    promise: (node, m, from, ctx) =>
+      multiPaxos.messages.promise(node, m, from, relayingContext.wrap(node, ctx)),
+    refused: (node, m, from, ctx) =>
+      multiPaxos.messages.refused(node, m, from, relayingContext.wrap(node, ctx)),
+    learn: (node, m, from, ctx) => multiPaxos.messages.learn(node, m, from, relayingContext.wrap(node, ctx)),
+    learned: (node, m, from, ctx) =>
+      multiPaxos.messages.learned(node, m, from, relayingContext.wrap(node, ctx)),
+    state: (node, m, from, ctx) => multiPaxos.messages.state(node, m, from, relayingContext.wrap(node, ctx)),
   },
   bytes(m, settings) {
     if (m.kind === "relay" || m.kind === "forward")

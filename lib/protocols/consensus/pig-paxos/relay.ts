@@ -37,20 +37,20 @@ export interface Votes {
 }
 
 /** The votes that a relay has collected for one slot. */
-export interface Gathering {
+export interface Aggregate {
   readonly ballot: number;
   readonly leader: NodeId;
   readonly group: NodeSet;
   voters: NodeSet;
   /** Whether the relay has already sent an early, partial reply (see `relaySlack`). */
-  isTold: boolean;
+  sentPartial: boolean;
   /** Local time at which the relay started collecting. */
   readonly since: number;
 }
 
 export interface PigPaxosNode extends MultiPaxosNode {
   /** This relay's open aggregates by slot. One is removed when its whole group has voted or it times out. */
-  readonly relayed: Map<number, Gathering>;
+  readonly relayed: Map<number, Aggregate>;
   /** Whether the relay timer is running. */
   relaying: boolean;
   relayHappened: number;
@@ -68,12 +68,12 @@ export const [WHOLE_GROUP, TIMED_OUT, LATE_VOTE] = [1, 2, 4];
  */
 export function relayGroups(leader: NodeId, nodes: number, groups: number): readonly NodeSet[] {
   const masks = new Array<NodeSet>(Math.min(groups, nodes - 1)).fill(0);
-  let place = 0;
+  let position = 0;
   for (let node = 0; node < nodes; node++) {
     if (node === leader) continue;
-    const group = Math.floor((place * masks.length) / (nodes - 1));
+    const group = Math.floor((position * masks.length) / (nodes - 1));
     masks[group] = including(masks[group], node);
-    place++;
+    position++;
   }
   return masks;
 }

@@ -4,17 +4,17 @@
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { including, type NodeSet } from "../vote-sets.ts";
-import { noteConfigs } from "./config.ts";
-import { committed as membersCommitted, matched as membersMatched } from "./membership.ts";
-import { committed as readsMayBegin } from "./reads.ts";
-import { endProbing, flush, stepBack } from "./replication.ts";
+import { refreshConfiguration } from "./config.ts";
+import { onCommitAdvanced, onMatchAdvanced } from "./membership.ts";
+import { resumeReads } from "./reads.ts";
+import { backtrack, endProbing, flush } from "./replication.ts";
 import {
-  type Append,
-  type Appended,
+  type AppendEntries,
+  type AppendEntriesReply,
   type Ctx,
   dropUpTo,
   type Entry,
-  type Leadership,
+  type LeaderState,
   lastIndex,
   NO_ENTRIES,
   type RaftNode,
@@ -23,13 +23,13 @@ import {
 import { follow, observeTerm, save } from "./term.ts";
 
 /** Exclusive upper bound on operation IDs. A claim packs an entry's term and operation ID into one number. */
-const MOST_OPERATIONS = 2 ** 32;
+const OPERATION_ID_LIMIT = 2 ** 32;
 
 /**
  * Advances the commit index to the last entry of the current term that a quorum has stored. Entries of
  * earlier terms commit only indirectly (§5.3, §5.4.2).
  */
-function advanceCommit(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { matchIndex } = lead;
   const before = node.commit;
   let commit = before;
@@ -42,8 +42,8 @@ function advanceCommit(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   }
   if (commit === before) return;
   applyUpTo(node, commit, ctx);
-  readsMayBegin(node, lead, ctx);
-  membersCommitted(node, lead, before, ctx);
+  resumeReads(node, lead, ctx);
+  onCommitAdvanced(node, lead, before, ctx);
 }
 
 /** Commits and applies all entries through index `upTo`, and schedules log compaction when it is due. */
@@ -56,12 +56,12 @@ function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): void {
     ctx.claim(
       "committed",
       node.commit,
-      entry.term * MOST_OPERATIONS + (operation === null ? 0 : operation.id + 1),
+      entry.term * OPERATION_ID_LIMIT + (operation === null ? 0 : operation.id + 1),
     );
     if (operation === null) continue;
-    const known = operation.kind !== "write" || applyWrite(node, operation, ctx);
+    const outcomeKnown = operation.kind !== "write" || applyWrite(node, operation, ctx);
     // Only the leader that appended the entry replies to the client.
-    if (!known || node.lead === null || entry.term !== node.term) continue;
+    if (!outcomeKnown || node.lead === null || entry.term !== node.term) continue;
     node.machine.answer(operation, ctx);
   }
   if (snapshotAfter > 0 && node.commit - node.log.first + 1 >= snapshotAfter)
@@ -89,14 +89,20 @@ function applyWrite(node: RaftNode, operation: Operation, ctx: Ctx): boolean {
  * Records that `peer` has stored the log through index `match`, and advances the commit index if possible.
  * Without snapshots, also drops the entries that every node has stored.
  */
-export function noteMatch(node: RaftNode, lead: Leadership, peer: NodeId, match: number, ctx: Ctx): void {
+export function updateMatchIndex(
+  node: RaftNode,
+  lead: LeaderState,
+  peer: NodeId,
+  match: number,
+  ctx: Ctx,
+): void {
   const { matchIndex } = lead;
   const known = matchIndex[peer];
   matchIndex[peer] = ctx.rules.newMatch(known, match);
   if (match <= known) return;
   if (match > node.commit) advanceCommit(node, lead, ctx);
   if (node.lead !== lead) return; // The leader committed its own removal and stepped down.
-  if (lead.change !== null || lead.transferTo >= 0) membersMatched(node, lead, peer, ctx);
+  if (lead.change !== null || lead.transferTo >= 0) onMatchAdvanced(node, lead, peer, ctx);
   if (ctx.settings.snapshotAfter > 0) return;
   let held = match;
   for (let other = 0; other < matchIndex.length; other++)
@@ -108,22 +114,22 @@ export function noteMatch(node: RaftNode, lead: Leadership, peer: NodeId, match:
 }
 
 /** Handles an AppendEntries request (Raft paper, Figure 2). */
-export function append(node: RaftNode, m: Append, from: NodeId, ctx: Ctx): void {
+export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx: Ctx): void {
   observeTerm(node, m.term, ctx);
   if (ctx.rules.isFromStaleLeader(node, m.term)) {
     save(node, 0, NO_ENTRIES, ctx);
-    ctx.send(from, appendedOf(node, false, 0, m.previousIndex));
+    ctx.send(from, appendReply(node, false, 0, m.previousIndex));
     return;
   }
   follow(node, from, ctx);
   const last = lastIndex(node);
   if (m.previousIndex > last || !ctx.rules.matchesPrevious(node, m)) {
     save(node, 0, NO_ENTRIES, ctx);
-    ctx.send(from, appendedOf(node, false, Math.min(m.previousIndex - 1, last), m.previousIndex));
+    ctx.send(from, appendReply(node, false, Math.min(m.previousIndex - 1, last), m.previousIndex));
     return;
   }
   const changed = ctx.rules.takeEntries(node, m);
-  if (changed > 0) noteConfigs(node, changed);
+  if (changed > 0) refreshConfiguration(node, changed);
   const match = ctx.rules.acknowledged(node, m);
   applyUpTo(node, Math.min(ctx.rules.commitOfFollower(node, m), lastIndex(node)), ctx);
   if (m.held >= node.log.first) dropUpTo(node, m.held);
@@ -134,13 +140,13 @@ export function append(node: RaftNode, m: Append, from: NodeId, ctx: Ctx): void 
     changed,
     entries,
     from,
-    appendedOf(node, true, match, m.previousIndex),
+    appendReply(node, true, match, m.previousIndex),
     ctx,
   );
 }
 
 /** Handles a follower's reply to AppendEntries or InstallSnapshot. */
-export function appended(node: RaftNode, m: Appended, from: NodeId, ctx: Ctx): void {
+export function handleAppendReply(node: RaftNode, m: AppendEntriesReply, from: NodeId, ctx: Ctx): void {
   if (ctx.rules.isOverBy(node, m.term)) observeTerm(node, m.term, ctx);
   const { lead } = node;
   if (lead === null || !ctx.rules.isAnswerTo(node, m)) return;
@@ -150,22 +156,27 @@ export function appended(node: RaftNode, m: Appended, from: NodeId, ctx: Ctx): v
     if (tookSlot && lead.outstanding[from] > 0) lead.outstanding[from]--;
     // The follower has everything sent so far, so stop waiting for any replies that were lost.
     if (m.match >= lead.nextIndex[from] - 1) lead.outstanding[from] = 0;
-    const found = lead.probing[from] && m.match >= lead.nextIndex[from] - 1;
-    noteMatch(node, lead, from, m.match, ctx);
+    const probeSucceeded = lead.probing[from] && m.match >= lead.nextIndex[from] - 1;
+    updateMatchIndex(node, lead, from, m.match, ctx);
     // A reordered rejection may have moved `nextIndex` back to an entry that the follower already has.
     if (lead.nextIndex[from] <= lead.matchIndex[from]) lead.nextIndex[from] = lead.matchIndex[from] + 1;
-    if (found && node.lead === lead) endProbing(node, lead, from, ctx);
+    if (probeSucceeded && node.lead === lead) endProbing(node, lead, from, ctx);
   } else {
-    stepBack(lead, from, m);
+    backtrack(lead, from, m);
   }
-  const gathering = lead.unsent > 0 && ctx.settings.batchMax > 1; // The batch timer will flush.
-  if (lead.nextIndex[from] < node.log.end && !gathering) flush(node, ctx);
+  const isBatching = lead.unsent > 0 && ctx.settings.batchMax > 1; // The batch timer will flush.
+  if (lead.nextIndex[from] < node.log.end && !isBatching) flush(node, ctx);
 }
 
-function appendedOf(node: RaftNode, success: boolean, match: number, previousIndex: number): Appended {
+function appendReply(
+  node: RaftNode,
+  success: boolean,
+  match: number,
+  previousIndex: number,
+): AppendEntriesReply {
   return { kind: "appended", term: node.term, success, match, previousIndex };
 }
 
 /** Returns the entries of `m` from index `changed` on, which is usually all of them. */
-const newEntries = (_node: RaftNode, m: Append, changed: number): readonly Entry[] =>
+const newEntries = (_node: RaftNode, m: AppendEntries, changed: number): readonly Entry[] =>
   changed === m.previousIndex + 1 ? m.entries : m.entries.slice(changed - m.previousIndex - 1);

@@ -23,7 +23,7 @@ export function configuration(voters: NodeSet, next: NodeSet, settings: Settings
 }
 
 /** Returns the initial configuration, whose voters are nodes 0 to `members` - 1. */
-export const firstConfiguration = (settings: Settings): Configuration =>
+export const initialConfiguration = (settings: Settings): Configuration =>
   configuration(firstNodes(settings.members), 0, settings);
 
 /** Returns all voters, both old and new during joint consensus. */
@@ -34,28 +34,28 @@ export const membersOf = (config: Configuration): NodeSet => union(config.voters
  * stickiness, because a removed server may not know of its removal and could disrupt the cluster (thesis
  * §4.2.3).
  */
-export function goBy(node: RaftNode, config: Configuration, index: number): void {
+export function applyConfiguration(node: RaftNode, config: Configuration, index: number): void {
   node.config = config;
   node.configIndex = index;
   if (index === 0) return;
-  node.listens = true;
-  node.loyal = true;
+  node.tracksLeaderContact = true;
+  node.stickyLeader = true;
 }
 
 /**
  * Switches to the latest configuration after the log has changed from index `changed` on. If the current
  * configuration was truncated, the node falls back to an earlier one.
  */
-export function noteConfigs(node: RaftNode, changed: number): void {
+export function refreshConfiguration(node: RaftNode, changed: number): void {
   if (node.configIndex >= changed) {
     const { config, index } = configUpTo(node, lastIndex(node));
-    goBy(node, config, index);
+    applyConfiguration(node, config, index);
     return;
   }
   for (let index = lastIndex(node); index >= changed; index--) {
     const config = node.log.get(index)?.config ?? null;
     if (config === null) continue;
-    goBy(node, config, index);
+    applyConfiguration(node, config, index);
     return;
   }
 }
@@ -64,5 +64,5 @@ export function noteConfigs(node: RaftNode, changed: number): void {
  * Returns whether the node may start an election. It must be a voter, or its removal must still be
  * uncommitted (thesis §4.2.2).
  */
-export const mayStand = (node: RaftNode): boolean =>
+export const isPromotable = (node: RaftNode): boolean =>
   includes(membersOf(node.config), node.id) || node.configIndex > node.commit;

@@ -52,7 +52,7 @@ export function recordBytes(record: RaftRecord, settings: Settings): number {
 }
 
 /** Minimum number of entries to fold at once, because removing an array's prefix takes linear time. */
-const FOLD_AT_ONCE = 64;
+const MIN_FOLD_BATCH = 64;
 
 function fold(disk: RaftDurable, upTo: number, rules: RaftRules): void {
   const count = Math.min(upTo - disk.base, disk.log.length);
@@ -98,6 +98,6 @@ export const durable: DurableState<Settings, RaftDurable, RaftRules> = {
       if (kept < disk.log.length) disk.log.length = kept;
       for (const entry of entries) disk.log.push(entry);
     }
-    if (upTo - disk.base >= FOLD_AT_ONCE) fold(disk, upTo, rules);
+    if (upTo - disk.base >= MIN_FOLD_BATCH) fold(disk, upTo, rules);
   },
 };

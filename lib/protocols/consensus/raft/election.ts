@@ -3,13 +3,13 @@
  * CheckQuorum (§6.2), and leader stickiness (§4.2.3).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { including, just } from "../vote-sets.ts";
-import { mayStand, membersOf } from "./config.ts";
+import { including, singleton } from "../vote-sets.ts";
+import { isPromotable, membersOf } from "./config.ts";
 import { nodesOf } from "./membership.ts";
 import { appendToOwnLog, flush } from "./replication.ts";
 import {
   type Ctx,
-  type Leadership,
+  type LeaderState,
   lastIndex,
   NO_ENTRIES,
   PRE_VOTE_LOST,
@@ -20,25 +20,25 @@ import {
   VOTE_SPLIT,
   type Vote,
 } from "./state.ts";
-import { hearsLeader, observeTerm, restartElectionTimer, save, stepDown } from "./term.ts";
+import { hasLiveLeader, observeTerm, restartElectionTimer, save, stepDown } from "./term.ts";
 
-function ask(node: RaftNode, forTerm: number, preVote: boolean, transfer: boolean, ctx: Ctx): void {
+function requestVotes(node: RaftNode, forTerm: number, preVote: boolean, transfer: boolean, ctx: Ctx): void {
   const last = lastIndex(node);
   const lastTerm = termAt(node, last);
   const m = { kind: "requestVote", term: forTerm, lastIndex: last, lastTerm, preVote, transfer } as const;
   for (const peer of nodesOf(membersOf(node.config), node.id)) ctx.send(peer, m);
 }
 
-function stand(node: RaftNode, transfer: boolean, ctx: Ctx): void {
+function becomeCandidate(node: RaftNode, transfer: boolean, ctx: Ctx): void {
   ctx.rules.enterTerm(node, node.term + 1);
   node.votedFor = node.id;
   node.role = "candidate";
   node.preVotes = 0;
-  node.votes = just(node.id);
+  node.votes = singleton(node.id);
   restartElectionTimer(node, ctx);
   // Persist before requesting votes. Otherwise, a node that crashes could vote twice in this term.
   save(node, 0, NO_ENTRIES, ctx);
-  ask(node, node.term, false, transfer, ctx);
+  requestVotes(node, node.term, false, transfer, ctx);
   if (ctx.rules.isQuorum(node.config, node.votes))
     ctx.send(node.id, { kind: "vote", term: node.term, granted: true, preVote: false });
 }
@@ -46,7 +46,7 @@ function stand(node: RaftNode, transfer: boolean, ctx: Ctx): void {
 function becomeLeader(node: RaftNode, ctx: Ctx): void {
   ctx.claim("leader", node.term, node.id);
   node.timesLed++;
-  const lead = newLeadership(node, ctx);
+  const lead = initLeaderState(node, ctx);
   node.role = "leader";
   node.lead = lead;
   node.leader = node.id;
@@ -58,58 +58,59 @@ function becomeLeader(node: RaftNode, ctx: Ctx): void {
 }
 
 /** Reports whether this node would vote for the sender, without changing its term or vote (thesis §9.6). */
-function answerPreVote(node: RaftNode, m: RequestVote, from: NodeId, ctx: Ctx): void {
-  const granted = m.term > node.term && ctx.rules.isUpToDate(node, m) && !hearsLeader(node, ctx);
+function handlePreVoteRequest(node: RaftNode, m: RequestVote, from: NodeId, ctx: Ctx): void {
+  const granted = m.term > node.term && ctx.rules.isUpToDate(node, m) && !hasLiveLeader(node, ctx);
   save(node, 0, NO_ENTRIES, ctx); // The reply may carry this node's term, which may not be durable yet.
   ctx.send(from, { kind: "vote", term: granted ? m.term : node.term, granted, preVote: true });
 }
 
-function notePreVote(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
+function handlePreVoteReply(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
   if (!m.granted) {
     observeTerm(node, m.term, ctx);
     return;
   }
   if (node.role === "leader" || node.preVotes === 0 || m.term !== node.term + 1) return;
   node.preVotes = ctx.rules.addVote(node.preVotes, from);
-  if (ctx.rules.isQuorum(node.config, node.preVotes)) stand(node, false, ctx);
+  if (ctx.rules.isQuorum(node.config, node.preVotes)) becomeCandidate(node, false, ctx);
 }
 
 /** Handles an election timeout by starting a pre-vote or an election, if this node is eligible. */
-export function timeout(node: RaftNode, ctx: Ctx): void {
+export function handleElectionTimeout(node: RaftNode, ctx: Ctx): void {
   if (node.role === "leader") return;
   node.leader = -1; // Stop redirecting clients to a leader that may be down.
-  if (!mayStand(node) || (node.loyal && hearsLeader(node, ctx))) {
+  if (!isPromotable(node) || (node.stickyLeader && hasLiveLeader(node, ctx))) {
     restartElectionTimer(node, ctx);
     return;
   }
   if (node.role === "candidate") node.happened |= VOTE_SPLIT;
   if (!ctx.settings.preVote) {
-    stand(node, false, ctx);
+    becomeCandidate(node, false, ctx);
     return;
   }
   if (node.preVotes !== 0) node.happened |= PRE_VOTE_LOST;
-  node.preVotes = just(node.id);
+  node.preVotes = singleton(node.id);
   if (ctx.rules.isQuorum(node.config, node.preVotes)) {
-    stand(node, false, ctx);
+    becomeCandidate(node, false, ctx);
     return;
   }
   restartElectionTimer(node, ctx);
-  ask(node, node.term + 1, true, false, ctx);
+  requestVotes(node, node.term + 1, true, false, ctx);
 }
 
 /** Handles TimeoutNow (leadership transfer, thesis §3.10) by starting an election without a pre-vote. */
-export function timeoutNow(node: RaftNode, forTerm: number, ctx: Ctx): void {
-  if (forTerm === node.term && node.role === "follower" && mayStand(node)) stand(node, true, ctx);
+export function handleTimeoutNow(node: RaftNode, forTerm: number, ctx: Ctx): void {
+  if (forTerm === node.term && node.role === "follower" && isPromotable(node))
+    becomeCandidate(node, true, ctx);
 }
 
-export function requestVote(node: RaftNode, m: RequestVote, from: NodeId, ctx: Ctx): void {
+export function handleVoteRequest(node: RaftNode, m: RequestVote, from: NodeId, ctx: Ctx): void {
   if (m.preVote) {
-    answerPreVote(node, m, from, ctx);
+    handlePreVoteRequest(node, m, from, ctx);
     return;
   }
   // Leader stickiness: while the leader is alive, ignore the request, including its term. Otherwise, a node
   // that rejoins after a long partition could depose a healthy leader.
-  if (node.loyal && !m.transfer && hearsLeader(node, ctx)) return;
+  if (node.stickyLeader && !m.transfer && hasLiveLeader(node, ctx)) return;
   observeTerm(node, m.term, ctx);
   const granted = m.term === node.term && ctx.rules.mayVote(node, from) && ctx.rules.isUpToDate(node, m);
   if (granted) {
@@ -120,9 +121,9 @@ export function requestVote(node: RaftNode, m: RequestVote, from: NodeId, ctx: C
   ctx.send(from, { kind: "vote", term: node.term, granted, preVote: false });
 }
 
-export function vote(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
+export function handleVoteReply(node: RaftNode, m: Vote, from: NodeId, ctx: Ctx): void {
   if (m.preVote) {
-    notePreVote(node, m, from, ctx);
+    handlePreVoteReply(node, m, from, ctx);
     return;
   }
   observeTerm(node, m.term, ctx);
@@ -144,33 +145,33 @@ export function checkQuorum(node: RaftNode, ctx: Ctx): void {
   ctx.setTimer("quorum", ctx.settings.electionTimeoutMin, "adaptive");
 }
 
-function list<T>(nodes: number, value: T): T[] {
+function filledArray<T>(nodes: number, value: T): T[] {
   const values: T[] = [];
   for (let node = 0; node < nodes; node++) values.push(value);
   return values;
 }
 
 /** Initializes leader state (Raft paper, Figure 2): `nextIndex` is the last index + 1, `matchIndex` is 0. */
-function newLeadership(node: RaftNode, ctx: Ctx): Leadership {
+function initLeaderState(node: RaftNode, ctx: Ctx): LeaderState {
   const { nodes } = ctx;
   return {
-    nextIndex: list(nodes, node.log.end),
-    matchIndex: list(nodes, 0),
-    outstanding: list(nodes, 0),
-    probing: list(nodes, false),
-    probe: list(nodes, 0),
-    sentAt: list(nodes, Number.NEGATIVE_INFINITY),
+    nextIndex: filledArray(nodes, node.log.end),
+    matchIndex: filledArray(nodes, 0),
+    outstanding: filledArray(nodes, 0),
+    probing: filledArray(nodes, false),
+    probe: filledArray(nodes, 0),
+    sentAt: filledArray(nodes, Number.NEGATIVE_INFINITY),
     peers: nodesOf(membersOf(node.config), node.id),
     unsent: 0,
     heard: 0,
     round: 0,
-    roundSince: 0,
+    roundStartedAt: 0,
     renewedAt: ctx.localTime(),
-    roundFrom: 0,
+    roundAcks: 0,
     reads: [],
     laterReads: [],
     leaseUntil: Number.NEGATIVE_INFINITY,
-    leaseLost: false,
+    leaseDisabled: false,
     change: null,
     transferTo: -1,
   };

@@ -11,14 +11,14 @@ import { everyPair } from "../pairs.ts";
 import { countVotes, includes } from "../vote-sets.ts";
 import {
   DEPOSED,
-  HANDED_OVER,
   INSTALLED,
+  LEADERSHIP_TRANSFERRED,
   LEASE_READ,
   lastIndex,
   PRE_VOTE_LOST,
   type RaftNode,
+  READ_INDEX_READ,
   REPEATED,
-  ROUND_READ,
   STEPPED_DOWN,
   TRUNCATED,
   termAt,
@@ -26,10 +26,10 @@ import {
 } from "./state.ts";
 
 /** Number of entries at the end of a log that the checks examine. */
-const FAR = 4;
+const TAIL_LENGTH = 4;
 
 /** Election Safety (§5.2): two nodes never lead the same term. */
-const notBothLead = (a: RaftNode, b: RaftNode): boolean =>
+const notLeadersOfSameTerm = (a: RaftNode, b: RaftNode): boolean =>
   a.lead === null || b.lead === null || a.term !== b.term;
 
 /**
@@ -39,7 +39,7 @@ const notBothLead = (a: RaftNode, b: RaftNode): boolean =>
 function logsMatch(a: RaftNode, b: RaftNode): boolean {
   const end = a.log.end < b.log.end ? a.log.end : b.log.end;
   let first = a.log.first > b.log.first ? a.log.first : b.log.first;
-  if (end - FAR > first) first = end - FAR;
+  if (end - TAIL_LENGTH > first) first = end - TAIL_LENGTH;
   let same = false;
   for (let index = end - 1; index >= first; index--) {
     const x = a.log.get(index);
@@ -60,12 +60,12 @@ function logsMatch(a: RaftNode, b: RaftNode): boolean {
  * Checks that terms never decrease along the log or exceed the node's current term, and that the commit index
  * is within the log.
  */
-function isSound(node: RaftNode): boolean {
+function isLogWellFormed(node: RaftNode): boolean {
   const { log } = node;
   const last = log.end - 1;
   if (node.commit > last) return false;
   let term = node.term;
-  const from = Math.max(log.first, Math.min(node.commit, last - FAR));
+  const from = Math.max(log.first, Math.min(node.commit, last - TAIL_LENGTH));
   for (let index = last; index >= from; index--) {
     const own = termAt(node, index);
     if (own > term) return false;
@@ -99,8 +99,8 @@ function newestLeaderIsComplete(nodes: readonly RaftNode[]): boolean {
   const leader = newestLeader(nodes);
   if (leader === null) return true;
   const last = lastIndex(leader);
-  const { commit: settled, config } = leader;
-  const term = termAt(leader, settled);
+  const { commit: leaderCommit, config } = leader;
+  const term = termAt(leader, leaderCommit);
   let holders = leader.configIndex > 0 ? config.quorum : countVotes(config.voters) - nodes.length;
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[i];
@@ -108,7 +108,12 @@ function newestLeaderIsComplete(nodes: readonly RaftNode[]): boolean {
     if (commit > last) return false;
     const known = commit >= node.log.first && commit >= leader.log.first;
     if (known && termAt(leader, commit) !== termAt(node, commit)) return false;
-    if (settled < node.log.first || settled < leader.log.first || termAt(node, settled) === term) holders++;
+    if (
+      leaderCommit < node.log.first ||
+      leaderCommit < leader.log.first ||
+      termAt(node, leaderCommit) === term
+    )
+      holders++;
     else if (!includes(config.voters, node.id)) holders++; // A non-voter does not need the entry.
   }
   return holders >= config.quorum;
@@ -118,9 +123,10 @@ type Invariant = (nodes: readonly RaftNode[], changed?: RaftNode) => boolean;
 
 export const always: Readonly<Record<string, Invariant>> = {
   electionSafety: (nodes, changed) =>
-    (changed !== undefined && changed.lead === null) || everyPair(nodes, changed, notBothLead),
+    (changed !== undefined && changed.lead === null) || everyPair(nodes, changed, notLeadersOfSameTerm),
   logMatching: (nodes, changed) => everyPair(nodes, changed, logsMatch),
-  logTermsMonotonic: (nodes, changed) => (changed === undefined ? nodes.every(isSound) : isSound(changed)),
+  logTermsMonotonic: (nodes, changed) =>
+    changed === undefined ? nodes.every(isLogWellFormed) : isLogWellFormed(changed),
   leaderCompleteness: newestLeaderIsComplete,
 };
 
@@ -150,9 +156,9 @@ export const sometimes: Readonly<Record<string, (nodes: readonly RaftNode[]) => 
   staleLeaderDeposed: happened(DEPOSED),
   operationRepeated: happened(REPEATED),
   groupChanged: (nodes) => nodes.some((node) => node.configIndex > 0 && node.configIndex <= node.commit),
-  leadershipHandedOver: happened(HANDED_OVER),
+  leadershipHandedOver: happened(LEADERSHIP_TRANSFERRED),
   snapshotInstalled: happened(INSTALLED),
-  readConfirmed: happened(ROUND_READ),
+  readConfirmed: happened(READ_INDEX_READ),
   leaseReadServed: happened(LEASE_READ),
   leaderLostQuorum: happened(STEPPED_DOWN),
   preVoteLost: happened(PRE_VOTE_LOST),

@@ -15,18 +15,18 @@ import {
   fromMask,
   includes,
   including,
-  just,
   type NodeSet,
   nodesIn,
+  singleton,
   union,
 } from "../vote-sets.ts";
-import { configuration, goBy, membersOf } from "./config.ts";
-import { appendToOwnLog, flush, heartbeat } from "./replication.ts";
+import { applyConfiguration, configuration, membersOf } from "./config.ts";
+import { appendToOwnLog, flush, sendHeartbeat } from "./replication.ts";
 import {
   type Configuration,
   type Ctx,
-  HANDED_OVER,
-  type Leadership,
+  LEADERSHIP_TRANSFERRED,
+  type LeaderState,
   lastIndex,
   type MemberChange,
   type RaftNode,
@@ -36,17 +36,17 @@ import { stepDown } from "./term.ts";
 /** Returns the nodes in `set`, except `but`, in ascending order. */
 export const nodesOf = (set: NodeSet, but: NodeId): NodeId[] => nodesIn(set).filter((node) => node !== but);
 
-function begin(node: RaftNode, change: MemberChange, ctx: Ctx): void {
+function beginChange(node: RaftNode, change: MemberChange, ctx: Ctx): void {
   const { lead } = node;
   if (lead === null || except(change.add, firstNodes(ctx.nodes)) !== 0) return;
   lead.change = change;
   addPeers(node, lead, change.add);
-  proceed(node, lead, ctx);
+  maybeAppendChange(node, lead, ctx);
   flush(node, ctx);
 }
 
 /** Appends the pending membership change to the log, if all the conditions for it are met. */
-function proceed(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function maybeAppendChange(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { change } = lead;
   if (change === null || node.config.next !== 0 || !ctx.rules.mayChangeMembers(node)) return;
   const { voters } = node.config;
@@ -58,14 +58,14 @@ function proceed(node: RaftNode, lead: Leadership, ctx: Ctx): void {
   const config = change.joint
     ? configuration(voters, group, ctx.settings)
     : configuration(group, 0, ctx.settings);
-  write(node, lead, config, ctx);
+  appendConfiguration(node, lead, config, ctx);
 }
 
 /** Appends a configuration entry. It takes effect immediately, without waiting to commit (thesis §4.1). */
-function write(node: RaftNode, lead: Leadership, config: Configuration, ctx: Ctx): void {
+function appendConfiguration(node: RaftNode, lead: LeaderState, config: Configuration, ctx: Ctx): void {
   addPeers(node, lead, membersOf(config));
   appendToOwnLog(node, lead, { term: node.term, operation: null, config });
-  goBy(node, config, lastIndex(node));
+  applyConfiguration(node, config, lastIndex(node));
   flush(node, ctx);
 }
 
@@ -74,28 +74,28 @@ function write(node: RaftNode, lead: Leadership, config: Configuration, ctx: Ctx
  * §4.3). Otherwise, the leader stops replicating to removed servers, and steps down if it is one of them
  * (§4.2.2).
  */
-function settled(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function onConfigurationCommitted(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { voters, next } = node.config;
   if (next !== 0) {
-    write(node, lead, configuration(next, 0, ctx.settings), ctx);
+    appendConfiguration(node, lead, configuration(next, 0, ctx.settings), ctx);
     return;
   }
   for (const peer of lead.peers) {
     if (includes(voters, peer)) continue;
     // A final heartbeat lets the server learn that its removal has committed.
-    heartbeat(node, lead, peer, ctx);
+    sendHeartbeat(node, lead, peer, ctx);
   }
   lead.peers = nodesOf(union(voters, lead.change?.add ?? 0), node.id);
   if (!includes(voters, node.id)) stepDown(node, ctx);
 }
 
 /** Sends TimeoutNow to the target of a leadership transfer, once its log is up to date. */
-function handOver(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function maybeSendTimeoutNow(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (lead.matchIndex[lead.transferTo] < lastIndex(node)) return;
-  node.happened |= HANDED_OVER;
+  node.happened |= LEADERSHIP_TRANSFERRED;
   // TimeoutNow may be delayed until after the transfer is aborted. It could then trigger an election at any
   // time, so leases are unsafe for the rest of this term.
-  lead.leaseLost = true;
+  lead.leaseDisabled = true;
   lead.leaseUntil = Number.NEGATIVE_INFINITY;
   ctx.send(lead.transferTo, { kind: "timeoutNow", term: node.term });
 }
@@ -103,13 +103,13 @@ function handOver(node: RaftNode, lead: Leadership, ctx: Ctx): void {
 /** Operator commands. Only the leader acts on them, and it ignores invalid ones. */
 export const commands = {
   add(node: RaftNode, server: number, ctx: Ctx): void {
-    if (server < ctx.nodes) begin(node, { add: just(server), remove: 0, joint: false }, ctx);
+    if (server < ctx.nodes) beginChange(node, { add: singleton(server), remove: 0, joint: false }, ctx);
   },
   remove(node: RaftNode, server: number, ctx: Ctx): void {
-    if (server < ctx.nodes) begin(node, { add: 0, remove: just(server), joint: false }, ctx);
+    if (server < ctx.nodes) beginChange(node, { add: 0, remove: singleton(server), joint: false }, ctx);
   },
   members(node: RaftNode, mask: number, ctx: Ctx): void {
-    begin(node, { add: fromMask(mask), remove: firstNodes(ctx.nodes), joint: true }, ctx);
+    beginChange(node, { add: fromMask(mask), remove: firstNodes(ctx.nodes), joint: true }, ctx);
   },
   transfer(node: RaftNode, server: number, ctx: Ctx): void {
     const { lead } = node;
@@ -118,21 +118,21 @@ export const commands = {
     flush(node, ctx);
     lead.transferTo = server;
     ctx.setTimer("transfer", ctx.settings.electionTimeoutMin);
-    handOver(node, lead, ctx);
+    maybeSendTimeoutNow(node, lead, ctx);
   },
 };
 
 /** Resumes a pending leadership transfer or membership change after `peer`'s match index has advanced. */
-export function matched(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
-  if (lead.transferTo === peer) handOver(node, lead, ctx);
-  proceed(node, lead, ctx);
+export function onMatchAdvanced(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): void {
+  if (lead.transferTo === peer) maybeSendTimeoutNow(node, lead, ctx);
+  maybeAppendChange(node, lead, ctx);
 }
 
 /** Resumes a membership change after the commit index has advanced from `before`. */
-export function committed(node: RaftNode, lead: Leadership, before: number, ctx: Ctx): void {
+export function onCommitAdvanced(node: RaftNode, lead: LeaderState, before: number, ctx: Ctx): void {
   const index = node.configIndex;
-  if (index > before && index <= node.commit) settled(node, lead, ctx);
-  if (node.lead === lead) proceed(node, lead, ctx);
+  if (index > before && index <= node.commit) onConfigurationCommitted(node, lead, ctx);
+  if (node.lead === lead) maybeAppendChange(node, lead, ctx);
 }
 
 /** Aborts a leadership transfer that has timed out, and resumes serving requests (thesis §3.10). */
@@ -146,7 +146,7 @@ export function abortTransfer(node: RaftNode, ctx: Ctx): void {
 }
 
 /** Starts replicating to the nodes in `mask` that are not yet peers. */
-function addPeers(node: RaftNode, lead: Leadership, mask: NodeSet): void {
+function addPeers(node: RaftNode, lead: LeaderState, mask: NodeSet): void {
   for (const peer of nodesOf(mask, node.id)) {
     if (lead.peers.includes(peer)) continue;
     lead.nextIndex[peer] = node.log.end;
@@ -154,6 +154,6 @@ function addPeers(node: RaftNode, lead: Leadership, mask: NodeSet): void {
     lead.probing[peer] = false;
     lead.sentAt[peer] = Number.NEGATIVE_INFINITY;
     // Assume that the peer is up to date. Its reply to the next heartbeat will show which entries it lacks.
-    lead.peers = nodesOf(lead.peers.reduce(including, just(peer)), node.id);
+    lead.peers = nodesOf(lead.peers.reduce(including, singleton(peer)), node.id);
   }
 }

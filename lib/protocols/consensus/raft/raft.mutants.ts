@@ -6,10 +6,10 @@
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
-import { countVotes, inBoth } from "../vote-sets.ts";
+import { countVotes, intersection } from "../vote-sets.ts";
 import { raft } from "./raft.ts";
 import { type RaftRules, raftRules } from "./rules.ts";
-import { type Append, lastIndex, type RaftNode, TRUNCATED, termAt } from "./state.ts";
+import { type AppendEntries, lastIndex, type RaftNode, TRUNCATED, termAt } from "./state.ts";
 
 const PAPER = "Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm, ATC 2014";
 const THESIS = "Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014";
@@ -29,8 +29,8 @@ function mutant(
  * Builds a `takeEntries` rule. `place` stores one entry and returns whether the log changed. The rule returns
  * the first changed index, or 0 if there is none.
  */
-function takeBy(place: (node: RaftNode, m: Append, index: number, i: number) => boolean) {
-  return (node: RaftNode, m: Append): number => {
+function takeEntriesWith(place: (node: RaftNode, m: AppendEntries, index: number, i: number) => boolean) {
+  return (node: RaftNode, m: AppendEntries): number => {
     let changed = 0;
     m.entries.forEach((_, i) => {
       const index = m.previousIndex + 1 + i;
@@ -45,7 +45,7 @@ function takeBy(place: (node: RaftNode, m: Append, index: number, i: number) => 
  * batch.
  */
 const BATCHES = { batchMax: 4, batchDelay: 0.002 } as const;
-const FIVE = { nodes: 5 } as const;
+const FIVE_NODES = { nodes: 5 } as const;
 const RARE = "needs a chain of elections that chance hardly ever draws";
 
 export const raftMutants: readonly Mutant[] = [
@@ -81,7 +81,7 @@ export const raftMutants: readonly Mutant[] = [
   }),
   mutant("R8", "vote-twice-in-a-term", `${PAPER}, §5.2`, { mayVote: () => true }),
   mutant("R9", "quorum-off-by-one", `${PAPER}, §5.2`, {
-    isQuorum: (config, nodes) => countVotes(inBoth(nodes, config.voters)) >= config.quorum - 1,
+    isQuorum: (config, nodes) => countVotes(intersection(nodes, config.voters)) >= config.quorum - 1,
   }),
   mutant("R10", "no-previous-log-check", `${PAPER}, §5.3`, { matchesPrevious: () => true }),
   mutant("R11", "truncate-on-stale-append", `${PAPER}, figure 2, AppendEntries step 3`, {
@@ -100,17 +100,17 @@ export const raftMutants: readonly Mutant[] = [
     `${PAPER}, §5.2`,
     // Counts messages instead of distinct voters.
     { addVote: (votes) => Number(votes) | (Number(votes) + 1) },
-    FIVE,
+    FIVE_NODES,
   ),
   mutant("R14", "never-truncate-conflict", `${PAPER}, §5.3`, {
-    takeEntries: takeBy((node, m, index, i) => {
+    takeEntries: takeEntriesWith((node, m, index, i) => {
       if (index < node.log.end) return false;
       node.log.append(m.entries[i]);
       return true;
     }),
   }),
   mutant("R15", "keep-conflicting-suffix", `${PAPER}, §5.3`, {
-    takeEntries: takeBy((node, m, index, i) => {
+    takeEntries: takeEntriesWith((node, m, index, i) => {
       if (index < node.log.end && termAt(node, index) === m.entries[i].term) return false;
       if (index < node.log.end) node.happened |= TRUNCATED;
       node.log.set(index, m.entries[i]);

@@ -33,17 +33,23 @@ import type { NodeId, Operation, Protocol, RunEnd } from "../../../simulation/pr
 import { leaderMeasures } from "../../measure-shapes.ts";
 import { greatestIn, leaderIn } from "../in-the-end.ts";
 import { including } from "../vote-sets.ts";
-import { append, appended, noteMatch } from "./commit.ts";
-import { firstConfiguration, goBy } from "./config.ts";
+import { handleAppend, handleAppendReply, updateMatchIndex } from "./commit.ts";
+import { applyConfiguration, initialConfiguration } from "./config.ts";
 import { durable, type RaftDurable, type RaftRecord, recordBytes } from "./durable.ts";
-import { checkQuorum, requestVote, timeout, timeoutNow, vote } from "./election.ts";
+import {
+  checkQuorum,
+  handleElectionTimeout,
+  handleTimeoutNow,
+  handleVoteReply,
+  handleVoteRequest,
+} from "./election.ts";
 import { always, moments, revision, sometimes } from "./invariants.ts";
 import { abortTransfer, commands, nodesOf } from "./membership.ts";
 import * as reads from "./reads.ts";
-import { appendToOwnLog, flush, heartbeats } from "./replication.ts";
+import { appendToOwnLog, flush, sendDueHeartbeats } from "./replication.ts";
 import { type RaftRules, raftRules } from "./rules.ts";
 import { check, derive, parameters, type Settings } from "./settings.ts";
-import { compact, install } from "./snapshot.ts";
+import { compact, handleInstallSnapshot } from "./snapshot.ts";
 import {
   bytesOf,
   type Configuration,
@@ -58,21 +64,22 @@ import {
 } from "./state.ts";
 import { follow, observeTerm, restartElectionTimer, save } from "./term.ts";
 
-type Said<Kind extends RaftMessage["kind"]> = Extract<RaftMessage, { kind: Kind }>;
+type MessageOf<Kind extends RaftMessage["kind"]> = Extract<RaftMessage, { kind: Kind }>;
 
 /** Caches the initial configuration, which all nodes of a run share. */
-let first: { readonly settings: Settings; readonly config: Configuration } | null = null;
+let cachedInitial: { readonly settings: Settings; readonly config: Configuration } | null = null;
 
-function configurationAtFirst(settings: Settings): Configuration {
-  if (first?.settings !== settings) first = { settings, config: firstConfiguration(settings) };
-  return first.config;
+function sharedInitialConfiguration(settings: Settings): Configuration {
+  if (cachedInitial?.settings !== settings)
+    cachedInitial = { settings, config: initialConfiguration(settings) };
+  return cachedInitial.config;
 }
 
 function boot(ctx: Ctx, disk: RaftDurable | null): RaftNode {
-  const node = newNode(ctx, configurationAtFirst(ctx.settings));
+  const node = newNode(ctx, sharedInitialConfiguration(ctx.settings));
   if (disk === null && ctx.self === ctx.settings.initialLeader) ctx.setTimer("election", 0);
   else restartElectionTimer(node, ctx);
-  return disk === null ? node : recovered(node, disk, ctx);
+  return disk === null ? node : restoreFromDisk(node, disk, ctx);
 }
 
 function request(node: RaftNode, operation: Operation, ctx: Ctx): void {
@@ -96,34 +103,34 @@ function request(node: RaftNode, operation: Operation, ctx: Ctx): void {
   else if (lead.unsent === 1) ctx.setTimer("batch", ctx.settings.batchDelay);
 }
 
-function heartbeat(node: RaftNode, ctx: Ctx): void {
+function handleHeartbeatTimer(node: RaftNode, ctx: Ctx): void {
   const { lead } = node;
   if (lead === null) return;
-  const next = heartbeats(node, lead, ctx);
+  const next = sendDueHeartbeats(node, lead, ctx);
   const renewal = ctx.settings.reads === "log" ? next : reads.renew(node, lead, ctx);
   ctx.setTimer("heartbeat", Math.min(next, renewal));
 }
 
 /** Counts the leader's own copy toward the quorum once its disk write has completed. */
-function stored(node: RaftNode, m: Said<"stored">, _from: NodeId, ctx: Ctx): void {
+function handleStored(node: RaftNode, m: MessageOf<"stored">, _from: NodeId, ctx: Ctx): void {
   const { lead } = node;
-  if (lead !== null && m.term === node.term) noteMatch(node, lead, node.id, m.match, ctx);
+  if (lead !== null && m.term === node.term) updateMatchIndex(node, lead, node.id, m.match, ctx);
 }
 
 /** Handles the leader's request to confirm its leadership, which it sends for ReadIndex reads and leases. */
-function confirm(node: RaftNode, m: Said<"confirm">, from: NodeId, ctx: Ctx): void {
+function handleConfirm(node: RaftNode, m: MessageOf<"confirm">, from: NodeId, ctx: Ctx): void {
   observeTerm(node, m.term, ctx);
   if (!ctx.rules.isFromStaleLeader(node, m.term)) follow(node, from, ctx);
   save(node, 0, NO_ENTRIES, ctx);
   ctx.send(from, { kind: "confirmed", term: node.term, round: m.round });
 }
 
-function confirmed(node: RaftNode, m: Said<"confirmed">, from: NodeId, ctx: Ctx): void {
+function handleConfirmReply(node: RaftNode, m: MessageOf<"confirmed">, from: NodeId, ctx: Ctx): void {
   observeTerm(node, m.term, ctx);
   const { lead } = node;
   if (lead === null || m.term !== node.term) return;
   lead.heard = including(lead.heard, from);
-  reads.confirmed(node, lead, m.round, from, ctx);
+  reads.recordConfirmation(node, lead, m.round, from, ctx);
 }
 
 function outcome(nodes: readonly RaftNode[], end?: RunEnd): Readonly<Record<string, number>> {
@@ -158,8 +165,8 @@ function newNode(ctx: Ctx, config: Configuration): RaftNode {
     machine: new StateMachine(settings.snapshotAfter > 0),
     config,
     configIndex: 0,
-    listens: settings.preVote || settings.checkQuorum || lease,
-    loyal: settings.checkQuorum || lease,
+    tracksLeaderContact: settings.preVote || settings.checkQuorum || lease,
+    stickyLeader: settings.checkQuorum || lease,
     heardAt: Number.NEGATIVE_INFINITY,
     phase: settings.tick === 0 ? 0 : ctx.random.uniform(),
     waiting: [],
@@ -172,7 +179,7 @@ function newNode(ctx: Ctx, config: Configuration): RaftNode {
  * Restores a node from disk after a crash. The commit index restarts at the stored state machine's index, and
  * the node must learn of later commits again.
  */
-function recovered(node: RaftNode, disk: RaftDurable, ctx: Ctx): RaftNode {
+function restoreFromDisk(node: RaftNode, disk: RaftDurable, ctx: Ctx): RaftNode {
   node.term = node.savedTerm = disk.term;
   node.votedFor = node.savedVote = disk.votedFor;
   node.log = new SlidingLog<Entry>(disk.base + 1);
@@ -183,10 +190,10 @@ function recovered(node: RaftNode, disk: RaftDurable, ctx: Ctx): RaftNode {
   node.droppedTerm = disk.baseTerm;
   if (disk.config !== null) node.droppedConfig = disk.config;
   const { config, index } = configUpTo(node, lastIndex(node));
-  if (disk.config !== null || config !== node.droppedConfig) goBy(node, config, index);
+  if (disk.config !== null || config !== node.droppedConfig) applyConfiguration(node, config, index);
   // The node may have confirmed a leader's lease just before crashing, so it must not vote for another
   // candidate until that lease has expired (thesis §6.4.1).
-  if (node.loyal) node.heardAt = ctx.localTime();
+  if (node.stickyLeader) node.heardAt = ctx.localTime();
   return node;
 }
 
@@ -243,23 +250,23 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   ready: (nodes) => nodes.some((node) => node.lead !== null && node.commit > 0),
   request,
   timers: {
-    election: timeout,
+    election: handleElectionTimeout,
     batch: flush,
-    heartbeat,
+    heartbeat: handleHeartbeatTimer,
     quorum: checkQuorum,
     transfer: abortTransfer,
   },
   messages: {
-    appended,
-    append,
-    stored,
-    requestVote,
-    vote,
-    confirm,
-    confirmed,
-    installSnapshot: install,
+    appended: handleAppendReply,
+    append: handleAppend,
+    stored: handleStored,
+    requestVote: handleVoteRequest,
+    vote: handleVoteReply,
+    confirm: handleConfirm,
+    confirmed: handleConfirmReply,
+    installSnapshot: handleInstallSnapshot,
     compact: (node, _m, _from, ctx) => compact(node, ctx),
-    timeoutNow: (node, m, _from, ctx) => timeoutNow(node, m.term, ctx),
+    timeoutNow: (node, m, _from, ctx) => handleTimeoutNow(node, m.term, ctx),
   },
   commands,
   bytes(m, settings) {

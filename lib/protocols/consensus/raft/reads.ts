@@ -7,13 +7,13 @@
  * the leader and its followers.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { includes, including, just } from "../vote-sets.ts";
-import { type Ctx, LEASE_READ, type Leadership, type RaftNode, ROUND_READ, termAt } from "./state.ts";
+import { includes, including, singleton } from "../vote-sets.ts";
+import { type Ctx, LEASE_READ, type LeaderState, type RaftNode, READ_INDEX_READ, termAt } from "./state.ts";
 
 /** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
-const ALMOST_NOTHING = 1e-9;
+const TIMER_TOLERANCE = 1e-9;
 
-function answer(node: RaftNode, operation: Operation, ctx: Ctx): void {
+function serveRead(node: RaftNode, operation: Operation, ctx: Ctx): void {
   node.machine.answer(operation, ctx);
 }
 
@@ -21,65 +21,71 @@ function answer(node: RaftNode, operation: Operation, ctx: Ctx): void {
  * Starts a confirmation round. Does nothing until the leader has committed an entry in its current term,
  * because its commit index may be stale until then (thesis §6.4, step 1).
  */
-function begin(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function startRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (termAt(node, node.commit) !== node.term) return;
   lead.round++;
-  lead.roundSince = ctx.rules.leaseTime(ctx);
-  lead.roundFrom = just(node.id);
+  lead.roundStartedAt = ctx.rules.leaseTime(ctx);
+  lead.roundAcks = singleton(node.id);
   lead.reads = lead.laterReads;
   lead.laterReads = [];
-  ask(node, lead, ctx);
-  conclude(node, lead, ctx);
+  requestConfirmations(node, lead, ctx);
+  maybeFinishRound(node, lead, ctx);
 }
 
-function ask(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function requestConfirmations(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const m = { kind: "confirm", term: node.term, round: lead.round } as const;
-  for (const peer of lead.peers) if (!includes(lead.roundFrom, peer)) ctx.send(peer, m);
+  for (const peer of lead.peers) if (!includes(lead.roundAcks, peer)) ctx.send(peer, m);
 }
 
 /** Once a quorum has confirmed the round, extends the lease and serves the round's reads. */
-function conclude(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function maybeFinishRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (!ctx.rules.isConfirmed(node)) return;
-  if (ctx.settings.reads === "lease" && !lead.leaseLost)
-    lead.leaseUntil = lead.roundSince + ctx.rules.leaseLength(ctx.settings);
-  if (lead.reads.length > 0) node.happened |= ROUND_READ;
-  for (const operation of lead.reads.splice(0)) answer(node, operation, ctx);
-  if (lead.laterReads.length > 0) begin(node, lead, ctx);
+  if (ctx.settings.reads === "lease" && !lead.leaseDisabled)
+    lead.leaseUntil = lead.roundStartedAt + ctx.rules.leaseLength(ctx.settings);
+  if (lead.reads.length > 0) node.happened |= READ_INDEX_READ;
+  for (const operation of lead.reads.splice(0)) serveRead(node, operation, ctx);
+  if (lead.laterReads.length > 0) startRound(node, lead, ctx);
 }
 
 /** Serves a read immediately under a valid lease. Otherwise, queues it for the next confirmation round. */
-export function read(node: RaftNode, lead: Leadership, operation: Operation, ctx: Ctx): void {
+export function read(node: RaftNode, lead: LeaderState, operation: Operation, ctx: Ctx): void {
   if (ctx.settings.reads === "lease" && ctx.rules.holdsLease(node, ctx.rules.leaseTime(ctx))) {
     node.happened |= LEASE_READ;
-    answer(node, operation, ctx);
+    serveRead(node, operation, ctx);
     return;
   }
   lead.laterReads.push(operation);
-  if (lead.reads.length === 0) begin(node, lead, ctx);
+  if (lead.reads.length === 0) startRound(node, lead, ctx);
 }
 
 /**
  * Once per heartbeat interval, retransmits the current round or starts a new one, which renews the lease.
  * Returns the seconds until this is next due.
  */
-export function renew(node: RaftNode, lead: Leadership, ctx: Ctx): number {
+export function renew(node: RaftNode, lead: LeaderState, ctx: Ctx): number {
   const { heartbeatInterval } = ctx.settings;
   const now = ctx.localTime();
   const left = heartbeatInterval - (now - lead.renewedAt);
-  if (left > heartbeatInterval * ALMOST_NOTHING) return left;
+  if (left > heartbeatInterval * TIMER_TOLERANCE) return left;
   lead.renewedAt = now;
-  if (lead.reads.length > 0) ask(node, lead, ctx);
-  else if (ctx.settings.reads === "lease" || lead.laterReads.length > 0) begin(node, lead, ctx);
+  if (lead.reads.length > 0) requestConfirmations(node, lead, ctx);
+  else if (ctx.settings.reads === "lease" || lead.laterReads.length > 0) startRound(node, lead, ctx);
   return heartbeatInterval;
 }
 
-export function confirmed(node: RaftNode, lead: Leadership, round: number, from: NodeId, ctx: Ctx): void {
+export function recordConfirmation(
+  node: RaftNode,
+  lead: LeaderState,
+  round: number,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   if (round !== lead.round) return;
-  lead.roundFrom = including(lead.roundFrom, from);
-  conclude(node, lead, ctx);
+  lead.roundAcks = including(lead.roundAcks, from);
+  maybeFinishRound(node, lead, ctx);
 }
 
 /** Starts a round for any reads that were waiting for the leader's first commit in its term. */
-export function committed(node: RaftNode, lead: Leadership, ctx: Ctx): void {
-  if (lead.laterReads.length > 0 && lead.reads.length === 0) begin(node, lead, ctx);
+export function resumeReads(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
+  if (lead.laterReads.length > 0 && lead.reads.length === 0) startRound(node, lead, ctx);
 }

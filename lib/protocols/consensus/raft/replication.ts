@@ -6,11 +6,11 @@
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
-  type Append,
-  type Appended,
+  type AppendEntries,
+  type AppendEntriesReply,
   type Ctx,
   type Entry,
-  type Leadership,
+  type LeaderState,
   lastIndex,
   NO_ENTRIES,
   type RaftNode,
@@ -19,9 +19,9 @@ import {
 import { save } from "./term.ts";
 
 /** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
-const ALMOST_NOTHING = 1e-9;
+const TIMER_TOLERANCE = 1e-9;
 
-export function appendToOwnLog(node: RaftNode, lead: Leadership, entry: Entry): void {
+export function appendToOwnLog(node: RaftNode, lead: LeaderState, entry: Entry): void {
   node.log.append(entry);
   lead.unsent++;
 }
@@ -35,11 +35,11 @@ export function flush(node: RaftNode, ctx: Ctx): void {
   if (lead === null) return;
   const { pipeline } = ctx.settings;
   const { nextIndex, outstanding, probing, peers } = lead;
-  let built: Append | null = null;
+  let built: AppendEntries | null = null;
   for (let i = 0; i < peers.length; i++) {
     const peer = peers[i];
-    const most = probing[peer] ? 1 : pipeline || Number.POSITIVE_INFINITY;
-    while (nextIndex[peer] < log.end && outstanding[peer] < most) {
+    const maxInFlight = probing[peer] ? 1 : pipeline || Number.POSITIVE_INFINITY;
+    while (nextIndex[peer] < log.end && outstanding[peer] < maxInFlight) {
       if (nextIndex[peer] < log.first) {
         sendSnapshot(node, lead, peer, ctx);
         break;
@@ -54,7 +54,7 @@ export function flush(node: RaftNode, ctx: Ctx): void {
   ctx.clearTimer("batch");
 }
 
-function buildAppend(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): Append {
+function buildAppend(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): AppendEntries {
   const from = lead.nextIndex[peer];
   const { log } = node;
   // While probing, send all missing entries in one message. Separate messages could be reordered and rejected
@@ -62,10 +62,10 @@ function buildAppend(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): 
   const upTo = lead.probing[peer] ? log.end : Math.min(log.end, from + ctx.settings.batchMax);
   const entries: Entry[] = [];
   for (let index = from; index < upTo; index++) entries.push(log.get(index) as Entry);
-  return appendOf(node, from - 1, entries);
+  return appendRequest(node, from - 1, entries);
 }
 
-function appendOf(node: RaftNode, previousIndex: number, entries: readonly Entry[]): Append {
+function appendRequest(node: RaftNode, previousIndex: number, entries: readonly Entry[]): AppendEntries {
   return {
     kind: "append",
     term: node.term,
@@ -77,7 +77,7 @@ function appendOf(node: RaftNode, previousIndex: number, entries: readonly Entry
   };
 }
 
-function sendAppend(node: RaftNode, lead: Leadership, peer: NodeId, m: Append, ctx: Ctx): void {
+function sendAppend(node: RaftNode, lead: LeaderState, peer: NodeId, m: AppendEntries, ctx: Ctx): void {
   const upTo = m.previousIndex + m.entries.length;
   lead.nextIndex[peer] = upTo + 1;
   if (lead.probing[peer]) lead.probe[peer] = m.previousIndex;
@@ -92,7 +92,7 @@ function sendAppend(node: RaftNode, lead: Leadership, peer: NodeId, m: Append, c
  * Sends a snapshot as of the commit index to a follower that needs dropped entries (§7). The follower replies
  * as it would to AppendEntries.
  */
-function sendSnapshot(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
+function sendSnapshot(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): void {
   const index = node.commit;
   lead.nextIndex[peer] = index + 1;
   lead.probing[peer] = true;
@@ -112,9 +112,9 @@ function sendSnapshot(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx):
 }
 
 /** Sends an empty AppendEntries with the commit index, or a snapshot if the peer needs dropped entries. */
-export function heartbeat(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
+export function sendHeartbeat(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): void {
   if (lead.nextIndex[peer] < node.log.first) sendSnapshot(node, lead, peer, ctx);
-  else sendAppend(node, lead, peer, appendOf(node, lead.nextIndex[peer] - 1, NO_ENTRIES), ctx);
+  else sendAppend(node, lead, peer, appendRequest(node, lead.nextIndex[peer] - 1, NO_ENTRIES), ctx);
 }
 
 /**
@@ -124,20 +124,20 @@ export function heartbeat(node: RaftNode, lead: Leadership, peer: NodeId, ctx: C
  * Tracking the last send time per peer limits every gap to one interval. Skipping a periodic heartbeat after
  * any recent message would allow gaps of almost two intervals, which could trigger a needless election.
  */
-export function heartbeats(node: RaftNode, lead: Leadership, ctx: Ctx): number {
+export function sendDueHeartbeats(node: RaftNode, lead: LeaderState, ctx: Ctx): number {
   const { heartbeatInterval } = ctx.settings;
   const now = ctx.localTime();
   let next = heartbeatInterval;
   for (const peer of lead.peers) {
     const left = heartbeatInterval - (now - lead.sentAt[peer]);
-    if (left <= heartbeatInterval * ALMOST_NOTHING) heartbeat(node, lead, peer, ctx);
+    if (left <= heartbeatInterval * TIMER_TOLERANCE) sendHeartbeat(node, lead, peer, ctx);
     else if (left < next) next = left;
   }
   return next;
 }
 
 /** Persists the leader's new entries. Its own copy counts toward the quorum only once it is durable. */
-function storeUnsent(node: RaftNode, lead: Leadership, ctx: Ctx): void {
+function storeUnsent(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   const { log } = node;
   const entries: Entry[] = [];
   const from = log.end - lead.unsent;
@@ -152,7 +152,7 @@ function storeUnsent(node: RaftNode, lead: Leadership, ctx: Ctx): void {
  * the logs match. Other messages in flight will be rejected for the same reason, so their rejections are
  * ignored.
  */
-export function stepBack(lead: Leadership, peer: NodeId, m: Appended): void {
+export function backtrack(lead: LeaderState, peer: NodeId, m: AppendEntriesReply): void {
   const known = lead.matchIndex[peer];
   const expected = lead.probing[peer] ? m.previousIndex === lead.probe[peer] : m.previousIndex > known;
   if (!expected) return;
@@ -165,7 +165,7 @@ export function stepBack(lead: Leadership, peer: NodeId, m: Appended): void {
  * Resumes pipelining after a successful probe, first sending all newer entries in one message. Under load, a
  * follower is never fully caught up, so waiting for that would keep it in probing mode forever.
  */
-export function endProbing(node: RaftNode, lead: Leadership, peer: NodeId, ctx: Ctx): void {
+export function endProbing(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx): void {
   const { nextIndex } = lead;
   const lacks = nextIndex[peer] < node.log.end && lead.unsent === 0;
   // The follower needs a snapshot first, which also acts as a probe.

@@ -6,12 +6,12 @@
 
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { countVotes, inBoth, including, type NodeSet } from "../vote-sets.ts";
+import { countVotes, including, intersection, type NodeSet } from "../vote-sets.ts";
 import { type RaftRecord, recordOf } from "./durable.ts";
 import type { Settings } from "./settings.ts";
 import {
-  type Append,
-  type Appended,
+  type AppendEntries,
+  type AppendEntriesReply,
   type Configuration,
   type Ctx,
   type Entry,
@@ -45,22 +45,22 @@ export interface RaftRules {
     from: number,
     entries: readonly Entry[],
     to: NodeId,
-    answer: Appended,
+    answer: AppendEntriesReply,
     ctx: Ctx,
   ): void;
   // Log replication (§5.3, §5.4.2)
   isFromStaleLeader(node: RaftNode, term: number): boolean;
-  matchesPrevious(node: RaftNode, m: Append): boolean;
+  matchesPrevious(node: RaftNode, m: AppendEntries): boolean;
   /**
    * Truncates any conflicting suffix and appends the new entries. Returns the first changed index, or 0 if
    * the log is unchanged.
    */
-  takeEntries(node: RaftNode, m: Append): number;
+  takeEntries(node: RaftNode, m: AppendEntries): number;
   /** Returns the match index that a follower reports after accepting `m`. */
-  acknowledged(node: RaftNode, m: Append): number;
-  commitOfFollower(node: RaftNode, m: Append): number;
+  acknowledged(node: RaftNode, m: AppendEntries): number;
+  commitOfFollower(node: RaftNode, m: AppendEntries): number;
   /** Returns whether a reply belongs to the leader's current term. */
-  isAnswerTo(node: RaftNode, answer: Appended): boolean;
+  isAnswerTo(node: RaftNode, answer: AppendEntriesReply): boolean;
   newMatch(known: number, match: number): number;
   afterSending(node: RaftNode, to: NodeId, upTo: number): void;
   mayCommit(node: RaftNode, index: number): boolean;
@@ -96,8 +96,8 @@ export const raftRules: RaftRules = {
   /** Votes form a set, so a duplicate counts once. */
   addVote: (votes, from) => including(votes, from),
   isQuorum: (config, nodes) =>
-    countVotes(inBoth(nodes, config.voters)) >= config.quorum &&
-    (config.next === 0 || countVotes(inBoth(nodes, config.next)) >= config.nextQuorum),
+    countVotes(intersection(nodes, config.voters)) >= config.quorum &&
+    (config.next === 0 || countVotes(intersection(nodes, config.next)) >= config.nextQuorum),
   record: recordOf,
   saveAndAnswer(save, node, from, entries, to, answer, ctx) {
     save(node, from, entries, ctx);
@@ -145,5 +145,5 @@ export const raftRules: RaftRules = {
     ((electionTimeoutMin - tick) * (1 - drift)) / (1 + drift),
   leaseTime: (ctx) => ctx.localTime(),
   holdsLease: (node, now) => node.lead !== null && now < node.lead.leaseUntil && hasCommittedInTerm(node),
-  isConfirmed: (node) => node.lead !== null && raftRules.isQuorum(node.config, node.lead.roundFrom),
+  isConfirmed: (node) => node.lead !== null && raftRules.isQuorum(node.config, node.lead.roundAcks),
 };

@@ -38,7 +38,7 @@ export interface Entry {
 export const NO_ENTRIES: readonly Entry[] = [];
 
 /** An AppendEntries request. With no entries, it is a heartbeat. */
-export interface Append {
+export interface AppendEntries {
   readonly kind: "append";
   readonly term: number;
   readonly previousIndex: number;
@@ -50,7 +50,7 @@ export interface Append {
 }
 
 /** The reply to AppendEntries or InstallSnapshot. */
-export interface Appended {
+export interface AppendEntriesReply {
   readonly kind: "appended";
   readonly term: number;
   readonly success: boolean;
@@ -90,8 +90,8 @@ export interface InstallSnapshot {
 }
 
 export type RaftMessage =
-  | Append
-  | Appended
+  | AppendEntries
+  | AppendEntriesReply
   | RequestVote
   | Vote
   | InstallSnapshot
@@ -117,7 +117,7 @@ export interface MemberChange {
 /**
  * Volatile state on the leader (Figure 2 and thesis §6). Arrays of per-peer values are indexed by node ID.
  */
-export interface Leadership {
+export interface LeaderState {
   readonly nextIndex: number[];
   readonly matchIndex: number[];
   /** Number of unacknowledged AppendEntries requests, which the `pipeline` setting limits. */
@@ -139,11 +139,11 @@ export interface Leadership {
   /** Number of the current round of leadership confirmation. */
   round: number;
   /** Local time at which the current round started. */
-  roundSince: number;
+  roundStartedAt: number;
   /** Local time of the last periodic retransmission or lease renewal. */
   renewedAt: number;
   /** Nodes that have confirmed the current round. */
-  roundFrom: NodeSet;
+  roundAcks: NodeSet;
   /** Reads that are waiting for the current round. */
   reads: Operation[];
   /** Reads that arrived after the current round started, and so must wait for the next one. */
@@ -151,7 +151,7 @@ export interface Leadership {
   /** Local time before which no other leader can be elected, or -Infinity if there is no lease. */
   leaseUntil: number;
   /** True once this leader has sent TimeoutNow, which rules out leases for the rest of its term. */
-  leaseLost: boolean;
+  leaseDisabled: boolean;
   change: MemberChange | null;
   /** Target of the leadership transfer in progress, or -1. */
   transferTo: NodeId;
@@ -163,9 +163,9 @@ export const VOTE_SPLIT = 2;
 export const DEPOSED = 4;
 export const INSTALLED = 8;
 export const LEASE_READ = 16;
-export const ROUND_READ = 32;
+export const READ_INDEX_READ = 32;
 export const REPEATED = 64;
-export const HANDED_OVER = 128;
+export const LEADERSHIP_TRANSFERRED = 128;
 export const STEPPED_DOWN = 256;
 export const PRE_VOTE_LOST = 512;
 
@@ -183,7 +183,7 @@ export interface RaftNode {
   droppedConfig: Configuration;
   role: "follower" | "candidate" | "leader";
   /** Leader state, or null if this node is not the leader. */
-  lead: Leadership | null;
+  lead: LeaderState | null;
   leader: NodeId;
   votes: NodeSet;
   /** Nodes that have granted a pre-vote, or 0 if no pre-vote is in progress. */
@@ -197,9 +197,9 @@ export interface RaftNode {
   /** Log index of `config`, or 0 for the initial configuration. */
   configIndex: number;
   /** Whether the node updates `heardAt`. PreVote and leader stickiness depend on it. */
-  listens: boolean;
+  tracksLeaderContact: boolean;
   /** Whether the node ignores vote requests while it has a live leader (thesis §4.2.3). */
-  loyal: boolean;
+  stickyLeader: boolean;
   /** Local time of the last message from a leader. */
   heardAt: number;
   /** Offset of this node's ticks, as a fraction of a tick. It is 0 if ticks are off. */

@@ -3,21 +3,21 @@
  * 2).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { noteConfigs } from "./config.ts";
+import { refreshConfiguration } from "./config.ts";
 import { type Ctx, DEPOSED, type Entry, type RaftNode } from "./state.ts";
 
 /** A factor just below 1, because floating-point rounding can make a timer fire slightly early. */
-const ALMOST = 1 - 1e-9;
+const ROUNDING_FACTOR = 1 - 1e-9;
 
 /** Converts a timeout to whole ticks, rounding down, with a minimum of 1. */
 const wholeTicks = (timeout: number, tick: number): number =>
-  Math.max(1, Math.floor(timeout / tick / ALMOST));
+  Math.max(1, Math.floor(timeout / tick / ROUNDING_FACTOR));
 
 /**
  * Returns the node's tick count at local time `time`. A tick that is due within rounding error is counted.
  */
 const ticksAt = (node: RaftNode, time: number, tick: number): number =>
-  Math.floor(time / tick - node.phase + (1 - ALMOST) * Math.max(1, time / tick));
+  Math.floor(time / tick - node.phase + (1 - ROUNDING_FACTOR) * Math.max(1, time / tick));
 
 /** Returns the seconds until the node's clock has ticked `ticks` more times. */
 function untilTick(node: RaftNode, ticks: number, tick: number, ctx: Ctx): number {
@@ -67,18 +67,18 @@ export function follow(node: RaftNode, leader: NodeId, ctx: Ctx): void {
   if (node.role !== "follower") stepDown(node, ctx);
   node.leader = leader;
   node.preVotes = 0;
-  if (node.listens) node.heardAt = ctx.localTime();
+  if (node.tracksLeaderContact) node.heardAt = ctx.localTime();
   restartElectionTimer(node, ctx);
   if (node.waiting.length === 0) return;
   for (const operation of node.waiting.splice(0)) ctx.refuse(operation, leader);
 }
 
 /** Returns whether this node is the leader or has heard from one within the minimum election timeout. */
-export function hearsLeader(node: RaftNode, ctx: Ctx): boolean {
-  if (node.lead !== null || !node.listens) return node.lead !== null;
+export function hasLiveLeader(node: RaftNode, ctx: Ctx): boolean {
+  if (node.lead !== null || !node.tracksLeaderContact) return node.lead !== null;
   const { electionTimeoutMin: min, tick } = ctx.settings;
   const now = ctx.localTime();
-  if (tick === 0) return now - node.heardAt < min * ALMOST;
+  if (tick === 0) return now - node.heardAt < min * ROUNDING_FACTOR;
   return ticksAt(node, now, tick) - ticksAt(node, node.heardAt, tick) < wholeTicks(min, tick);
 }
 
@@ -100,5 +100,5 @@ function endLeadership(node: RaftNode, ctx: Ctx): void {
     if (operation !== null) node.waiting.push(operation);
   }
   log.truncateFrom(from);
-  noteConfigs(node, from);
+  refreshConfiguration(node, from);
 }

@@ -3,14 +3,14 @@
  * election is Protolab's own design, because the paper assumes a leader oracle.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { countVotes, includes, just } from "../vote-sets.ts";
+import { countVotes, includes, singleton } from "../vote-sets.ts";
 import {
   ackEpochOf,
   type Ctx,
   compareHistories,
   isEstablished,
   lastIndex,
-  newnessOf,
+  recencyOf,
   type ZabMessage,
   type ZabNode,
 } from "./state.ts";
@@ -24,7 +24,7 @@ export function restartElectionTimer(ctx: Ctx): void {
  * Gives up any leadership and switches to `leader`, or to no leader if it is -1. Drops any pending sync
  * reads.
  */
-export function turnTo(node: ZabNode, leader: NodeId, role: "looking" | "following", ctx: Ctx): void {
+export function switchLeader(node: ZabNode, leader: NodeId, role: "looking" | "following", ctx: Ctx): void {
   if (isEstablished(node)) ctx.clearTimer("ping");
   node.confirming = [];
   node.gathering = [];
@@ -41,25 +41,25 @@ export function join(node: ZabNode, to: NodeId, ctx: Ctx): void {
   ctx.send(to, { kind: "join", promised, current, last: lastIndex(node), delivered });
 }
 
-export function askForMissing(node: ZabNode, leader: NodeId, ctx: Ctx): void {
-  if (node.asked) return; // Every proposal after a gap triggers this, but one request is enough.
-  node.asked = true;
+export function requestMissing(node: ZabNode, leader: NodeId, ctx: Ctx): void {
+  if (node.requestedMissing) return; // Every proposal after a gap triggers this, but one request is enough.
+  node.requestedMissing = true;
   join(node, leader, ctx);
 }
 
-const standOf = (node: ZabNode): Extract<ZabMessage, { kind: "stand" }> => {
-  const { current, lastEpoch, last } = newnessOf(node);
+const candidacyOf = (node: ZabNode): Extract<ZabMessage, { kind: "stand" }> => {
+  const { current, lastEpoch, last } = recencyOf(node);
   return { kind: "stand", current, lastEpoch, last };
 };
 
 /** Becomes a candidate and invites all nodes without a leader to follow it. */
-export function stand(node: ZabNode, ctx: Ctx): void {
-  turnTo(node, node.id, "looking", ctx);
+export function becomeCandidate(node: ZabNode, ctx: Ctx): void {
+  switchLeader(node, node.id, "looking", ctx);
   node.role = "standing";
-  node.answers = just(node.id);
+  node.answers = singleton(node.id);
   node.highest = Math.max(node.highest, node.promised);
-  ctx.broadcast(standOf(node));
-  openEpoch(node, ctx);
+  ctx.broadcast(candidacyOf(node));
+  maybeProposeEpoch(node, ctx);
 }
 
 /**
@@ -69,15 +69,15 @@ export function stand(node: ZabNode, ctx: Ctx): void {
 export function loseLeader(node: ZabNode, ctx: Ctx): void {
   const { electionWait } = ctx.settings;
   if (electionWait === 0) {
-    stand(node, ctx);
+    becomeCandidate(node, ctx);
     return;
   }
-  turnTo(node, -1, "looking", ctx);
+  switchLeader(node, -1, "looking", ctx);
   ctx.setTimer("election", electionWait);
 }
 
 /** Number of heartbeats that a follower must miss before it will join another candidate. */
-const MISSED = 2;
+const MISSED_HEARTBEATS = 2;
 
 /**
  * Handles a candidacy. Its rules make concurrent elections converge quickly on one candidate:
@@ -86,30 +86,30 @@ const MISSED = 2;
  *   and ties go to the higher node ID.
  * - A better candidate replies with its own candidacy, which the sender may have missed.
  */
-export function heedCandidate(
+export function handleCandidacy(
   node: ZabNode,
   m: Extract<ZabMessage, { kind: "stand" }>,
   from: NodeId,
   ctx: Ctx,
 ): void {
   const { role, leader } = node;
-  const stands = role === "standing" || role === "discovering";
-  const best = stands ? newnessOf(node) : node.candidate;
+  const isCandidate = role === "standing" || role === "discovering";
+  const best = isCandidate ? recencyOf(node) : node.candidate;
   const isBetter = best !== null && (compareHistories(m, best) || from - leader) > 0;
-  const silent = ctx.localTime() - node.heardAt >= MISSED * ctx.settings.heartbeatInterval;
+  const silent = ctx.localTime() - node.heardAt >= MISSED_HEARTBEATS * ctx.settings.heartbeatInterval;
   const free = (role === "looking" || role === "following") && (leader < 0 || leader === from || silent);
   if (role !== "discovering" && (isBetter || free)) {
-    turnTo(node, from, "looking", ctx);
+    switchLeader(node, from, "looking", ctx);
     node.candidate = m;
     join(node, from, ctx);
-  } else if (stands && !isBetter) ctx.send(from, standOf(node));
+  } else if (isCandidate && !isBetter) ctx.send(from, candidacyOf(node));
 }
 
 /**
  * Proposes an epoch higher than any reported, once a quorum has sent CEPOCH (step l.1.1). The epoch is
  * persisted first, so that it is never reused.
  */
-export function openEpoch(node: ZabNode, ctx: Ctx): void {
+export function maybeProposeEpoch(node: ZabNode, ctx: Ctx): void {
   if (countVotes(node.answers) < ctx.rules.quorum(ctx.settings)) return;
   node.role = "discovering";
   node.promised = node.highest + 1;

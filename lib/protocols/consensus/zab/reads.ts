@@ -10,17 +10,17 @@
  * quorum, using one round for all reads that arrived during the previous round.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { countVotes, just } from "../vote-sets.ts";
+import { countVotes, singleton } from "../vote-sets.ts";
 import type { Ctx, Read, ZabNode } from "./state.ts";
 
 /** Replies to a client from this server's current state. */
-export function answer(node: ZabNode, operation: Operation, ctx: Ctx): void {
+export function replyToClient(node: ZabNode, operation: Operation, ctx: Ctx): void {
   node.machine.answer(operation, ctx, ctx.settings.reads === "local" ? node.delivered : 0);
 }
 
 /** Serves a local read as soon as this server has applied everything that the client has seen. */
 export function readLocally(node: ZabNode, operation: Operation, ctx: Ctx): void {
-  if (ctx.rules.isFarEnough(node, operation)) answer(node, operation, ctx);
+  if (ctx.rules.isFarEnough(node, operation)) replyToClient(node, operation, ctx);
   else node.awaiting.push({ operation, origin: node.id, index: operation.seen ?? 0 });
 }
 
@@ -28,7 +28,7 @@ export function readLocally(node: ZabNode, operation: Operation, ctx: Ctx): void
  * Queues a sync read at the leader. If a quorum confirms its leadership, its current commit point covers
  * every write that completed before the read.
  */
-export function gather(node: ZabNode, operation: Operation, origin: NodeId, ctx: Ctx): void {
+export function queueSyncRead(node: ZabNode, operation: Operation, origin: NodeId, ctx: Ctx): void {
   node.gathering.push({ operation, origin, index: node.delivered });
   if (node.confirming.length === 0) beginRound(node, ctx);
 }
@@ -36,14 +36,14 @@ export function gather(node: ZabNode, operation: Operation, origin: NodeId, ctx:
 function beginRound(node: ZabNode, ctx: Ctx): void {
   node.confirming = node.gathering;
   node.gathering = [];
-  node.confirmations = just(node.id);
+  node.confirmations = singleton(node.id);
   node.round++;
   ctx.broadcast({ kind: "confirm", epoch: node.current, round: node.round });
-  endRound(node, ctx);
+  maybeFinishRound(node, ctx);
 }
 
 /** Releases the current round's reads once a quorum has confirmed it, and starts the next round if needed. */
-export function endRound(node: ZabNode, ctx: Ctx): void {
+export function maybeFinishRound(node: ZabNode, ctx: Ctx): void {
   if (countVotes(node.confirmations) < ctx.rules.confirmationsNeeded(ctx.settings)) return;
   const reads = node.confirming;
   node.confirming = [];
@@ -52,13 +52,13 @@ export function endRound(node: ZabNode, ctx: Ctx): void {
 }
 
 function release(node: ZabNode, { operation, origin, index }: Read, ctx: Ctx): void {
-  if (origin === node.id) answer(node, operation, ctx);
+  if (origin === node.id) replyToClient(node, operation, ctx);
   else ctx.send(origin, { kind: "synced", operation, index });
 }
 
 /** Serves the waiting reads whose required position this server has reached. */
-export function answerReads(node: ZabNode, ctx: Ctx): void {
+export function serveWaitingReads(node: ZabNode, ctx: Ctx): void {
   const { awaiting, delivered } = node;
   node.awaiting = awaiting.filter((read) => read.index > delivered);
-  for (const { index, operation } of awaiting) if (index <= delivered) answer(node, operation, ctx);
+  for (const { index, operation } of awaiting) if (index <= delivered) replyToClient(node, operation, ctx);
 }

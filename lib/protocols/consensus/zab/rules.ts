@@ -11,9 +11,9 @@ import {
   type Ctx,
   compareHistories,
   epochAt,
-  type Newness,
+  type Recency,
   type Settings,
-  stretchFrom,
+  suffixFrom,
   type Txn,
   type ZabNode,
   type ZabRecord,
@@ -24,7 +24,7 @@ export interface ZabRules {
   mayPromise(node: ZabNode, epoch: number): boolean;
   savePromise(node: ZabNode, ctx: Ctx): void;
   /** Returns whether a follower's history is newer than the best one so far (step l.1.2). */
-  isNewer(follower: Newness, best: Newness): boolean;
+  isNewer(follower: Recency, best: Recency): boolean;
   /**
    * Replaces the node's history with the leader's (step f.2.1). Returns the first changed index, or -1 if
    * none changed.
@@ -55,7 +55,7 @@ export interface ZabRules {
 
 function save(node: ZabNode, from: number, ctx: Ctx): void {
   const { promised, current, held } = node;
-  const txns = from < 0 ? [] : stretchFrom(node, from).txns;
+  const txns = from < 0 ? [] : suffixFrom(node, from).txns;
   ctx.persist({ promised, current, held, from, txns } satisfies ZabRecord);
 }
 

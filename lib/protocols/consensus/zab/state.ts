@@ -77,7 +77,7 @@ export interface Txn {
  * A suffix of a history, starting at index `from`. `before` is the preceding transaction's epoch, which
  * identifies the whole prefix.
  */
-interface Stretch {
+interface HistorySuffix {
   readonly from: number;
   readonly before: number;
   readonly txns: readonly Txn[];
@@ -85,7 +85,7 @@ interface Stretch {
 
 export type ZabMessage =
   /** A candidacy, which invites nodes without a leader to follow the sender. */
-  | (Newness & { readonly kind: "stand" })
+  | (Recency & { readonly kind: "stand" })
   /** Phase 1 (discovery): CEPOCH(f.p). A follower also sends it to request missing transactions. */
   | {
       readonly kind: "join";
@@ -95,9 +95,10 @@ export type ZabMessage =
       readonly delivered: number;
     }
   | { readonly kind: "newEpoch"; readonly epoch: number; readonly delivered: number }
-  | (Stretch & Newness & { readonly kind: "ackEpoch"; readonly epoch: number; readonly delivered: number })
+  | (HistorySuffix &
+      Recency & { readonly kind: "ackEpoch"; readonly epoch: number; readonly delivered: number })
   /** Phase 2 (synchronization). */
-  | (Stretch & { readonly kind: "newLeader"; readonly epoch: number })
+  | (HistorySuffix & { readonly kind: "newLeader"; readonly epoch: number })
   | { readonly kind: "ackLeader"; readonly epoch: number; readonly index: number }
   /** Phase 3 (broadcast). */
   | {
@@ -148,7 +149,7 @@ export interface ZabNode {
    * The history of the candidate that this node has joined. A better one may replace it until an epoch is
    * proposed.
    */
-  candidate: Newness | null;
+  candidate: Recency | null;
   /** Local time at which this node last chose or heard from its leader. */
   heardAt: number;
   /** The last epoch promised, f.p in the paper (persistent). */
@@ -173,7 +174,7 @@ export interface ZabNode {
    * For each follower, the index from which to send it the history. It has delivered all earlier
    * transactions.
    */
-  readonly lacksFrom: number[];
+  readonly syncFrom: number[];
   /** For each node, the index through which it is known to have persisted the leader's history. */
   readonly match: number[];
   /** Sync reads in the current confirmation round. `gathering` holds those waiting for the next one. */
@@ -184,7 +185,7 @@ export interface ZabNode {
   /** Local clients' reads that are waiting for this server to catch up. */
   awaiting: Read[];
   /** True after requesting missing transactions, to suppress repeats until the leader responds. */
-  asked: boolean;
+  requestedMissing: boolean;
   readonly machine: StateMachine;
   /** Number of times that this node adopted a follower's history while becoming leader. */
   adoptions: number;
@@ -201,7 +202,7 @@ export function epochAt(node: ZabNode, index: number): number {
 }
 
 /** Returns the retained part of a node's history from `index` on. */
-export function stretchFrom(node: ZabNode, index: number): Stretch {
+export function suffixFrom(node: ZabNode, index: number): HistorySuffix {
   const from = Math.max(index, node.log.first);
   const txns: Txn[] = [];
   for (let at = from; at < node.log.end; at++) txns.push(node.log.get(at) as Txn);
@@ -211,12 +212,12 @@ export function stretchFrom(node: ZabNode, index: number): Stretch {
 /**
  * The recency of a history, compared first by the epoch in which it was adopted and then by its last zxid.
  */
-export interface Newness {
+export interface Recency {
   readonly current: number;
   readonly lastEpoch: number;
   readonly last: number;
 }
-export const newnessOf = (node: ZabNode): Newness => ({
+export const recencyOf = (node: ZabNode): Recency => ({
   current: node.current,
   lastEpoch: epochAt(node, lastIndex(node)),
   last: lastIndex(node),
@@ -226,10 +227,10 @@ export const newnessOf = (node: ZabNode): Newness => ({
 export function ackEpochOf(
   node: ZabNode,
   epoch: number,
-  { from, before, txns }: Stretch,
+  { from, before, txns }: HistorySuffix,
 ): Extract<ZabMessage, { kind: "ackEpoch" }> {
   const { delivered } = node;
-  const { current, lastEpoch, last } = newnessOf(node);
+  const { current, lastEpoch, last } = recencyOf(node);
   return { kind: "ackEpoch", epoch, delivered, current, lastEpoch, last, from, before, txns };
 }
 
@@ -237,7 +238,7 @@ export function ackEpochOf(
  * Compares two histories (§V-A, step l.1.2). The result is negative if `a` is older, and 0 if they are the
  * same.
  */
-export function compareHistories(a: Newness, b: Newness): number {
+export function compareHistories(a: Recency, b: Recency): number {
   return a.current - b.current || a.lastEpoch - b.lastEpoch || a.last - b.last;
 }
 
@@ -317,14 +318,14 @@ export function newNode(id: NodeId, group: number, disk: ZabDurable): ZabNode {
     heard: 0,
     highest: 0,
     best: null,
-    lacksFrom: new Array<number>(group).fill(1),
+    syncFrom: new Array<number>(group).fill(1),
     match: new Array<number>(group).fill(0),
     confirming: [],
     gathering: [],
     round: 0,
     confirmations: 0,
     awaiting: [],
-    asked: false,
+    requestedMissing: false,
     machine: disk.machine.copy(),
     adoptions: 0,
     timesLed: 0,
@@ -388,5 +389,5 @@ export const revision = (node: ZabNode): number =>
   (isEstablished(node) ? 1 : 0);
 
 /** Checks that two nodes do not lead the same epoch. */
-export const notBothLead = (a: ZabNode, b: ZabNode): boolean =>
+export const notLeadersOfSameEpoch = (a: ZabNode, b: ZabNode): boolean =>
   a.promised !== b.promised || !isEstablished(a) || !isEstablished(b);

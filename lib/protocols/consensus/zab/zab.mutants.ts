@@ -12,7 +12,7 @@
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type ZabRules, zabRules } from "./rules.ts";
-import { stretchFrom, type ZabNode, type ZabRecord } from "./state.ts";
+import { suffixFrom, type ZabNode, type ZabRecord } from "./state.ts";
 import { zab } from "./zab.ts";
 
 const SOURCE = "Junqueira, Reed & Serafini, Zab, DSN 2011, §V-A";
@@ -39,7 +39,7 @@ const nothing = (): void => {};
 
 const record = (node: ZabNode, from: number): ZabRecord => {
   const { promised, current, held } = node;
-  return { promised, current, held, from, txns: from < 0 ? [] : stretchFrom(node, from).txns };
+  return { promised, current, held, from, txns: from < 0 ? [] : suffixFrom(node, from).txns };
 };
 
 export const zabMutants: readonly Mutant[] = [
@@ -68,7 +68,7 @@ export const zabMutants: readonly Mutant[] = [
   mutant("Z8", "old-suffix-kept", {
     takeHistory(node, epoch, from, txns) {
       const end = Math.max(node.log.end, from + txns.length);
-      const own = stretchFrom(node, from + txns.length).txns;
+      const own = suffixFrom(node, from + txns.length).txns;
       return zabRules.takeHistory(node, epoch, from, end > from + txns.length ? [...txns, ...own] : txns);
     },
   }),

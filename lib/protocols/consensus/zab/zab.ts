@@ -32,15 +32,15 @@ import { everyPair } from "../pairs.ts";
 import { checkGroup, deriveCommon } from "../settings.ts";
 import { countVotes, includes, including } from "../vote-sets.ts";
 import {
-  askForMissing,
-  heedCandidate,
+  becomeCandidate,
+  handleCandidacy,
   loseLeader,
-  openEpoch,
+  maybeProposeEpoch,
+  requestMissing,
   restartElectionTimer,
-  stand,
-  turnTo,
+  switchLeader,
 } from "./discovery.ts";
-import { answer, answerReads, endRound, gather, readLocally } from "./reads.ts";
+import { maybeFinishRound, queueSyncRead, readLocally, replyToClient, serveWaitingReads } from "./reads.ts";
 import { type ZabRules, zabRules } from "./rules.ts";
 import {
   ackEpochOf,
@@ -53,14 +53,14 @@ import {
   leaderHasDelivered,
   messageBytes,
   newNode,
-  newnessOf,
-  notBothLead,
+  notLeadersOfSameEpoch,
   parameters,
+  recencyOf,
   recordBytes,
   revision,
   type Settings,
   sameDelivered,
-  stretchFrom,
+  suffixFrom,
   type Txn,
   type ZabDurable,
   type ZabMessage,
@@ -71,7 +71,7 @@ import {
  * Exclusive upper bound on operation IDs. A claim packs a transaction's epoch and operation ID into one
  * number.
  */
-const MOST_OPERATIONS = 2 ** 32;
+const OPERATION_ID_LIMIT = 2 ** 32;
 
 function checkSettings(settings: Settings, nodes: number): void {
   checkGroup("zab", settings, nodes);
@@ -98,7 +98,7 @@ function establish(node: ZabNode, ctx: Ctx): void {
   node.answers = 0;
   node.heard = 0;
   for (let peer = 0; peer < ctx.nodes; peer++)
-    if (peer !== node.id && includes(answers, peer)) sendHistory(node, peer, node.lacksFrom[peer], ctx);
+    if (peer !== node.id && includes(answers, peer)) sendHistory(node, peer, node.syncFrom[peer], ctx);
   ctx.rules.saveHistory(node, changed, ctx);
   ctx.send(node.id, { kind: "ackLeader", epoch, index: lastIndex(node) });
   ctx.setTimer("ping", ctx.settings.heartbeatInterval);
@@ -106,7 +106,7 @@ function establish(node: ZabNode, ctx: Ctx): void {
 }
 
 function sendHistory(node: ZabNode, to: NodeId, wanted: number, ctx: Ctx): void {
-  const { from, before, txns } = stretchFrom(node, wanted);
+  const { from, before, txns } = suffixFrom(node, wanted);
   ctx.send(to, { kind: "newLeader", epoch: node.promised, from, before, txns });
 }
 
@@ -129,18 +129,18 @@ function deliver(node: ZabNode, upTo: number, ctx: Ctx): void {
     const index = ++node.delivered;
     const txn = node.log.get(index) as Txn;
     const { operation } = txn;
-    ctx.claim("committed", index, txn.epoch * MOST_OPERATIONS + operation.id);
+    ctx.claim("committed", index, txn.epoch * OPERATION_ID_LIMIT + operation.id);
     ctx.rules.apply(node, txn);
-    if (txn.origin === node.id) answer(node, operation, ctx);
+    if (txn.origin === node.id) replyToClient(node, operation, ctx);
   }
-  if (node.awaiting.length > 0) answerReads(node, ctx);
+  if (node.awaiting.length > 0) serveWaitingReads(node, ctx);
 }
 
 /**
  * Records that `peer` has persisted the history through `match`, and commits all that a quorum has (step
  * l.3.2).
  */
-function noteMatch(node: ZabNode, peer: NodeId, match: number, ctx: Ctx): void {
+function updateMatchIndex(node: ZabNode, peer: NodeId, match: number, ctx: Ctx): void {
   const { match: matches } = node;
   node.heard = including(node.heard, peer);
   if (match <= matches[peer]) return;
@@ -169,7 +169,7 @@ function commit(node: ZabNode, index: number, ctx: Ctx): void {
 }
 
 /** Returns true if `epoch` is below the promised one, after notifying the sender of the newer epoch. */
-function isOld(node: ZabNode, epoch: number, from: NodeId, ctx: Ctx): boolean {
+function rejectIfStale(node: ZabNode, epoch: number, from: NodeId, ctx: Ctx): boolean {
   if (epoch >= node.promised) return false;
   ctx.send(from, { kind: "refused", promised: node.promised });
   return true;
@@ -224,7 +224,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     else if (operation.kind === "read" && ctx.settings.reads === "local") readLocally(node, operation, ctx);
     else if (role === "following")
       ctx.send(leader, { kind: operation.kind === "read" ? "sync" : "forward", operation });
-    else if (operation.kind === "read") gather(node, operation, node.id, ctx);
+    else if (operation.kind === "read") queueSyncRead(node, operation, node.id, ctx);
     else propose(node, operation, node.id, ctx);
   },
   timers: {
@@ -237,7 +237,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       node.heard = 0;
       if (node.role === "broadcasting" && followed) restartElectionTimer(ctx);
       else if (node.role === "following") loseLeader(node, ctx);
-      else stand(node, ctx);
+      else becomeCandidate(node, ctx);
     },
     ping(node, ctx) {
       if (!isEstablished(node)) return;
@@ -250,12 +250,12 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   },
   messages: {
     ack(node, m, from, ctx) {
-      if (leads(node, m.epoch)) noteMatch(node, from, m.index, ctx);
+      if (leads(node, m.epoch)) updateMatchIndex(node, from, m.index, ctx);
     },
     /** Accepts the next proposal, or requests the missing ones after a gap (step f.3.1). */
     propose(node, m, from, ctx) {
       if (!ctx.rules.mayTake(node, m.epoch)) {
-        isOld(node, m.epoch, from, ctx);
+        rejectIfStale(node, m.epoch, from, ctx);
         return;
       }
       if (m.held > node.held) {
@@ -266,24 +266,24 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
         node.log.append(m.txn);
         ctx.rules.saveTxn(node, lastIndex(node), ctx);
         ctx.send(from, { kind: "ack", epoch: m.epoch, index: lastIndex(node) });
-      } else if (m.index >= node.log.end) askForMissing(node, from, ctx);
+      } else if (m.index >= node.log.end) requestMissing(node, from, ctx);
     },
     commit(node, m, from, ctx) {
       if (!ctx.rules.mayDeliver(node, m.epoch)) return;
       deliver(node, Math.min(m.index, lastIndex(node)), ctx);
-      if (m.index >= node.log.end) askForMissing(node, from, ctx);
+      if (m.index >= node.log.end) requestMissing(node, from, ctx);
     },
-    stand: heedCandidate,
+    stand: handleCandidacy,
     join(node, m, from, ctx) {
       node.highest = Math.max(node.highest, m.promised);
-      node.lacksFrom[from] = m.delivered + 1;
+      node.syncFrom[from] = m.delivered + 1;
       const { promised: epoch, delivered } = node;
       if (node.role === "standing") {
         node.answers = including(node.answers, from);
-        openEpoch(node, ctx);
+        maybeProposeEpoch(node, ctx);
       } else if (node.role === "discovering") ctx.send(from, { kind: "newEpoch", epoch, delivered });
       else if (!isEstablished(node)) return;
-      else if (m.promised > epoch) turnTo(node, -1, "looking", ctx);
+      else if (m.promised > epoch) switchLeader(node, -1, "looking", ctx);
       else sendHistory(node, from, m.current === epoch ? m.last + 1 : m.delivered + 1, ctx);
     },
     /** Promises the new epoch and reports this node's history (step f.1.2). */
@@ -293,25 +293,25 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       node.candidate = null;
       ctx.rules.savePromise(node, ctx);
       restartElectionTimer(ctx);
-      ctx.send(from, ackEpochOf(node, m.epoch, stretchFrom(node, m.delivered + 1)));
+      ctx.send(from, ackEpochOf(node, m.epoch, suffixFrom(node, m.delivered + 1)));
     },
     ackEpoch(node, m, from, ctx) {
       if (m.epoch !== node.promised) return;
       if (isEstablished(node)) sendHistory(node, from, m.delivered + 1, ctx);
       if (node.role !== "discovering") return;
-      node.lacksFrom[from] = m.delivered + 1;
-      if (from !== node.id && ctx.rules.isNewer(m, node.best ?? newnessOf(node))) node.best = m;
+      node.syncFrom[from] = m.delivered + 1;
+      if (from !== node.id && ctx.rules.isNewer(m, node.best ?? recencyOf(node))) node.best = m;
       node.answers = including(node.answers, from);
       if (countVotes(node.answers) >= ctx.rules.quorum(ctx.settings)) establish(node, ctx);
     },
     /** Adopts the leader's history (step f.2.1). For a node that joins late, this also serves as NEWEPOCH. */
     newLeader(node, m, from, ctx) {
-      if (isOld(node, m.epoch, from, ctx)) return;
-      node.asked = false;
+      if (rejectIfStale(node, m.epoch, from, ctx)) return;
+      node.requestedMissing = false;
       const known = m.from < node.log.first || epochAt(node, m.from - 1) === m.before;
-      turnTo(node, from, "looking", ctx);
+      switchLeader(node, from, "looking", ctx);
       if (!known) {
-        askForMissing(node, from, ctx);
+        requestMissing(node, from, ctx);
         return;
       }
       const changed = ctx.rules.takeHistory(node, m.epoch, m.from, m.txns);
@@ -324,7 +324,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     /** Commits the leader's whole history once a quorum has it (step l.2.2). */
     ackLeader(node, m, from, ctx) {
       if (!leads(node, m.epoch)) return;
-      noteMatch(node, from, m.index, ctx);
+      updateMatchIndex(node, from, m.index, ctx);
       if (node.role === "broadcasting") {
         if (from !== node.id) ctx.send(from, { kind: "commit", epoch: node.current, index: node.delivered });
         return;
@@ -336,11 +336,11 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       commit(node, lastIndex(node), ctx);
     },
     ping(node, m, from, ctx) {
-      if (isOld(node, m.epoch, from, ctx)) return;
+      if (rejectIfStale(node, m.epoch, from, ctx)) return;
       const synchronised = node.current === m.epoch;
-      turnTo(node, from, synchronised ? "following" : "looking", ctx);
-      node.asked = false;
-      if (!synchronised || m.last > lastIndex(node)) askForMissing(node, from, ctx);
+      switchLeader(node, from, synchronised ? "following" : "looking", ctx);
+      node.requestedMissing = false;
+      if (!synchronised || m.last > lastIndex(node)) requestMissing(node, from, ctx);
       if (!synchronised) return;
       node.held = Math.max(node.held, m.held);
       deliver(node, Math.min(m.delivered, lastIndex(node)), ctx);
@@ -349,26 +349,26 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     },
     refused(node, m, _from, ctx) {
       node.highest = Math.max(node.highest, m.promised);
-      if (m.promised > node.promised && isEstablished(node)) turnTo(node, -1, "looking", ctx);
+      if (m.promised > node.promised && isEstablished(node)) switchLeader(node, -1, "looking", ctx);
     },
     forward(node, m, from, ctx) {
       if (node.role === "broadcasting") propose(node, m.operation, from, ctx);
     },
     sync(node, m, from, ctx) {
-      if (node.role === "broadcasting") gather(node, m.operation, from, ctx);
+      if (node.role === "broadcasting") queueSyncRead(node, m.operation, from, ctx);
     },
     synced(node, { operation, index }, _from, ctx) {
       node.awaiting.push({ operation, origin: node.id, index });
-      answerReads(node, ctx);
+      serveWaitingReads(node, ctx);
     },
     confirm(node, m, from, ctx) {
-      if (isOld(node, m.epoch, from, ctx) || m.epoch !== node.promised) return;
+      if (rejectIfStale(node, m.epoch, from, ctx) || m.epoch !== node.promised) return;
       ctx.send(from, { kind: "confirmed", epoch: m.epoch, round: m.round });
     },
     confirmed(node, m, from, ctx) {
       if (!leads(node, m.epoch) || m.round !== node.round || node.confirming.length === 0) return;
       node.confirmations = including(node.confirmations, from);
-      endRound(node, ctx);
+      maybeFinishRound(node, ctx);
     },
     closed(node, _m, from, ctx) {
       if (node.role === "following" && node.leader === from) loseLeader(node, ctx);
@@ -383,7 +383,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
     return `${node.role}, promised ${node.promised}, current ${node.current}, history ${epochs.join(" ") || "empty"}, delivered ${node.delivered}`;
   },
   always: {
-    oneLeaderPerEpoch: (nodes, changed) => everyPair(nodes, changed, notBothLead),
+    oneLeaderPerEpoch: (nodes, changed) => everyPair(nodes, changed, notLeadersOfSameEpoch),
     sameDelivered: (nodes, changed) => everyPair(nodes, changed, sameDelivered),
     leaderHasDelivered,
   },
