@@ -32,9 +32,9 @@ export function completeProtocol(definition: PartialDefinition): AnyProtocol {
   const isRegister = (definition.answers ?? "register") === "register";
   return {
     title: definition.name.replaceAll("-", " "),
-    source: "defined by its user",
-    promises: isRegister ? "every read gives the value last written" : "not stated",
-    assumes: definition.durable === undefined ? "nodes do not crash" : "persisted records are durable",
+    source: "user-defined",
+    promises: isRegister ? "every read returns the last value written" : "not stated",
+    assumes: definition.durable === undefined ? "nodes do not crash" : "persisted records survive crashes",
     leavesOut: "not stated",
     parameters: {},
     entry: "any",

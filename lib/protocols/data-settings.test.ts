@@ -48,7 +48,7 @@ const shop = defineProtocol({
   timers: { done: (node, context) => context.reply(node.waiting.shift() as never, 0) },
 });
 
-test("a table and a list are settings: defaults, quantities and distributions reach the handlers", async () => {
+test("table and list settings reach the handlers with defaults, quantities, and distributions resolved", async () => {
   assert.deepEqual(shop({ network }).settings["steps"], [
     { work: { distribution: "deterministic", value: 0.001 }, times: 1 },
     { call: "catalogue", times: 1 },
@@ -64,7 +64,7 @@ test("a table and a list are settings: defaults, quantities and distributions re
   assert.deepEqual(means, [0.503, 0.507]);
 });
 
-test("errors name the place inside a setting", () => {
+test("errors name the path within a setting", () => {
   const build = (given: object) => () => shop({ network, ...given });
   assert.throws(build({ steps: [{}, { call: 5 }] }), {
     message: "shop: steps[1].call must be a text, got 5",
@@ -84,7 +84,7 @@ test("errors name the place inside a setting", () => {
   });
 });
 
-test("a command reads them as JSON and shows them as words", () => {
+test("the command line reads table and list settings as JSON and displays them as text", () => {
   const input = readSimulateInput(shop.protocol, [
     'steps=[{"work":"2 ms"},{"call":"stock"}]',
     "seed=1",

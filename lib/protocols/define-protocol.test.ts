@@ -13,10 +13,10 @@ import { mutantNamed } from "./mutants.ts";
 
 const network = networks.lan({ nodes: 3, rtt: 0.001 });
 const silent = { boot: () => ({}), request: () => {}, messages: {} };
-/** As a script without types may call it. */
+/** An untyped `defineProtocol`, as plain JavaScript would call it. */
 const define = defineProtocol as (definition: unknown) => unknown;
 
-test("a protocol of a user's own runs in a study, and answers a write after one round trip", async () => {
+test("a user-defined protocol runs in a study and acknowledges a write after one round trip", async () => {
   const system = myStore({ network });
   assert.equal(system.protocol, "my-store");
   assert.deepEqual(system.settings, { copies: 2 });
@@ -26,7 +26,7 @@ test("a protocol of a user's own runs in a study, and answers a write after one 
   assert.ok(Math.abs(mean - 0.001) < 1e-9, `${mean} s`);
 });
 
-test("walks find a known bug that the definition brings along, and nothing in the protocol itself", () => {
+test("random walks catch a definition's mutant and find no violation in the protocol itself", () => {
   const { protocol, mutants } = defineProtocol({
     name: "one-holder",
     entry: "leader",
@@ -52,7 +52,7 @@ test("walks find a known bug that the definition brings along, and nothing in th
   });
 });
 
-test("a name that is defined again means the new protocol, and lists of all protocols stay as they were", () => {
+test("redefining a name replaces the protocol and leaves the built-in index unchanged", () => {
   const before = [...protocolIndex.keys()];
   defineProtocol({ ...silent, name: "twice", title: "first" });
   defineProtocol({ ...silent, name: "twice", title: "second" });
@@ -61,21 +61,30 @@ test("a name that is defined again means the new protocol, and lists of all prot
   assert.throws(() => protocolNamed("twise"), { message: /known: twice, .*; did you mean twice\?\)$/ });
 });
 
-test("a definition that cannot be is refused in one line", () => {
+test("an invalid definition is rejected with a one-line message", () => {
   const refused: readonly (readonly [unknown, string])[] = [
     [undefined, "defineProtocol: definition must be { name, boot, request, messages }, got undefined"],
     [
       { ...silent, name: "my store" },
-      'defineProtocol: name must be letters, digits and dashes such as "my-store", got "my store"',
+      'defineProtocol: name must consist of letters, digits, and dashes, such as "my-store", got "my store"',
     ],
-    [{ ...silent, name: "raft" }, 'defineProtocol: name must be new, got "raft", which comes with protolab'],
+    [
+      { ...silent, name: "raft" },
+      `defineProtocol: name must differ from every built-in protocol's, got "raft"`,
+    ],
     [{ name: "x", boot: () => ({}), messages: {} }, "x: request must be a function, got undefined"],
-    [{ ...silent, name: "x", messages: undefined }, "x: messages must be functions by name, got undefined"],
+    [
+      { ...silent, name: "x", messages: undefined },
+      "x: messages must be an object that maps names to functions, got undefined",
+    ],
     [{ ...silent, name: "x", messages: { put: 1 } }, "x: messages.put must be a function, got 1"],
     [{ ...silent, name: "x", timers: { retry: null } }, "x: timers.retry must be a function, got null"],
   ];
   const unknown: readonly (readonly [object, RegExp])[] = [
-    [{ parameters: { copies: 2 } }, /^x: parameters\.copies must say what it is, as { dimension: .*, got 2$/],
+    [
+      { parameters: { copies: 2 } },
+      /^x: parameters\.copies must be a setting declaration such as { dimension: .*, got 2$/,
+    ],
     [
       { parameters: { wait: { dimension: "seconds", meaning: "" } } },
       /^x: unknown dimension of parameters\.wait "seconds" \(known: .*time/,
@@ -94,7 +103,7 @@ test("a definition that cannot be is refused in one line", () => {
   });
 });
 
-test("its own measures are estimated, tabulated and drawn like the others", async () => {
+test("custom metrics are estimated, tabulated, and plotted like built-in ones", async () => {
   const cache = defineProtocol({
     name: "cache",
     boot: () => ({ hits: 0, asked: 0 }),
@@ -109,7 +118,7 @@ test("its own measures are estimated, tabulated and drawn like the others", asyn
       hitShare: {
         dimension: "one",
         title: "hits",
-        meaning: "share of hits",
+        meaning: "hit rate",
         of: counted.per("hits", "asked"),
       },
     },
@@ -122,7 +131,7 @@ test("its own measures are estimated, tabulated and drawn like the others", asyn
   assert.match(JSON.stringify(result.plot({ x: "rate", y: "hitShare" })), /"hits/);
 });
 
-test("a message without a handler is named, with the nearest that has one", () => {
+test("a message without a handler is reported with the closest known kind", () => {
   const builder = defineProtocol({
     name: "slip",
     boot: () => ({}),
@@ -134,7 +143,7 @@ test("a message without a handler is named, with the nearest that has one", () =
   assert.throws(run, { message: 'slip: unknown message "stoer" (known: store; did you mean store?)' });
 });
 
-test("what is not said of a message's size is a header and the writes that it carries", () => {
+test("a message's default size is a header plus the writes that it carries", () => {
   const { protocol } = defineProtocol({ ...silent, name: "sizes" });
   const write = { id: 1, kind: "write", key: 0, bytes: 1000, client: 0, handle: 0 };
   const size = (body: object): number => protocol.bytes({ kind: "store", ...body }, {});

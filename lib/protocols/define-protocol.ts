@@ -195,23 +195,27 @@ function checkDefinition(definition: AnyDefinition): void {
   const { name } = definition;
   if (typeof name !== "string" || !/^[A-Za-z][A-Za-z0-9]*(?:-[A-Za-z0-9]+)*$/.test(name))
     throw new DomainError(
-      `defineProtocol: name must be letters, digits and dashes such as "my-store", got ${show(name)}`,
+      `defineProtocol: name must consist of letters, digits, and dashes, such as "my-store", got ${show(name)}`,
     );
   if (protocolIndex.has(name))
-    throw new DomainError(`defineProtocol: name must be new, got ${show(name)}, which comes with protolab`);
+    throw new DomainError(
+      `defineProtocol: name must differ from every built-in protocol's, got ${show(name)}`,
+    );
   refuseUnknown(name, "field", Object.keys(definition), KEYS);
   for (const field of REQUIRED_FUNCTIONS) mustBeFunction(name, field, definition[field]);
   for (const field of HANDLER_TABLES) {
     const table: unknown = definition[field] ?? (field === "messages" ? undefined : {});
     if (table === null || typeof table !== "object")
-      throw new DomainError(`${name}: ${field} must be functions by name, got ${show(table)}`);
+      throw new DomainError(
+        `${name}: ${field} must be an object that maps names to functions, got ${show(table)}`,
+      );
     for (const [key, handler] of Object.entries(table)) mustBeFunction(name, `${field}.${key}`, handler);
   }
   for (const field of OPTIONAL_FUNCTIONS)
     if (definition[field] !== undefined) mustBeFunction(name, field, definition[field]);
   for (const field of TEXT_FIELDS)
     if (definition[field] !== undefined && typeof definition[field] !== "string")
-      throw new DomainError(`${name}: ${field} must be a text, got ${show(definition[field])}`);
+      throw new DomainError(`${name}: ${field} must be a string, got ${show(definition[field])}`);
   checkDeclarations(definition);
   checkConditions(definition);
 }
@@ -261,7 +265,7 @@ const SETTING_FIELDS = {
 function checkSetting(name: string, key: string, setting: Parameter): void {
   if (setting === null || typeof setting !== "object")
     throw new DomainError(
-      `${name}: ${key} must say what it is, as { dimension: "one", default: 2, meaning: "…" }, got ${show(setting)}`,
+      `${name}: ${key} must be a setting declaration such as { dimension: "one", default: 2, meaning: "…" }, got ${show(setting)}`,
     );
   const { kind = "number" } = setting;
   refuseUnknown(name, `kind of ${key}`, [String(kind)], Object.keys(SETTING_FIELDS));
@@ -286,7 +290,9 @@ function checkSetting(name: string, key: string, setting: Parameter): void {
 function checkDefault(name: string, key: string, setting: Parameter): void {
   const where = `${name}: ${key}`;
   if (setting.kind === "choice" && !(Array.isArray(setting.choices) && setting.choices.length > 0))
-    throw new DomainError(`${where} must have choices, a list of words, got ${show(setting.choices)}`);
+    throw new DomainError(
+      `${where} must have choices, a nonempty list of strings, got ${show(setting.choices)}`,
+    );
   if (setting.default !== undefined) readParameter(where, "default", setting.default, setting);
 }
 
@@ -300,7 +306,7 @@ function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefiniti
       readMomentName(key) !== undefined ||
       roleOfMeasure(key) !== undefined
     )
-      throw new DomainError(`${name}: measures.${key} must have another name: every protocol has ${key}`);
+      throw new DomainError(`${name}: measures.${key} must be renamed, because ${key} is a built-in metric`);
     refuseStray(name, `measures.${key}`, measure, [
       "dimension",
       "title",
@@ -342,7 +348,7 @@ function mutantsOf(definition: AnyDefinition): Mutant[] {
     };
     checkDefinition(patched as AnyDefinition);
     const protocol = completeProtocol(patched);
-    return { id, name: id, source: "defined by its user", kind: "safety", protocol };
+    return { id, name: id, source: "user-defined", kind: "safety", protocol };
   });
 }
 

@@ -1,4 +1,6 @@
-/** Every protocol at its edges: alone, hardly asked, asked for far more than it can do, with half of the messages lost. */
+/**
+ * Runs every protocol in extreme conditions: on one node, nearly idle, overloaded, and with 50% message loss.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DomainError, LimitError, UsageError } from "../core/errors.ts";
@@ -19,13 +21,13 @@ interface Edge {
 }
 const EDGES: Readonly<Record<string, Edge>> = {
   "one node": { nodes: 1, rate: 100 },
-  "hardly asked": { nodes: 6, rate: 10 },
+  "nearly idle": { nodes: 6, rate: 10 },
   overloaded: { nodes: 6, rate: 2e5 },
   "half of the messages lost": { nodes: 6, rate: 100, loss: 0.5 },
 };
 const OPERATIONS = 40;
 
-/** null where the protocol refuses so few nodes, or ends the run because of the overload. */
+/** Returns null if the protocol rejects a single node, or if the overload makes the run exceed a limit. */
 function run(protocol: AnyProtocol, { nodes, rate, loss }: Edge): RunResult | null {
   const faults = loss === undefined ? [] : [fault.loss({ probability: loss })];
   const network = networks.lan({ nodes, rtt: ms(0.5), bandwidth: 1e9 });
@@ -46,7 +48,7 @@ function run(protocol: AnyProtocol, { nodes, rate, loss }: Edge): RunResult | nu
 }
 
 for (const [name, edge] of Object.entries(EDGES))
-  test(`${name}: every protocol ends, with shares between 0 and 1 and nothing infinite`, () => {
+  test(`${name}: every protocol terminates, with finite metrics and fractions between 0 and 1`, () => {
     for (const protocol of protocolIndex.values()) {
       const result = run(protocol, edge);
       if (result === null) continue;

@@ -38,7 +38,7 @@ async function warningsOf(system: SystemSpec, load: WorkloadSpec): Promise<strin
   return rows[0].warnings.filter(({ kind }) => kind === "no-effect").map(({ message }) => message);
 }
 
-test("a result warns that one key neutralizes twelve partitions", async () => {
+test("a result warns that a single key reaches only one of twelve partitions", async () => {
   const system = build("log", { partitions: 12, consumers: 3 }, 6);
   assert.deepEqual(await warningsOf(system, LOAD), [
     "log: requests go to 1 of 12 partitions, because the workload has only 1 key; set keys",
@@ -47,7 +47,7 @@ test("a result warns that one key neutralizes twelve partitions", async () => {
   assert.deepEqual(messagesOf(system, workload.poisson(100, { keys: 10_000 })), []);
 });
 
-test("a setting for failures is called idle only once runs have ruled out saturation", async () => {
+test("a failure-handling setting is reported as idle only after runs have ruled out saturation", async () => {
   const system = build("log", { rebalance: "cooperative" });
   assert.deepEqual(messagesOf(system), []);
   assert.deepEqual(await warningsOf(system, LOAD), [
@@ -74,7 +74,7 @@ test("a setting that derive resets still gets a warning", () => {
   ]);
 });
 
-test("reads of a closed role count, although the mix of roles gives them no weight", () => {
+test("a closed-loop role's reads count, although it has no weight in the mix of roles", () => {
   const load = workload.roles({ writers: LOAD, readers: workload.closed(2, { reads: 1 }) });
   assert.deepEqual(messagesOf(build("quorum-store", { read: 1 }), load), []);
 });
@@ -84,7 +84,7 @@ test("machine settings and payloads that a protocol ignores get a warning", () =
     "services: cores applies only to sending and receiving messages, because work steps occupy workers, not cores",
   ]);
   assert.deepEqual(messagesOf(build("raft", { cpu: cpu({ cores: 8 }) })), [
-    "raft: cores speeds up nothing, because messages cost no CPU time",
+    "raft: more cores give no speedup, because messages cost no CPU time",
   ]);
   assert.match(
     messagesOf(build("balancer", { disk: disk.fsync("1 ms") }))[0],
@@ -94,7 +94,7 @@ test("machine settings and payloads that a protocol ignores get a warning", () =
   assert.match(messagesOf(build("services"), large)[0], /^services: payload has no effect/);
 });
 
-test("a product warns only of settings that the user gave, by the product's names", () => {
+test("a product warns only about settings that the user gave, using the product's own names", () => {
   assert.deepEqual(messagesOf(products.etcd({ network: lan(1) })), []);
   assert.deepEqual(messagesOf(products.haproxy({ network: lan(3) })), []);
   assert.deepEqual(messagesOf(products.etcd({ network: lan(3), clockDriftBound: 0.2 })), [
@@ -144,7 +144,7 @@ const delayed = defineProtocol({
 test("a study rejects a setting that must not be idle, unless some point needs it", async () => {
   const system = delayed({ network: lan(1), readDelay: "1 ms" });
   await assert.rejects(study({ system, workload: LOAD }).run(BRIEF), {
-    message: "delayed-reads: readDelay has no effect unless there are reads; leave it out",
+    message: "delayed-reads: readDelay has no effect unless there are reads; remove the setting",
   });
   const { rows } = await study<{ reads: number }>({
     system,
@@ -167,7 +167,7 @@ test("defineProtocol rejects malformed conditions", () => {
   );
 });
 
-thorough("sizing warns of a setting for failures only if no scenario has one", async () => {
+thorough("sizing warns about a failure-handling setting only if no scenario includes a failure", async () => {
   const pool = study<{ servers: number }>({
     system: ({ servers }) => build("balancer", { checkInterval: "2 s", checkFall: 1 }, servers + 1),
     workload: LOAD,
@@ -181,7 +181,7 @@ thorough("sizing warns of a setting for failures only if no scenario has one", a
   assert.deepEqual(await idleWith(["1 server"]), []);
 });
 
-test("a day warns of idle settings", async () => {
+test("simulateDay warns about idle settings", async () => {
   const points = [
     { at: 0, rate: 0.001 },
     { at: "12 h", rate: 0.003 },

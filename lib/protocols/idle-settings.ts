@@ -78,7 +78,7 @@ export function rejectIdleSettings(
     common = common?.filter(({ name }) => here.some((idle) => idle.name === name)) ?? here;
     if (common.length === 0) return;
   }
-  if (common !== undefined) throw new DomainError(`${common[0].message}; leave it out`);
+  if (common !== undefined) throw new DomainError(`${common[0].message}; remove the setting`);
 }
 
 /** Lists the protocol's settings that differ from their defaults, including derived defaults. */

@@ -16,7 +16,7 @@ export function lotsOf(context: SharedRandomSource, id: number): RandomStream {
   const lots = context.lots?.(id);
   if (lots === undefined)
     throw new UsageError(
-      "context: lots must be a function here, got none: random choices need the run's seed",
+      "context: lots must be a function, got none; this protocol needs shared random streams derived from the run's seed",
     );
   return lots;
 }

@@ -1,4 +1,6 @@
-/** Nodes that lie or run a known bug, in a small protocol that decides by certificates. */
+/**
+ * Tests Byzantine nodes and nodes that run a known bug, using a small protocol based on quorum certificates.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { campaign } from "../campaign/campaign.ts";
@@ -19,7 +21,10 @@ type Message = { kind: "propose"; block: Block } | { kind: "vote"; vote: Vote<Bl
 
 const faultsBorne = (nodes: number): number => Math.floor((nodes - 1) / 3);
 
-/** Node 0 proposes; a block is committed with the votes of n − f nodes. A lying leader proposes two blocks, a liar votes for both. */
+/**
+ * Node 0 proposes, and a block commits with n − f votes. A Byzantine leader proposes two blocks, and a
+ * Byzantine voter votes for both.
+ */
 const certified = defineProtocol({
   name: "certified",
   entry: "leader",
@@ -66,7 +71,7 @@ const run = (...faults: Parameters<typeof fault.lying>[0][]) => {
   return simulateRun(certified.protocol, system, load, { seed: 1, operations: 50 });
 };
 
-test("one liar of four breaks nothing, two make nodes commit different blocks", () => {
+test("one Byzantine node of four is tolerated, but two make nodes commit different blocks", () => {
   assert.equal(run().operations.ok, 50);
   run({ node: 0, at: 0 });
   assert.throws(() => run({ node: [0, 1], at: 0 }), { message: /^certified: claim block of \d+ must stay/ });
@@ -75,22 +80,22 @@ test("one liar of four breaks nothing, two make nodes commit different blocks", 
   });
 });
 
-test("a node runs a known bug alone, and its own claims count for nothing", () => {
-  // The leader lies; with one more node that votes twice there are two certificates.
+test("a node that runs a known bug counts as Byzantine: harmless alone, but unsafe with a Byzantine leader", () => {
+  // With an equivocating leader, one more node that votes twice is enough for two certificates.
   assert.throws(() => run({ node: 0, at: 0 }, { node: 1, at: 0, bug: "votes-twice" }), {
     message: /claim block/,
   });
   assert.equal(run({ node: 1, at: 0, bug: "votes-twice" }).operations.ok, 50);
 });
 
-test("walks and fault schedules draw liars, as many as the protocol bears", () => {
+test("walks and fault schedules make as many nodes Byzantine as the protocol declares that it tolerates", () => {
   const runs = { walks: cases(3000), schedules: 2, nodes: 4 };
   assert.equal(campaign(certified.protocol, runs).walks.violations, 0);
   const tooMany = { ...certified.protocol, liars: () => 2 };
   assert.ok(campaign(tooMany, { ...runs, schedules: 0 }).walks.violations > 0);
 });
 
-test("a share of the nodes crashes, each once", () => {
+test("a fault can crash a fraction of the nodes, each once", () => {
   const watch = defineProtocol({
     name: "crashing",
     durable: { empty: () => ({}), store: () => {} },

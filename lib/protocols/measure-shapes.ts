@@ -13,7 +13,7 @@ import {
 export const leaderMeasures: Readonly<Record<string, OwnMeasure>> = {
   leaderChanges: {
     dimension: "one",
-    title: "changes of leader",
+    title: "leader changes",
     meaning: "number of times that a node became leader",
     of: total("timesLed"),
   },
@@ -23,8 +23,8 @@ export const leaderMeasures: Readonly<Record<string, OwnMeasure>> = {
 export const fastPathMeasures: Readonly<Record<string, OwnMeasure>> = {
   fastPathShare: {
     dimension: "one",
-    title: "share of the fast path",
-    meaning: "share of the commands that were committed on the fast path, of those committed by either",
+    title: "fast-path fraction",
+    meaning: "fraction of committed commands that took the fast path",
     of: shareOf("fastCommits", "slowCommits"),
   },
 };
@@ -37,7 +37,7 @@ export const timeToCommit: OwnMeasure = {
   dimension: "time",
   title: "time to commit",
   meaning:
-    "mean time from a command's proposal to its commit at its replica, or to the end where it waits for longer than the patience; the commit latency lasts until it is executed and answered, after all that it comes after",
+    "mean time from a command's proposal to its commit at the proposing replica; unlike commit latency, it excludes waiting for dependencies to execute; a command that is still open at the end of the run counts if it has waited longer than patience",
   of: perOther("commitSeconds", "ownCommits"),
 };
 
@@ -49,19 +49,19 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
     lateWrites: {
       dimension: "one",
       title: "late writes",
-      meaning: "writes that the resource accepted after a write of a later holder",
+      meaning: "writes that the resource accepted after a write from a later lock holder",
       of: total("late"),
     },
     refusedWrites: {
       dimension: "one",
-      title: "writes refused",
+      title: "rejected writes",
       meaning: "writes that fencing rejected",
       of: total("refused"),
     },
     abandonedVisits: {
       dimension: "one",
-      title: "visits abandoned",
-      meaning: "visits whose client saw that it had lost the lock, and did not write",
+      title: "abandoned critical sections",
+      meaning: "critical sections in which the client noticed that it had lost the lock and did not write",
       of: total("abandoned"),
     },
   };
@@ -71,7 +71,7 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
  */
 export const refusedShare = (refused: string, requested: string): OwnMeasure => ({
   dimension: "one",
-  title: "requests refused",
+  title: "rejected requests",
   meaning: "fraction of client requests that were rejected, on arrival or because their last attempt failed",
   of: partOf(refused, requested),
 });
@@ -79,8 +79,8 @@ export const refusedShare = (refused: string, requested: string): OwnMeasure => 
 /** Builds the metric for the busiest server's fraction of the counter named by `served`. */
 export const busiestShare = (served: string): OwnMeasure => ({
   dimension: "one",
-  title: "share of the busiest server",
-  meaning: "largest share of the work, counted in requests, that one server did",
+  title: "load on the busiest server",
+  meaning: "fraction of all requests that the busiest server handled",
   of: largestShare(served),
 });
 
@@ -90,19 +90,19 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
     dimension: "one",
     title: "stale reads",
     meaning:
-      "share of the reads that missed a write which had ended before they began and is newer, in the store's own order of versions, than what they returned",
+      "fraction of reads that missed a write that completed before the read began and is newer, in the store's version order, than the value returned",
     of: partOf("staleReads", "reads"),
   },
   versionsBehind: {
     dimension: "one",
     title: "versions behind",
-    meaning: "such writes that a read missed, on average over all reads",
+    meaning: "mean number of completed, newer writes that a read missed, over all reads",
     of: perOther("versionsMissed", "reads"),
   },
   staleAge: {
     dimension: "time",
     title: "age of stale reads",
-    meaning: "mean time since the first write had ended that a stale read missed",
+    meaning: "mean time from the completion of the first write that a stale read missed until that read",
     of: perOther("secondsStale", "staleReads"),
   },
 };
@@ -114,7 +114,7 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
 export const mistakeRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "mistake rate",
-  meaning: "how often a running node is taken for failed, per node that watches it",
+  meaning: "rate at which a live node is falsely suspected, per node that monitors it",
   of: perOther("mistakes", "watched"),
 };
 
@@ -122,7 +122,7 @@ export const mistakeRateMeasure: OwnMeasure = {
 export const messageRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "messages per node per second",
-  meaning: "messages that a node sends per second, on average over all nodes",
+  meaning: "messages sent per second, averaged over all nodes",
   of: (counts, seconds) => meanOfNodes("sent")(counts, seconds) / seconds,
 };
 
@@ -132,15 +132,15 @@ export const messageRateMeasure: OwnMeasure = {
 export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", OwnMeasure>> = {
   blockedShare: {
     dimension: "one",
-    title: "share blocked",
+    title: "fraction blocked",
     meaning:
-      "share of the votes of yes whose participant has asked twice for the outcome without an answer; those still blocked at the end count",
+      "fraction of yes votes whose participant requested the outcome twice without a reply, including those still blocked at the end of the run",
     of: partOf("blocked", "resolved"),
   },
   blockedTime: {
     dimension: "time",
     title: "blocked time",
-    meaning: "mean time from such a vote until the outcome is known, or until the end of the run",
+    meaning: "mean time from a blocked participant's yes vote until it learns the outcome or the run ends",
     of: perOther("secondsBlocked", "blocked"),
   },
 };
@@ -160,15 +160,15 @@ export const restartsMeasure: OwnMeasure = {
 export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", OwnMeasure>> = {
   lockWaitShare: {
     dimension: "one",
-    title: "locks waited for",
-    meaning: "share of the locks that had to be waited for",
+    title: "contended locks",
+    meaning: "fraction of lock requests that had to wait",
     of: partOf("waits", "lockings"),
   },
   lockWait: {
     dimension: "time",
-    title: "wait for a lock",
+    title: "lock wait time",
     meaning:
-      "mean wait of those that had to wait for a lock and got it, or still wait for it at the end after more than the patience",
+      "mean wait of contended lock requests that were granted; a request that is still waiting at the end of the run counts if it has waited longer than patience",
     of: perOther("secondsWaited", "waited"),
   },
 };
@@ -180,6 +180,6 @@ export const anomalyShareMeasure: OwnMeasure = {
   dimension: "one",
   title: "transactions with an anomaly",
   meaning:
-    "share of the transactions with an anomaly that serializability forbids, such as a write skew or a lost update",
+    "fraction of transactions with an anomaly that serializability forbids, such as write skew or a lost update",
   of: partOf("anomalous", "transactions"),
 };

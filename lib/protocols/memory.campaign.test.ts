@@ -1,4 +1,4 @@
-/** What nodes hold follows what is under way, not how long it has run, wherever the clients are. */
+/** Checks that node memory depends on the work in flight and not on the length of the run. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../core/faults.ts";
@@ -14,11 +14,12 @@ import { protocolIndex } from "./index.ts";
 import { buildSystem } from "./system.ts";
 
 /**
- * Entries of everything that can be reached from some objects but not through others: elements of arrays, maps and sets, and fields.
+ * Counts the fields and collection elements reachable from `roots`, without traversing the objects in `but`.
  *
- * A set of ids counts as one, however full: it is a ring whose bound `id-set.test.ts` tries, and which a million operations fill. Nodes with
- * a log for each group hold many, so that filling them would look like growth.
- * So does an operation, whose fields are its client's: where a thousand clients wait their number differs from moment to moment.
+ * Two kinds of object count as a single entry:
+ * - An `IdSet`, which is bounded (see `id-set.test.ts`) but takes a million operations to fill, so it would
+ *   look like a leak.
+ * - An operation, because the number of waiting operations fluctuates and their fields would amplify that.
  */
 function held(roots: readonly unknown[], but: ReadonlySet<object>): number {
   const seen = new Set<object>(but);
@@ -38,20 +39,25 @@ function held(roots: readonly unknown[], but: ReadonlySet<object>): number {
   return entries;
 }
 
-/** Requests per second that a protocol is for, where it says so: jobs and answers of language models are no writes of a log. */
+/**
+ * Returns the protocol's default request rate. Batch jobs and LLM requests arrive far less often than log
+ * writes.
+ */
 const usualRate = (protocol: AnyProtocol): number =>
   parseQuantity("rate", usualOf(protocol).rate ?? "1000 1/s", "rate");
 
-/** Settings under which requests end soon: with Bitcoin's a payment is final after an hour, and all are under way until then. */
+/**
+ * Settings that make requests finish quickly. With Bitcoin's, every payment would be in flight for an hour.
+ */
 const SOON: Readonly<Record<string, object>> = {
   "proof-of-work": { interval: 0.2, confirmations: 1 },
   "proof-of-stake": { slotTime: 0.2, slotsPerEpoch: 2 },
 };
 
-/** What the nodes hold after so many operations. */
+/** Returns the number of entries that the nodes hold after `operations` operations. */
 function heldAfter(protocol: AnyProtocol, operations: number, clients: string[], crashed: boolean): number {
   const nodes: unknown[] = [];
-  // A part keeps the context that it is run by: the engine, which is no node's.
+  // A part keeps a reference to its context, which leads to the engine and is not node state.
   const contexts = new Set<object>();
   const boot: AnyProtocol["boot"] = (ctx, durable) => {
     contexts.add(ctx);
@@ -70,31 +76,34 @@ function heldAfter(protocol: AnyProtocol, operations: number, clients: string[],
   return held(nodes, contexts);
 }
 
-/** What is under way differs a little between the ends of two runs; whoever forgets nothing of an operation holds one entry more at the least. */
+/**
+ * The allowed growth in entries per operation. It absorbs noise from work in flight, while a real leak adds
+ * at least 1.
+ */
 const GROWTH = 0.05;
 const SITUATIONS = [
   { clients: ["node 0"], crashed: false },
   { clients: ["node 0", "node 1", "node 2"], crashed: true },
 ];
-/** Each write makes a block, and blocks are what it is there to keep. */
+/** The block store grows by design, because every write adds a block. */
 const KEEPS_WRITES = "block-store";
-/** Under an open load; who works at one job after the other has no queue to forget. */
+/** Only open-loop protocols are checked. A closed loop of sequential jobs has no queue that could leak. */
 const protocols = [...protocolIndex.values()].filter(
   (protocol) => usualOf(protocol).arrivals !== "closed" && protocol.name !== KEEPS_WRITES,
 );
 for (const protocol of protocols)
   for (const { clients, crashed } of protocol.durable === undefined ? SITUATIONS.slice(0, 1) : SITUATIONS)
-    test(`${protocol.name}: clients at ${clients.join(", ")}${crashed ? ", one was down" : ""}`, () => {
-      // Forty seconds apart: what is done every 2 or 5 s was done as long ago in both, and what is under way differs by chance.
+    test(`${protocol.name}: clients at ${clients.join(", ")}${crashed ? ", after a crash" : ""}`, () => {
+      // The two runs end 40 s apart, so tasks with a period of 2 or 5 s are in the same phase in both.
       const first = usualRate(protocol) < 1000 ? 1000 : 12_000;
       const last = usualRate(protocol) < 1000 ? 4000 : 52_000;
       const heldAt = (operations: number): number => heldAfter(protocol, operations, clients, crashed);
       const short = heldAt(first);
       let long = heldAt(last);
-      // More may be held only until the next checkpoint or block: then less is at another end.
+      // Memory may be temporarily high before a checkpoint or block, so try a few other run lengths.
       for (const later of [1.04, 1.083, 1.15, 1.23, 1.4])
         if ((long - short) / (last - first) >= GROWTH)
           long = Math.min(long, heldAt(Math.round(later * last)));
       const growth = (long - short) / (last - first);
-      assert.ok(growth < GROWTH, `${growth} entries for each operation more, ${long} in all`);
+      assert.ok(growth < GROWTH, `grew by ${growth} entries per operation, to ${long} in total`);
     });

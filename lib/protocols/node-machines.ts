@@ -78,7 +78,9 @@ export function expandRoleFaults(
     const { role: wanted, ...plain } = spec;
     const where = `${name}: ${spec.fault}`;
     if (role === undefined)
-      throw new DomainError(`${where}: protocol must have roles, got ${name} without, and role ${wanted}`);
+      throw new DomainError(
+        `${where}: protocol must have roles for a fault to target role ${wanted}, got ${name}, which has none`,
+      );
     const roles = Array.from({ length: nodes }, (_, node) => role(node, settings));
     if (!roles.includes(wanted)) throw unknownName(where, "role", wanted, [...new Set(roles)]);
     return roles.flatMap((one, node) => (one === wanted ? [{ ...plain, node }] : []));
@@ -91,8 +93,10 @@ export function expandRoleFaults(
  */
 function checkCpu(where: string, own: CpuSpec, group: CpuSpec): void {
   if (own.cores !== group.cores)
-    throw new DomainError(`${where}: cores must be those of all nodes, ${group.cores}, got ${own.cores}`);
+    throw new DomainError(
+      `${where}: cores must be ${group.cores}, the same as on all other nodes, got ${own.cores}`,
+    );
   for (const name of ["delay", "requestDelay"] as const)
     if (own[name] !== undefined)
-      throw new DomainError(`${where}: ${name} must be stated for all nodes, got it for some`);
+      throw new DomainError(`${where}: ${name} must be set in the cluster-wide cpu, got it in an override`);
 }

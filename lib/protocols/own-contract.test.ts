@@ -1,4 +1,4 @@
-/** Fields and parts of shipped protocols in a user's own one. */
+/** Checks that user-defined protocols can use the same fields and building blocks as the built-in ones. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { campaign } from "../campaign/campaign.ts";
@@ -15,7 +15,7 @@ import { inGroups, withParts } from "./parts/own-parts.ts";
 import type { PartAnswer } from "./parts/part.ts";
 import { type Holder, partIn } from "./parts/with-parts.ts";
 
-test("a known bug replaces one rule, and walks find it", () => {
+test("a mutant can replace one rule, and random walks catch it", () => {
   const { protocol, mutants } = defineProtocol({
     name: "ruled",
     entry: "leader",
@@ -55,7 +55,7 @@ type StoreMessage =
   | { kind: "ask"; operation: Operation }
   | { kind: "answer"; operation: Operation };
 
-test("groups of a shipped protocol, calls and several timers of a name are parts of an own one", () => {
+test("a user-defined protocol can embed Raft groups and use Calls", () => {
   const groups = [
     [0, 1, 2],
     [2, 3, 4],
@@ -90,11 +90,11 @@ test("groups of a shipped protocol, calls and several timers of a name are parts
   const load = workload.poisson(200, { keys: 2, clients: "node 0" });
   const run = simulateRun(store.protocol, system, load, { seed: 1, operations: 200 });
   assert.equal(run.operations.ok >= 200, true);
-  // Both groups replicate: two followers each.
+  // Both groups replicate, to two followers each.
   assert.ok(run.messages.byKind["append"] > 400, `${run.messages.byKind["append"]}`);
 });
 
-test("a station serves inside a node of an own protocol, and its answer has the protocol's own name", async () => {
+test("a user-defined protocol can embed a service station and set its own latency title", async () => {
   const jobs = defineProtocol({
     name: "jobs",
     answers: "none",
@@ -112,7 +112,7 @@ test("a station serves inside a node of an own protocol, and its answer has the 
   });
   const system = jobs({ network: networks.lan({ nodes: 1, rtt: 0 }) });
   const one = study({ system, workload: workload.closed(1, { payload: 2e6 }) });
-  // One job per replication, without a warm-up: each takes as long as its size says.
+  // Each run has one job and no warm-up, so its latency is exactly its service time.
   const { rows } = await one.run({ seed: 1, operations: 1, progress: false });
   assert.equal(rows[0].state, "steady");
   assert.deepEqual([rows[0].measures.commitLatency?.mean, rows[0].operations, rows[0].warmUp], [2, 1, 0]);

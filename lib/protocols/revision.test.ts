@@ -19,7 +19,10 @@ import type { Holder } from "./parts/with-parts.ts";
 import type { ServiceNode } from "./services/service-node.ts";
 import { buildSystem } from "./system.ts";
 
-/** Settings under which more happens, a leader also steps down without hearing of another term; and parts that are Rafts. */
+/**
+ * Extra settings that exercise more code: leaders that step down without a new term, and embedded Raft
+ * groups.
+ */
 const MORE: Readonly<Record<string, Readonly<Record<string, boolean | string>>>> = {
   raft: { checkQuorum: true },
   "commit-wait": { log: "raft" },
@@ -32,7 +35,7 @@ interface Subject {
   readonly walker: (protocol: AnyProtocol) => Walker;
 }
 
-/** Every protocol that tells its revisions, and every mutant of it. */
+/** Every protocol that defines `revision`, and each of its mutants. */
 const subjects: readonly Subject[] = [...protocolIndex.values()].flatMap((right) =>
   right.revision === undefined
     ? []
@@ -46,32 +49,29 @@ const subjects: readonly Subject[] = [...protocolIndex.values()].flatMap((right)
       }),
 );
 
-/** Walks of each: they share what the test may take, however many there are. */
+/** Walks per subject. The subjects share a fixed budget, however many there are. */
 const WALKS = Math.ceil(cases(10_000) / subjects.length);
 
-/** Where and how a walk went wrong. */
+/** Describes which invariant a walk violated, and at which step. */
 const told = ({ world }: Walker, violation: Violation | null): string =>
   violation === null ? "holds" : `${violation.name} after ${world.step}`;
 
-thorough(
-  "what revisions leave unasked would have held: walks of all mutants break where they break without",
-  () => {
-    assert.ok(subjects.length > 60, `${subjects.length} subjects`);
-    let broken = 0;
-    for (const { label, protocol, walker } of subjects) {
-      const { revision: _, ...asked } = protocol;
-      const [some, every] = [walker(protocol), walker(asked)];
-      for (let seed = 0; seed < WALKS; seed++) {
-        const expected = told(every, every.run(seed));
-        if (expected !== "holds") broken++;
-        assert.equal(told(some, some.run(seed)), expected, `${label}, seed ${seed}`);
-      }
+thorough("skipping invariants by revision does not change where any mutant's walks fail", () => {
+  assert.ok(subjects.length > 60, `${subjects.length} subjects`);
+  let broken = 0;
+  for (const { label, protocol, walker } of subjects) {
+    const { revision: _, ...asked } = protocol;
+    const [some, every] = [walker(protocol), walker(asked)];
+    for (let seed = 0; seed < WALKS; seed++) {
+      const expected = told(every, every.run(seed));
+      if (expected !== "holds") broken++;
+      assert.equal(told(some, some.run(seed)), expected, `${label}, seed ${seed}`);
     }
-    assert.ok(broken > cases(200), `${broken} broken walks`);
-  },
-);
+  }
+  assert.ok(broken > cases(200), `${broken} broken walks`);
+});
 
-/** What invariants read of a node, as text: of logs what stands in them by index. */
+/** The state that a node's invariants read, as text, with log entries keyed by index. */
 interface Read {
   readonly state: string;
   readonly log: ReadonlyMap<number, string>;
@@ -83,7 +83,7 @@ const logOf = <T>(log: SlidingLog<T>, text: (entry: T) => string): ReadonlyMap<n
   return entries;
 };
 
-/** What those of a node's parts read that are Rafts. */
+/** Returns the state that the invariants of a node's embedded Raft groups read. */
 function ofParts(node: object): Read {
   const parts = (node as Holder).parts
     .filter(({ protocol }) => protocol.name === "raft")
@@ -94,7 +94,7 @@ function ofParts(node: object): Read {
   return { state: parts.map(({ state }) => state).join("; "), log: new Map(entries) };
 }
 
-/** Some fields of a node as text; maps and sets as lists. */
+/** Serializes the named fields of a node, with maps and sets as arrays. */
 const fields =
   (...names: readonly string[]) =>
   (node: object): Read => {
@@ -132,7 +132,8 @@ const READ: Readonly<Record<string, (node: object) => Read>> = {
   raft(node) {
     const { term, commit, lead, log } = node as RaftNode;
     const text = (entry: Entry): string => `${entry.term} ${entry.operation?.id} ${entry.config?.voters}`;
-    const leads = lead === null ? "follows" : `leads in ${term}`; // no invariant asks for other nodes' terms
+    // The invariants do not depend on a follower's term.
+    const leads = lead === null ? "follows" : `leads in ${term}`;
     return { state: `${leads} ${commit} ${log.end}`, log: logOf(log, text) };
   },
   zab(node) {
@@ -153,11 +154,14 @@ const READ: Readonly<Record<string, (node: object) => Read>> = {
 const differ = (a: Read, b: Read): boolean =>
   a.state !== b.state || [...a.log].some(([index, text]) => b.log.has(index) && b.log.get(index) !== text);
 
-test("a revision is another whenever what invariants read of a node is", () => {
+test("the revision changes whenever any state that the invariants read changes", () => {
   for (const { name, protocol, walker } of subjects) {
     const { revision } = protocol;
     const read = READ[name];
-    assert.ok(revision !== undefined && read !== undefined, `what invariants of ${name} read stands in READ`);
+    assert.ok(
+      revision !== undefined && read !== undefined,
+      `READ must list the state that the invariants of ${name} read`,
+    );
     const known = new WeakMap<object, { read: Read; revision: number }>();
     let changes = 0;
     const watch = (nodes: readonly object[]): boolean =>

@@ -1,6 +1,7 @@
 /**
- * Every `*.scenario` file: its output is what the file says; the correct protocol violates nothing, the mutant does.
- * `UPDATE_SCENARIOS=1 npm test -- scenario` writes the outputs anew: review them as a diff.
+ * Runs every `*.scenario` file. The output must match the file, the correct protocol must pass, and the
+ * mutant must fail. Run `UPDATE_SCENARIOS=1 npm test -- scenario` to regenerate the outputs, then review the
+ * diff.
  */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -24,12 +25,13 @@ for (const file of files) {
     if (update) writeFileSync(`${here}${file}`, result.text);
     else expectUnchanged(script, result);
     assert.equal(result.violation, null, "the correct protocol must pass");
-    if (script.mutant !== null) assert.notEqual(result.mutantViolation, null, `${script.mutant} must show`);
+    if (script.mutant !== null)
+      assert.notEqual(result.mutantViolation, null, `${script.mutant} must cause a violation`);
     assert.ok(script.steps.length <= 40, `${script.steps.length} actions`);
   });
 }
 
-test("every mutant that names a scenario is shown by it", () => {
+test("every scenario that a mutant names exists and runs that mutant", () => {
   for (const [protocol, mutants] of mutantIndex) {
     for (const { id, scenario, kind } of mutants) {
       if (kind === "scripted") assert.ok(scenario !== undefined, `${protocol} ${id} needs a scenario`);
@@ -41,7 +43,7 @@ test("every mutant that names a scenario is shown by it", () => {
   }
 });
 
-test("scenarios that cannot be read or run say where and why", () => {
+test("an invalid scenario is reported with its location and cause", () => {
   const refuse = (lines: readonly string[], message: string | RegExp): void => {
     assert.throws(() => runScenario(lines.join("\n"), "a.scenario", () => null), { message });
   };
@@ -75,7 +77,7 @@ test("scenarios that cannot be read or run say where and why", () => {
   );
 });
 
-test("an output that has changed is told with both lines, and written anew only where it changed", () => {
+test("a changed output is reported with both lines, and regenerating it is stable", () => {
   const text = "protocol raft\nnodes 3\n# a leader\nfire 0 election\n| told before\nsettle\n";
   const { script, result } = runScenario(text, "a.scenario", () => null);
   assert.throws(() => expectUnchanged(script, result), {

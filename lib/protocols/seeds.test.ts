@@ -1,4 +1,7 @@
-/** Every random choice comes from the seed of the run: other seeds give other values, the same seed the same bytes. */
+/**
+ * Checks that all randomness derives from the run's seed: different seeds differ, and the same seed repeats
+ * exactly.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../core/networks.ts";
@@ -10,10 +13,10 @@ import { protocolIndex } from "./index.ts";
 import { buildSystem } from "./system.ts";
 
 const OPERATIONS = 150;
-/** Chances under which a share is neither 0 nor 1. */
+/** A probability that makes the measured fractions neither 0 nor 1. */
 const CHANCE = 0.3;
 
-/** Settings from 0 to 1: the probability of something. Each is tried alone, because some exclude each other. */
+/** Returns the protocol's probability settings. Each is tested alone, because some are mutually exclusive. */
 const chancesOf = ({ parameters }: AnyProtocol): string[] =>
   Object.keys(parameters).filter((name) => {
     const setting = parameters[name];
@@ -39,25 +42,29 @@ function run(protocol: AnyProtocol, { given, reads, rate }: Tried, seed: number)
   });
 }
 
-/** What a run measured, and the share of its operations that were refused. */
+/** Returns a run's metrics and its fraction of failed operations. */
 const valuesOf = ({ own, operations }: RunResult): Record<string, number> => ({
   ...own,
   failedShare: operations.failed / operations.issued,
 });
 
-/** Mutual exclusion takes a fixed number of messages, and nodes enter after a round trip unless they meet. */
+/**
+ * Deterministic metrics. Mutual exclusion takes a fixed number of messages, and one round trip without
+ * contention.
+ */
 const CERTAIN = ["messagesPerEntry", "timeToEnter"];
 
 for (const protocol of protocolIndex.values())
-  test(`${protocol.name}: what is random follows the seed`, () => {
+  test(`${protocol.name}: all randomness derives from the seed`, () => {
     const tried: Tried[] = [{ given: {}, reads: 0.5, rate: 200 }];
-    // Writes alone, one after the other: what else is random would hide a choice that follows from an operation's number.
+    // Use sparse writes only. Other randomness could mask a choice that depends on the operation ID instead
+    // of the seed.
     for (const name of chancesOf(protocol)) tried.push({ given: { [name]: CHANCE }, reads: 0, rate: 2 });
     for (const one of tried) {
       const runs = [1, 2, 3].map((seed) => run(protocol, one, seed));
       const [first, ...others] = runs.map(valuesOf);
       for (const [name, value] of Object.entries(first)) {
-        // A whole number is certain, or counts events that did not happen.
+        // An integer is either deterministic or counts events that did not occur.
         if (Number.isNaN(value) || Number.isInteger(value) || CERTAIN.includes(name)) continue;
         assert.ok(
           others.some((other) => other[name] !== value),

@@ -31,5 +31,6 @@ export const serviceScvSetting: SettingWithDefault = {
   min: 0,
   max: 100,
   default: 1,
-  meaning: "squared coefficient of variation of the service: 0 constant, 1 exponential, else lognormal",
+  meaning:
+    "squared coefficient of variation of the service time; 0 is constant, 1 is exponential, and other values are lognormal",
 };

@@ -116,7 +116,9 @@ function requireBuilt(where: string, machine: string, given: unknown): void {
   if (given === undefined || (given === null && machine !== "network")) return;
   const [fields, example] = BUILDER_OUTPUT[machine];
   if (given !== null && typeof given === "object" && fields.every((field) => field in given)) return;
-  throw new DomainError(`${where}: ${machine} must be made by its builder, ${example}, got ${show(given)}`);
+  throw new DomainError(
+    `${where}: ${machine} must be created with its builder, such as ${example}, got ${show(given)}`,
+  );
 }
 
 function firstNodeAt(where: string, network: NetworkSpec, site: string): number {
@@ -124,6 +126,6 @@ function firstNodeAt(where: string, network: NetworkSpec, site: string): number 
   if (index < 0) throw unknownName(where, "site", site, network.sites);
   const node = network.placement.indexOf(index);
   if (node < 0)
-    throw new DomainError(`${where}: leaderIn must be a site with a node, got "${site}" with none`);
+    throw new DomainError(`${where}: leaderIn must be a site with a node, got "${site}", which has none`);
   return node;
 }

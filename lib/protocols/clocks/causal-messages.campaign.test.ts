@@ -1,4 +1,7 @@
-/** Logical clocks under losses, repetitions and wall clocks that are set: the clock condition holds, and each known bug is caught. */
+/**
+ * Fuzzes logical clocks with loss, duplication, and clock jumps. The clock condition must hold, and every
+ * mutant must be caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../campaign/campaign.fixture.ts";
@@ -7,12 +10,12 @@ import { causalMessagesMutants } from "./causal-messages.mutants.ts";
 
 const protocol = protocolNamed("causal-messages");
 
-test("causal-messages: walks and fault schedules without an event out of order, clocks together and apart", () => {
+test("causal-messages: walks and fault schedules find no event out of order, with or without skew", () => {
   for (const settings of [{}, { skew: 10 }])
     assertSafe(protocol, { walks: 20_000, schedules: 100, settings });
 });
 
-test("causal-messages: every bug is caught", () => {
+test("causal-messages: every mutant is caught", () => {
   assert.ok(causalMessagesMutants.length >= 6);
   for (const mutant of causalMessagesMutants) assertCaught(mutant, { walks: 20_000, schedules: 100 });
 });

@@ -35,24 +35,25 @@ const parameters = {
     kind: "choice",
     choices: ["lamport", "vector", "hybrid"],
     default: "hybrid",
-    meaning: "the clock whose times make messages longer: 8 bytes, or 8 for each node by a vector clock",
+    meaning:
+      "clock whose timestamp counts toward the message size: 8 bytes, or 8 bytes per node for a vector clock",
   },
   messageRate: {
     dimension: "rate",
     above: 0,
     default: 100,
-    meaning: "messages per second of each node, at random times to random nodes",
+    meaning: "rate at which each node sends messages, as a Poisson process, to randomly chosen peers",
   },
   messages: countSetting("number of messages after which a node stops sending", 1000, 1),
   skew: timeSetting(
-    "clock skew: the first node's clock is right, the last one is ahead by this, the others are evenly between",
+    "how far the last node's physical clock is ahead of the first node's, which is exact; the other clocks are evenly spaced in between",
     0,
   ),
   tick: {
     dimension: "time",
     above: 0,
     default: 1e-6,
-    meaning: "resolution of the physical clocks; events within one step have the same physical time",
+    meaning: "resolution of the physical clocks; events within one tick have the same physical time",
   },
   headerBytes: headerBytesSetting,
 } as const;
@@ -176,7 +177,7 @@ const counterShares = Object.fromEntries(
       `counter${counter}Share`,
       fractionMetric(
         `counter ${which}`,
-        `share of the events whose hybrid time has the counter ${which}`,
+        `fraction of events whose hybrid timestamp has a logical counter of ${which}`,
         counted.part(`counter${counter}`, "events"),
       ),
     ];
@@ -194,11 +195,11 @@ const TIMESTAMP_BYTES = 8;
  */
 export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessage, object, LogicalRules> = {
   name: "causal-messages",
-  title: "Messages stamped by logical clocks",
+  title: "Logical clocks: Lamport, vector, and hybrid timestamps on random messages",
   source: "Lamport, CACM 21(7), 1978; Mattern, 1989; Kulkarni et al., OPODIS 2014",
-  promises: "an event that may have caused another has the lesser time, by each of the clocks",
+  promises: "if one event happened before another, it has the smaller timestamp on all three clocks",
   assumes: "nodes do not crash",
-  leavesOut: "what the messages are for; nodes that join and leave",
+  leavesOut: "message contents, and nodes that join or leave",
   parameters,
   defaults: { clients: "none" },
   rules: logicalRules,
@@ -279,28 +280,28 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
   }),
   measures: {
     untilAllSent: timeUntil(1, ({ hasSentAll }: CausalNode) => hasSentAll, {
-      title: "time until all have sent",
-      meaning: "from the beginning until every node has sent its messages",
+      title: "time until all messages are sent",
+      meaning: "time from the start of the run until every node has sent all its messages",
     }),
     concurrentShare: fractionMetric(
       "concurrent messages",
-      "share of the messages whose sending was concurrent with the receiver's last event",
+      "fraction of messages whose send was concurrent with the receiver's previous event",
       counted.part("concurrent", "received"),
     ),
     hybridAhead: {
       dimension: "time",
-      title: "hybrid clock ahead",
-      meaning: "mean distance of a hybrid time from the node's physical clock",
+      title: "hybrid clock lead",
+      meaning: "mean amount by which a hybrid timestamp is ahead of the node's physical clock",
       of: counted.per("secondsAhead", "events"),
     },
     hybridWithinSkew: fractionMetric(
-      "hybrid times within the skew",
-      "share of the events whose hybrid time is ahead of the node's physical clock by no more than the skew",
+      "hybrid timestamps within the skew",
+      "fraction of events whose hybrid timestamp is at most skew ahead of the node's physical clock",
       counted.part("withinSkew", "events"),
     ),
     hybridCounter: fractionMetric(
-      "counter of the hybrid clock",
-      "mean counter of hybrid times",
+      "hybrid clock counter",
+      "mean logical counter of the hybrid timestamps",
       counted.per("counterSum", "events"),
     ),
     ...counterShares,

@@ -1,4 +1,7 @@
-/** Clocks under faults: every interval holds the true time, whatever becomes of the messages; each known bug is caught. */
+/**
+ * Fuzzes clock synchronization under faults. Every interval must contain the true time, and every mutant must
+ * be caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../campaign/campaign.fixture.ts";
@@ -7,7 +10,7 @@ import { clockSyncMutants } from "./clock-sync.mutants.ts";
 
 const protocol = protocolNamed("clock-sync");
 
-test("clock-sync: walks and fault schedules without a wrong interval, each way and with clocks that drift much", () => {
+test("clock-sync: walks and fault schedules find no wrong interval, for every method and with small or large drift", () => {
   for (const method of ["cristian", "ntp", "truetime"])
     for (const maxDrift of [200e-6, 0.1])
       assertSafe(protocol, {
@@ -18,7 +21,7 @@ test("clock-sync: walks and fault schedules without a wrong interval, each way a
       });
 });
 
-test("clock-sync: every bug is caught", () => {
+test("clock-sync: every mutant is caught", () => {
   assert.ok(clockSyncMutants.length >= 4);
   for (const mutant of clockSyncMutants) assertCaught(mutant, { walks: 20_000, schedules: 100 });
 });

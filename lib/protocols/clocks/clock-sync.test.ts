@@ -12,7 +12,7 @@ import { bestOverlap, clockRules, narrowest } from "./time-bounds.ts";
 
 type Given = Omit<Parameters<typeof clockSync>[0], "network">;
 
-/** Links of 1 ms; clocks are looked at once a second, at random. */
+/** Runs with 1 ms links, and samples the clocks at random times, once per second on average. */
 function run(nodes: number, given: Given = {}, operations = 2000): RunResult {
   const system = clockSync({ network: networks.lan({ nodes, oneWay: ms(1) }), ...given });
   return simulateRun(protocolNamed("clock-sync"), system, workload.poisson(1), { seed: 1, operations });
@@ -21,40 +21,41 @@ function run(nodes: number, given: Given = {}, operations = 2000): RunResult {
 const near = (value: number, expected: number, tolerance = 1e-9): void =>
   assert.ok(Math.abs(value - expected) <= tolerance, `${value} is not ${expected}`);
 
-test("a node that asks a server 1 ms away is off by what it drifts, and unsure by 1 ms and the worst drift", () => {
+test("with a server 1 ms away, the error is the actual drift, and the uncertainty is 1 ms plus the maximum drift", () => {
   const drifting = fault.clock({ node: 1, at: 0, drift: 1e-4 });
   const { own, messages, seconds } = run(2, { faults: [drifting] });
-  // 30 s from one exchange to the next; the answer is as old as its way when it comes.
+  // Polls are 30 s apart, and a reply is already 1 ms old when it arrives.
   near(own.clockErrorMax, 30 * 1e-4, 2e-5);
   near(own.uncertaintyP99, 0.001 + 0.99 * 30 * 200e-6, 7e-5);
   assert.equal(own.clockRight, 1);
-  // One question and one answer a poll.
+  // Each poll is one request and one reply.
   near(messages.sent / seconds, 2 / 30, 2 / seconds + 1e-9);
 });
 
-test("a clock that drifts more than it should is wrong for part of the time", () => {
-  // Unsure by 1 ms + t·200 µs/s and off by t·500 µs/s: wrong from t = 1/0.3 s on, of 30 s.
+test("a clock that exceeds maxDrift is outside its interval part of the time", () => {
+  // The uncertainty is 1 ms + t·200 µs/s and the error is t·500 µs/s, so the interval is wrong from t = 1/0.3
+  // s to 30 s.
   const { own } = run(2, { faults: [fault.clock({ node: 1, at: 0, drift: 500e-6 })] });
   near(own.clockRight, 1 / 0.3 / 30, 0.02);
 });
 
-test("what a message takes at the least is known, and the uncertainty is less by it", () => {
+test("a known minimum delay reduces the uncertainty by that amount", () => {
   const { own } = run(2, { maxDrift: 0, leastDelay: ms(0.75) });
   near(own.uncertainty, ms(0.25));
 });
 
-test("of three servers one may show any time under TrueTime; who asks that one alone is as wrong", () => {
+test("TrueTime outvotes one of three servers that is far off, whereas a node that polls only that server inherits its error", () => {
   const wrong = fault.clock({ node: 1, at: 0, offset: 10 });
   const agreed = run(6, { method: "truetime", servers: 3, faults: [wrong] }).own;
   assert.equal(agreed.clockRight, 1);
   assert.ok(agreed.clockErrorMax < 0.001);
-  // Nodes 3 and 5 ask servers 0 and 2, node 4 the one that is wrong.
+  // Nodes 3 and 5 poll servers 0 and 2. Node 4 polls the faulty one.
   const { own } = run(6, { servers: 3, faults: [wrong] });
   near(own.clockErrorMax, 10, 0.001);
   near(own.clockRight, 2 / 3);
 });
 
-test("an interval holds the true time whatever the two ways take, on clocks as wrong as they may be", () => {
+test("an interval contains the true time for any message delays and any drift within the bound", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 1000; i++) {
     const [maxDrift, leastDelay] = [random.uniform() * 0.3, random.uniform()];
@@ -68,7 +69,7 @@ test("an interval holds the true time whatever the two ways take, on clocks as w
   }
 });
 
-test("the interval that the most share is that of brute force", () => {
+test("bestOverlap agrees with a brute-force search", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 300; i++) {
     const intervals = Array.from({ length: 1 + random.integer(6) }, () => {
@@ -87,7 +88,7 @@ test("the interval that the most share is that of brute force", () => {
   assert.equal(narrowest([]), null);
 });
 
-test("nodes that are all servers are refused", () => {
+test("a system with only servers is rejected", () => {
   assert.throws(() => run(3, { servers: 3 }), {
     name: "DomainError",
     message: "clock-sync: nodes must be > servers 3, got 3",

@@ -30,14 +30,14 @@ const parameters = {
     choices: ["cristian", "ntp", "truetime"],
     default: "cristian",
     meaning:
-      "how a node sets its clock: by the last answer of its server (cristian), the best of the last eight (ntp), or what most servers agree on (truetime)",
+      "how a node estimates the time: from its server's last reply (cristian), from the best of the last eight replies (ntp), or from the interval that most servers agree on (truetime)",
   },
-  servers: countSetting("time servers, which show the true time: the first nodes", 1, 1),
+  servers: countSetting("number of time servers, counted from node 0, which report the true time", 1, 1),
   pollInterval: {
     dimension: "time",
     above: 0,
     default: 30,
-    meaning: "time between two requests of a node",
+    meaning: "interval at which a node polls its time servers",
     source: "Corbett et al., OSDI 2012, §3",
   },
   maxDrift: {
@@ -45,10 +45,10 @@ const parameters = {
     min: 0,
     max: 0.5,
     default: 200e-6,
-    meaning: "largest drift that a node assumes for its own clock",
+    meaning: "maximum drift rate that a node assumes for its own clock",
     source: "Corbett et al., OSDI 2012, §3",
   },
-  leastDelay: timeSetting("known minimum delay of a message, one way", 0),
+  leastDelay: timeSetting("known lower bound on a message's one-way delay", 0),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -117,11 +117,12 @@ function read(
  */
 export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, object, ClockRules> = {
   name: "clock-sync",
-  title: "Clock synchronisation: Cristian, NTP, TrueTime",
+  title: "Clock synchronization: Cristian's algorithm, NTP, and TrueTime",
   source: "Cristian, Distributed Computing 3, 1989; RFC 5905, 2010; Corbett et al., OSDI 2012, §3",
-  promises: "the true time lies in the interval that a node takes it to lie in, however long messages take",
-  assumes: "no clock drifts more than `maxDrift`; servers show the true time, of several most",
-  leavesOut: "steering the clock's rate, choosing servers, authentication",
+  promises: "a node's uncertainty interval always contains the true time, regardless of message delays",
+  assumes:
+    "no clock drifts by more than `maxDrift`; servers report the true time, except that TrueTime outvotes a minority that is far off",
+  leavesOut: "clock frequency discipline (slewing), server selection, and authentication",
   parameters,
   rules: clockRules,
   entry: "any",
@@ -186,7 +187,7 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   },
   always: {},
   sometimes: { synchronised: (nodes) => nodes.some(({ answers }) => answers > 0) },
-  describe: ({ answers }) => `${answers} answers`,
+  describe: ({ answers }) => `${answers} replies`,
   counts: ({ sent }) => ({ sent }),
   measures: {
     ...clockMeasures,

@@ -12,7 +12,7 @@ import { protocolNamed } from "../index.ts";
 
 type Given = Omit<Parameters<typeof commitWait>[0], "network">;
 
-/** Links of 1 ms, clients beside the leader, clocks that are exact but for the exchange: 1 ms either way. */
+/** Runs with 1 ms links, clients at the leader, and no drift, so the clock uncertainty is ±1 ms. */
 function run(nodes: number, given: Given = {}, keys = 1): RunResult {
   const system = commitWait({ network: networks.lan({ nodes, oneWay: ms(1) }), maxDrift: 0, ...given });
   const load = workload.poisson(200, { clients: "node 0", keys });
@@ -29,7 +29,7 @@ const latencies = ({ history }: RunResult): number[] =>
 const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) < 1e-6, `${value} is not ${expected}`);
 
-test("a commit takes twice the uncertainty, or its log where that takes longer; without the wait its log alone", () => {
+test("a commit takes the longer of twice the uncertainty and the log write, or only the log write without the wait", () => {
   for (const [fsync, wait, expected] of [
     [0, true, 2],
     [1.5, true, 2],
@@ -37,14 +37,14 @@ test("a commit takes twice the uncertainty, or its log where that takes longer; 
     [1.5, false, 1.5],
   ] as const) {
     const { own, ...rest } = run(2, { disk: disk.fsync(ms(fsync)), wait });
-    // Writes that come together wait for one another.
+    // Use the minimum, because concurrent writes queue behind each other.
     near(Math.min(...latencies({ own, ...rest })), ms(expected));
     if (fsync === 0) near(own.commitWait, ms(2));
   }
   for (const latency of latencies(run(4))) near(latency, ms(2));
 });
 
-test("time stamps are in the order of time at two groups whose clocks are apart, unless one drifts more than it may", () => {
+test("timestamps follow real-time order across two groups with skewed clocks, unless a clock exceeds maxDrift", () => {
   const apart = (drift: number): Given => ({
     groups: 2,
     faults: [fault.clock({ node: 0, at: 0, drift }), fault.clock({ node: 1, at: 0, drift: -drift })],
@@ -56,9 +56,9 @@ test("time stamps are in the order of time at two groups whose clocks are apart,
   );
 });
 
-test("nodes that do not add up are refused", () => {
+test("a node count that does not match the groups is rejected", () => {
   assert.throws(() => run(6, { groups: 2 }), {
     name: "DomainError",
-    message: "commit-wait: nodes must be 5, groups 2 of replicas 2 and a time server, got 6",
+    message: "commit-wait: nodes must be 5 (groups 2 × replicas 2, plus a time server), got 6",
   });
 });

@@ -43,21 +43,30 @@ import { countSetting, timeSetting } from "../setting-shapes.ts";
 import { clockSync } from "./clock-sync.ts";
 
 const parameters = {
-  groups: countSetting("groups that the keys are spread over", 1, 1),
-  replicas: countSetting("nodes of each group; 0 is all nodes except the time server", 0),
+  groups: countSetting("number of replica groups that the keys are partitioned over", 1, 1),
+  replicas: countSetting(
+    "number of nodes per group; 0 divides all nodes except the time server evenly among the groups",
+    0,
+  ),
   log: logSetting,
   wait: {
     kind: "boolean",
     default: true,
     meaning:
-      "whether a commit waits until its time stamp has passed; else it is answered when the log has it",
+      "whether the reply to a commit waits until its timestamp has passed; if false, it is sent as soon as the log entry commits",
   },
   pollInterval: clockSync.parameters.pollInterval,
   maxDrift: clockSync.parameters.maxDrift,
   leastDelay: clockSync.parameters.leastDelay,
   heartbeatInterval: heartbeatIntervalSetting,
-  electionTimeoutMin: timeSetting("shortest election timeout of the logs; 0 is their own choice", 0),
-  electionTimeoutMax: timeSetting("longest election timeout of the logs; 0 is twice the shortest", 0),
+  electionTimeoutMin: timeSetting(
+    "minimum election timeout of each group's log; 0 means the log protocol's default",
+    0,
+  ),
+  electionTimeoutMax: timeSetting(
+    "maximum election timeout of each group's log; 0 means twice the minimum",
+    0,
+  ),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -152,11 +161,12 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
 
 const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> = {
   name: "commit-wait",
-  title: "Commit wait: time stamps in the order of time",
+  title: "Commit wait: externally consistent timestamps, as in Spanner",
   source: "Corbett et al., OSDI 2012, §4.1.2 and §4.2.1",
-  promises: "a transaction that begins after another has ended has a later time stamp",
-  assumes: "what the log assumes; no clock drifts more than `maxDrift`, and the time server is right",
-  leavesOut: "data and locks, transactions of several groups, reads at a time stamp",
+  promises: "a transaction that starts after another has completed gets a later timestamp",
+  assumes:
+    "the log protocol's assumptions hold; no clock drifts by more than `maxDrift`; the time server is correct",
+  leavesOut: "data and locks, cross-group transactions, and snapshot reads",
   parameters,
   rules: commitRules,
   entry: "leader",
@@ -166,7 +176,7 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
   check({ groups, replicas }, nodes) {
     if (nodes !== groups * replicas + 1)
       throw new DomainError(
-        `commit-wait: nodes must be ${groups * replicas + 1}, groups ${groups} of replicas ${replicas} and a time server, got ${nodes}`,
+        `commit-wait: nodes must be ${groups * replicas + 1} (groups ${groups} × replicas ${replicas}, plus a time server), got ${nodes}`,
       );
   },
   boot,
@@ -192,20 +202,20 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
     driftBound: (node, { groups, replicas, maxDrift }) => (node === groups * replicas ? 0 : maxDrift),
   },
   sometimes: { committed: (nodes) => nodes.some(({ answered }) => answered > 0) },
-  describe: ({ commits, answered }) => `${commits.size} commits wait, ${answered} answered`,
+  describe: ({ commits, answered }) => `${commits.size} commits waiting, ${answered} acknowledged`,
   counts: ({ answered, secondsWaited }) => ({ answered, secondsWaited }),
   measures: {
     commitWait: {
       dimension: "time",
       title: "commit wait",
-      meaning: "mean time from when the log has a commit until it is answered",
+      meaning: "mean time from the commit of a transaction's log entry until its reply",
       of: counted.per("secondsWaited", "answered"),
     },
     outOfOrder: {
       dimension: "one",
-      title: "commits out of order",
+      title: "out-of-order commits",
       meaning:
-        "share of the commits whose time stamp is not after that of one that had ended before they began",
+        "fraction of commits whose timestamp is not later than that of every commit that completed before they started",
       of: counted.part("outOfOrder", "stamped"),
     },
     ...clockMeasures,

@@ -1,4 +1,7 @@
-/** Logical clocks against what caused what in random executions, by search; and the bounds of the hybrid one's paper. */
+/**
+ * Checks logical clocks against the true happened-before relation of random executions, and the hybrid
+ * clock's published bounds.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -24,11 +27,11 @@ interface Event {
   readonly lamport: number;
   readonly vector: VectorTime;
   readonly hybrid: HybridTime;
-  /** By index: every event that it may have been caused by. */
+  /** Indices of all events that happened before this one. */
   readonly past: ReadonlySet<number>;
 }
 
-/** A random execution of a few nodes, whose physical clocks are up to `skew` ticks apart. */
+/** Generates a random execution on nodes whose physical clocks differ by up to `skew` ticks. */
 function execution(random: RandomStream, nodes: number, length: number, skew: number): Event[] {
   const events: Event[] = [];
   const last = new Array<number>(nodes).fill(-1);
@@ -37,7 +40,7 @@ function execution(random: RandomStream, nodes: number, length: number, skew: nu
   for (let i = 0; i < length; i++) {
     time += random.integer(2);
     const node = random.integer(nodes);
-    // A receipt of any earlier event's message, or an event of its own.
+    // Either a local event, or the receipt of a message sent by any earlier event.
     const from = random.integer(2) === 0 || i === 0 ? -1 : random.integer(i);
     const heard = from >= 0 && events[from].node !== node ? events[from] : undefined;
     const before = events[last[node]];
@@ -58,7 +61,7 @@ function execution(random: RandomStream, nodes: number, length: number, skew: nu
   return events;
 }
 
-test("who may have caused an event has the lesser time; by vector clocks nobody else has", () => {
+test("all clocks satisfy the clock condition, and vector clocks also satisfy its converse", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let run = 0; run < 60; run++) {
     const events = execution(random, 2 + random.integer(4), 50, 5);
@@ -71,7 +74,7 @@ test("who may have caused an event has the lesser time; by vector clocks nobody 
   }
 });
 
-test("a hybrid time is the greatest physical one that its event knows of, ahead by the skew at most; its counter counts events of that time (Kulkarni et al. 2014, Theorems 2 to 4)", () => {
+test("a hybrid timestamp is the highest physical time in the causal past, within the skew, and has a bounded counter (Kulkarni et al. 2014, Theorems 2 to 4)", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let run = 0; run < 100; run++) {
     const skew = random.integer(8);
@@ -86,7 +89,7 @@ test("a hybrid time is the greatest physical one that its event knows of, ahead 
   }
 });
 
-/** Four nodes that send a thousand messages each, a hundred a second. */
+/** Runs four nodes that each send 1000 messages at 100/s. */
 const run = (given: Omit<Parameters<typeof causalMessages>[0], "network">): RunResult =>
   simulateRun(
     protocolNamed("causal-messages"),
@@ -95,14 +98,14 @@ const run = (given: Omit<Parameters<typeof causalMessages>[0], "network">): RunR
     { seed: 1 },
   );
 
-test("a message costs 8 bytes by Lamport's clock or a hybrid one, and 8 a node by a vector clock", () => {
+test("a timestamp takes 8 bytes with a Lamport or hybrid clock, and 8 per node with a vector clock", () => {
   const { bytes } = protocolNamed("causal-messages");
   const message = { kind: "message", times: { vector: [0, 0, 0, 0] } };
   const of = (clock: string): number => bytes(message, { clock, headerBytes: 64 }) - 64;
   assert.deepEqual([of("lamport"), of("hybrid"), of("vector")], [8, 8, 32]);
 });
 
-test("hybrid times stay within the skew, and their counters rise with the rate and the skew", () => {
+test("hybrid timestamps stay within the skew, and their counters grow with the message rate and the skew", () => {
   const [together, apart, often] = [{}, { skew: ms(5) }, { skew: ms(5), messageRate: 1000 }].map(
     (given) => run(given).own,
   );
@@ -113,9 +116,9 @@ test("hybrid times stay within the skew, and their counters rise with the rate a
   assert.ok(Math.abs(shares.reduce((sum, share) => sum + share, 0) - 1) < 1e-12);
 });
 
-test("all wall clocks are set back by a second: hybrid ones stand still for it, and go on in order", () => {
+test("if all wall clocks jump back by a second, hybrid clocks pause for that second and stay in order", () => {
   const { own, seconds } = run({ faults: [fault.clock({ node: "each", at: 5, offset: -1 })] });
-  // Ahead by half a second on average, for one second.
+  // They lead by 0.5 s on average, for one second.
   assert.ok(Math.abs(own.hybridAhead * seconds - 0.5) < 0.1, `${own.hybridAhead * seconds}`);
   assert.ok(Math.abs((1 - own.hybridWithinSkew) * seconds - 1) < 0.2);
 });

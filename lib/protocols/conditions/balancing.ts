@@ -64,7 +64,7 @@ const balancerConditions: ConditionsOf<typeof balancer> = {
   redispatch: [killed],
   slowStart: [
     given(
-      "servers can return (checkInterval, ejectAfter, or scaleInterval)",
+      "servers can rejoin the pool (checkInterval, ejectAfter, or scaleInterval)",
       (s) => s.checkInterval > 0 || s.ejectAfter > 0 || s.scaleInterval > 0,
     ),
   ],

@@ -104,7 +104,7 @@ export const freeCpu: Shortfall<unknown> = {
   shortfall(setup) {
     const { receive, send, request = receive, reply = send } = setup.system.cpu;
     const hasCost = costsPerByte(setup) || [receive, send, request, reply].some((time) => meanOf(time) > 0);
-    return hasCost ? null : "cores speeds up nothing, because messages cost no CPU time";
+    return hasCost ? null : "more cores give no speedup, because messages cost no CPU time";
   },
 };
 

@@ -68,7 +68,7 @@ type Sentinel = SettingsOf<typeof sentinel>;
 const failover = failure<Sentinel>((s) => s.downAfter - 1);
 
 const clientsAtReplicas: Requirement<Sentinel> = {
-  unless: "some clients are away from the primary (clients)",
+  unless: "some clients are not located at the primary (clients)",
   holds: (setup) => hasClientsElsewhere(setup) || failover.holds(setup),
 };
 

@@ -1,4 +1,6 @@
-/** Consensus protocols through the engine: elections, contention, redirection, settings that cannot be. */
+/**
+ * Tests the consensus protocols in the timed engine: elections, contention, redirects, and invalid settings.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic, exponential, shifted } from "../../core/distributions.ts";
@@ -12,7 +14,7 @@ import { buildSystem } from "../system.ts";
 
 const lan = (nodes: number) => networks.lan({ nodes, rtt: ms(1), jitter: 0.2 });
 
-test("raft elects one leader from timeouts alone, in the time its timeouts allow", () => {
+test("raft elects a leader from randomized timeouts alone, within the expected time", () => {
   const raft = protocolNamed("raft");
   for (let seed = 0; seed < 50; seed++) {
     const system = buildSystem(raft, {
@@ -28,16 +30,16 @@ test("raft elects one leader from timeouts alone, in the time its timeouts allow
     });
     assert.ok(result.seen.includes("someoneLeads") && result.seen.includes("somethingCommitted"));
     const first = Math.min(...result.history.map((row) => row.invoked));
-    assert.ok(first > 0.15 && first < 3, `doors opened at ${first} s`);
+    assert.ok(first > 0.15 && first < 3, `the first request was sent at ${first} s`);
     assert.equal(result.operations.failed, 0);
   }
 });
 
-test("clients that ask the wrong node are sent on to the leader", () => {
+test("clients that contact a follower are redirected to the leader", () => {
   for (const name of ["raft", "multi-paxos"]) {
     const protocol = protocolNamed(name);
     const network = networks.star({ rtts: [ms(10), ms(20)] });
-    // Clients stand beside node 2 and believe in node 1 until they are told.
+    // The clients are located at node 2, and node 0 is the leader.
     const system = buildSystem(protocol, { network, initialLeader: 0 });
     const asked = { ...system, settings: { ...system.settings } };
     const latencies: number[] = [];
@@ -47,7 +49,7 @@ test("clients that ask the wrong node are sent on to the leader", () => {
       completion: (_commit, client) => latencies.push(client),
     });
     assert.equal(result.operations.failed, 0);
-    // node 2 ↔ leader 20 ms, plus the leader's round trip to the nearest, 10 ms
+    // 20 ms between node 2 and the leader, plus the leader's 10 ms round trip to its nearest follower.
     for (const latency of latencies) assert.ok(Math.abs(latency - 0.03) < 1e-9, `${name}: ${latency}`);
   }
 });
@@ -76,7 +78,7 @@ test("paxos: contending proposers agree on one value, over many schedules", () =
   assert.ok(collisions > 30, `only ${collisions} of 300 runs had a collision`);
 });
 
-test("paxos: a lone proposer needs two round trips and 4(n − 1) messages, then tells the others", () => {
+test("paxos: a lone proposer needs two round trips and 4(n − 1) messages, then announces the result", () => {
   const paxos = protocolNamed("paxos");
   for (const nodes of [2, 3, 5]) {
     const system = buildSystem(paxos, { network: networks.lan({ nodes, rtt: ms(10) }) });
@@ -87,12 +89,12 @@ test("paxos: a lone proposer needs two round trips and 4(n − 1) messages, then
       completion: (commit) => latencies.push(commit),
     });
     assert.ok(Math.abs(latencies[0] - 0.02) < 1e-12, `${latencies[0]}`);
-    assert.equal(latencies[1], 0); // known by then
+    assert.equal(latencies[1], 0); // The value is already known.
     assert.equal(result.messages.sent, 5 * (nodes - 1));
   }
 });
 
-test("paxos: a proposer waits for its disks, however near the others are", () => {
+test("paxos: a lone proposer does not time out while waiting for slow disks", () => {
   const paxos = protocolNamed("paxos");
   for (const [rtt, write] of [
     [ms(0.1), ms(5)] as const,
@@ -111,7 +113,7 @@ test("paxos: a proposer waits for its disks, however near the others are", () =>
   }
 });
 
-test("batching: one message carries what gathered, and fewer messages are sent", () => {
+test("batching reduces the number of messages", () => {
   for (const name of ["raft", "multi-paxos"]) {
     const protocol = protocolNamed(name);
     const sent = (given: Record<string, number>): number => {
@@ -124,7 +126,7 @@ test("batching: one message carries what gathered, and fewer messages are sent",
   }
 });
 
-test("reads see the value last written", () => {
+test("reads return the last value written", () => {
   for (const name of ["raft", "multi-paxos"]) {
     const protocol = protocolNamed(name);
     const system = buildSystem(protocol, { network: lan(3) });
@@ -138,10 +140,14 @@ test("reads see the value last written", () => {
   }
 });
 
-test("settings that cannot be are refused with both values named", () => {
+test("invalid settings are rejected with a message that names both values", () => {
   const refuse = (name: string, given: Record<string, unknown>, message: string | RegExp): void =>
     assert.throws(() => buildSystem(protocolNamed(name), { network: lan(5), ...given }), { message });
-  refuse("raft", { quorum: 2 }, "raft: quorum must be > nodes/2 = 2.5 so that any two quorums meet, got 2");
+  refuse(
+    "raft",
+    { quorum: 2 },
+    "raft: quorum must be > nodes/2 = 2.5 so that any two quorums intersect, got 2",
+  );
   refuse("raft", { quorum: 6 }, "raft: quorum must be <= nodes 5, got 6");
   refuse(
     "raft",
@@ -160,7 +166,7 @@ test("settings that cannot be are refused with both values named", () => {
   assert.throws(() => protocolNamed("rafft"), { message: /did you mean raft\?/ });
 });
 
-test("every protocol states its source, promises, assumptions and what it leaves out", () => {
+test("every protocol states its source, guarantees, assumptions, and omissions", () => {
   for (const [name, protocol] of protocolIndex) {
     assert.equal(name, protocol.name);
     for (const text of [
@@ -177,7 +183,7 @@ test("every protocol states its source, promises, assumptions and what it leaves
   }
 });
 
-test("raft: appends that overtake one another are refused and sent again, without a storm", () => {
+test("raft: reordered appends are rejected and resent without a message storm", () => {
   const raft = protocolNamed("raft");
   const network = networks.star({ rtts: [10, 20, 30, 40].map(ms), order: "datagram", jitter: 0.2 });
   for (let seed = 1; seed <= 5; seed++) {
@@ -190,6 +196,6 @@ test("raft: appends that overtake one another are refused and sent again, withou
     assert.ok(result.operations.ok >= 1000);
     assert.equal(result.operations.failed, 0);
     const perOperation = result.messages.sent / result.operations.issued;
-    assert.ok(perOperation < 40, `seed ${seed}: ${perOperation} messages an operation`);
+    assert.ok(perOperation < 40, `seed ${seed}: ${perOperation} messages per operation`);
   }
 });

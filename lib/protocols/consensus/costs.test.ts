@@ -1,4 +1,4 @@
-/** The manual's table of what an operation costs, counted: messages, forced writes, and how many of them are waited for in a row. */
+/** Checks the manual's table of per-operation costs: messages, fsyncs, and fsyncs on the critical path. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -20,7 +20,7 @@ const rows = manual
   .filter((line) => line.startsWith("| `"))
   .map((line) => line.split("|").map((cell) => cell.trim()));
 
-/** Nothing is sent or written but for operations. */
+/** Timeouts so long that only operations cause messages and disk writes. */
 const QUIET = {
   heartbeatInterval: 1000,
   electionTimeoutMin: 10_000,
@@ -31,7 +31,9 @@ const QUIET = {
 };
 const [ROUND, WRITE] = [ms(100), ms(1)];
 
-/** Messages, writes and the last latency of so many operations. */
+/**
+ * Runs `operations` operations, and returns the message count, the disk write count, and the last latency.
+ */
 function countOf(name: string, nodes: number, at: string, operations: number) {
   const base = protocolNamed(name);
   let writes = 0;
@@ -58,7 +60,7 @@ function countOf(name: string, nodes: number, at: string, operations: number) {
   return { messages: messages.sent, writes, latency: latencies[latencies.length - 1] };
 }
 
-test("the manual has a row for each protocol of consensus and more, and the simulation costs what it says", () => {
+test("the manual lists the costs of at least ten protocols, and the simulation matches them", () => {
   assert.ok(rows.length >= 10);
   for (const [, protocol, atLeader, elsewhere, written, inRow] of rows) {
     const name = protocol.replaceAll("`", "");
@@ -69,16 +71,16 @@ test("the manual has a row for each protocol of consensus and more, and the simu
       ]) {
         if (cell === "") continue;
         const saidOf = (formula: string): number => evaluate(formula.replaceAll("−", "-"), { n: nodes });
-        // Paxos decides once; of the others a beginning is in both runs alike.
+        // Paxos decides only once. For the others, subtracting two runs cancels the startup cost.
         const once = name === "paxos";
         const more = countOf(name, nodes, at, once ? 1 : 12);
         const less = once ? { messages: 0, writes: 0 } : countOf(name, nodes, at, 7);
         const operations = once ? 1 : 5;
-        const where = `${name}, ${nodes} nodes, asked at ${at}`;
+        const where = `${name}, ${nodes} nodes, clients at ${at}`;
         assert.equal((more.messages - less.messages) / operations, saidOf(cell), `messages of ${where}`);
         assert.equal((more.writes - less.writes) / operations, saidOf(written), `writes of ${where}`);
         const waited = Math.round((more.latency % (ROUND / 2)) / WRITE);
-        assert.equal(waited, saidOf(inRow), `writes in a row of ${where}`);
+        assert.equal(waited, saidOf(inRow), `sequential writes of ${where}`);
       }
   }
 });

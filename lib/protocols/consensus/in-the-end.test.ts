@@ -1,4 +1,4 @@
-/** What a run ended with is told by the living: the first leader is dead, cut off, or was replaced while it stood still. */
+/** Checks that a run's outcome ignores a first leader that has crashed or is partitioned. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FaultSpec } from "../../core/fault-types.ts";
@@ -19,7 +19,7 @@ function outcomeOf(name: string, faults: readonly FaultSpec[], operations = 400)
 }
 
 for (const name of ["raft", "zab", "multi-paxos", "flexible-paxos", "pig-paxos", "fast-paxos"])
-  test(`${name}: the leader in the end is alive and in touch`, () => {
+  test(`${name}: the reported leader is up and can reach a quorum`, () => {
     const leader = (faults: readonly FaultSpec[]): number => {
       const outcome = outcomeOf(name, faults);
       return Number(outcome.leader ?? outcome.coordinator);
@@ -29,7 +29,7 @@ for (const name of ["raft", "zab", "multi-paxos", "flexible-paxos", "pig-paxos",
     assert.ok(leader([fault.isolation({ node: 0, at: 1 })]) > 0);
   });
 
-test("raft: nobody leads without a majority, and a term that a lonely candidate reached is not the group's", () => {
+test("raft: no leader is reported without a majority, and an isolated candidate's term is ignored", () => {
   const alone = outcomeOf("raft", [fault.isolation({ node: 2, at: 0.5 })]);
   assert.deepEqual([alone.leader, alone.term], [0, 1]);
   const dead = [fault.crash({ node: 0, at: 1 }), fault.crash({ node: 1, at: 1 })];

@@ -1,4 +1,4 @@
-/** Links that lose a message in thirty: what is lost is sent again as fast as it is lost, so nobody falls behind for good. */
+/** Checks that retransmission keeps up with 3% message loss, so that no node falls permanently behind. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -13,7 +13,7 @@ import { buildSystem } from "../system.ts";
 const LOGS = ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "fast-paxos", "zab", "mencius", "epaxos"];
 
 for (const name of LOGS)
-  test(`${name} serves nearly everybody in time`, () => {
+  test(`${name} completes over 99% of requests in time despite message loss`, () => {
     const protocol = protocolNamed(name);
     const system = buildSystem(protocol, {
       network: networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.1 }),

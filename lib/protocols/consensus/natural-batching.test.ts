@@ -1,4 +1,7 @@
-/** What gathered while the leader was busy leaves together: a batch without a delay means something alone. */
+/**
+ * Tests natural batching: even with no `batchDelay`, requests that arrive while the leader is busy share a
+ * batch.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../core/distributions.ts";
@@ -28,21 +31,22 @@ const meanLatency = (name: string, settings: object, rate: number): number => {
 };
 
 for (const name of ["raft", "multi-paxos"]) {
-  test(`${name}: 20,000 a second are carried by batches alone; one by one the leader could do 16,667`, () => {
-    // One by one: a request, two sends, two answers and a reply, 10 us each.
+  test(`${name}: batching sustains 20,000/s, above the unbatched limit of 16,667/s`, () => {
+    // Unbatched, an operation costs the leader six messages at 10 µs each: a request, two sends, two acks,
+    // and a reply.
     assert.ok(run(name, {}, 20_000).throughput < 17_000);
     const batched = run(name, { batchMax: 100 }, 20_000);
     assert.ok(Math.abs(batched.throughput / 20_000 - 1) < 0.03, `${batched.throughput}`);
     assert.ok(meanLatency(name, { batchMax: 100 }, 20_000) < 0.0015);
   });
 
-  test(`${name}: an idle leader waits for nobody`, () => {
+  test(`${name}: batching adds no latency when the leader is idle`, () => {
     const [one, many] = [1, 100].map((batchMax) => meanLatency(name, { batchMax }, 10));
     assert.ok(Math.abs(many / one - 1) < 1e-3, `${one} ${many}`);
   });
 }
 
-test("raft: what leaves together is written together", () => {
+test("raft: a batch takes a single disk write", () => {
   const storage = { disk: disk.fsync(deterministic(0)) };
   const [one, many] = [1, 100].map((batchMax) => run("raft", { batchMax, ...storage }, 15_000));
   assert.ok(many.diskWrites < 0.9 * one.diskWrites, `${many.diskWrites} of ${one.diskWrites}`);

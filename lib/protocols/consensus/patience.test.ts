@@ -1,43 +1,43 @@
-/** When messages are taken for lost: never while the own port is sending, and ever less often. */
+/** Tests retransmission timing: exponential backoff, suspended while the send queue is backed up. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Patience } from "./patience.ts";
 
 const IDLE = { backlog: () => 0 };
 
-/** At which of the next looks something is sent again, while all stands still. */
+/** Returns which of the next `looks` checks trigger a retransmission if there is no progress. */
 function dueAt(patience: Patience, looks: number, backlog = 0, delay = 0): number[] {
   return Array.from({ length: looks }, (_, i) => i + 1).filter(() =>
     patience.look(5, 9, { backlog: () => backlog, transferDelay: () => delay }, 0.1),
   );
 }
 
-test("after its least, then twice as late each time, and every sixteenth look at the latest", () => {
+test("retransmissions back off exponentially from the minimum, up to every sixteenth check", () => {
   for (const [least, expected] of [
     [1, [1, 2, 4, 8, 16, 32, 48]],
     [2, [2, 4, 8, 16, 32, 48]],
   ] as const) {
     const patience = new Patience(least);
-    assert.equal(patience.look(5, 9, IDLE, 0.1), false); // it has moved to 5
+    assert.equal(patience.look(5, 9, IDLE, 0.1), false); // Progress to index 5.
     assert.deepEqual(dueAt(patience, 50), expected);
   }
 });
 
-test("while the own port still sends for more than half a look, nothing is lost and no time counts", () => {
+test("the timeout is suspended while the send backlog exceeds half the check interval", () => {
   const patience = new Patience(2);
   patience.look(5, 9, IDLE, 0.1);
   assert.deepEqual(dueAt(patience, 20, 0.06), []);
   assert.deepEqual(dueAt(patience, 4, 0.04), [2, 4]);
 });
 
-test("slow transfers put off the first retransmission", () => {
+test("slow transfers delay the first retransmission", () => {
   const patience = new Patience(2);
   patience.look(5, 9, IDLE, 0.1);
   // Four transfers of 250 ms and half the timeout take 11 checks.
   assert.deepEqual(dueAt(patience, 40, 0, 0.25), [16, 32]);
 });
 
-test("any move begins patience anew, and where nothing is open nothing is late", () => {
+test("progress resets the timeout, and nothing is retransmitted when all work is complete", () => {
   const patience = new Patience(2);
   patience.look(5, 9, IDLE, 0.1);
   assert.deepEqual(dueAt(patience, 3), [2]);

@@ -10,7 +10,8 @@ export const quorumSetting = {
   min: 0,
   default: 0,
   tex: "q",
-  meaning: "nodes that must hold an entry before it commits, the leader among them; 0 is a majority",
+  meaning:
+    "number of nodes, including the leader, that must store an entry before it commits; 0 means a majority",
   source: "Lamport, The Part-Time Parliament, ACM TOCS 16(2), 1998",
 } as const satisfies NumberParameter;
 
@@ -19,8 +20,8 @@ export const headerBytesSetting = {
   min: 0,
   default: 64,
   tex: "h",
-  meaning: "bytes of every message in addition to the values it carries",
-  source: "own estimate: term or ballot, indices and framing",
+  meaning: "size of each message, excluding the values that it carries",
+  source: "Protolab's estimate for a term or ballot, log indices, and framing",
 } as const satisfies NumberParameter;
 
 export const initialLeaderSetting = {
@@ -28,7 +29,7 @@ export const initialLeaderSetting = {
   integer: true,
   min: 0,
   default: 0,
-  meaning: "node that runs for election at time 0",
+  meaning: "node that starts an election at time 0",
 } as const satisfies NumberParameter;
 
 export const batchMaxSetting = {
@@ -38,14 +39,14 @@ export const batchMaxSetting = {
   default: 1,
   tex: "B",
   meaning:
-    "largest number of operations in one message and one write; they gather while the leader is busy; 1 is no batching",
+    "maximum number of operations per message and per disk write; batches form while the leader is busy; 1 disables batching",
 } as const satisfies NumberParameter;
 
 export const batchDelaySetting = {
   dimension: "time",
   min: 0,
   default: 0,
-  meaning: "how long the leader waits to fill a batch; 0: it sends as soon as its processor is free",
+  meaning: "how long the leader waits for a batch to fill; with 0, it sends as soon as its CPU is free",
 } as const satisfies NumberParameter;
 
 export const pipelineSetting = {
@@ -53,7 +54,7 @@ export const pipelineSetting = {
   integer: true,
   min: 0,
   default: 0,
-  meaning: "limit of unanswered batches; 0 is unlimited, 1 is stop-and-wait",
+  meaning: "maximum number of unacknowledged batches in flight; 0 means unlimited, and 1 means stop-and-wait",
 } as const satisfies NumberParameter;
 
 export const heartbeatIntervalSetting = {
@@ -61,8 +62,8 @@ export const heartbeatIntervalSetting = {
   min: 0,
   default: 0,
   meaning:
-    "time between an idle leader's heartbeats, which also carry the commit index; 0 follows the longest round trip",
-  source: "own choice: max(50 ms, longest round trip)",
+    "interval between an idle leader's heartbeats, which also carry the commit index; 0 means 50 ms or the longest round trip, whichever is longer",
+  source: "Protolab's choice: max(50 ms, longest round trip)",
 } as const satisfies NumberParameter;
 
 /**
@@ -92,7 +93,7 @@ export function checkGroup(
   }
   if (2 * settings.quorum <= nodes) {
     throw new DomainError(
-      `${where}: quorum must be > nodes/2 = ${nodes / 2} so that any two quorums meet, got ${settings.quorum}`,
+      `${where}: quorum must be > nodes/2 = ${nodes / 2} so that any two quorums intersect, got ${settings.quorum}`,
     );
   }
   if (settings.initialLeader !== undefined && settings.initialLeader >= nodes) {

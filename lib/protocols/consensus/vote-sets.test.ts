@@ -24,7 +24,7 @@ import {
   union,
 } from "./vote-sets.ts";
 
-test("sets of nodes do what sets do, and of one set there is one value", () => {
+test("node sets behave like Set, and each set has a single representation", () => {
   const random = randomStreams(3).stream("test");
   const made = (nodes: Iterable<number>): NodeSet => [...nodes].reduce<NodeSet>(including, 0);
   for (let round = 0; round < 2000; round++) {
@@ -51,7 +51,7 @@ test("sets of nodes do what sets do, and of one set there is one value", () => {
   assert.equal(singleton(40), including(0, 40));
 });
 
-/** Of the protocols that answer by quorums: what a group of 101 needs for one write, and that it has no less. */
+/** Quorum-based protocols must work with a cluster too large for a 32-bit mask. */
 for (const name of [
   "raft",
   "multi-paxos",
@@ -61,7 +61,7 @@ for (const name of [
   "pig-paxos",
   "fast-paxos",
 ])
-  test(`${name} runs with 101 replicas: it answers while fifty are down, and not while fifty-one are`, () => {
+  test(`${name} with 101 replicas serves requests with 50 unreachable, but not with 51`, () => {
     const nodes = 101;
     const protocol = protocolNamed(name);
     const without = (down: number): number => {
@@ -78,7 +78,8 @@ for (const name of [
     assert.ok(without(majority(nodes)) < 20);
   });
 
-// Who is suspected is revoked one after another, which takes fifty of them long; and every command names its whole group.
+// These run without faults. Mencius would revoke 50 servers one at a time, and EPaxos sends a 101-entry
+// vector in every message.
 for (const name of ["mencius", "epaxos"])
   test(`${name} runs with 101 replicas`, () => {
     const protocol = protocolNamed(name);

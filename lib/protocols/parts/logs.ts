@@ -20,7 +20,7 @@ export const logSetting = {
   kind: "choice",
   choices: ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"],
   default: "raft",
-  meaning: "the protocol by which a group's nodes keep their log",
+  meaning: "consensus protocol that replicates each group's log",
 } as const;
 
 type WithLog = Readonly<Record<string, unknown>> & { readonly log: string; readonly replicas: number };

@@ -1,4 +1,4 @@
-/** A protocol whose nodes do nothing but hold parts: what each does must be what it does alone. */
+/** Wraps a protocol as the only part of an otherwise empty node. It must behave as it does on its own. */
 import type { ParameterTable } from "../../core/parameters.ts";
 import type { AnyProtocol, Context } from "../../simulation/protocol.ts";
 import type { PartAnswer } from "./part.ts";
@@ -6,7 +6,10 @@ import { type Holder, partIn, withParts } from "./with-parts.ts";
 
 type Ctx = Context<Record<string, string | number | boolean>, PartAnswer>;
 
-/** @param groups of which every node is a member, an operation going to that of its key; 0: one, and a node has no other */
+/**
+ * @param groups number of groups, each containing every node, with operations routed by key. With 0, there is
+ *   a single, untagged group.
+ */
 export function onlyPart(protocol: AnyProtocol, nodes = 3, groups = 0): AnyProtocol {
   const { name, title, source, promises, assumes, leavesOut, parameters, entry, answers } = protocol;
   const members = Array.from({ length: nodes }, (_, node) => node);

@@ -13,7 +13,7 @@ import { buildSystem } from "../system.ts";
 import { Calls, Group } from "./calls.ts";
 import { onlyPart } from "./only-part.fixture.ts";
 
-/** All that a run tells but for names. */
+/** Returns a run's results, excluding the internal messages that embedding adds. */
 function told(protocol: AnyProtocol) {
   const latencies: number[] = [];
   const system = buildSystem(protocol, {
@@ -32,20 +32,20 @@ function told(protocol: AnyProtocol) {
 }
 
 for (const name of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"])
-  test(`${name} as a part, or as one of several, does to the last digit what it does alone`, () => {
+  test(`${name} gives exactly the same results embedded as on its own, with or without group tags`, () => {
     const alone = told(protocolNamed(name));
     for (const groups of [0, 1])
       assert.deepEqual(told(onlyPart(protocolNamed(name), 3, groups)), alone, `${groups} groups`);
   });
 
-test("epaxos answers between messages to itself: as a part it sends as much, and takes as long within 2 %", () => {
+test("embedded epaxos, which replies between messages to itself, sends as many messages and has latency within 2%", () => {
   const [alone, part] = [told(protocolNamed("epaxos")), told(onlyPart(protocolNamed("epaxos")))];
   const total = ({ latencies }: typeof alone): number => latencies.reduce((sum, latency) => sum + latency, 0);
   assert.ok(Math.abs(part.sent / alone.sent - 1) < 0.002, `${part.sent} is not ${alone.sent}`);
   assert.ok(Math.abs(total(part) / total(alone) - 1) < 0.02, `${total(part)} is not ${total(alone)}`);
 });
 
-/** Eight groups on three nodes. */
+/** Runs eight Raft groups on three nodes. */
 function eight(options: Partial<SimulateOptions> = {}) {
   const protocol = onlyPart(protocolNamed("raft"), 3, 8);
   const network = networks.lan({ nodes: 3, rtt: ms(1), bandwidth: 1e9 });
@@ -54,23 +54,23 @@ function eight(options: Partial<SimulateOptions> = {}) {
   return simulateRun(protocol, system, load, { seed: 1, operations: 800, ...options });
 }
 
-test("messages of several groups are counted and sized by what they carry", () => {
+test("messages tagged with a group are counted and sized by their inner message", () => {
   const { messages, operations, utilisation } = eight();
   assert.equal(operations.ok, 800);
-  // Two followers each; at the end the last ones are on their way.
+  // Each operation goes to two followers. The last few are still in flight at the end.
   assert.ok(Math.abs(messages.byKind.append / 1600 - 1) < 0.05, `${messages.byKind.append}`);
-  // The leader's port: a thousand values of 1000 bytes a second to two followers, and little else.
+  // The leader's link carries 1000 values of 1000 bytes per second to each of two followers, and little else.
   assert.ok(Math.abs(Math.max(...utilisation.egress) / 0.016 - 1) < 0.25, `${utilisation.egress}`);
 });
 
-test("several groups: each has its own leader and timers, and diagrams name both", () => {
+test("each group has its own election and timers, which the trace distinguishes", () => {
   const { trace } = eight({ record: { from: 0, to: 1 } });
   assert.ok(trace?.messages.some(({ kind }) => kind === "requestVote"));
   const fired = new Set(trace?.marks.flatMap(({ label }) => (/election/i.test(label) ? [label] : [])));
   assert.ok(fired.size >= 8, [...fired].join());
 });
 
-test("a bug of the part's is caught by walks of what holds it, by the same invariant or claim", () => {
+test("random walks of the enclosing protocol catch a bug in an embedded one through its invariants and claims", () => {
   const outside = { raft: ["R4", "R9", "R10"], "multi-paxos": ["P3"], zab: ["Z5"] };
   for (const [name, ids] of Object.entries(outside))
     for (const id of ids) {
@@ -84,16 +84,16 @@ test("a bug of the part's is caught by walks of what holds it, by the same invar
     }
 });
 
-test("what the holder and its parts both have a name for is refused", () => {
+test("a name used by both the enclosing and the embedded protocol is rejected", () => {
   const raft = protocolNamed("raft");
   const messages = { ...raft.messages, replied() {} };
   assert.throws(() => onlyPart({ ...raft, messages }), {
     name: "DomainError",
-    message: "raft: messages must have other names than its parts', got replied",
+    message: "raft: messages must not reuse a name from an embedded protocol, got replied",
   });
 });
 
-/** A node that only notes what it sends. */
+/** Creates a caller whose context only records the destinations of its messages. */
 function asker() {
   const sent: NodeId[] = [];
   const ctx = {
@@ -105,7 +105,7 @@ function asker() {
   return { sent, ctx, calls: new Calls("unanswered", 1) };
 }
 
-test("a call goes to the leader that it is sent on to, and stays with it", () => {
+test("a call follows a redirect, and later calls go straight to that leader", () => {
   const { sent, ctx, calls } = asker();
   const group = new Group([4, 5, 6]);
   calls.ask(1, group, { kind: "first" }, ctx);
@@ -113,12 +113,12 @@ test("a call goes to the leader that it is sent on to, and stays with it", () =>
   assert.equal(calls.answered(1)?.again, false);
   calls.ask(2, group, { kind: "second" }, ctx);
   assert.deepEqual(sent, [4, 6, 6]);
-  // Two that name each other are not followed for ever.
+  // A redirect loop is followed only a limited number of times.
   for (let i = 0; i < 20; i++) calls.redirected(2, i % 2 === 0 ? 5 : 6, ctx);
   assert.equal(sent.length, 6);
 });
 
-test("a call without an answer goes to the next member, ever less often", () => {
+test("an unanswered call moves on to the next member, with exponential backoff", () => {
   const { sent, ctx, calls } = asker();
   calls.ask(1, new Group([4, 5, 6]), { kind: "first" }, ctx);
   const times: number[] = [];

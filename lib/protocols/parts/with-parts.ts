@@ -193,7 +193,9 @@ function tableForParts<T>(
   const names = new Set(protocols.flatMap((protocol) => Object.keys(protocol[table])));
   const both = [...names].find((name) => name in ((own[table] as object | undefined) ?? {}));
   if (both !== undefined)
-    throw new DomainError(`${own.name}: ${table} must have other names than its parts', got ${both}`);
+    throw new DomainError(
+      `${own.name}: ${table} must not reuse a name from an embedded protocol, got ${both}`,
+    );
   return Object.fromEntries([...names].map((name) => [name, entry(name)]));
 }
 

@@ -1,6 +1,6 @@
 /**
- * A server of a language model with continuous batching: requests join and leave between steps, a step with n requests takes W + H·n, and
- * each of them gets one token from it.
+ * An LLM server with continuous batching. Requests join and leave between steps. A step with n requests takes
+ * W + H·n and produces one token for each.
  */
 import { drawFrom } from "../../core/data-settings.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
@@ -10,7 +10,7 @@ import { defineProtocol } from "../define-protocol.ts";
 
 interface Request {
   readonly asked: Operation;
-  /** Tokens that it still needs. */
+  /** Number of tokens still to generate. */
   left: number;
 }
 
@@ -21,13 +21,18 @@ interface Server {
 }
 
 const parameters = {
-  base: { dimension: "time", above: 0, default: 0.008, meaning: "W, the part of a step that all share" },
-  each: { dimension: "time", min: 0, default: 0.0003, meaning: "H, time that a request adds to a step" },
-  most: { dimension: "one", integer: true, min: 1, default: 64, meaning: "requests that run together" },
-  answer: { kind: "distribution", dimension: "one", default: 200, meaning: "tokens of an answer" },
+  base: { dimension: "time", above: 0, default: 0.008, meaning: "W, the fixed time per step" },
+  each: {
+    dimension: "time",
+    min: 0,
+    default: 0.0003,
+    meaning: "H, the time that each request adds to a step",
+  },
+  most: { dimension: "one", integer: true, min: 1, default: 64, meaning: "maximum batch size" },
+  answer: { kind: "distribution", dimension: "one", default: 200, meaning: "number of tokens in a response" },
 } as const;
 
-/** Begins a step with as many requests as the batch holds. */
+/** Fills the batch from the queue and starts a step. */
 function step(server: Server, context: Context<ValuesOf<typeof parameters>, never>): void {
   const { base, each, most } = context.settings;
   server.running.push(...server.waiting.splice(0, most - server.running.length));
@@ -39,7 +44,7 @@ export const batchServer = defineProtocol({
   name: "batch-server",
   answers: "none",
   commits: false,
-  latencyTitle: "time to the whole answer",
+  latencyTitle: "time to last token",
   parameters,
   boot: (): Server => ({ waiting: [], running: [], tokens: 0 }),
   request(server, asked, context) {
@@ -62,11 +67,14 @@ export const batchServer = defineProtocol({
   messages: {},
   counts: ({ tokens }) => ({ tokens }),
   measures: {
-    firstToken: observed({ title: "time to first token", meaning: "from the request to its first token" }),
+    firstToken: observed({
+      title: "time to first token",
+      meaning: "time from a request's arrival to its first token",
+    }),
     tokenRate: {
       dimension: "rate",
-      title: "tokens a second",
-      meaning: "of all servers",
+      title: "tokens per second",
+      meaning: "total token throughput of all servers",
       of: (nodes, seconds) => counted.total("tokens")(nodes, seconds) / seconds,
     },
   },

@@ -7,7 +7,7 @@ import { batchServer } from "./batch-server.fixture.ts";
 
 const network = networks.lan({ nodes: 1, rtt: 0 });
 
-test("n users get n/(W + H·n) tokens a second", () => {
+test("n users get n/(W + H·n) tokens per second", () => {
   const [base, each] = [0.008, 0.0003];
   const system = batchServer({ network, base, each, answer: 200 });
   for (const n of [1, 8, 32]) {
@@ -17,13 +17,14 @@ test("n users get n/(W + H·n) tokens a second", () => {
       operations: 10 * n,
     });
     const [got, expected] = [run.own["tokenRate"], n / (base + each * n)];
-    // Between two answers of 200 tokens a user misses at most one step: 0.5 %.
+    // Between two responses of 200 tokens, a user misses at most one step, or 0.5%.
     assert.ok(Math.abs(got / expected - 1) < 0.01, `${n} users: ${got} tokens/s, expected ${expected}`);
   }
 });
 
-test("a first token takes the rest of a step and a whole one: p99 is 1.99 steps", () => {
-  // With H = 0 all steps are equal, and with 20 requests on average the server is never idle.
+test("time to first token is the rest of the current step plus a full step, so p99 is 1.99 steps", () => {
+  // With H = 0, all steps are equally long. With 20 requests in progress on average, the server is never
+  // idle.
   const system = batchServer({ network, base: "10 ms", each: 0, answer: 100 });
   const times: number[] = [];
   simulateRun(batchServer.protocol, system, workload.poisson(20), {

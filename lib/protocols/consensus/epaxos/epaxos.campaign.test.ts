@@ -1,15 +1,18 @@
-/** EPaxos under faults: interfering commands execute in one order, whatever fails; its known bugs do not pass. */
+/**
+ * Fuzzes EPaxos under faults. Interfering commands must execute in one order, and every mutant must be
+ * caught.
+ */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { epaxosMutants } from "./epaxos.mutants.ts";
 
-test("epaxos: 200,000 walks and 2,000 fault schedules without a violation, served again after each", () => {
+test("epaxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocolNamed("epaxos"), { walks: 160_000, schedules: 1600 });
-  // Only with five is there anything to try in a recovery.
+  // Recovery needs TryPreAccept only with five or more replicas.
   assertSafe(protocolNamed("epaxos"), { walks: 40_000, schedules: 400, nodes: 5 });
 });
 
-test("epaxos: every known bug is caught", () => {
+test("epaxos: every mutant is caught", () => {
   for (const mutant of epaxosMutants) assertCaught(mutant, { walks: 40_000, schedules: 500 });
 });

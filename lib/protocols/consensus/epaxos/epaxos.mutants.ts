@@ -74,21 +74,21 @@ export const epaxosMutants: readonly Mutant[] = [
   mutant(
     "E12",
     "short-trace-accepted-untried",
-    "optimised recovery",
+    "optimized recovery",
     { readTrace: () => "accept" },
     { nodes: 5 },
   ),
   mutant(
     "E13",
     "trial-ignores-conflicts",
-    "optimised recovery",
+    "optimized recovery",
     { verdict: () => "possible" },
     { nodes: 5, scenario: "epaxos-trial-refuted" },
   ),
   mutant(
     "E14",
     "open-taken-for-impossible",
-    "optimised recovery",
+    "optimized recovery",
     {
       verdict(node, instance, m) {
         const verdict = epaxosRules.verdict(node, instance, m);

@@ -1,4 +1,4 @@
-/** EPaxos by hand: message counts, latencies on constant links, and what interference costs. */
+/** Tests EPaxos against hand-computed message counts and latencies, with and without interference. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { quantile } from "simple-statistics";
@@ -31,7 +31,7 @@ function run(
   } = {},
 ) {
   const { keys = 1, clients = ["node 0"], operations = 200, reads = 0, fastVotes = "first" } = options;
-  // Jitter 0: every round trip takes 10 ms. The timer must not stir: patience is far above it.
+  // Without jitter, every round trip takes 10 ms. The long `patience` keeps timeouts from firing.
   const network = networks.lan({ nodes, rtt: ms(10) });
   const system = buildSystem(epaxos, { network, patience: 10, fastVotes });
   const commits: number[] = [];
@@ -52,23 +52,25 @@ test("without interference a command takes one round trip and 3(n − 1) message
   }
 });
 
-test("two that interfere at the same time cost one of them a second round trip; not where one named replica decides", () => {
-  // 400 writes a second to one key, at nodes 0 and 1 by chance: each meets another in flight within 5 ms.
+test("concurrent interfering commands take the slow path, except with three replicas and a named fast quorum", () => {
+  // 400 writes per second to one key, at node 0 or 1 at random, so each is within 5 ms of another.
   const options = { clients: ["node 0", "node 1"], operations: 2000 };
   const five = run(5, 400, options);
   const slow = five.commits.filter((commit) => commit > 0.015).length / five.commits.length;
   assert.ok(slow > 0.2, `${slow} of the commands were slow`);
   assert.ok(Number(five.result.outcome.slowCommits) > 0);
   for (const commit of five.commits) assert.ok(commit >= 0.01 - 1e-12);
-  // With three one other decides (SOSP 2013, §4.3.1): all commit in one round, and wait for what they come after at most.
+  // With three replicas, a single peer decides (SOSP 2013, §4.3.1), so every command commits on the fast
+  // path.
   const three = run(3, 400, { ...options, fastVotes: "named" });
   assert.equal(three.result.outcome.slowCommits, 0);
   assert.ok(Number(three.result.outcome.fastCommits) >= 2000);
-  // Where either may, its answer must be what the leader gave: else a recovery could not tell whose answer it went by.
+  // If either peer may form the quorum, its reply must match the leader's attributes, or recovery would be
+  // ambiguous.
   assert.ok(Number(run(3, 400, options).result.outcome.slowCommits) > 0);
 });
 
-test("two forced writes lie on the way, the leader's and that of those who answer first; a third where they are named", () => {
+test("the critical path has two fsyncs, or three with a named fast quorum", () => {
   const latency = (fastVotes: string): number[] => {
     const commits: number[] = [];
     const network = networks.lan({ nodes: 5, rtt: ms(1) });
@@ -84,7 +86,7 @@ test("two forced writes lie on the way, the leader's and that of those who answe
   assert.deepEqual(latency("named"), [16]);
 });
 
-test("a lost answer is not waited for, nor a slow one: others are as good", () => {
+test("using the first replies hides lost and slow ones", () => {
   const high = (given: Parameters<typeof buildSystem>[1]): number => {
     const commits: number[] = [];
     const load = workload.poisson(100, { keys: 1e6, clients: "node 0", timeout: 10 });
@@ -95,15 +97,16 @@ test("a lost answer is not waited for, nor a slow one: others are as good", () =
   const faults = [fault.loss({ probability: 0.01, at: 0, lasts: 1e5 })];
   for (const nodes of [3, 5]) {
     const took = high({ network: networks.lan({ nodes, rtt: ms(1) }), faults });
-    assert.ok(took < ms(2), `${took} s with one message in a hundred lost`);
+    assert.ok(took < ms(2), `${took} s with 1% message loss`);
   }
   const jitter = networks.lan({ nodes: 5, rtt: ms(10), jitter: 1 });
   const [first, named] = ["first", "named"].map((fastVotes) => high({ network: jitter, fastVotes }));
-  assert.ok(first < named / 2, `${first} s, ${named} s by named replicas`);
+  assert.ok(first < named / 2, `${first} s, and ${named} s with a named fast quorum`);
 });
 
-test("a command is committed after its rounds, and answered once what it comes after is executed", () => {
-  // EPaxos Revisited (NSDI 2021) tells the two apart; where nothing interferes they are one.
+test("a command commits after its rounds, but the reply waits for its dependencies to execute", () => {
+  // EPaxos Revisited (NSDI 2021) distinguishes commit from execution latency. Without interference, they are
+  // equal.
   const load = (keys: number) => workload.poisson(300, { keys, clients: ["node 0", "node 1", "node 2"] });
   const study = (keys: number) => {
     const network = networks.lan({ nodes: 5, rtt: ms(10) });
@@ -125,8 +128,9 @@ test("a command is committed after its rounds, and answered once what it comes a
   assert.ok(hot.answered > 1.2 * hot.committed, `${hot.answered} s, committed after ${hot.committed}`);
 });
 
-test("a fast quorum that is named is of the nearest; one that goes silent is replaced after one wait", () => {
-  // Node 0 tries both, and then commits with node 1, 10 ms away; when that stops, with node 2, 40 ms away.
+test("a named fast quorum uses the nearest peers, and replaces an unresponsive one after one timeout", () => {
+  // Node 0 probes both peers and then commits with node 1, 10 ms away. After that crashes, it uses node 2, 40
+  // ms away.
   const network = networks.fromMatrix({
     sites: ["a", "b", "c"],
     rtt: [
@@ -153,12 +157,12 @@ test("a fast quorum that is named is of the nearest; one that goes silent is rep
   assert.deepEqual([...new Set(commits.slice(-20))], [40]);
 });
 
-test("reads of one key do not interfere: none is slow, and none is numbered after another", () => {
+test("reads of the same key do not interfere with each other", () => {
   const clients = ["node 0", "node 1", "node 2"];
   const { result, commits } = run(5, 600, { clients, reads: 1, operations: 1000 });
   for (const commit of commits) assert.ok(Math.abs(commit - 0.01) < 1e-12, `${commit}`);
   assert.equal(result.outcome.slowCommits, 0);
-  // Where a tenth writes, a read meets few of them: most take one round trip, though nearly all meet a read.
+  // With 10% writes, most commands take one round trip, although nearly all overlap with a read.
   const mixed = run(5, 600, { clients, reads: 0.9, operations: 2000, fastVotes: "named" });
   const slow = mixed.commits.filter((commit) => commit > 0.015).length / mixed.commits.length;
   assert.ok(slow > 0.05 && slow < 0.5, `${slow} of the commands were slow`);
@@ -169,9 +173,9 @@ test("commands on different keys do not slow each other down", () => {
   assert.ok(Number(result.outcome.slowCommits) < 10);
 });
 
-test("a replica that is cut off asks ever less often", () => {
-  // Asked again after 1, 2, 4, 8 and 8 patiences of 100 ms, each up to one nudge later (50 to 150 ms): four or five times
-  // in three seconds. At equal pauses it would be twelve times at least.
+test("a partitioned replica retransmits with exponential backoff", () => {
+  // Retries come after 1, 2, 4, 8, and 8 timeouts of 100 ms, each delayed by up to one check (50 to 150 ms).
+  // That makes four or five in three seconds, compared with at least twelve without backoff.
   const { messages } = simulateRun(
     epaxos,
     buildSystem(epaxos, {
@@ -185,7 +189,7 @@ test("a replica that is cut off asks ever less often", () => {
   assert.ok(messages.sent === 2 * 5 || messages.sent === 2 * 6, `${messages.sent} messages`);
 });
 
-test("a replica that was down serves its own clients again, whatever the others have dropped meanwhile", () => {
+test("a restarted replica serves its clients again, even if its peers have dropped instances in the meantime", () => {
   for (const nodes of [3, 5])
     for (const down of [0, nodes - 1]) {
       const system = buildSystem(epaxos, {
@@ -193,7 +197,7 @@ test("a replica that was down serves its own clients again, whatever the others 
         disk: disk.fsync({ p50: ms(1), p99: ms(3) }),
         faults: [fault.crash({ node: down, at: 2, lasts: 0.5 })],
       });
-      // At all nodes: whoever is not served by its own replica is seen.
+      // Put clients at every node, so that any stuck replica shows up.
       const clients = Array.from({ length: nodes }, (_, node) => `node ${node}`);
       const { history } = simulateRun(
         epaxos,
@@ -201,14 +205,14 @@ test("a replica that was down serves its own clients again, whatever the others 
         workload.poisson(200, { keys: 5, clients, timeout: 2 }),
         { seed: 1, operations: 1600, history: "keep" },
       );
-      // Eight seconds of load: whoever asked a second before the end has had its answer, if it is to have one.
+      // The load lasts 8 s, so requests sent before 7 s have had time to complete.
       const later = history.filter(({ invoked }) => invoked > 5 && invoked < 7);
       assert.ok(later.length > 300);
       assert.deepEqual([...new Set(later.map(({ outcome }) => outcome))], ["ok"]);
     }
 });
 
-test("a value goes to each disk once: with the vote, or with a commit that came without one", () => {
+test("a value is written to each disk once, with the vote or, if there was none, with the commit", () => {
   const operation = { id: 0, kind: "write", key: 0, bytes: 1e6, client: 0, handle: 0 };
   const instance = { replica: 0, index: 0, operation, seq: 1, deps: [-1, -1, -1], ballot: 0, quorum: 0 };
   const bytes = (status: string, voted: number): number =>
@@ -223,26 +227,27 @@ test("a value goes to each disk once: with the vote, or with a commit that came 
   assert.equal(epaxos.recordBytes?.({ commits }, { headerBytes: 100 }), 1e6 + 2 * 112);
 });
 
-test("the fewest that may commit in one round meet every majority, and are the paper's up to seven", () => {
+test("the minimum fast quorum intersects every majority, and matches the paper up to seven replicas", () => {
   assert.deepEqual([3, 5, 7, 9].map(minFastQuorum), [2, 3, 5, 8]);
   for (let n = 1; n <= 30; n++) {
     const fast = minFastQuorum(n);
     const majority = (n >> 1) + 1;
-    // What is committed is known to a majority, so it meets every other; and somebody of it is left when a majority is.
+    // A fast quorum is at least a majority, and every majority contains a member of it other than the leader.
     assert.ok(fast >= majority && fast <= n, `${fast} of ${n}`);
     assert.ok(n < 3 || fast - 1 + majority > n - 1, `${fast} of ${n}`);
   }
 });
 
-test("fast quorums too small for the recovery are refused", () => {
+test("a fast quorum that is too small for recovery is rejected", () => {
   assert.throws(
     () => buildSystem(epaxos, { network: networks.lan({ nodes: 5, rtt: ms(1) }), fastQuorum: 2 }),
-    { message: "epaxos: fastQuorum must be >= 3 (or recovery could not decide) and <= nodes 5, got 2" },
+    { message: "epaxos: fastQuorum must be >= 3 (recovery is unsafe with fewer) and <= nodes 5, got 2" },
   );
 });
 
-thorough("behind a hot key every command takes some patiences, whatever the load", () => {
-  // On one key at all replicas, 20 ms apart; without holding back none of them was executed from 2000 a second on.
+thorough("on a hot key, latency is bounded by patience plus a few round trips, at any load", () => {
+  // All replicas write one key, 20 ms apart. Without holding requests back, nothing executes at 2000/s or
+  // more.
   const network = networks.lan({ nodes: 3, rtt: ms(20) });
   const clients = ["node 0", "node 1", "node 2"];
   for (const patience of few([0.03, 0.06, 0.12]))
@@ -255,21 +260,21 @@ thorough("behind a hot key every command takes some patiences, whatever the load
         {
           seed: 1,
           operations: rate,
-          maxEvents: 100 * rate, // or it would go on for ever where nothing is let go
+          maxEvents: 100 * rate, // Ends the run if held requests are never released.
           history: "keep",
           completion: (commit) => {
             longest.latency = Math.max(longest.latency, commit);
           },
         },
       );
-      // Held until the oldest is executed: it is a patience old, and all it waits for has been proposed by now: it, and
-      // then the new one, take two round trips and the wait for others that were proposed meanwhile.
+      // A request is held once the oldest command has waited for `patience`. That command and then the new
+      // one each need two round trips, plus the wait for commands proposed in the meantime.
       assert.ok(longest.latency < patience + 0.15, `${rate}/s, ${patience} s: ${longest.latency} s`);
       assert.ok(Number(result.outcome.heldBack) > rate / 20);
     }
 });
 
-test("with a patience longer than the run no more than some thousands wait for one another", () => {
+test("if patience is longer than the run, the limit on pending commands still bounds latency", () => {
   const commits: number[] = [];
   simulateRun(
     epaxos,
@@ -277,11 +282,11 @@ test("with a patience longer than the run no more than some thousands wait for o
     workload.poisson(5000, { keys: 1, clients: ["node 0", "node 1", "node 2"] }),
     { seed: 1, operations: 8000, maxEvents: 4e5, completion: (commit) => commits.push(commit) },
   );
-  // A thousand come in 0.2 s.
+  // It takes 0.2 s for 1000 commands to arrive.
   assert.ok(Math.max(...commits) < 0.5, `${Math.max(...commits)}`);
 });
 
-test("replicas compare the keys written lately, however many there are", () => {
+test("the invariant compares recently written keys, regardless of the total number of keys", () => {
   const state = (key: number, place: number) => ({ key, place, value: key, version: 1 });
   const replica = (id: number) => {
     const node = newNode(id, 3);
@@ -295,7 +300,7 @@ test("replicas compare the keys written lately, however many there are", () => {
   assert.ok(sameValues(a, b) && sameValues(b, a));
   for (const key of [3, 50, 99, 3]) {
     const written = a.store.get(key) as KeyState;
-    written.value = -5; // not what the other has
+    written.value = -5; // Differs from the other replica.
     a.writes++;
     markRecentlyWritten(a, written);
     assert.ok(!sameValues(a, b) && !sameValues(b, a), `key ${key}`);
@@ -308,8 +313,8 @@ test("replicas compare the keys written lately, however many there are", () => {
   assert.equal(new Set(a.stored.map(({ key }) => key)).size, 100);
 });
 
-test("where messages overtake one another nobody takes over from a leader that lives", () => {
-  // A later command is often heard of first, and the place before it is empty when a replica looks.
+test("reordered messages do not trigger recovery of a live leader's instances", () => {
+  // A later instance often arrives first, so the periodic check sees a gap in the log.
   const { messages, seen } = simulateRun(
     epaxos,
     buildSystem(epaxos, {
@@ -322,7 +327,7 @@ test("where messages overtake one another nobody takes over from a leader that l
   assert.ok(seen.includes("fastCommit"));
 });
 
-test("what every replica has executed is the least that any has told, whoever tells when", () => {
+test("executedEverywhere is the minimum of all replicas' reports, in any order", () => {
   const random = randomStreams(1).stream("told");
   const group = 7;
   const node = newNode(3, group);
@@ -336,5 +341,5 @@ test("what every replica has executed is the least that any has told, whoever te
     assert.deepEqual(node.executedEverywhere, least);
     if (least[0] > moves) moves = least[0];
   }
-  assert.ok(moves > 300, `only ${moves} of the first replica's`);
+  assert.ok(moves > 300, `only ${moves} of the first replica's instances were executed everywhere`);
 });

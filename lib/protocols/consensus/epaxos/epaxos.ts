@@ -202,11 +202,12 @@ function sendCommit(node: EPaxosNode, instance: Instance, to: NodeId, ctx: Ctx, 
  */
 export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPaxosDurable, EPaxosRules> = {
   name: "epaxos",
-  title: "EPaxos: leaderless consensus that orders only what interferes",
+  title: "EPaxos: leaderless consensus that orders only interfering commands",
   source: "Moraru, Andersen & Kaminsky, There Is More Consensus in Egalitarian Parliaments, SOSP 2013, §4",
-  promises: "interfering commands execute in one order everywhere; operations on a key are linearizable",
-  assumes: "messages are never forged; persisted records are durable",
-  leavesOut: "small fast quorums with more than seven replicas, thrifty sending, reconfiguration",
+  promises:
+    "interfering commands execute in the same order on all replicas; operations on a key are linearizable",
+  assumes: "messages are never forged; persisted records survive crashes",
+  leavesOut: "optimized fast quorums for more than seven replicas, thrifty mode, and reconfiguration",
   parameters,
   rules: epaxosRules,
   entry: "any",
@@ -221,7 +222,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
     const least = minFastQuorum(nodes);
     if (fastQuorum < least || fastQuorum > nodes)
       throw new DomainError(
-        `epaxos: fastQuorum must be >= ${least} (or recovery could not decide) and <= nodes ${nodes}, got ${fastQuorum}`,
+        `epaxos: fastQuorum must be >= ${least} (recovery is unsafe with fewer) and <= nodes ${nodes}, got ${fastQuorum}`,
       );
   },
   durable,

@@ -1,4 +1,7 @@
-/** EPaxos' execution against the definition: a command is executed as soon as all it may come after, however far, is committed. */
+/**
+ * Checks EPaxos execution against its definition: a command executes as soon as all of its possible
+ * transitive dependencies have committed.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../../../core/random.ts";
@@ -9,7 +12,7 @@ import { type Ctx, type Instance, instanceOf, interfere, newNode } from "./state
 const REPLICAS = 3;
 const EACH = 7;
 
-/** All these handlers ask of a context: nothing is answered, for the commands are of other replicas. */
+/** A minimal context. No replies are sent, because all commands belong to other replicas. */
 const ctx = {
   rules: epaxosRules,
   settings: { fastVotes: "first" },
@@ -17,7 +20,7 @@ const ctx = {
   barrier() {},
 } as unknown as Ctx;
 
-/** Dependencies at random, of some density; an instance comes after earlier ones of its own replica at most. */
+/** Draws random, sparse dependencies. Within its own replica, an instance depends only on earlier ones. */
 function drawDeps(draw: RandomStream, replica: number, index: number): number[] {
   return Array.from({ length: REPLICAS }, (_, other) =>
     draw.integer(3) === 0 ? draw.integer(other === replica ? index + 1 : EACH + 1) - 1 : -1,
@@ -26,14 +29,17 @@ function drawDeps(draw: RandomStream, replica: number, index: number): number[] 
 
 type Command = Instance["operation"];
 
-/** A write or a read of one of two keys, or now and then nothing. */
+/** Draws a read or write of one of two keys, or occasionally a no-op. */
 function drawOperation(draw: RandomStream, at: number): Command {
   if (draw.integer(8) === 0) return null;
   const kind = draw.integer(3) === 0 ? "read" : "write";
   return { id: at, key: draw.integer(4) === 0 ? 1 : 0, kind, bytes: 1, client: 0, handle: at };
 }
 
-/** What an instance comes after: those that interfere with it, and, as they may, all that are not known. */
+/**
+ * Returns an instance's possible direct dependencies: those that interfere, and those whose command is
+ * unknown.
+ */
 function before(at: number, deps: readonly number[], all: readonly Command[], known: ReadonlySet<number>) {
   const found: number[] = [];
   for (let replica = 0; replica < REPLICAS; replica++)
@@ -44,7 +50,7 @@ function before(at: number, deps: readonly number[], all: readonly Command[], kn
   return found;
 }
 
-/** All that an instance comes after, however far, itself among it: followed link by link, from nothing, each time. */
+/** Returns the transitive dependencies of `root`, including itself, by naive graph search. */
 function reached(root: number, of: (at: number) => readonly number[]): Set<number> {
   const seen = new Set([root]);
   for (const at of seen) for (const other of of(at)) seen.add(other);
@@ -53,18 +59,18 @@ function reached(root: number, of: (at: number) => readonly number[]): Set<numbe
 
 const nameOf = (at: number): [replica: number, index: number] => [at % REPLICAS, Math.floor(at / REPLICAS)];
 
-test("whatever order commits come in, what may be executed is, after each of them, and in the order of the definition", () => {
+test("in any commit order, commands execute as early as possible and in the defined order", () => {
   const draw = new RandomStream(1, 2, 3, 4);
   let [waited, mutual, freed] = [0, 0, 0];
   for (let seed = 0; seed < 400; seed++) {
     draw.restart(seed);
-    const node = newNode(REPLICAS, REPLICAS + 1); // a fourth replica, which leads none of them
+    const node = newNode(REPLICAS, REPLICAS + 1); // A fourth replica, which leads none of the commands.
     const all = Array.from({ length: REPLICAS * EACH }, (_, at) => at);
     const deps = all.map((at) => [...drawDeps(draw, ...nameOf(at)), -1]);
     const commands = all.map((at) => drawOperation(draw, at));
     const seqs = all.map(() => draw.integer(5));
     const committed = new Set<number>();
-    // Whose command is known, and so whom it does not concern: by its commit, or before that by what its leader asks.
+    // Instances whose command is known, either from the commit or from an earlier PreAccept.
     const known = new Set<number>();
     const executed: number[] = [];
     const isExecuted = new Set<number>();
@@ -84,7 +90,7 @@ test("whatever order commits come in, what may be executed is, after each of the
       const instance = instanceOf(node, ...nameOf(at)) as Instance;
       if (!commits) {
         instance.operation = commands[at];
-        if (commands[at] !== null) known.add(at); // nothing may still become a command
+        if (commands[at] !== null) known.add(at); // An uncommitted no-op may still become a real command.
         const before = executed.length;
         unblockIndependent(node, instance, ctx);
         freed += executed.length - before;
@@ -113,7 +119,8 @@ test("whatever order commits come in, what may be executed is, after each of the
     const after = all.map((one) => reached(one, (at) => before(at, deps[at], commands, known)));
     for (const [place, b] of executed.entries())
       for (const a of executed.slice(place + 1)) {
-        // `a` came later: `b` does not come after it, or each comes after the other and then numbers decide.
+        // `a` executed later, so either `b` does not depend on it, or they form a cycle ordered by sequence
+        // number.
         if (!after[b].has(a)) continue;
         assert.ok(after[a].has(b), `seed ${seed}: ${nameOf(b)} before ${nameOf(a)}`);
         const [[ra, ia], [rb, ib]] = [nameOf(a), nameOf(b)];
@@ -121,6 +128,6 @@ test("whatever order commits come in, what may be executed is, after each of the
         mutual++;
       }
   }
-  assert.ok(waited > 1000 && mutual > 1000, `${waited} waited, ${mutual} came after one another`);
+  assert.ok(waited > 1000 && mutual > 1000, `${waited} waited, ${mutual} were in a cycle`);
   assert.ok(freed > 50, `${freed} were executed as soon as a command was known`);
 });

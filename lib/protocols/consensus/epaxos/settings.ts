@@ -14,26 +14,26 @@ export const parameters = {
     default: 0,
     tex: "q_f",
     meaning:
-      "replicas, the command's leader among them, that commit in one round when they agree; 0 is the fewest: 2, 3, 5 of 3, 5, 7",
+      "number of replicas, including the command leader, that must agree to commit on the fast path; 0 means the minimum (2 of 3, 3 of 5, or 5 of 7)",
     source:
-      "Moraru et al., SOSP 2013, §4.3: F + floor((F + 1)/2) of n = 2F + 1; above 7 replicas 2·floor(n/2)",
+      "Moraru et al., SOSP 2013, §4.3: F + floor((F + 1)/2) for n = 2F + 1; 2·floor(n/2) for more than 7 replicas",
   },
   fastVotes: {
     kind: "choice",
     choices: ["first", "named"],
     default: "first",
     meaning:
-      "which replicas commit a command in one round. first: the first ones to answer, if they agree with its leader's attributes; the client is answered before the commit is on the disk. named: replicas chosen beforehand because they have been the fastest, if their answers are equal; the client is answered once the commit is on the disk",
+      "how the fast quorum is chosen. first: the first replicas to reply, which must match the command leader's attributes; the client gets its reply before the commit is durable. named: the historically fastest replicas, which must match each other; the client gets its reply after the commit is durable",
     source:
-      "the authors' code, which takes the first answers and answers before it syncs the commit (efficient/epaxos, src/epaxos/epaxos.go, handlePreAcceptReply); that they must equal the leader's is ours: otherwise a recovery could not decide",
+      "the authors' code uses the first replies and responds before it syncs the commit (efficient/epaxos, src/epaxos/epaxos.go, handlePreAcceptReply); Protolab also requires them to match the leader's attributes, which recovery depends on",
   },
   patience: {
     dimension: "time",
     min: 0,
     default: 0,
     meaning:
-      "time without progress after which a replica takes the slow path, resends, or takes over (below a round trip replicas keep taking over from each other, and no client may be served), and holds new commands back for old ones of their key; 0 is two longest round trips plus 20 ms",
-    source: "own choice",
+      "timeout after which a stalled command takes the slow path, is retransmitted, or is recovered, and after which a command blocked on dependencies holds back new ones on its key; below one round trip, recoveries can livelock; 0 means twice the longest round trip plus 20 ms",
+    source: "Protolab's choice",
   },
 } as const satisfies ParameterTable;
 

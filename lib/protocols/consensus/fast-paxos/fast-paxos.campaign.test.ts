@@ -1,4 +1,4 @@
-/** Fast Paxos under faults: the correct protocol never goes wrong, each of its known bugs is caught. */
+/** Fuzzes Fast Paxos under faults. The protocol must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -8,13 +8,13 @@ import { fastPaxosMutants } from "./fast-paxos.mutants.ts";
 
 const protocol = protocolNamed("fast-paxos");
 
-test("fast-paxos: 200,000 walks and 2,000 fault schedules without a violation, served again after each", () => {
+test("fast-paxos: 200,000 walks and 2,000 fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocol, { walks: 150_000, schedules: 1500 });
   assertSafe(protocol, { walks: 30_000, schedules: 300, nodes: 5 });
   assertSafe(protocol, { walks: 20_000, schedules: 200, nodes: 4, settings: { quorum: 4, fastQuorum: 3 } });
 });
 
-test("fast-paxos: a fast quorum too small, allowed as unsafe, goes wrong", () => {
+test("fast-paxos: an undersized fast quorum, allowed by unsafe, violates safety", () => {
   const settings = { fastQuorum: 3, unsafe: true };
   const { walks } = campaign(protocol, {
     walks: 20_000,
@@ -26,10 +26,12 @@ test("fast-paxos: a fast quorum too small, allowed as unsafe, goes wrong", () =>
   assert.equal(walks.violation?.kind, "claim");
 });
 
-/** Without no-ops nothing wrong is decided, only nothing more: seen by who is served after a schedule. */
+/**
+ * Omitting no-ops breaks only liveness, which shows up when service does not resume after a fault schedule.
+ */
 const BY_SCHEDULES: readonly string[] = ["FP15"];
 
-test("fast-paxos: every bug that can show itself is caught", () => {
+test("fast-paxos: every detectable mutant is caught", () => {
   assert.ok(fastPaxosMutants.length >= 16);
   for (const mutant of fastPaxosMutants) {
     const timed = BY_SCHEDULES.includes(mutant.id);

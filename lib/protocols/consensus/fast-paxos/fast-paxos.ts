@@ -189,10 +189,10 @@ function checkFast(settings: Settings, nodes: number): void {
   if (beat >= min) fail(`heartbeatInterval must be < electionTimeoutMin ${min} s, got ${beat} s`);
   if (unsafe) return;
   if (2 * quorum <= nodes)
-    fail(`quorum must be > nodes/2 = ${nodes / 2} so that any two quorums meet, got ${quorum}`);
+    fail(`quorum must be > nodes/2 = ${nodes / 2} so that any two quorums intersect, got ${quorum}`);
   if (quorum + 2 * fastQuorum <= 2 * nodes)
     fail(
-      `quorum + 2 fastQuorum must be > 2 nodes = ${2 * nodes} so that any two fast quorums meet within any quorum, got ${quorum} and ${fastQuorum}`,
+      `quorum + 2 fastQuorum must be > 2 nodes = ${2 * nodes} so that any two fast quorums and any classic quorum intersect, got ${quorum} and ${fastQuorum}`,
     );
 }
 
@@ -212,11 +212,11 @@ export const fastPaxos: Protocol<
   FastPaxosRules
 > = {
   name: "fast-paxos",
-  title: "Fast Paxos: clients' nodes propose past the coordinator",
+  title: "Fast Paxos: nodes propose directly to the acceptors, bypassing the coordinator",
   source: "Lamport, Fast Paxos, Distributed Computing 19(2), 2006",
   promises: "no two nodes learn different values for a slot; operations are linearizable",
-  assumes: "messages are never forged; persisted records are durable",
-  leavesOut: "uncoordinated recovery, snapshots",
+  assumes: "messages are never forged; persisted records survive crashes",
+  leavesOut: "uncoordinated recovery and snapshots",
   parameters,
   rules: fastPaxosRules,
   entry: "any",

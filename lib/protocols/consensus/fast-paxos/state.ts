@@ -25,7 +25,7 @@ export const parameters = {
     default: 0,
     tex: "q_c",
     meaning:
-      "nodes that must promise, and that must accept in a classic round, the coordinator among them; 0 is a majority",
+      "classic quorum size: number of nodes, including the coordinator, needed in phase 1 and in a classic round; 0 means a majority",
     source: SOURCE,
   },
   fastQuorum: {
@@ -35,19 +35,19 @@ export const parameters = {
     default: 0,
     tex: "q_f",
     meaning:
-      "nodes that must accept the same value in a fast round; 0 is the least allowed: ceil(3n/4) where the other is a majority",
+      "number of nodes that must accept the same value in a fast round; 0 means the smallest safe size, which is ceil(3n/4) with majority classic quorums",
     source: SOURCE,
   },
-  initialLeader: { ...initialLeaderSetting, meaning: "first coordinator" },
+  initialLeader: { ...initialLeaderSetting, meaning: "node that starts as the coordinator" },
   headerBytes: headerBytesSetting,
   heartbeatInterval: {
     ...heartbeatIntervalSetting,
     meaning:
-      "time after which the coordinator reopens its fast round and lost proposals are searched for; 0 follows the longest round trip",
+      "interval at which the coordinator announces its fast round and nodes check for lost proposals; 0 derives it from the longest round trip",
   },
   electionTimeoutMin: multiPaxosParameters.electionTimeoutMin,
   electionTimeoutMax: multiPaxosParameters.electionTimeoutMax,
-  unsafe: { kind: "boolean", default: false, meaning: "allow quorums that do not meet" },
+  unsafe: { kind: "boolean", default: false, meaning: "allow quorums that do not intersect" },
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

@@ -84,7 +84,7 @@ export const flexiblePaxosMutants: readonly Mutant[] = [
       ...FOUR_NODES,
       kind: "equivalent",
       reason:
-        "quorums that meet meet either way round; they differ only in which answers are waited for, and when",
+        "swapped quorums still intersect, so only the number of replies that each phase waits for changes",
     },
   ),
 ];

@@ -1,4 +1,6 @@
-/** Flexible Paxos by hand: what a small replication quorum buys, and what its leader changes cost. */
+/**
+ * Tests the Flexible Paxos trade-off: a small replication quorum speeds up commits but makes failover harder.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -22,24 +24,24 @@ test("a commit waits for the q2 - 1 nearest followers: 10, 20, 30, 40 ms for q2 
       completion: (commit) => latencies.push(commit),
     });
     for (const latency of latencies) assert.ok(Math.abs(latency - (quorum - 1) * 0.01) < 1e-9, `${latency}`);
-    // The messages are those of Multi-Paxos: every node is sent every slot.
+    // As in Multi-Paxos, the leader still sends to every node.
     assert.equal(messages.byKind.prepare, 4);
   }
 });
 
-test("the quorum not stated is the least that meets the other; a majority where neither is", () => {
+test("an omitted quorum defaults to the smallest that intersects the other, and q2 to a majority if both are omitted", () => {
   const quorums = (nodes: number, given: Record<string, number>) => {
     const { settings } = buildSystem(protocol, { network: networks.lan({ nodes, rtt: ms(1) }), ...given });
     return [settings.prepareQuorum, settings.quorum];
   };
   assert.deepEqual(quorums(5, {}), [3, 3]);
-  assert.deepEqual(quorums(4, {}), [2, 3]); // §4: q1 of n/2 suffices
+  assert.deepEqual(quorums(4, {}), [2, 3]); // A q1 of n/2 is enough (§4).
   assert.deepEqual(quorums(4, { quorum: 2 }), [3, 2]);
   assert.deepEqual(quorums(7, { prepareQuorum: 6 }), [6, 2]);
   assert.deepEqual(quorums(1, {}), [1, 1]);
 });
 
-test("with q1 = 4 of 5 a leader that stops is replaced while four nodes live, and not with three", () => {
+test("with q1 = 4 of 5, failover succeeds with four live nodes but not with three", () => {
   const served = (down: readonly number[]): number => {
     const faults = down.map((node) => fault.crash({ node, at: 1, lasts: 100 }));
     const lan = networks.lan({ nodes: 5, rtt: ms(1) });
@@ -55,15 +57,15 @@ test("with q1 = 4 of 5 a leader that stops is replaced while four nodes live, an
   };
   assert.ok(served([0]) > 100);
   assert.equal(served([0, 4]), 0);
-  assert.ok(served([3, 4]) > 100, "replication itself needs two of five");
+  assert.ok(served([3, 4]) > 100, "replication alone needs only two of five");
 });
 
-test("quorums that do not meet are refused, unless called unsafe", () => {
+test("quorums that do not intersect are rejected unless unsafe is set", () => {
   const refuse = (given: Record<string, unknown>, message: string): void =>
     assert.throws(() => buildSystem(protocol, { network, ...given }), { message });
   refuse(
     { quorum: 2, prepareQuorum: 3 },
-    "flexible-paxos: quorum + prepareQuorum must be > members 5 so that any two quorums meet (unsafe allows it), got 2 and 3",
+    "flexible-paxos: quorum + prepareQuorum must be > members 5 so that the quorums of the two phases intersect (set unsafe to allow it), got 2 and 3",
   );
   refuse({ quorum: 6 }, "flexible-paxos: quorum must be <= members 5, got 6");
   refuse({ prepareQuorum: 6 }, "flexible-paxos: prepareQuorum must be <= members 5, got 6");

@@ -41,7 +41,7 @@ const parameters = {
     default: 0,
     tex: "q_2",
     meaning:
-      "nodes that must accept a value, the leader among them; 0 is a majority, or what a stated prepareQuorum leaves",
+      "phase 2 quorum size: number of nodes, including the leader, that must accept a value; 0 means a majority or, if prepareQuorum is set, the smallest size that intersects it",
     source: SOURCE,
   },
   prepareQuorum: {
@@ -50,13 +50,14 @@ const parameters = {
     min: 0,
     default: 0,
     tex: "q_1",
-    meaning: "nodes whose promise a new leader needs; 0 is the least that meets every quorum of phase 2",
+    meaning:
+      "phase 1 quorum size: number of promises that a new leader needs; 0 means the smallest size that intersects every phase 2 quorum",
     source: SOURCE,
   },
   unsafe: {
     kind: "boolean",
     default: false,
-    meaning: "allow quorums that do not meet",
+    meaning: "allow quorums that do not intersect",
   },
 } as const;
 
@@ -74,7 +75,7 @@ function checkFlexible(settings: Settings, nodes: number): void {
   }
   if (quorum + prepareQuorum <= members && !unsafe)
     throw new DomainError(
-      `flexible-paxos: quorum + prepareQuorum must be > members ${members} so that any two quorums meet (unsafe allows it), got ${quorum} and ${prepareQuorum}`,
+      `flexible-paxos: quorum + prepareQuorum must be > members ${members} so that the quorums of the two phases intersect (set unsafe to allow it), got ${quorum} and ${prepareQuorum}`,
     );
 }
 
@@ -95,10 +96,10 @@ export const flexiblePaxos: Protocol<
 > = {
   ...multiPaxos,
   name: "flexible-paxos",
-  title: "Flexible Paxos: quorums of different sizes for leader change and replication",
+  title: "Flexible Paxos: separate quorum sizes for leader election and replication",
   source: SOURCE,
-  promises: "those of Multi-Paxos while any two quorums of different phases meet",
-  leavesOut: "quorums that are not defined by their size",
+  promises: "the same as Multi-Paxos, as long as every phase 1 quorum intersects every phase 2 quorum",
+  leavesOut: "quorum systems that are not defined by size alone, such as grids",
   parameters,
   derive(settings, facts) {
     const members = settings.members || facts.nodes;

@@ -1,4 +1,7 @@
-/** Mencius' cost, computed by hand: messages an operation, the farthest round trip, an even load, a failure. */
+/**
+ * Tests Mencius against hand-computed message counts and latencies, and checks load balance and failure
+ * handling.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { quantile } from "simple-statistics";
@@ -32,8 +35,8 @@ function run(operations: number, at: string, given: Record<string, unknown>, rea
   return { result, latencies };
 }
 
-test("mencius: an operation costs suggest, accept and learn for each other server, whoever is asked", () => {
-  // One beat in a thousand seconds: nothing else is sent, and skips ride along with the answers.
+test("mencius: an operation costs a suggest, an accept, and a learn per peer, at any server", () => {
+  // Heartbeats are 1000 s apart and skips are piggybacked on replies, so no other messages are sent.
   const quiet = { skipDelay: 1000, suspectAfter: 5000 };
   for (const nodes of [1, 2, 3, 5, 7]) {
     for (const at of ["node 0", `node ${nodes - 1}`]) {
@@ -44,7 +47,7 @@ test("mencius: an operation costs suggest, accept and learn for each other serve
   }
 });
 
-test("mencius: every server must say what it skipped: a commit takes the farthest round trip, not the quorum's", () => {
+test("mencius: a commit takes the round trip to the farthest server, because every server must report its skips", () => {
   const network = networks.star({ rtts: [10, 20, 30, 40].map(ms) });
   const expect = (name: string, first: number, others: number): void => {
     const protocol = protocolNamed(name);
@@ -59,11 +62,11 @@ test("mencius: every server must say what it skipped: a commit takes the farthes
       assert.ok(Math.abs(latency - (i === 0 ? first : others)) < 1e-12, `${name}: ${latency}`);
     assert.equal(latencies.length, 5);
   };
-  expect("mencius", 0.02, 0.04); // nothing comes before slot 0
-  expect("zab", 0.02, 0.02); // a quorum of three of five: the second nearest
+  expect("mencius", 0.02, 0.04); // Slot 0 has no earlier slots to wait for.
+  expect("zab", 0.02, 0.02); // A quorum of three needs only the second-nearest peer.
 });
 
-test("mencius: a server writes beside the others, or by setting before them; a read costs as much", () => {
+test("mencius: the owner's fsync overlaps with replication unless writeFirst is set, for both reads and writes", () => {
   const slow = { disk: disk.fsync(deterministic(ms(3))), skipDelay: 1000, suspectAfter: 5000 };
   for (const [writeFirst, expected] of [
     [false, 0.013],
@@ -74,8 +77,9 @@ test("mencius: a server writes beside the others, or by setting before them; a r
         assert.ok(Math.abs(latency - expected) < 1e-12, `${latency}`);
 });
 
-test("mencius: a server that is asked seldom writes beside the others too, however many slots they use", () => {
-  // 20,000 slots a second pass while a disk takes 3 ms; of the first, before anything is known of the disk, it may be later.
+test("mencius: a mostly idle server's fsync also overlaps with replication, however many slots the others use", () => {
+  // About 20,000 slots pass per second, and an fsync takes 3 ms. The first 0.1 s is excluded, since no slots
+  // are reserved yet.
   const network = lan(3);
   const system = buildSystem(mencius, { network, disk: disk.fsync(deterministic(ms(3))) });
   const { history } = simulateRun(
@@ -86,12 +90,12 @@ test("mencius: a server that is asked seldom writes beside the others too, howev
   );
   const seldom = history.filter(({ client, invoked }) => client === 50 && invoked > 0.1 && invoked < 0.9);
   assert.ok(seldom.length > 50);
-  // A write takes up to two turns of the disk where others are under way; a third would be its own before it sends.
+  // A write on a busy disk can take two fsyncs. Writing before sending would add a third.
   for (const { invoked, completed } of seldom)
     assert.ok(completed - invoked < 0.0165 + 1e-9, `${completed - invoked}`);
 });
 
-test("mencius: with clients everywhere all processors do the same work, where Zab's leader does the most", () => {
+test("mencius: with clients at every node, CPU load is even, whereas Zab's leader is the busiest", () => {
   const load = workload.poisson(2000, { clients: everyNode(5) });
   const busiest = (name: string): number => {
     const protocol = protocolNamed(name);
@@ -102,12 +106,12 @@ test("mencius: with clients everywhere all processors do the same work, where Za
     }).utilisation;
     return Math.max(...utilisation) / (utilisation.reduce((sum, u) => sum + u, 0) / 5);
   };
-  // An operation is taken in 1 + 3·4 times, as messages or as a request: evenly, or 1 + 4 of them by Zab's leader.
+  // An operation causes 1 + 3·4 receives. Mencius spreads them evenly, but Zab's leader handles 1 + 4.
   assert.ok(busiest("mencius") < 1.05, `${busiest("mencius")}`);
   assert.ok(busiest("zab") > 1.7, `${busiest("zab")}`);
 });
 
-test("mencius: a server that stays down stops the others until it is suspected and its slots are revoked", () => {
+test("mencius: a crashed server blocks the others until it is suspected and its slots are revoked", () => {
   const crash = {
     fault: "crash",
     node: 2,
@@ -129,34 +133,35 @@ test("mencius: a server that stays down stops the others until it is suspected a
   assert.ok(history.every((row) => row.outcome === "ok"));
   for (const { at, took } of latencies) {
     if (at < 0.98) assert.ok(Math.abs(took - 0.01) < 1e-9, `${took} at ${at}`);
-    // It is suspected at the beat after `suspectAfter`, and its slots are revoked at one of the others'; two round trips.
+    // Allow for `suspectAfter`, one heartbeat each to suspect and to start revoking, and the revocation's
+    // round trips.
     else assert.ok(took < suspectAfter + 2 * 0.05 + 0.035, `${took} at ${at}`);
     if (at > 1 + suspectAfter + 0.15) assert.ok(took < 0.035, `${took} at ${at}`);
   }
   assert.ok(Math.max(...latencies.map(({ took }) => took)) > suspectAfter - 0.07);
 });
 
-test("mencius: settings that cannot be are refused with both values named", () => {
+test("mencius: invalid settings are rejected with a message that names both values", () => {
   const refuse = (given: Record<string, unknown>, message: string): void =>
     assert.throws(() => buildSystem(mencius, { network: lan(5), ...given }), { message });
-  refuse({ quorum: 2 }, "mencius: quorum must be > nodes/2 = 2.5 so that any two quorums meet, got 2");
+  refuse({ quorum: 2 }, "mencius: quorum must be > nodes/2 = 2.5 so that any two quorums intersect, got 2");
   refuse({ skipDelay: 0.2, suspectAfter: 0.1 }, "mencius: skipDelay must be < suspectAfter 0.1 s, got 0.2 s");
 });
 
-test("mencius: a server that is asked again suggests nothing anew", () => {
-  // Until server 2 is suspected nothing is executed, and each of the others is asked every 15 ms.
+test("mencius: a client's retry does not cause another suggestion", () => {
+  // Nothing executes until server 2 is suspected, so each of the others gets a retry every 15 ms.
   const faults = [fault.crash({ node: 2, at: 0.5, lasts: 100 })];
   const system = buildSystem(mencius, { network: lan(3), faults });
   const load = workload.deterministic(50, { clients: "node 0", retry: ms(5), timeout: 60 });
   const { messages, operations } = simulateRun(mencius, system, load, { seed: 1, operations: 100 });
-  // Two servers suggest it, to two others; what is suggested again after a watch, or was asked of server 2, is in the rest.
+  // Two servers each suggest to two peers. The margin covers retransmissions and requests sent to server 2.
   const perOperation = messages.byKind.suggest / operations.issued;
-  assert.ok(perOperation < 6, `${perOperation} messages for an operation`);
+  assert.ok(perOperation < 6, `${perOperation} messages per operation`);
 });
 
 /**
- * Median latencies at 40/s, asked everywhere over 90, 150 and 230 ms: in the 10 s before a fault, and between two moments.
- * Clients of B, where the faults are, stay there and do not count.
+ * Returns the median latency in the 10 s before a fault and between times `from` and `to`. The load is 40/s
+ * over three sites, 90, 150, and 230 ms apart. Clients at site B, where the faults occur, are excluded.
  */
 function mediansUnder(faulty: FaultSpec, from: number, to: number): { before: number; during: number } {
   const rtt = [
@@ -179,21 +184,22 @@ function mediansUnder(faulty: FaultSpec, from: number, to: number): { before: nu
   return { before: median(0, 10), during: median(from, to) };
 }
 
-test("mencius: what was lost is asked for after a round trip or two, not after a suspicion", () => {
+test("mencius: a lost message is fetched within a round trip or two, without waiting for a suspicion", () => {
   const { before, during } = mediansUnder(fault.loss({ probability: 0.05, at: 10, lasts: 5 }), 10, 15);
-  // One in twenty messages lost, some are awaited by most operations; a suspicion takes 2 s.
+  // At 5% loss, most operations wait for some lost message. A suspicion would take 2 s.
   assert.ok(during < 3 * before, `${during} s, ${before} s before`);
 });
 
-test("mencius: the others go on without a server that hears nobody, though it lives", () => {
+test("mencius: the others make progress without a server that can send but not receive", () => {
   const deaf = fault.isolation({ node: 1, way: "in", at: 10, lasts: 30 });
-  // It is heard, so that it takes twice as long until it is suspected, 4.2 s.
+  // Its heartbeats still arrive, so suspecting it takes twice as long (4.2 s).
   const { before, during } = mediansUnder(deaf, 15, 25);
   assert.ok(during < 3 * before, `${during} s, ${before} s before`);
 });
 
-test("what is slow is not sent again and again: values of 1 MB go through at two thirds of the bandwidth", () => {
-  // 80 ms a copy at 100 Mbit/s, two copies an operation, 4 operations a second; answers take another 100 ms.
+test("slow transfers are not retransmitted: 1 MB values get through at two thirds of the bandwidth", () => {
+  // Each copy takes 80 ms at 100 Mbit/s, with two copies per operation and 4 operations per second. Replies
+  // take another 100 ms.
   const network = networks.lan({ nodes: 3, rtt: ms(100), bandwidth: Mbps(100) });
   for (const name of ["raft", "multi-paxos", "zab", "mencius", "epaxos"]) {
     const protocol = protocolNamed(name);
@@ -206,8 +212,9 @@ test("what is slow is not sent again and again: values of 1 MB go through at two
   }
 });
 
-test("mencius: a server that crashes twice in a row still has what others dropped because it had it", () => {
-  // In this schedule a server stopped again before it had gone through its log: a slot was chosen anew, as a no-op.
+test("mencius: a server that crashes twice in a row keeps the slots that its peers dropped", () => {
+  // In this schedule, a server crashes again before replaying its log. If it lost its progress, a chosen slot
+  // would be decided again as a no-op.
   const part = {
     protocol: "mencius",
     mutant: null,

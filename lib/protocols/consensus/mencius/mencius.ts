@@ -155,12 +155,13 @@ function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Setting
 export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, MenciusDurable, MenciusRules> =
   {
     name: "mencius",
-    title: "Mencius: a log whose slots belong to the servers in turn",
+    title: "Mencius: multi-leader Paxos with log slots assigned round-robin",
     source:
       "Mao, Junqueira & Marzullo, Mencius: Building Efficient Replicated State Machines for WANs, OSDI 2008, §4",
-    promises: "servers execute the same operations in one order; operations are linearizable",
-    assumes: "messages are never forged; persisted records are durable",
-    leavesOut: "out-of-order execution of commutable operations, the bound α, snapshots sent to servers",
+    promises: "all servers execute the same operations in the same order; operations are linearizable",
+    assumes: "messages are never forged; persisted records survive crashes",
+    leavesOut:
+      "out-of-order execution of commutable operations, the bound α on unannounced skips, and snapshot transfer",
     parameters,
     rules: menciusRules,
     entry: "any",

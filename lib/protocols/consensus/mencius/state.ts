@@ -25,7 +25,7 @@ export const parameters = {
     default: 0,
     tex: "\\tau",
     meaning:
-      "time between a server's reports of skipped slots, which also show that it is alive; 0 is 50 ms or the longest round trip",
+      "interval between a server's heartbeats, which also announce its skipped slots; 0 means 50 ms or the longest round trip, whichever is longer",
     source: "Mao et al., OSDI 2008, §4.4, Accelerator 1, and §7 (τ = 50 ms)",
   },
   suspectAfter: {
@@ -33,8 +33,8 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time without a message after which a server is suspected; 0 is four skip delays plus five round trips",
-    source: "own choice",
+      "time without a message after which a server is suspected of having failed; 0 means 4 times skipDelay plus 5 times the longest round trip",
+    source: "Protolab's choice",
   },
   revokeAhead: {
     dimension: "one",
@@ -43,16 +43,16 @@ export const parameters = {
     default: 128,
     tex: "\\beta",
     meaning:
-      "slots of a suspected server that are revoked ahead of the revoking server's own next slot; twice as many at a time",
+      "how many log slots ahead of its own next slot a server keeps a suspected server's slots revoked; each revocation reaches twice this far",
     source: "Mao et al., OSDI 2008, §4.4, Optimization 3 (their β is 100,000)",
   },
   writeFirst: {
     kind: "boolean",
     default: false,
     meaning:
-      "whether a server writes its suggestion to its own disk before sending it; false: it writes in parallel with the others, like a Raft leader",
+      "whether a server persists its suggestion before sending it; if false, it writes to disk in parallel with replication, like a Raft leader",
     source:
-      "own choice; true is what the Mencius of EPaxos' authors does (efficient/epaxos, src/mencius/mencius.go, handlePropose)",
+      "Protolab's choice; the EPaxos authors' Mencius implementation persists first (efficient/epaxos, src/mencius/mencius.go, handlePropose)",
   },
 } as const satisfies ParameterTable;
 

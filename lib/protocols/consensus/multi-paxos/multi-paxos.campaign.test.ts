@@ -1,4 +1,4 @@
-/** Multi-Paxos under faults: the correct protocol never goes wrong, each of its known bugs is caught. */
+/** Fuzzes Multi-Paxos under faults. The protocol must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -8,11 +8,11 @@ import { multiPaxosOnRequest } from "./multi-paxos.ts";
 
 const protocol = protocolNamed("multi-paxos");
 
-test("multi-paxos: walks and fault schedules without a violation, served again after each", () => {
+test("multi-paxos: walks and fault schedules find no violation, and service always resumes", () => {
   assertSafe(protocol, { walks: 120_000, schedules: 1000 });
 });
 
-test("multi-paxos: groups change and states move without a violation", () => {
+test("multi-paxos: reconfiguration and snapshot transfer cause no violation", () => {
   const changing = { ...protocol, sometimes: multiPaxosOnRequest as typeof protocol.sometimes };
   assertSafe(changing, { walks: 40_000, schedules: 500, settings: { alpha: 3, keep: 2 } });
   assertSafe(changing, {
@@ -25,10 +25,13 @@ test("multi-paxos: groups change and states move without a violation", () => {
   assertSafe({ ...protocol, sometimes: {} }, { walks: 20_000, schedules: 250, settings: batched });
 });
 
-/** Bugs that walks cannot see, or not soon: a register hides a repeated write, and nothing wrong is decided without no-ops. */
+/**
+ * Mutants that need fault schedules. A register tends to hide a repeated write, and omitting no-ops breaks
+ * only liveness.
+ */
 const BY_SCHEDULES: readonly string[] = ["M4", "M7"];
 
-test("multi-paxos: every bug that can show itself is caught", () => {
+test("multi-paxos: every detectable mutant is caught", () => {
   assert.ok(multiPaxosMutants.length >= 24);
   for (const mutant of multiPaxosMutants) {
     const timed = BY_SCHEDULES.includes(mutant.id);

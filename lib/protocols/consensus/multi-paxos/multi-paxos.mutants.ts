@@ -91,7 +91,7 @@ export const multiPaxosMutants: readonly Mutant[] = [
       kind: "scripted",
       scenario: "multi-paxos-stale-vote",
       reason:
-        "one node must lead twice and propose two values in a slot, which takes a crash before its own write is durable",
+        "the same node must lead twice and propose two values in one slot, which requires a crash before its own write is durable",
     },
   ),
   mutant("P16", "count-duplicate-votes", { addVote: addMessage }, FIVE_NODES),

@@ -1,4 +1,6 @@
-/** Multi-Paxos by hand: how long a takeover takes, what a new group costs, how many messages an election needs. */
+/**
+ * Tests Multi-Paxos against hand-computed values for failover time, reconfiguration, and election messages.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -24,9 +26,9 @@ function run(
   return { ...result, history: result.history.filter((row) => row.outcome !== "unknown") };
 }
 
-test("a takeover begins a timeout after the last heartbeat and takes one round of phase 1", () => {
-  // Node 0 leads from 10 ms on, beats every 50 ms and stops at 990 ms: it is heard for the last time at 965 ms. Both others
-  // miss it 200 ms later; of the two ballots node 2's is the higher, and node 1 promises it.
+test("failover starts one timeout after the last heartbeat and takes one round of phase 1", () => {
+  // Node 0 leads from 10 ms, sends a heartbeat every 50 ms, and crashes at 990 ms. Its last heartbeat arrives
+  // at 965 ms, so both followers time out at 1165 ms. Node 2 has the higher ballot, and node 1 promises it.
   const { trace, history } = run(
     {
       heartbeatInterval: 0.05,
@@ -43,7 +45,7 @@ test("a takeover begins a timeout after the last heartbeat and takes one round o
   const near = (times: readonly number[], expected: number): void =>
     assert.ok(times.length > 0 && times.every((time) => Math.abs(time - expected) < 1e-9), `${times}`);
   near(sent("prepare", 1), 1.165);
-  near(sent("prepare", 2).slice(0, 2), 1.165); // later ones go to node 0, whose promise is missing
+  near(sent("prepare", 2).slice(0, 2), 1.165); // Later ones are retries to node 0, which never promises.
   near(sent("promise", 1), 1.17);
   near(sent("refused", 2), 1.17);
   const leads = messages.find((m) => m.kind === "promise" && m.to === 2);
@@ -51,17 +53,17 @@ test("a takeover begins a timeout after the last heartbeat and takes one round o
   assert.ok(history.every((row) => row.outcome === "ok"));
 });
 
-test("an election needs a prepare to each other node and a promise of each node; then nobody prepares", () => {
+test("an election takes one prepare per peer and one promise per node, and no prepares follow", () => {
   for (const nodes of [2, 3, 5]) {
     const { messages, outcome } = run({ network: networks.lan({ nodes, rtt: ms(1) }) });
     assert.equal(messages.byKind.prepare, nodes - 1);
-    assert.equal(messages.byKind.promise, nodes); // the leader's own among them
+    assert.equal(messages.byKind.promise, nodes); // Includes the leader's own.
     assert.equal(messages.byKind.learn, 0);
     assert.equal(outcome.leader, 0);
   }
 });
 
-test("a new group votes alpha slots after it was chosen: three near nodes of five commit at 10 ms instead of 20 ms", () => {
+test("a new configuration takes effect after alpha slots: shrinking to the three nearest nodes cuts latency from 20 to 10 ms", () => {
   const { history } = run(
     {
       network: networks.star({ rtts: RTTS }),
@@ -71,14 +73,14 @@ test("a new group votes alpha slots after it was chosen: three near nodes of fiv
     workload.deterministic(100),
   );
   for (const { invoked, completed } of history) {
-    // The group is chosen by 1.025 s, the no-ops that bring it into force one old round trip later.
+    // The configuration is chosen by 1.025 s, and the no-ops that activate it take another 20 ms.
     if (invoked > 0.98 && invoked < 1.06) continue;
     const latency = completed - invoked;
     assert.ok(Math.abs(latency - (invoked < 1 ? 0.02 : 0.01)) < 1e-9, `${latency} at ${invoked}`);
   }
 });
 
-test("without alpha nobody regroups; members that are no voters only learn", () => {
+test("without alpha, reconfiguration is ignored, and nodes beyond members do not count toward quorums", () => {
   const command = fault.command({ command: "regroup", argument: 0b001, node: 0, at: 0.5 });
   const same = run({ network: networks.star({ rtts: RTTS }), faults: [command] }).history;
   for (const { invoked, completed } of same)
@@ -87,7 +89,7 @@ test("without alpha nobody regroups; members that are no voters only learn", () 
   for (const { invoked, completed } of three) assert.ok(Math.abs(completed - invoked - 0.01) < 1e-9);
 });
 
-test("a node that was down gets what it missed: slots, or the state when nobody keeps them", () => {
+test("a restarted node catches up from the log, or from a snapshot if the slots were dropped", () => {
   const watched = { ...protocol, sometimes: { ...protocol.sometimes, ...multiPaxosOnRequest } };
   const seen = (keep: number, lasts: number): readonly string[] => {
     const network = networks.lan({ nodes: 3, rtt: ms(1) });
@@ -100,7 +102,7 @@ test("a node that was down gets what it missed: slots, or the state when nobody 
   assert.ok(seen(100, 1).includes("stateTransferred"));
 });
 
-test("a lost accept is sent again: an operation is slower by heartbeats, and none is left", () => {
+test("lost accepts are retransmitted, so every operation completes", () => {
   const { history, messages } = run(
     { faults: [fault.loss({ probability: 0.2 })], heartbeatInterval: 0.05 },
     workload.deterministic(20, { timeout: 5 }),
@@ -110,18 +112,18 @@ test("a lost accept is sent again: an operation is slower by heartbeats, and non
   assert.ok(messages.dropped > 100);
 });
 
-test("no leader is silent for longer than its heartbeat interval, not at first nor after a proposal", () => {
-  // 120 ms of patience against a heartbeat every 100 ms that takes 5 ms: whoever waits for two of them would stand.
+test("a leader is never silent for longer than its heartbeat interval, even after an election or a proposal", () => {
+  // With a 120 ms timeout and a heartbeat every 100 ms, skipping one heartbeat would trigger an election.
   const patience = { heartbeatInterval: ms(100), electionTimeoutMin: ms(120), electionTimeoutMax: ms(130) };
   for (const rate of [3, 7.3, 40]) {
     const { messages } = run(patience, workload.poisson(rate), { operations: 300 });
-    assert.equal(messages.byKind.prepare, 2, `${rate} operations a second`); // the first leader's alone
+    assert.equal(messages.byKind.prepare, 2, `${rate} operations per second`); // Only the first election.
   }
   const idle = run(patience, workload.deterministic(0.01), { operations: 1 }).messages.byKind.heartbeat;
-  assert.equal(idle, 2 * 1001); // from 0.01 s on, one every 0.1 s to each
+  assert.equal(idle, 2 * 1001); // One per follower every 0.1 s, starting at 0.01 s.
 });
 
-test("with checkQuorum a leader that hears nobody makes way, and a follower that hears nobody deposes none", () => {
+test("with checkQuorum, a leader that cannot receive steps down, and a follower that cannot receive does not disrupt", () => {
   const slowest = (deaf: number, checkQuorum: boolean): number => {
     const faults = [fault.isolation({ node: deaf, way: "in", at: 1, lasts: 2 })];
     const load = workload.deterministic(50, { clients: "LAN", timeout: 20, retry: 0.1 });
@@ -129,20 +131,24 @@ test("with checkQuorum a leader that hears nobody makes way, and a follower that
     assert.ok(history.every((row) => row.outcome === "ok"));
     return Math.max(...history.map((row) => row.completed - row.invoked));
   };
-  // A follower's prepares are heeded by all or by nobody; the leader's heartbeats keep all others waiting for 2 s.
+  // Without checkQuorum, the leader's heartbeats block failover for 2 s, and the follower's prepares depose
+  // the leader.
   assert.ok(slowest(0, false) > 1.9);
   assert.ok(slowest(0, true) < 1);
   assert.ok(slowest(2, false) > 0.1);
   assert.ok(slowest(2, true) < 0.05);
 });
 
-test("settings that cannot be are refused with both values named", () => {
+test("invalid settings are rejected with a message that names both values", () => {
   const network = networks.lan({ nodes: 5, rtt: ms(1) });
   const refuse = (given: Record<string, unknown>, message: string): void =>
     assert.throws(() => buildSystem(protocol, { network, ...given }), { message });
   refuse({ members: 6 }, "multi-paxos: members must be <= nodes 5, got 6");
   refuse({ members: 3, quorum: 4 }, "multi-paxos: quorum must be <= nodes 3, got 4");
-  refuse({ quorum: 2 }, "multi-paxos: quorum must be > nodes/2 = 2.5 so that any two quorums meet, got 2");
+  refuse(
+    { quorum: 2 },
+    "multi-paxos: quorum must be > nodes/2 = 2.5 so that any two quorums intersect, got 2",
+  );
   refuse({ initialLeader: 5 }, "multi-paxos: initialLeader must be < nodes 5, got 5");
   refuse(
     { heartbeatInterval: 0.2, electionTimeoutMin: 0.1 },

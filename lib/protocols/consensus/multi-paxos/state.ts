@@ -17,7 +17,7 @@ import type { NodeSet } from "../vote-sets.ts";
 import type { MultiPaxosRules } from "./rules.ts";
 
 const ELECTION_TIMEOUT_SOURCE =
-  "own choice, as for Raft: at least 150 ms, three heartbeats and five longest round trips";
+  "Protolab's choice, as for Raft: at least 150 ms, 3 heartbeat intervals, and 5 times the longest round trip";
 
 export const parameters = {
   quorum: quorumSetting,
@@ -26,12 +26,13 @@ export const parameters = {
     integer: true,
     min: 0,
     default: 0,
-    meaning: "nodes that vote at first, from node 0 on; the others only learn; 0 is all",
+    meaning:
+      "number of initial voters, counted from node 0; the other nodes are learners only; 0 means all nodes",
   },
   initialLeader: {
     ...initialLeaderSetting,
     min: -1,
-    meaning: "node that runs for election first; -1: decided by the timeouts",
+    meaning: "node that starts the first election; -1 leaves it to the randomized election timeouts",
   },
   headerBytes: headerBytesSetting,
   batchMax: batchMaxSetting,
@@ -43,21 +44,22 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "shortest time without a leader after which a node runs for election; 0 follows the longest round trip",
+      "minimum election timeout; 0 means the largest of 150 ms, 3 heartbeat intervals, and 5 times the longest round trip",
     source: ELECTION_TIMEOUT_SOURCE,
   },
   electionTimeoutMax: {
     dimension: "time",
     min: 0,
     default: 0,
-    meaning: "longest such time, each node draws its own; 0 is twice the shortest",
+    meaning:
+      "maximum election timeout; each node picks a random timeout between the minimum and this; 0 means twice the minimum",
     source: ELECTION_TIMEOUT_SOURCE,
   },
   checkQuorum: {
     kind: "boolean",
     default: false,
     meaning:
-      "a leader that no quorum has answered for the shortest election timeout steps down; nodes that hear a leader promise nothing to other candidates",
+      "CheckQuorum: a leader steps down if it does not hear from a quorum within the minimum election timeout, and nodes ignore other candidates while they have a live leader",
     source: "Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014, §6.2 and §4.2.3",
   },
   alpha: {
@@ -67,7 +69,7 @@ export const parameters = {
     default: 0,
     tex: "\\alpha",
     meaning:
-      "a new group chosen at slot s votes from slot s + alpha on, and no more than alpha slots are open; 0: the group never changes",
+      "reconfiguration window: a configuration chosen in slot s takes effect in slot s + alpha, and at most alpha slots may be open at once; 0 disables reconfiguration",
     source: "Lamport, Paxos Made Simple, 2001, §3",
   },
   keep: {
@@ -76,14 +78,15 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "slots kept for nodes that fell behind; nodes that need older ones get the state; 0 keeps all until every node has them",
+      "number of applied slots retained for lagging nodes, which get a snapshot if they need older ones; 0 retains each slot until every node has it",
     source: "Chandra, Griesemer & Redstone, Paxos Made Live, PODC 2007, §5.5",
   },
   answerWhen: {
     kind: "choice",
     choices: ["applied", "chosen"],
     default: "applied",
-    meaning: "writes are answered once applied in order of slots, or already once their own slot is chosen",
+    meaning:
+      "when a write is acknowledged: after it and all earlier slots are applied, or as soon as its own slot is chosen",
   },
 } as const satisfies ParameterTable;
 

@@ -120,7 +120,7 @@ export const paxosMutants: readonly Mutant[] = [
     {
       kind: "equivalent",
       reason:
-        "an acceptor promises a ballot once, so of two proposers with one ballot only one finds a quorum",
+        "an acceptor promises each ballot only once, so at most one of two proposers with the same ballot gets a quorum",
     },
   ),
   mutant(
@@ -130,7 +130,7 @@ export const paxosMutants: readonly Mutant[] = [
     {
       kind: "equivalent",
       reason:
-        "ballots are unique, so an equal ballot is a repeated message of the same proposer and promises nothing new",
+        "ballots are unique, so an equal ballot is a duplicate from the same proposer, and promising it again changes nothing",
     },
   ),
 ];

@@ -30,7 +30,7 @@ const parameters = {
     default: 0,
     tex: "q_1",
     meaning:
-      "nodes whose promise a proposer needs; 0 is a majority, or as many as make any two quorums meet if that is more",
+      "phase 1 quorum size: number of promises that a proposer needs; 0 means a majority, or more if that is needed to intersect every phase 2 quorum",
     source: "Howard, Malkhi & Spiegelman, Flexible Paxos: quorum intersection revisited, OPODIS 2016",
   },
   headerBytes: headerBytesSetting,
@@ -39,8 +39,8 @@ const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "a proposer without an answer tries again after this plus a back-off; 0 is four times a longest round trip and a write to the disk",
-    source: "own choice",
+      "timeout after which a proposer retries, not counting the random backoff; 0 means 4 times the sum of the longest round trip and a disk write",
+    source: "Protolab's choice",
   },
   backOff: {
     dimension: "time",
@@ -48,8 +48,8 @@ const parameters = {
     default: 0,
     tex: "B",
     meaning:
-      "a proposer that lost waits uniformly between 0 and this; 0 is four times a longest round trip and a write to the disk",
-    source: "own choice",
+      "maximum of the uniformly random delay before a preempted proposer retries; 0 means 4 times the sum of the longest round trip and a disk write",
+    source: "Protolab's choice",
   },
 } as const;
 
@@ -218,7 +218,7 @@ function checkQuorums(settings: Settings, nodes: number): void {
   }
   if (quorum + prepareQuorum <= nodes)
     throw new DomainError(
-      `paxos: quorum + prepareQuorum must be > nodes ${nodes} so that any two quorums meet, got ${quorum} and ${prepareQuorum}`,
+      `paxos: quorum + prepareQuorum must be > nodes ${nodes} so that the quorums of the two phases intersect, got ${quorum} and ${prepareQuorum}`,
     );
 }
 
@@ -248,8 +248,8 @@ export const paxos: Protocol<typeof parameters, PaxosNode, PaxosMessage, PaxosDu
   name: "paxos",
   title: "Single-decree Paxos with contending proposers",
   source: "Lamport, Paxos Made Simple, 2001, §2",
-  promises: "only a proposed value is chosen, and only one",
-  assumes: "messages are never forged; persisted records are durable",
+  promises: "at most one value is chosen, and it is one that was proposed",
+  assumes: "messages are never forged; persisted records survive crashes",
   leavesOut: "a distinguished proposer",
   parameters,
   defaults,

@@ -62,7 +62,8 @@ export const pigPaxosMutants: readonly Mutant[] = [
     {
       ...ONE_GROUP,
       kind: "scripted",
-      reason: "a late vote must meet the same relay gathering for the same slot again, its own record lost",
+      reason:
+        "a delayed vote must reach the same relay while it collects the same slot in a later ballot, and the voter's record must be lost",
       scenario: "pig-paxos-mixed-ballots",
     },
   ),

@@ -1,4 +1,4 @@
-/** PigPaxos by hand: messages at the leader and its followers, two hops instead of one, patience of relays. */
+/** Tests PigPaxos against hand-computed message counts and latencies, and checks relay timeouts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { quantile } from "simple-statistics";
@@ -24,9 +24,9 @@ function run(
   return simulateRun(protocol, system, load, { seed: 1, operations: 300, history: "keep", ...more });
 }
 
-test("an operation costs the leader 2r + 2 messages, and all followers 2 each besides", () => {
+test("an operation costs the leader 2r + 2 messages, and each follower one accept and one vote", () => {
   for (const groups of [1, 2, 3, 6]) {
-    const from = 1; // an operation every 10 ms: this window holds the whole of a hundred of them
+    const from = 1; // At one operation per 10 ms, a 1 s window holds 100 of them.
     const { trace } = run({ groups }, { record: { from, to: from + 1 } });
     const within = (trace?.messages ?? []).filter((m) => m.from !== m.to);
     const perOperation = (keep: (m: { from: number; to: number; kind: string }) => boolean): number =>
@@ -36,13 +36,13 @@ test("an operation costs the leader 2r + 2 messages, and all followers 2 each be
         Math.abs(got - expected) <= 0.05 * expected,
         `${what} with ${groups} groups: ${got}, not ${expected}`,
       );
-    // The client's request and its answer are two of them.
+    // The count includes the client's request and reply.
     near(
       perOperation((m) => m.from === 0 || m.to === 0),
       2 * groups + 2,
       "at the leader",
     );
-    // Every follower takes in one accept and sends one answer; relays send and take in those of their group besides.
+    // Every follower receives one accept and sends one vote or aggregate.
     near(
       perOperation((m) => m.kind === "relay" || m.kind === "forward"),
       6,
@@ -54,11 +54,11 @@ test("an operation costs the leader 2r + 2 messages, and all followers 2 each be
       "answers",
     );
     const relays = new Set(within.filter((m) => m.kind === "relay").map((m) => m.to));
-    assert.equal(relays.size, 6, "every follower is a relay now and then");
+    assert.equal(relays.size, 6, "every follower serves as a relay at some point");
   }
 });
 
-test("a commit takes two round trips by relays, one where every group is a single node", () => {
+test("a commit takes two round trips through relays, or one if every group is a single node", () => {
   for (const [groups, expected] of [
     [1, 0.02],
     [2, 0.02],
@@ -71,7 +71,7 @@ test("a commit takes two round trips by relays, one where every group is a singl
   }
 });
 
-test("the leader's processor is busy for its 2r + 2 messages, whatever the size of the group", () => {
+test("the leader's CPU load is 2r + 2 messages per operation, regardless of cluster size", () => {
   for (const [groups, nodes] of [
     [2, 7],
     [2, 13],
@@ -86,13 +86,13 @@ test("the leader's processor is busy for its 2r + 2 messages, whatever the size 
   }
 });
 
-test("one group a region: a relay stands beside those it gathers, and a commit takes what Multi-Paxos takes and a bit", () => {
+test("with one group per region, a commit takes only one local round trip more than in Multi-Paxos", () => {
   const rtt = [
     [1, 80, 140],
     [80, 1, 90],
     [140, 90, 1],
   ].map((row) => row.map(ms));
-  // The regions of nodes in turn, so that neighbours by number are far apart.
+  // Assign regions round-robin, so that consecutive node IDs are far apart.
   const network = networks.fromMatrix({
     sites: ["a", "b", "c"],
     rtt,
@@ -110,13 +110,13 @@ test("one group a region: a relay stands beside those it gathers, and a commit t
       0.5,
     );
   };
-  // To the relay of the second region 80 ms, and 1 ms to the others there; Multi-Paxos takes 80.
+  // 80 ms to the second region's relay, plus 1 ms within that region. Multi-Paxos takes 80 ms.
   assert.ok(Math.abs(latency({}) - ms(81)) < 1e-9, `${latency({})}`);
-  assert.ok(latency({ groups: 3 }) > ms(150), `${latency({ groups: 3 })} s by number, as before`);
+  assert.ok(latency({ groups: 3 }) > ms(150), `${latency({ groups: 3 })} s with groups formed by node ID`);
 });
 
-test("a relay that need not wait for the slowest answers without it, and the rest follows", () => {
-  // One group of four, node 4 being 40 ms from all: with the others' votes a majority is complete.
+test("with relaySlack, a relay replies without its slowest member and sends that vote later", () => {
+  // One group of four, in which node 4 is 40 ms away one way. The other votes are enough for a majority.
   const rtts = [1, 1, 1, 1, 79].map(ms);
   const latency = (relaySlack: number) => {
     const { history, messages } = run(
@@ -132,8 +132,9 @@ test("a relay that need not wait for the slowest answers without it, and the res
   assert.ok(Math.abs(all.votes - 1) < 0.1 && Math.abs(some.votes - 2) < 0.1, `${some.votes}, ${all.votes}`);
 });
 
-test("a relay whose group does not answer waits out its patience and answers for those who have", () => {
-  // One group of six, node 3 down: 5 ms to the relay, 50 ms of patience, 5 ms back. It votes for nothing, so it is no relay.
+test("a relay with an unresponsive member times out and reports the votes that it has", () => {
+  // Node 3 is down, so it is never picked as a relay. A commit takes 5 ms to the relay, the 50 ms timeout,
+  // and 5 ms back.
   const { history, seen } = run(
     { groups: 1, relayTimeout: 0.05, faults: [fault.crash({ node: 3, at: 0.5, lasts: 100 })] },
     { warmUp: 100, operations: 300 },
@@ -145,7 +146,7 @@ test("a relay whose group does not answer waits out its patience and answers for
   assert.ok(seen.includes("relayGaveUp"));
 });
 
-test("one of three down, one message in twenty lost, clients that ask again and again: served in tens of milliseconds", () => {
+test("with aggressive client retries, median latency stays below 100 ms despite a crash or 5% message loss", () => {
   const network = networks.lan({ nodes: 3, rtt: ms(1) });
   const load = workload.poisson(200, { timeout: 60, retry: 0.02 });
   for (const wrong of [
@@ -161,7 +162,7 @@ test("one of three down, one message in twenty lost, clients that ask again and 
   }
 });
 
-test("groups are a partition of the followers, as equal as can be", () => {
+test("relay groups partition the followers as evenly as possible", () => {
   for (let nodes = 2; nodes <= 12; nodes++)
     for (let groups = 1; groups < nodes; groups++)
       for (let leader = 0; leader < nodes; leader++) {
@@ -175,6 +176,6 @@ test("groups are a partition of the followers, as equal as can be", () => {
       }
 });
 
-test("more groups than followers are refused", () => {
+test("more groups than followers are rejected", () => {
   assert.throws(() => run({ groups: 7 }), { message: "pig-paxos: groups must be <= followers 6, got 7" });
 });

@@ -62,8 +62,8 @@ const parameters = {
     default: 0,
     tex: "r",
     meaning:
-      "number of relay groups, each of nodes with consecutive numbers; n − 1 is Multi-Paxos; 0 is one per region, or about the square root of the number of followers if all nodes are in one region",
-    source: `${SOURCE}; one per region: -rpg of the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)`,
+      "number of relay groups, formed from consecutive node IDs; n − 1 is equivalent to Multi-Paxos; 0 means one per region or, with a single region, about the square root of the number of followers",
+    source: `${SOURCE}; one group per region is the -rpg option in the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)`,
   },
   relaySlack: {
     dimension: "one",
@@ -72,16 +72,16 @@ const parameters = {
     default: 0,
     tex: "g",
     meaning:
-      "number of slowest members of a group that its relay does not wait for; it waits for at least one",
+      "number of a group's slowest members that its relay does not wait for before replying; it always waits for at least one vote",
     source:
-      "partial response collection: -rgslack of the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)",
+      "partial response collection, the -rgslack option in the authors' code (pigpaxos/pigpaxos, pigpaxos/replica.go)",
   },
   relayTimeout: {
     dimension: "time",
     min: 0,
     default: 0,
-    meaning: "how long a relay waits for its group; 0 is two longest round trips plus 10 ms",
-    source: "own choice",
+    meaning: "how long a relay waits for its group's votes; 0 means twice the longest round trip plus 10 ms",
+    source: "Protolab's choice",
   },
 } as const;
 
@@ -332,10 +332,10 @@ export const pigPaxos: Protocol<
 > = {
   ...multiPaxos,
   name: "pig-paxos",
-  title: "PigPaxos: Multi-Paxos by relays",
+  title: "PigPaxos: Multi-Paxos with relays that fan out proposals and aggregate votes",
   source: SOURCE,
-  promises: "those of Multi-Paxos",
-  leavesOut: "relays for phase 1 and heartbeats",
+  promises: "the same as Multi-Paxos",
+  leavesOut: "relaying of phase 1 and heartbeats",
   parameters,
   rules: pigPaxosRules,
   derive(settings, facts) {

@@ -1,4 +1,4 @@
-/** Raft under faults: the correct protocol never goes wrong under any of its settings, each of its known bugs is caught. */
+/** Fuzzes Raft under faults. Every combination of features must be safe, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, campaignOf } from "../../../campaign/campaign.fixture.ts";
@@ -10,7 +10,7 @@ import { raftMutants } from "./raft.mutants.ts";
 const raft = protocolNamed("raft");
 const fewMembers = { members: 3 } as const;
 
-/** Tries one variant; fails with the shrunk script of the first violation. */
+/** Fuzzes one variant. On a violation, fails with the shrunk script that reproduces it. */
 function tried(
   variant: RaftVariant,
   counts: { walks: number; schedules: number; nodes?: number },
@@ -28,14 +28,14 @@ function tried(
   }
   const { first, firstStuck, violation } = result.schedules;
   assert.equal(first, null, `${variant.name}, schedule ${first}: ${violation?.name}: ${violation?.detail}`);
-  assert.equal(firstStuck, null, `${variant.name}: nobody was served after schedule ${firstStuck}`);
+  assert.equal(firstStuck, null, `${variant.name}: no client was served after schedule ${firstStuck}`);
   return result;
 }
 
-test("raft: 200,000 walks and 2,000 fault schedules over all its settings, no violation, served again after each", () => {
+test("raft: 200,000 walks and 2,000 fault schedules across all variants find no violation, and service always resumes", () => {
   const share = new Map<string, number>();
   for (const variant of raftVariants) {
-    const counts = variant.name === "as it is" ? [56_000, 600] : [16_000, 200];
+    const counts = variant.name === "defaults" ? [56_000, 600] : [16_000, 200];
     const { walks, schedules } = tried(variant, { walks: counts[0], schedules: counts[1] });
     for (const tally of [walks, schedules]) {
       for (const [name, times] of Object.entries(tally.sometimes))
@@ -43,15 +43,15 @@ test("raft: 200,000 walks and 2,000 fault schedules over all its settings, no vi
     }
   }
   for (const [name, most] of share)
-    assert.ok(most >= 0.01, `${name} happened in ${100 * most} % of the runs only`);
+    assert.ok(most >= 0.01, `${name} happened in only ${100 * most}% of the runs`);
   assert.equal(share.size, Object.keys(raft.sometimes).length);
 });
 
-test("raft: five nodes of which three are members at first", () => {
+test("raft: safe with five nodes, of which three are initial members", () => {
   for (const variant of raftVariants) tried(variant, { walks: 2000, schedules: 30, nodes: 5 });
 });
 
-test("raft: every bug that can show itself is caught", () => {
+test("raft: every detectable mutant is caught", () => {
   assert.ok(raftMutants.length >= 26);
   for (const mutant of raftMutants) assertCaught(mutant, { walks: 30_000, schedules: 200 });
 });

@@ -1,22 +1,27 @@
-/** Settings under which Raft is tried: each feature alone, and all that go together. */
+/**
+ * A combination of Raft settings to test. The variants cover each feature alone, and compatible ones
+ * together.
+ */
 
 export interface RaftVariant {
   readonly name: string;
   readonly settings: Readonly<Record<string, number | boolean | string>>;
-  /** Walks count actions as seconds: timeouts that mean something there are nonsense in a timed run. */
+  /**
+   * True if the timeouts are counted in steps of a random walk, which makes them meaningless in a timed run.
+   */
   readonly steps?: boolean;
 }
 
-/** Timeouts in actions of a walk. */
+/** Timeouts in steps of a random walk. */
 const STEPS = { heartbeatInterval: 3, electionTimeoutMin: 25, electionTimeoutMax: 50 } as const;
 
 export const raftVariants: readonly RaftVariant[] = [
-  { name: "as it is", settings: {} },
-  { name: "leader by timeouts", settings: { initialLeader: -1 } },
+  { name: "defaults", settings: {} },
+  { name: "no initial leader", settings: { initialLeader: -1 } },
   { name: "batches", settings: { batchMax: 4, batchDelay: 0.002, pipeline: 1 } },
   { name: "pre-vote and check-quorum", settings: { preVote: true, checkQuorum: true } },
   { name: "snapshots", settings: { snapshotAfter: 3 } },
-  { name: "reads by rounds", settings: { reads: "readIndex" } },
+  { name: "ReadIndex reads", settings: { reads: "readIndex" } },
   {
     name: "all",
     settings: {
@@ -32,7 +37,7 @@ export const raftVariants: readonly RaftVariant[] = [
   { name: "leases", settings: { reads: "lease" } },
   { name: "leases, in steps", settings: { reads: "lease", ...STEPS }, steps: true },
   {
-    name: "loyal, in steps",
+    name: "leader stickiness, in steps",
     settings: { preVote: true, checkQuorum: true, snapshotAfter: 3, reads: "lease", ...STEPS },
     steps: true,
   },

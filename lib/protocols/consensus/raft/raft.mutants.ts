@@ -46,7 +46,7 @@ function takeEntriesWith(place: (node: RaftNode, m: AppendEntries, index: number
  */
 const BATCHES = { batchMax: 4, batchDelay: 0.002 } as const;
 const FIVE_NODES = { nodes: 5 } as const;
-const RARE = "needs a chain of elections that chance hardly ever draws";
+const RARE = "needs a sequence of elections that random walks almost never produce";
 
 export const raftMutants: readonly Mutant[] = [
   mutant(
@@ -146,7 +146,10 @@ export const raftMutants: readonly Mutant[] = [
         node.term = term;
       },
     },
-    { kind: "liveness", reason: "a node that has voted never votes for another one, so elections stop" },
+    {
+      kind: "liveness",
+      reason: "a node that has voted once never votes for another candidate, so elections stall",
+    },
   ),
   mutant(
     "R21",
@@ -156,7 +159,7 @@ export const raftMutants: readonly Mutant[] = [
     {
       kind: "equivalent",
       reason:
-        "an old acknowledgement lowers what the leader believes; it commits later, and the next acknowledgement mends it",
+        "a stale acknowledgment lowers the leader's match index, which only delays commits until the next acknowledgment",
     },
   ),
   mutant(
@@ -167,7 +170,7 @@ export const raftMutants: readonly Mutant[] = [
     {
       kind: "liveness",
       reason:
-        "an old leader commits nothing more, and keeps clients; only a newer leader's messages depose it",
+        "a stale leader keeps its clients but cannot commit, until a message from a newer leader deposes it",
     },
   ),
   mutant(
@@ -191,7 +194,7 @@ export const raftMutants: readonly Mutant[] = [
     { leaseLength: (settings) => settings.electionTimeoutMin },
     {
       kind: "scripted",
-      reason: "all clocks of a walk run alike",
+      reason: "clocks do not drift in random walks",
       settings: { reads: "lease" },
       scenario: "raft-lease-drift",
     },
@@ -217,7 +220,7 @@ export const raftMutants: readonly Mutant[] = [
     { leaseTime: (ctx) => ctx.wallTime() },
     {
       kind: "scripted",
-      reason: "no clock of a walk is set",
+      reason: "wall clocks do not jump in random walks",
       settings: { reads: "lease" },
       scenario: "raft-wall-clock-lease",
     },

@@ -1,4 +1,4 @@
-/** Raft's features in timed runs: latencies worked out by hand, memory that stays flat, settings that are refused. */
+/** Tests Raft's features in timed runs: hand-computed latencies, bounded memory, and rejected settings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../../core/distributions.ts";
@@ -18,7 +18,7 @@ const lan = (nodes: number) => networks.lan({ nodes, rtt: ms(10) });
 const near = (got: number, want: number): void =>
   assert.ok(Math.abs(got - want) < 1e-9, `${got}, not ${want}`);
 
-/** Raft whose nodes can be looked at after a run. */
+/** Returns a Raft variant that exposes its nodes for inspection after a run. */
 function watched(): { readonly protocol: AnyProtocol; readonly nodes: RaftNode[] } {
   const nodes: RaftNode[] = [];
   const boot: AnyProtocol["boot"] = (ctx, durable) => {
@@ -37,11 +37,11 @@ function run(
   return simulateRun(raft, buildSystem(raft, given), load, { seed: 1, history: "keep", ...options });
 }
 
-test("a read costs a round trip and a write through the log, a round trip by a round, nothing by a lease", () => {
+test("a read costs a round trip plus an fsync through the log, a round trip with ReadIndex, and nothing with a lease", () => {
   const latency = (reads: string): number => {
     const given = { network: lan(3), disk: disk.fsync(deterministic(ms(4))), reads };
     const latencies: number[] = [];
-    // One operation a second: a heartbeat renews the lease in between.
+    // At one operation per second, heartbeats renew the lease between reads.
     run(given, workload.deterministic(1, { reads: 1 }), {
       operations: 5,
       completion: (at) => latencies.push(at),
@@ -54,9 +54,9 @@ test("a read costs a round trip and a write through the log, a round trip by a r
   near(latency("lease"), 0);
 });
 
-test("a heartbeat takes no place in the pipeline: stop-and-wait is M/D/1 with a round trip of service", () => {
-  // 50 a second, 10 ms each: half of the time one is under way, and Pollaczek and Khinchine add half a round trip. Heartbeats
-  // every 20 ms that took the one place made it 17.
+test("heartbeats take no pipeline slot, so stop-and-wait is an M/D/1 queue with a service time of one round trip", () => {
+  // At 50/s and 10 ms each, utilization is 50%, so Pollaczek-Khinchine gives a 5 ms wait and 15 ms in total.
+  // If heartbeats took the slot, the mean would be 17 ms.
   const latencies: number[] = [];
   const given = { network: lan(3), pipeline: 1, heartbeatInterval: ms(20) };
   run(given, workload.poisson(50), {
@@ -68,18 +68,18 @@ test("a heartbeat takes no place in the pipeline: stop-and-wait is M/D/1 with a 
   assert.ok(Math.abs(mean - ms(15)) < ms(0.25), `${mean * 1e3} ms`);
 });
 
-test("a vote beforehand makes an election one round trip longer", () => {
+test("PreVote adds one round trip to an election", () => {
   const opened = (preVote: boolean): number =>
     Math.min(
       ...run({ network: lan(3), preVote }, workload.closed(1), { operations: 3 }).history.map(
         (row) => row.invoked,
       ),
     );
-  near(opened(false), ms(20)); // votes, then the first entry
+  near(opened(false), ms(20)); // One round trip for the votes, and one for the first entry.
   near(opened(true), ms(30));
 });
 
-test("leadership handed over: nobody waits for longer than the votes take, a second try and a way there and back", () => {
+test("a leadership transfer delays a request by at most an election, a retry, and a round trip", () => {
   const at = { at: "2 s" } as const;
   const faults = [fault.command({ node: 0, command: "transfer", argument: 1, ...at })];
   const { history, operations } = run(
@@ -88,14 +88,15 @@ test("leadership handed over: nobody waits for longer than the votes take, a sec
     { operations: 4000 },
   );
   assert.equal(operations.failed, 0);
-  // To the target 5 ms, votes 10 ms, first entry 5 ms to the old leader, who sends on; asking again takes 30 ms at most.
+  // TimeoutNow takes 5 ms, the votes 10 ms, and the first entry 5 ms to reach the old leader, which then
+  // redirects clients. A retry adds at most 30 ms.
   const slowest = Math.max(
     ...history.filter((row) => row.outcome === "ok").map((row) => row.completed - row.invoked),
   );
   assert.ok(slowest > 0.025 && slowest < 0.08, `${slowest}`);
 });
 
-test("the group grows by joint consensus: the commit waits for the third of five instead of the second of three", () => {
+test("after joint consensus grows the cluster, a commit waits for three of five nodes instead of two of three", () => {
   const network = networks.star({ rtts: [10, 20, 40, 80].map(ms) });
   const faults = [fault.command({ node: "leader", command: "members", argument: 31, at: "3 s" })];
   const latencies: number[] = [];
@@ -107,7 +108,7 @@ test("the group grows by joint consensus: the commit waits for the third of five
   near(latencies[90], ms(20));
 });
 
-test("a leader cut off from its quorum steps down by itself", () => {
+test("with CheckQuorum, a partitioned leader steps down", () => {
   const faults = [fault.isolation({ node: 0, at: "1 s", lasts: "2 s" })];
   const seen = (checkQuorum: boolean) =>
     run(
@@ -121,8 +122,8 @@ test("a leader cut off from its quorum steps down by itself", () => {
   assert.ok(!seen(false).includes("leaderLostQuorum"));
 });
 
-test("no leader is silent for longer than its heartbeat interval, not at first nor after an entry", () => {
-  // 120 ms of patience against a heartbeat every 100 ms that takes 5 ms: whoever waits for two of them would stand.
+test("a leader is never silent for longer than its heartbeat interval, even after an election or an entry", () => {
+  // With a 120 ms timeout and a heartbeat every 100 ms, skipping one heartbeat would trigger an election.
   const patience = {
     heartbeatInterval: ms(100),
     electionTimeoutMin: ms(120),
@@ -138,12 +139,12 @@ test("no leader is silent for longer than its heartbeat interval, not at first n
         maxSeconds: 150,
         history: "off",
       });
-      for (const { term } of nodes) assert.equal(term, 1, `${reads}, ${rate} operations a second`);
+      for (const { term } of nodes) assert.equal(term, 1, `${reads}, ${rate} operations per second`);
     }
   }
 });
 
-test("an idle leader sends one heartbeat an interval to each", () => {
+test("an idle leader sends each follower one heartbeat per interval", () => {
   const { messages } = simulateRun(
     raft,
     buildSystem(raft, { network: lan(3), heartbeatInterval: ms(100) }),
@@ -153,11 +154,11 @@ test("an idle leader sends one heartbeat an interval to each", () => {
       maxSeconds: 10,
     },
   );
-  // 2 requests for votes, 2 votes, then at 0.01, 0.11 … 9.91 s one append and its answer each.
+  // Two vote requests and two votes, then an append and its reply per follower at 0.01, 0.11, …, 9.91 s.
   assert.equal(messages.sent, 4 + 2 * 2 * 100);
 });
 
-test("clocks that drift beyond what a lease rests on are refused, unless said to be unsafe", () => {
+test("clock drift beyond the lease's bound is rejected unless unsafe is set", () => {
   const drifting = (drift: number, given: Record<string, unknown> = {}) => {
     const faults = [fault.clock({ node: 0, at: 0, drift })];
     return () => buildSystem(raft, { network: lan(3), faults, ...given });
@@ -175,7 +176,7 @@ test("clocks that drift beyond what a lease rests on are refused, unless said to
   });
 });
 
-test("logs stay short: what all have stored goes, or what a snapshot covers", () => {
+test("logs stay short, with or without snapshots", () => {
   for (const snapshotAfter of [0, 200]) {
     const { protocol, nodes } = watched();
     const system = buildSystem(protocol, { network: lan(3), snapshotAfter });
@@ -184,7 +185,7 @@ test("logs stay short: what all have stored goes, or what a snapshot covers", ()
   }
 });
 
-test("a node that was away for long is brought back by a snapshot", () => {
+test("a node that was down for a long time catches up from a snapshot", () => {
   const faults = [fault.crash({ node: 2, at: "1 s", lasts: "2 s" })];
   const { seen } = run(
     { network: lan(3), snapshotAfter: 50, faults },
@@ -194,7 +195,7 @@ test("a node that was away for long is brought back by a snapshot", () => {
   assert.ok(seen.includes("snapshotInstalled"));
 });
 
-test("a node that was away is caught up under load, and its appends are under way side by side again", () => {
+test("a restarted follower catches up under load and returns to pipelined replication", () => {
   const away = fault.crash({ node: 2, at: "1 s", lasts: "1 s" });
   const messages = (faults: readonly (typeof away)[]): number => {
     const { messages: sent, operations } = run(
@@ -206,17 +207,18 @@ test("a node that was away is caught up under load, and its appends are under wa
     );
     return sent.sent / operations.issued;
   };
-  // Four messages an operation; two of them for a sixth of the time. One append at a time would make it 2.4.
+  // An operation takes four messages, or two during the sixth of the run when the node is down. Staying in
+  // probing mode would average 2.4.
   const [before, after] = [messages([]), messages([away])];
   assert.ok(before > 3.98, `${before}`);
   assert.ok(after > before - 2 / 6 - 0.05, `${after}`);
 });
 
-test("settings that give wrong answers are refused, unless they are said to be unsafe", () => {
+test("invalid settings are rejected, and so are unsafe ones unless unsafe is set", () => {
   const build = (given: Record<string, unknown>) => () => buildSystem(raft, { network: lan(3), ...given });
   assert.throws(build({ reads: "lease", clockDriftBound: 0 }), {
     message:
-      "raft: clockDriftBound must be > 0 with reads lease (no two clocks run alike; unsafe allows it), got 0",
+      "raft: clockDriftBound must be > 0 with lease reads (real clocks drift; set unsafe to allow it), got 0",
   });
   assert.doesNotThrow(build({ reads: "lease", clockDriftBound: 0, unsafe: true }));
   assert.throws(build({ members: 4 }), { message: "raft: members must be <= nodes 3, got 4" });

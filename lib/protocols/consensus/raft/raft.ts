@@ -229,14 +229,15 @@ function describe(node: RaftNode): string {
  */
 export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurable, RaftRules> = {
   name: "raft",
-  title: "Raft: elections, replication, changing groups, snapshots, sessions, reads",
+  title: "Raft: leader election, log replication, membership changes, snapshots, sessions, and reads",
   source:
     "Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm, ATC 2014; Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014",
   promises:
-    "at most one leader in a term; logs match; a leader holds every committed entry; operations are applied once; reads are linearizable",
+    "at most one leader per term; log matching; the leader has every committed entry; each operation is applied at most once; reads are linearizable",
   assumes:
-    "messages are never forged; persisted records are durable; with leases clocks drift within a bound",
-  leavesOut: "snapshots in parts, going back by whole terms, resending before the next heartbeat",
+    "messages are never forged; persisted records survive crashes; with leases, clock drift is bounded",
+  leavesOut:
+    "chunked snapshots, backtracking a whole term at a time after a log mismatch, and retransmission before the next heartbeat",
   parameters,
   rules: raftRules,
   entry: "leader",

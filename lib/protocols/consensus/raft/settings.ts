@@ -16,7 +16,7 @@ import {
 
 const THESIS = "Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014";
 const electionSource =
-  "Ongaro & Ousterhout 2014 §9.3: 150–300 ms on a LAN; otherwise own choice: 5 to 10 round trips";
+  "Ongaro & Ousterhout 2014 §9.3: 150–300 ms on a LAN; otherwise Protolab's choice of 5 to 10 round trips";
 
 export const parameters = {
   quorum: quorumSetting,
@@ -25,13 +25,14 @@ export const parameters = {
     integer: true,
     min: 0,
     default: 0,
-    meaning: "nodes that are members at first, from node 0 on; the others wait to be taken in; 0 is all",
+    meaning:
+      "number of initial cluster members, counted from node 0; the other nodes wait to be added; 0 means all nodes",
     source: `${THESIS}, §4`,
   },
   initialLeader: {
     ...initialLeaderSetting,
     min: -1,
-    meaning: "node that runs for election first; -1: decided by the timeouts",
+    meaning: "node that starts the first election; -1 leaves it to the randomized election timeouts",
   },
   headerBytes: headerBytesSetting,
   batchMax: batchMaxSetting,
@@ -42,14 +43,15 @@ export const parameters = {
     dimension: "time",
     min: 0,
     default: 0,
-    meaning: "shortest election timeout; 0 follows the longest round trip",
+    meaning:
+      "minimum election timeout; 0 means the largest of 150 ms, 3 heartbeat intervals, and 5 times the longest round trip",
     source: electionSource,
   },
   electionTimeoutMax: {
     dimension: "time",
     min: 0,
     default: 0,
-    meaning: "longest election timeout; 0 is twice the shortest",
+    meaning: "maximum election timeout; 0 means twice the minimum",
     source: electionSource,
   },
   tick: {
@@ -57,20 +59,20 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "length of the ticks in which a node counts election timeouts and the time since it heard the leader; nodes' ticks are not in step; 0: no ticks",
-    source: "etcd/raft, Config.ElectionTick: ticks of 100 ms, timeouts of 10 to 19 of them",
+      "tick length, if nodes count election timeouts and the time since the last leader contact in whole ticks, as etcd does; ticks are not synchronized across nodes; 0 means continuous time",
+    source: "etcd/raft, Config.ElectionTick: 100 ms ticks, with timeouts of 10 to 19 ticks",
   },
   preVote: {
     kind: "boolean",
     default: false,
-    meaning: "a node asks whether it would be elected before it begins a term",
+    meaning: "PreVote: a node checks that it could win an election before it increments its term",
     source: `${THESIS}, §9.6`,
   },
   checkQuorum: {
     kind: "boolean",
     default: false,
     meaning:
-      "a leader that a quorum has not answered for the shortest election timeout steps down; nodes that hear a leader do not vote for other candidates",
+      "CheckQuorum: a leader steps down if it does not hear from a quorum within the minimum election timeout, and nodes ignore vote requests while they have a live leader",
     source: `${THESIS}, §6.2 and §4.2.3`,
   },
   reads: {
@@ -78,7 +80,7 @@ export const parameters = {
     choices: ["log", "readIndex", "lease"],
     default: "log",
     meaning:
-      "how a leader makes sure it still leads before it answers a read: through the log, by a round of messages, or by a lease",
+      "how the leader makes reads linearizable: by appending them to the log, by confirming its leadership with a quorum (ReadIndex), or by holding a lease",
     source: `${THESIS}, §6.4`,
   },
   clockDriftBound: {
@@ -87,13 +89,13 @@ export const parameters = {
     below: 1,
     default: 0.1,
     tex: "\\epsilon",
-    meaning: "largest share by which any clock runs fast or slow; leases are shorter by it",
-    source: `${THESIS}, §6.4.1; the default is an own choice, far above quartz`,
+    meaning: "maximum fraction by which any clock runs fast or slow; leases are shortened to allow for it",
+    source: `${THESIS}, §6.4.1; the default is Protolab's choice, far above the drift of a quartz clock`,
   },
   sessions: {
     kind: "boolean",
     default: true,
-    meaning: "an operation that was asked again is applied once",
+    meaning: "client sessions deduplicate retries, so that each write is applied at most once",
     source: `${THESIS}, §6.3`,
   },
   snapshotAfter: {
@@ -102,13 +104,13 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "entries after which a node writes a snapshot and drops them; 0 drops, at no cost, what every node has stored",
+      "number of applied entries in the log that triggers a snapshot and log compaction; with 0, entries are dropped at no cost once every node has stored them",
     source: `${THESIS}, §5`,
   },
   unsafe: {
     kind: "boolean",
     default: false,
-    meaning: "allow settings that break the promises",
+    meaning: "allow settings that violate the protocol's safety guarantees",
   },
 } as const;
 
@@ -142,10 +144,10 @@ export function check(settings: Settings, nodes: number): void {
   if (settings.unsafe) return;
   if (settings.reads === "lease" && tick === min)
     throw new DomainError(
-      `raft: tick must be < electionTimeoutMin ${min} s with reads lease (a vote may come a tick early), got ${tick} s`,
+      `raft: tick must be < electionTimeoutMin ${min} s with lease reads (a follower may vote one tick early), got ${tick} s`,
     );
   if (settings.reads === "lease" && settings.clockDriftBound === 0)
     throw new DomainError(
-      "raft: clockDriftBound must be > 0 with reads lease (no two clocks run alike; unsafe allows it), got 0",
+      "raft: clockDriftBound must be > 0 with lease reads (real clocks drift; set unsafe to allow it), got 0",
     );
 }

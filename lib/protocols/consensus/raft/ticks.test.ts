@@ -1,4 +1,4 @@
-/** Timers in ticks, each member's at a phase of its own, with the lease against early votes: as etcd counts them. */
+/** Tests etcd-style timers, which count unsynchronized ticks, together with leader stickiness. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -13,7 +13,7 @@ const etcd = {
   checkQuorum: true,
 } as const;
 
-test("a tenth of the failovers takes a second round, as with etcd; with timers that run continuously none does", () => {
+test("with ticks, about 10% of failovers need a second term, as in etcd; with continuous timers, almost none do", () => {
   const again = (tick: number): number => {
     const system = raft({ network, ...etcd, tick });
     return elections({ system, elections: 1000, seed: 3 }).terms().mean - 1;
@@ -26,17 +26,18 @@ test("a tenth of the failovers takes a second round, as with etcd; with timers t
 test("a timeout of 10 to 19 ticks lasts 0.9 to 1.9 s", () => {
   const alone = raft({ network, ...etcd, checkQuorum: false, tick: 0.1 });
   const { electionTime } = elections({ system: alone, elections: 1000, seed: 4 });
-  // The earlier of two, drawn from 0.9 to 1.9 s after the last heartbeat, which is 50 ms old on average.
+  // The first of two timers fires. Each is uniform from 0.9 to 1.9 s after the last heartbeat, which is 50 ms
+  // old on average.
   const mean = electionTime.mean().mean;
   assert.ok(Math.abs(mean - (0.9 + 1 / 3 - 0.05)) < 0.03, `${mean}`);
 });
 
-test("ticks longer than the timeout are refused, and leases that a tick undermines", () => {
+test("a tick longer than the election timeout is rejected, and so is one that leaves no time for a lease", () => {
   assert.throws(() => raft({ network, electionTimeoutMin: 1, tick: 2 }), {
     message: "raft: tick must be <= electionTimeoutMin 1 s, got 2 s",
   });
   assert.throws(
     () => raft({ network, electionTimeoutMin: 1, tick: 1, reads: "lease" }),
-    /a vote may come a tick early/,
+    /a follower may vote one tick early/,
   );
 });

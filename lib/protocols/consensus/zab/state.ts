@@ -19,7 +19,7 @@ import {
 import type { NodeSet } from "../vote-sets.ts";
 import type { ZabRules } from "./rules.ts";
 
-const ELECTION_SOURCE = "own choice: 5 to 10 round trips, three heartbeats";
+const ELECTION_SOURCE = "Protolab's choice: 5 to 10 round trips, and at least 3 heartbeat intervals";
 
 export const parameters = {
   quorum: quorumSetting,
@@ -31,14 +31,14 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "shortest time without a message from the leader (or, for the leader, from a quorum) before an election; 0 follows the network",
+      "minimum election timeout, after which a follower that has not heard from the leader, or a leader that has not heard from a quorum, gives up on it; 0 derives it from the heartbeat interval and the longest round trip",
     source: ELECTION_SOURCE,
   },
   electionTimeoutMax: {
     dimension: "time",
     min: 0,
     default: 0,
-    meaning: "longest such wait; 0 is twice the shortest",
+    meaning: "maximum election timeout; 0 means twice the minimum",
     source: ELECTION_SOURCE,
   },
   electionWait: {
@@ -46,17 +46,17 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time that servers without a leader take to agree on a candidate and to get ready, before it opens an epoch",
-    source: "the paper takes the leader as given; ZooKeeper waits 200 ms for further votes alone",
+      "time that servers take to agree on a candidate after losing their leader, before a new epoch can start",
+    source: "the paper assumes a leader oracle; ZooKeeper spends 200 ms just waiting for further votes",
   },
   reads: {
     kind: "choice",
     choices: ["sync", "local"],
     default: "local",
     meaning:
-      "local: the contacted server answers from its own state, which may be old, but not older than what the client has seen; such histories are checked against the session guarantees. sync: it first asks the leader how much it must have applied, and the leader asks a quorum whether it still leads",
+      "how reads are served. local: from the contacted server's state, which may be stale but never older than the client has seen; checked against the session guarantees. sync: after the server has caught up with the leader, which confirms its leadership with a quorum",
     source:
-      "Hunt et al., ZooKeeper, USENIX ATC 2010, §2.3 and §4.4: reads are local; the round with a quorum is ours: ZooKeeper's sync has none",
+      "Hunt et al., ZooKeeper, USENIX ATC 2010, §2.3 and §4.4: reads are local; the quorum round is Protolab's addition to ZooKeeper's sync",
   },
 } as const satisfies ParameterTable;
 

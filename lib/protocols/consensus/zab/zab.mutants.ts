@@ -95,7 +95,8 @@ export const zabMutants: readonly Mutant[] = [
   {
     id: "Z16",
     name: "local-reads-called-linearizable",
-    source: "Hunt et al., ZooKeeper, USENIX ATC 2010, §2.3: reads are local, writes alone are linearizable",
+    source:
+      "Hunt et al., ZooKeeper, USENIX ATC 2010, §2.3: reads are local, and only writes are linearizable",
     kind: "safety",
     settings: { reads: "local" },
     protocol: erased({ ...zab, answers: "register" }),
@@ -105,7 +106,8 @@ export const zabMutants: readonly Mutant[] = [
     "server-answers-who-has-seen-more",
     { isFarEnough: () => true },
     {
-      source: "Hunt et al., ZooKeeper, USENIX ATC 2010, §4.4: the last zxid a client has seen is checked",
+      source:
+        "Hunt et al., ZooKeeper, USENIX ATC 2010, §4.4: a server checks the last zxid that the client has seen",
       settings: { reads: "local" },
       scenario: "zab-seen-more",
     },

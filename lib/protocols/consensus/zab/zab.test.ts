@@ -1,4 +1,7 @@
-/** Zab's cost, computed by hand: messages an operation, and round trips by who is asked for what. */
+/**
+ * Tests Zab against hand-computed message counts and latencies, for reads and writes at leaders and
+ * followers.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deterministic } from "../../../core/distributions.ts";
@@ -13,7 +16,7 @@ import { buildSystem } from "../../system.ts";
 import { zab as typed } from "./zab.ts";
 
 const zab = erased(typed);
-/** No heartbeat falls into these runs. */
+/** Timeouts so long that no heartbeat occurs during a run. */
 const QUIET = { heartbeatInterval: 1000, electionTimeoutMin: 5000 };
 
 function run(nodes: number, operations: number, at: string, given: Record<string, unknown>, reads = 0) {
@@ -28,24 +31,24 @@ function run(nodes: number, operations: number, at: string, given: Record<string
   return { sent: result.messages.sent, latencies };
 }
 
-/** Messages of one operation: what twenty cost more than ten. */
+/** Returns the messages per operation, from the difference between runs of 20 and 10 operations. */
 const perOperation = (nodes: number, at: string, given = {}, reads = 0): number =>
   (run(nodes, 20, at, given, reads).sent - run(nodes, 10, at, given, reads).sent) / 10;
 
-test("zab: a write costs propose, ack and commit for each follower; one more when a follower is asked", () => {
+test("zab: a write costs a propose, an ack, and a commit per follower, plus one forward if it arrives at a follower", () => {
   for (const nodes of [1, 2, 3, 5, 7]) {
     assert.equal(perOperation(nodes, "node 0"), 3 * (nodes - 1));
     if (nodes > 1) assert.equal(perOperation(nodes, "node 1"), 3 * (nodes - 1) + 1);
   }
 });
 
-test("zab: a synced read asks every follower once, and is passed on and back; a local one costs nothing", () => {
+test("zab: a sync read costs a round to all followers, plus a round trip from a follower; a local read is free", () => {
   assert.equal(perOperation(5, "node 0", { reads: "sync" }, 1), 2 * 4);
   assert.equal(perOperation(5, "node 1", { reads: "sync" }, 1), 2 * 4 + 2);
-  assert.equal(perOperation(5, "node 1", {}, 1), 0, "as ZooKeeper reads");
+  assert.equal(perOperation(5, "node 1", {}, 1), 0, "reads are local by default, as in ZooKeeper");
 });
 
-test("zab: one round trip at the leader, two at a follower, none for a local read; the disk is waited for once", () => {
+test("zab: latency is one round trip at the leader and two at a follower, plus one fsync for writes; local reads take none", () => {
   const expect = (seconds: number, at: string, given: Record<string, unknown>, reads = 0): void => {
     for (const latency of run(3, 20, at, given, reads).latencies)
       assert.ok(Math.abs(latency - seconds) < 1e-12, `${at} ${reads}: ${latency}, not ${seconds}`);
@@ -53,19 +56,19 @@ test("zab: one round trip at the leader, two at a follower, none for a local rea
   const slow = { disk: disk.fsync(deterministic(ms(3))) };
   expect(0.01, "node 0", {});
   expect(0.02, "node 1", {});
-  expect(0.013, "node 0", slow); // the leader's own write goes on beside the followers'
+  expect(0.013, "node 0", slow); // The leader's fsync overlaps with the followers'.
   expect(0.023, "node 1", slow);
   expect(0.01, "node 0", { ...slow, reads: "sync" }, 1);
   expect(0.02, "node 1", { ...slow, reads: "sync" }, 1);
   expect(0, "node 1", slow, 1);
 });
 
-test("zab: settings that cannot be are refused with both values named", () => {
+test("zab: invalid settings are rejected with a message that names both values", () => {
   const refuse = (given: Record<string, unknown>, message: string): void =>
     assert.throws(() => buildSystem(zab, { network: networks.lan({ nodes: 5, rtt: ms(1) }), ...given }), {
       message,
     });
-  refuse({ quorum: 2 }, "zab: quorum must be > nodes/2 = 2.5 so that any two quorums meet, got 2");
+  refuse({ quorum: 2 }, "zab: quorum must be > nodes/2 = 2.5 so that any two quorums intersect, got 2");
   refuse(
     { heartbeatInterval: 0.2, electionTimeoutMin: 0.15 },
     "zab: heartbeatInterval must be < electionTimeoutMin 0.15 s, got 0.2 s",
@@ -76,7 +79,7 @@ test("zab: settings that cannot be are refused with both values named", () => {
   );
 });
 
-test("zab: synced reads see the value last written, whoever is asked", () => {
+test("zab: sync reads return the last value written, at any server", () => {
   const network = networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.2 });
   const system = buildSystem(zab, { network, reads: "sync" });
   for (const clients of ["node 0", "node 2"]) {
@@ -91,7 +94,7 @@ test("zab: synced reads see the value last written, whoever is asked", () => {
   }
 });
 
-test("zab: a follower that hears nobody stands again and again, and takes no other from a living leader", () => {
+test("zab: a follower that cannot receive keeps starting elections without disrupting the leader", () => {
   const faults = [fault.isolation({ node: 3, way: "in", at: 1, lasts: 4 })];
   const system = buildSystem(zab, { network: networks.lan({ nodes: 5, rtt: ms(1) }), faults });
   const load = workload.deterministic(100, { clients: "node 1", timeout: 10 });
@@ -103,11 +106,11 @@ test("zab: a follower that hears nobody stands again and again, and takes no oth
       worst = Math.max(worst, latency);
     },
   });
-  assert.ok(messages.byKind.stand > 20, `stood ${messages.byKind.stand} / 4 times`);
-  assert.ok(worst < 0.01, `${worst} s: somebody was without a leader`);
+  assert.ok(messages.byKind.stand > 20, `${messages.byKind.stand} candidacy messages, 4 per election`);
+  assert.ok(worst < 0.01, `${worst} s: a server lost its leader`);
 });
 
-test("zab: a killed leader is missed at once, a silent one after its last ping; then the servers agree on another", () => {
+test("zab: failover starts immediately if the leader is killed, and after a timeout if it goes silent", () => {
   const outage = (killed: boolean): number => {
     const faults = [fault.crash({ node: 0, at: 3.25, killed })];
     const settings = {
@@ -124,7 +127,8 @@ test("zab: a killed leader is missed at once, a silent one after its last ping; 
     const moment = "leaderStandsAfterCrash";
     return simulateRun(zab, system, null, { seed: 1, maxSeconds: 20, moments: [moment] }).own[moment];
   };
-  // A leader stands after a few one-way delays. The last ping reached the others between 0 and 1 s before the crash.
+  // Establishing a new leader takes a few one-way delays. The last ping arrived between 0 and 1 s before the
+  // crash.
   const [killed, silent] = [outage(true), outage(false)];
   assert.ok(killed > 0.5 && killed < 0.55, `${killed} s`);
   assert.ok(silent > 9.5 && silent < 10.55, `${silent} s`);

@@ -192,9 +192,9 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   source:
     "Junqueira, Reed & Serafini, Zab: High-performance broadcast for primary-backup systems, DSN 2011, §V",
   promises:
-    "one order of delivery that survives leaders; writes and synced reads are linearizable, local reads keep the session guarantees",
-  assumes: "messages are never forged; persisted records are durable",
-  leavesOut: "votes counted before discovery, observers, reconfiguration, snapshots sent to followers",
+    "all servers deliver transactions in the same order, across leader changes; writes and sync reads are linearizable; local reads satisfy the session guarantees",
+  assumes: "messages are never forged; persisted records survive crashes",
+  leavesOut: "the vote exchange of Fast Leader Election, observers, reconfiguration, and snapshot transfer",
   parameters,
   rules: zabRules,
   entry: "any",
