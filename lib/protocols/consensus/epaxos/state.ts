@@ -104,6 +104,7 @@ export interface Instance {
   status: Status;
   /** The highest ballot promised. It must be tracked separately from `voted` (Sutra, IPL 156, 2020). */
   ballot: number;
+  /** The ballot in which the current attributes were voted for, or -1. */
   voted: number;
   /**
    * The fast quorum that this vote belongs to: the replicas that the leader named, or all of them. It is 0 if
@@ -199,6 +200,7 @@ export interface KeyState {
 
 export interface EPaxosNode {
   readonly id: NodeId;
+  /** Number of replicas. */
   readonly group: number;
   /** Index of this replica's next instance. */
   next: number;

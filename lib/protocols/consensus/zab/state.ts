@@ -154,6 +154,7 @@ export interface ZabNode {
   heardAt: number;
   /** The last epoch promised, f.p in the paper (persistent). */
   promised: number;
+  /** The epoch of the last leader whose history was adopted, f.a in the paper (persistent). */
   current: number;
   /** The history, indexed from 1 (persistent). Transactions that every node has persisted are dropped. */
   log: SlidingLog<Txn>;
