@@ -11,7 +11,9 @@ import type { AnyProtocol } from "../../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem, type Machines } from "../../system.ts";
-import type { RaftNode } from "./state.ts";
+import { applyConfiguration } from "./config.ts";
+import { sendHeartbeat } from "./replication.ts";
+import { type Ctx, lastIndex, type RaftMessage, type RaftNode } from "./state.ts";
 
 const raft = protocolNamed("raft");
 const lan = (nodes: number) => networks.lan({ nodes, rtt: ms(10) });
@@ -193,6 +195,31 @@ test("a node that was down for a long time catches up from a snapshot", () => {
     { operations: 1000 },
   );
   assert.ok(seen.includes("snapshotInstalled"));
+});
+
+test("a snapshot carries the configuration as of its index, even while a newer one is uncommitted", () => {
+  const { protocol, nodes } = watched();
+  const system = buildSystem(protocol, { network: lan(3), snapshotAfter: 4 });
+  simulateRun(protocol, system, workload.closed(1), { seed: 1, operations: 20 });
+  const [leader] = nodes;
+  const { lead, term } = leader;
+  assert.ok(lead !== null && leader.log.first > 1);
+
+  // The joint configuration is committed but not yet compacted, and the final one is uncommitted.
+  const joint = { voters: 0b111, quorum: 2, next: 0b110, nextQuorum: 2 };
+  const final = { voters: 0b110, quorum: 2, next: 0, nextQuorum: 0 };
+  leader.log.append({ term, operation: null, config: joint });
+  leader.commit = lastIndex(leader);
+  leader.log.append({ term, operation: null, config: final });
+  applyConfiguration(leader, final, lastIndex(leader));
+
+  const sent: RaftMessage[] = [];
+  const ctx = { localTime: () => 0, send: (_to: number, m: RaftMessage) => sent.push(m) } as unknown as Ctx;
+  lead.nextIndex[2] = 1;
+  sendHeartbeat(leader, lead, 2, ctx);
+  const [snapshot] = sent;
+  assert.ok(snapshot.kind === "installSnapshot");
+  assert.deepEqual([snapshot.index, snapshot.config], [leader.commit, joint]);
 });
 
 test("a restarted follower catches up under load and returns to pipelined replication", () => {

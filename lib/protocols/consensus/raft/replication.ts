@@ -9,6 +9,7 @@ import {
   type AppendEntries,
   type AppendEntriesReply,
   type Ctx,
+  configUpTo,
   type Entry,
   type LeaderState,
   lastIndex,
@@ -99,7 +100,7 @@ function sendSnapshot(node: RaftNode, lead: LeaderState, peer: NodeId, ctx: Ctx)
   lead.probe[peer] = index;
   lead.outstanding[peer]++;
   lead.sentAt[peer] = ctx.localTime();
-  const config = node.configIndex <= index ? node.config : node.droppedConfig;
+  const config = node.configIndex <= index ? node.config : configUpTo(node, index).config;
   const machine = node.machine.copy();
   ctx.send(peer, {
     kind: "installSnapshot",
