@@ -13,9 +13,9 @@ import { workload } from "../../../core/workloads.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { protocolNamed } from "../../index.ts";
 import { buildSystem } from "../../system.ts";
-import { recordExecutedAt } from "./memory.ts";
+import { recordExecutedAt } from "./checkpoints.ts";
 import { type KeyState, markRecentlyWritten, newNode, sameValues } from "./state.ts";
-import { minFastQuorum } from "./trial.ts";
+import { minFastQuorum } from "./try-pre-accept.ts";
 
 const epaxos = protocolNamed("epaxos");
 

@@ -34,8 +34,8 @@
  * load.
  *
  * Start with `state.ts` for the data types and `rounds.ts` for the commit protocol and its safety rules.
- * Recovery is in `recovery.ts` and `trial.ts`, timeouts in `nudge.ts`, execution in `execution.ts` and
- * `pending.ts`, and checkpoints and garbage collection in `memory.ts`.
+ * Recovery is in `recovery.ts` and `try-pre-accept.ts`, timeouts in `timeouts.ts`, execution in
+ * `execution.ts` and `pending.ts`, and checkpoints and garbage collection in `checkpoints.ts`.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
@@ -43,9 +43,8 @@ import { fastPathMeasures, timeToCommit } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";
 import { everyPair } from "../pairs.ts";
 import { countVotes, includes, including } from "../vote-sets.ts";
+import { recordExecutedAt, recordExecutedEverywhere, restore, saveHeard } from "./checkpoints.ts";
 import { execute, executeWoken, wakeIndependentWaiters } from "./execution.ts";
-import { recordExecutedAt, recordExecutedEverywhere, restore, saveHeard } from "./memory.ts";
-import { checkStalledInstances, recordCommitTime } from "./nudge.ts";
 import {
   holdBack,
   isBacklogged,
@@ -73,7 +72,8 @@ import {
   sameValues,
   union,
 } from "./state.ts";
-import { handleTryPreAccept, handleVerdict, minFastQuorum, verdictOf } from "./trial.ts";
+import { checkStalledInstances, recordCommitTime } from "./timeouts.ts";
+import { handleTryPreAccept, handleVerdict, minFastQuorum, verdictOf } from "./try-pre-accept.ts";
 
 export const epaxosRules: EPaxosRules = {
   mayCommitFast: (answers, alike, fastQuorum) => alike && answers >= fastQuorum,

@@ -11,7 +11,7 @@
  * *prefix* of a replica's pending list. A prefix has two edges: to its last instance, and to the prefix that
  * is one shorter.
  */
-import { dropExecuted } from "./memory.ts";
+import { dropExecuted } from "./checkpoints.ts";
 import {
   addPending,
   type PendingOfKey,

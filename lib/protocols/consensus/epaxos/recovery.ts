@@ -5,7 +5,8 @@
  * - An accepted command may have committed, so it goes through the Accept phase again.
  * - Identical votes from all responding members of the fast quorum are a *trace* of a possible fast commit.
  *   With at least floor(n/2) of them, plus the command leader's own, a majority has voted for these
- *   attributes, so they can be accepted. With fewer, they must first pass TryPreAccept (see `trial.ts`).
+ *   attributes, so they can be accepted. With fewer, they must first pass TryPreAccept (see
+ *   `try-pre-accept.ts`).
  * - Anything else did not commit, and goes through both phases again with the fast path disabled.
  *
  * A named fast quorum is recorded in every vote. Otherwise, the possible members are the replicas that may
@@ -23,7 +24,7 @@ import {
   type Round,
   sameAttributes,
 } from "./state.ts";
-import { beginTryPreAccept, type Trace } from "./trial.ts";
+import { beginTryPreAccept, type Trace } from "./try-pre-accept.ts";
 
 type PromiseMessage = Extract<EPaxosMessage, { kind: "promise" }>;
 

@@ -6,11 +6,11 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isBusy } from "../patience.ts";
 import { countVotes, includes } from "../vote-sets.ts";
-import { checkpoint } from "./memory.ts";
+import { checkpoint } from "./checkpoints.ts";
 import { startRecovery } from "./recovery.ts";
 import { beginAccept, broadcastRound } from "./rounds.ts";
 import { type Ctx, type EPaxosNode, instanceOf, isCommitted, type Round } from "./state.ts";
-import { sendTryPreAccept } from "./trial.ts";
+import { sendTryPreAccept } from "./try-pre-accept.ts";
 
 /** Raises the latency estimate of each peer that has not replied, so that the next fast quorum avoids it. */
 function penalizeUnresponsivePeers(node: EPaxosNode, lead: Round, now: number): void {
