@@ -1,11 +1,11 @@
-/** What calls have made of the keys of a state machine, and what they were answered: a client that asks again is told the same. */
+/** The per-key state that calls produce, plus a cache of results so that a retry gets the same reply. */
 import type { Call, Plain } from "./semantics.ts";
 
-/** Answers remembered: whoever asks again does so while far fewer others have come. */
+/** Capacity of the result cache. A retry is expected to arrive long before this many other calls. */
 const MOST_ANSWERS = 1 << 16;
 
 export class CallStates {
-  /** States are never changed, so copies share them. */
+  /** State by key. States are immutable, so copies share them. */
   readonly states: Map<number, unknown>;
   readonly answers: Map<number, Plain>;
 
@@ -29,7 +29,7 @@ export class CallStates {
     }
   }
 
-  /** What whoever asks for a call that was applied is told; undefined where that is forgotten. */
+  /** Returns the result of a call that was already applied, or undefined if it was evicted from the cache. */
   answerTo(id: number, key: number, call: Call): Plain | undefined {
     return call.tellsFromState ? call.answerFrom(this.states.get(key)) : this.answers.get(id);
   }

@@ -1,22 +1,25 @@
-/** All semantics by name, and those that users define: as plain data they cross threads, machines and files. */
+/**
+ * The registry of built-in and user-defined semantics. User definitions are serialized as source text, so
+ * that they can be sent to worker threads and other machines, or saved to files.
+ */
 import { DomainError, show, unknownName } from "../core/errors.ts";
 import { RandomStream } from "../core/random.ts";
 import type { SemanticsSpec } from "../core/system.ts";
 import { checkDefinition, Semantics, type SemanticsDefinition } from "./semantics.ts";
 import { SHIPPED } from "./shipped.ts";
 
-/** The semantics that come with protolab, by name. */
+/** The built-in semantics, by name. */
 export const semanticsIndex: ReadonlyMap<string, Semantics> = new Map(
   SHIPPED.map((definition) => [definition.name, new Semantics(definition, definition.name)]),
 );
 
-/** Those of users, by their text. */
+/** Cache of user-defined semantics, keyed by source text. */
 const loaded = new Map<string, Semantics>();
 
 /**
- * The semantics that a load names.
+ * Returns the semantics for a built-in name or a serialized definition, as given in a workload.
  *
- * @throws UsageError for a name that is not known
+ * @throws UsageError if the name is unknown
  * @example semanticsOf("counter").call("add", 3).apply(4); // => [7, 7]
  */
 export function semanticsOf(spec: SemanticsSpec): Semantics {
@@ -30,19 +33,21 @@ export function semanticsOf(spec: SemanticsSpec): Semantics {
   return known;
 }
 
-/** Some compilers name functions by a helper of theirs, which the text of a function then asks for. */
+/** Evaluates a serialized definition. Some compilers insert calls to a `__name` helper, so provide a stub. */
 const read = (code: string): SemanticsDefinition<unknown> =>
   new Function("__name", `"use strict"; return ${code};`)(
     (named: unknown) => named,
   ) as SemanticsDefinition<unknown>;
 
 /**
- * Defines what clients may ask for: any load may have it then, on any log, own or shipped, on all cores.
+ * Defines a custom data type by its initial state and the calls that clients can make on it. Workloads can
+ * use the result with any replicated log, built-in or custom, including in parallel runs.
  *
- * Its functions must use what they are given and nothing else, neither constants nor functions beside them: their text goes to
- * whoever runs them. `initial`, states and answers are plain data.
+ * The functions must be self-contained, because they are serialized as source text and run in workers. They
+ * cannot refer to outside constants or helpers. `initial`, all states, and all results must be plain data.
  *
- * @throws DomainError for what cannot be semantics, and for functions that use something else
+ * @throws DomainError if the definition is invalid, its name is built in, or a function refers to an outside
+ *   variable
  * @example
  * defineSemantics({ name: "seats", initial: 3, calls: { book: { apply: (left) => (left > 0 ? [left - 1, true] : [left, false]) } } }).call("book").apply(0); // => [0, false]
  */
@@ -57,7 +62,7 @@ export function defineSemantics<State>(definition: SemanticsDefinition<State>): 
   return own;
 }
 
-/** The definition as a text that gives it. */
+/** Serializes a definition as a JavaScript expression. */
 function textOf({ name, initial, together, calls }: SemanticsDefinition<unknown>): string {
   const rules = Object.entries(calls).map(([call, { meaning, carries, refuses, ...others }]) => {
     const { reads, ...functions } = others;
@@ -72,7 +77,7 @@ function textOf({ name, initial, together, calls }: SemanticsDefinition<unknown>
   return `{ name: ${JSON.stringify(name)}, initial: ${JSON.stringify(initial)}, ${scope}calls: { ${rules.join(", ")} } }`;
 }
 
-/** A method's text is none of a function: it needs its object. */
+/** Returns a function as an expression. A method's source is valid only inside an object literal. */
 function functionText(given: unknown): string {
   const text = String(given);
   try {
@@ -83,7 +88,7 @@ function functionText(given: unknown): string {
   }
 }
 
-/** Each call once: what a function lacks is told here, and not by a worker. */
+/** Runs each call once, so that a reference to an outside variable fails here rather than in a worker. */
 function tryOnce(own: Semantics): void {
   for (const [call, rule] of Object.entries(own.calls)) {
     try {

@@ -1,18 +1,19 @@
 /**
- * Semantics: what clients may ask of a system, and which answers are right.
+ * Semantics: the sequential specification of a data type (Herlihy & Wing, ACM TOPLAS 12(3), 1990, §2.3). It
+ * defines the calls that clients can make, and their correct results when executed one at a time.
  *
- * One value says it: the load and the walks draw calls from it, every replica's state machine applies them, the checker looks for an
- * order of them that explains the answers, and diagrams print them. It is a sequential specification (Herlihy & Wing, ACM TOPLAS
- * 12(3), 1990, §2.3): what one client after the other would be answered.
+ * One definition serves all components. Workloads and random walks generate calls from it, replicas apply
+ * them, the checker searches for an order that explains the results, and diagrams print them.
  *
- * To add one: an entry of `shipped.ts`, and a history with a wrong answer in `shipped.test.ts`. Everything else (loads, commands, checks,
- * the manual's table) knows it from there. A user's own comes by `defineSemantics`.
+ * To add built-in semantics, add an entry to `shipped.ts`, and a history with a wrong result to
+ * `shipped.test.ts`. Workloads, commands, checkers, and the manual's table pick it up from there. Users add
+ * their own with `defineSemantics`.
  */
 import { DomainError, refuseStray, show, UsageError } from "../core/errors.ts";
 import type { RandomStream } from "../core/random.ts";
 import type { SemanticsSpec } from "../core/system.ts";
 
-/** Plain data: what calls carry, states are made of and answers consist of. */
+/** JSON-like data, used for the arguments, states, and results of calls. */
 export type Plain =
   | null
   | boolean
@@ -21,60 +22,71 @@ export type Plain =
   | readonly Plain[]
   | { readonly [name: string]: Plain | undefined };
 
-/** Who asks, and when: what calls may be drawn from. */
+/** The request context from which a call's arguments are generated. */
 export interface Asker {
-  /** Of the operation: unique in a run, so a value that nobody else writes. */
+  /** The operation's ID. It is unique within a run, so it can serve as a unique value to write. */
   readonly id: number;
   readonly client: number;
-  /** Seconds of the run; in an untimed walk the number of the action. */
+  /** Simulation time in seconds or, in an untimed walk, the action number. */
   readonly time: number;
-  /** For calls on several keys. */
+  /** Key selection for multi-key calls. */
   readonly keys?: KeysAskedFor;
 }
 
-/** Which keys a call on several of them concerns. */
+/** Describes how a multi-key call selects its keys. */
 export interface KeysAskedFor {
-  /** How many. */
+  /** Number of keys per call. */
   readonly size: number;
-  /** Share of them that it only reads. */
+  /** Fraction of the keys that are read but not written. */
   readonly reads: number;
-  /** Draws one, as often as the load touches each. */
+  /** Samples a key from the workload's key distribution. */
   key(): number;
 }
 
-/** One kind of call. */
+/** The definition of one kind of call, such as `add` on a counter. */
 export interface CallRule<State> {
-  /** In a few words, for tables: what is asked, and what is answered. */
+  /** A short description of the call and its result, for tables. */
   readonly meaning?: string;
-  /** True where it changes nothing: it is asked for as a read, and answered as protocols answer reads. A function tells it of what is given. */
+  /**
+   * True if the call is read-only, in which case protocols serve it as a read. Use a function if this depends
+   * on the arguments.
+   */
   readonly reads?: true | ((...given: never[]) => boolean);
-  /** True where the answers `null` and `false` mean that nothing has changed, as of a lock that another has: histories are judged sooner. */
+  /**
+   * True if a result of `null` or `false` means that the state is unchanged, as when a lock is already held.
+   * This speeds up history checking.
+   */
   readonly refuses?: true;
-  /** True where its one argument is kept and given back but never looked at, as an entry of a log: long histories are judged sooner. */
+  /**
+   * True if the call's only argument is an opaque value that is stored and returned but never inspected, such
+   * as a log entry. This speeds up checking long histories.
+   */
   readonly carries?: true;
   /**
-   * Its answer, where that follows from the state after it. Whoever asks again is told of the state by then, so that no answers need be
-   * remembered for him.
+   * Computes the call's result from the state after the call. If this is defined, results are not cached, and
+   * a retry gets a result based on the current state.
    */
   answerFrom?(state: State): Plain;
-  /** What a client asks with; absent: with nothing. */
+  /** Generates the arguments for a client's call. If absent, the call has no arguments. */
   draw?(random: RandomStream, asker: Asker): readonly unknown[];
   /**
-   * The state after it, and its answer. It must change neither the state that it is given nor anything else; where the state stays as it is, that
-   * very one is best given back: calls without an answer are then tried less often.
+   * Returns the new state and the call's result. It must be pure and must not modify `state`.
+   *
+   * If the state is unchanged, return the same object. The checker then tries fewer orders for calls whose
+   * result is unknown.
    */
   apply(state: State, ...given: never[]): readonly [state: State, answer: Plain];
 }
 
-/** What `defineSemantics` takes. */
+/** The definition of a data type, as passed to `defineSemantics`. */
 export interface SemanticsDefinition<State> {
-  /** Letters, digits and dashes: `seat-map`. */
+  /** A name made of letters, digits, and dashes, such as `seat-map`. */
   readonly name: string;
-  /** What each key holds at first. */
+  /** The initial state of each key. */
   readonly initial: State;
-  /** True where calls concern several keys: all of them are one state then, and operations have key 0. */
+  /** True if calls span multiple keys. All keys then share one state, and every operation has key 0. */
   readonly together?: true;
-  /** By name: `{ add: { draw: …, apply: … }, get: { reads: true, apply: … } }`. */
+  /** The calls by name, such as `{ add: { draw: …, apply: … }, get: { reads: true, apply: … } }`. */
   readonly calls: Readonly<Record<string, CallRule<State>>>;
 }
 
@@ -84,7 +96,7 @@ type AnyRule = Omit<CallRule<unknown>, "apply" | "reads" | "answerFrom"> & {
   apply(state: unknown, ...given: readonly unknown[]): readonly [state: unknown, answer: Plain];
 };
 
-/** A call on one key: what a client asks for where reading and writing are not all there is. */
+/** An invocation of a data type's call with its arguments, such as `add(3)`. */
 export class Call {
   readonly semantics: Semantics;
   readonly name: string;
@@ -98,23 +110,23 @@ export class Call {
     this.rule = semantics.ruleOf(name);
   }
 
-  /** Whether it changes nothing. */
+  /** Whether the call is read-only. */
   get reads(): boolean {
     const { reads = false } = this.rule;
     return typeof reads === "function" ? reads(...this.given) : reads;
   }
 
-  /** Whether its answer tells that it has changed nothing, whatever the state was. */
+  /** Returns whether the call, given its result, certainly left the state unchanged. */
   changesNothing(answer: Plain | undefined): boolean {
     return this.reads || (this.rule.refuses === true && (answer === null || answer === false));
   }
 
-  /** Whether it does the same with any value that it is given. */
+  /** Whether the call treats its argument as an opaque value. */
   get carries(): boolean {
     return this.rule.carries === true;
   }
 
-  /** Whether its answer follows from the state after it, and that answer. */
+  /** Whether the call's result can be computed from the state after it, with `answerFrom`. */
   get tellsFromState(): boolean {
     return this.rule.answerFrom !== undefined;
   }
@@ -122,12 +134,12 @@ export class Call {
     return this.rule.answerFrom?.(state);
   }
 
-  /** What it makes of a key's state, and what it is answered; `undefined` is a key nobody has touched. */
+  /** Returns the new state and the result. A state of `undefined` means the initial state. */
   apply(state: unknown): readonly [state: unknown, answer: Plain] {
     return this.rule.apply(state === undefined ? this.semantics.initial : state, ...this.given);
   }
 
-  /** `add(3)`: for diagrams and witnesses. */
+  /** Formats the call for diagrams and counterexamples, such as `add(3)`. */
   toString(): string {
     return `${this.name}(${this.given.map((part) => JSON.stringify(part)).join(", ")})`;
   }
@@ -137,14 +149,14 @@ export class Call {
   }
 }
 
-/** What clients may ask of a key, and what is right. */
+/** A data type's sequential specification: the calls that clients can make and their correct results. */
 export class Semantics {
   readonly name: string;
   readonly initial: unknown;
-  /** Whether calls concern several keys, which are one state then. */
+  /** Whether calls span multiple keys, which then share one state. */
   readonly together: boolean;
   readonly calls: Readonly<Record<string, AnyRule>>;
-  /** As it crosses threads and files. */
+  /** The serializable form, which is passed to workers and saved in files. */
   readonly spec: SemanticsSpec;
   private readonly reading: readonly string[];
   private readonly writing: readonly string[];
@@ -160,11 +172,16 @@ export class Semantics {
     this.writing = names.filter((call) => calls[call].reads !== true);
   }
 
-  /** Whether something can be asked that changes nothing. */
+  /** Whether any call can be read-only. */
   get canRead(): boolean {
     return this.reading.length > 0;
   }
 
+  /**
+   * Returns the definition of the named call.
+   *
+   * @throws UsageError if there is no such call
+   */
   ruleOf(call: string): AnyRule {
     if (Object.hasOwn(this.calls, call)) return this.calls[call];
     throw new UsageError(
@@ -172,12 +189,15 @@ export class Semantics {
     );
   }
 
-  /** A call by name: `counter.call("add", 3)`. */
+  /** Creates a call by name, as in `counter.call("add", 3)`. */
   call(name: string, ...given: readonly unknown[]): Call {
     return new Call(this, name, given);
   }
 
-  /** Draws what a client asks for: one of the calls that change nothing, or one of the others, each as often. */
+  /**
+   * Generates a random call, chosen uniformly from the read-only calls if `reads` is true, and from the
+   * updates otherwise. Falls back to the other group if that one is empty.
+   */
   draw(reads: boolean, random: RandomStream, asker: Asker): Call {
     const names =
       (reads && this.reading.length > 0) || this.writing.length === 0 ? this.reading : this.writing;
@@ -188,7 +208,7 @@ export class Semantics {
 
 const CALL_FIELDS = ["meaning", "reads", "refuses", "carries", "answerFrom", "draw", "apply"];
 
-/** Refuses what cannot be semantics, a line each. */
+/** Validates a definition, and throws at the first problem. */
 export function checkDefinition(definition: SemanticsDefinition<unknown>): void {
   const where = "defineSemantics";
   if (definition === null || typeof definition !== "object")

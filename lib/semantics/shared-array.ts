@@ -1,6 +1,6 @@
-/** Values by place, mostly numbers, that are never changed: one with another value shares all but a few of its parts. */
+/** A persistent (immutable) array, stored as a trie. An update copies only the path to the changed index. */
 
-/** Places of a part, and parts of what is above it; the top has as many as it takes. */
+/** Each trie node has 2^BITS slots, except the root, which grows as needed. */
 const BITS = 5;
 const WIDTH = 1 << BITS;
 const LEVELS = 4;
@@ -10,7 +10,7 @@ type Part = readonly unknown[];
 
 export class SharedArray<T = number> {
   private readonly top: Part;
-  /** Of every place that was never set. */
+  /** The value at every index that has never been set. */
   private readonly otherwise: T;
 
   constructor(otherwise: T, top: Part = []) {
@@ -25,7 +25,7 @@ export class SharedArray<T = number> {
     return (part?.[place & (WIDTH - 1)] as T | undefined) ?? this.otherwise;
   }
 
-  /** The same with another value at a place. */
+  /** Returns a copy with `value` at `index`. */
   with(place: number, value: T): SharedArray<T> {
     return new SharedArray(this.otherwise, changed(this.top, LEVELS - 1, place, value));
   }

@@ -1,13 +1,13 @@
 /**
- * A list whose versions share their elements, for states that grow: adding to the newest version copies nothing, and older ones
- * stay as they were.
+ * A persistent (immutable) list whose versions share one backing array. Appending to the newest version
+ * copies nothing, and older versions are unaffected.
  */
 
-/** Elements that were taken off, from which on the rest is copied to be rid of them. */
+/** Minimum number of removed elements at which the list is compacted into a new array. */
 const MOST_TAKEN = 1024;
 
 export class SharedList<Element> {
-  /** Longer than this version where a newer one shares it. */
+  /** The backing array. It extends past this version's end if a newer version shares it. */
   private readonly elements: Element[];
   private readonly from: number;
   private readonly to: number;
@@ -22,14 +22,14 @@ export class SharedList<Element> {
     return this.to - this.from;
   }
 
-  /** From `first` up to, not including, `end`; below 0 counted from the list's end. */
+  /** Returns the elements from `first` up to but excluding `end`. Negative indexes count from the end. */
   slice(first: number, end = this.length): Element[] {
     const at = (place: number): number =>
       this.from + Math.min(this.length, Math.max(0, place < 0 ? this.length + place : place));
     return this.elements.slice(at(first), at(end));
   }
 
-  /** This list with one element more at its end. */
+  /** Returns this list with `element` appended. */
   with(element: Element): SharedList<Element> {
     const isNewest = this.elements.length === this.to;
     const elements = isNewest ? this.elements : this.slice(0);
@@ -37,7 +37,7 @@ export class SharedList<Element> {
     return isNewest ? new SharedList(elements, this.from, this.to + 1) : new SharedList(elements);
   }
 
-  /** This list without its first element. */
+  /** Returns this list without its first element. */
   withoutFirst(): SharedList<Element> {
     const { elements, from, to } = this;
     if (from >= MOST_TAKEN && 2 * from >= to) return new SharedList(this.slice(1));

@@ -1,14 +1,14 @@
-/** The semantics that come with protolab, a few lines each: see `semantics.ts` for what the lines mean. */
+/** The built-in semantics. See `CallRule` in `semantics.ts` for the meaning of each field. */
 
 import type { SemanticsDefinition } from "./semantics.ts";
 import { SharedList } from "./shared-list.ts";
 import { transaction } from "./transaction.ts";
 
-/** Makes sure that each is a whole definition, and lets each have a state of its own. */
+/** Type-checks a definition against its own state type, and then erases that type. */
 const define = <State>(definition: SemanticsDefinition<State>): SemanticsDefinition<unknown> =>
   definition as unknown as SemanticsDefinition<unknown>;
 
-/** Small numbers, so that clients meet: values that are compared, owners of a lock, members of a set. */
+/** Number of distinct values, lock owners, and set members. It is small so that clients conflict. */
 const FEW = 4;
 
 const counter = define<number>({
@@ -24,7 +24,9 @@ const counter = define<number>({
   },
 });
 
-/** What etcd's transactions and Redis' WATCH are mostly used for; the register of Jepsen's tests. */
+/**
+ * A compare-and-set register, as in Jepsen's tests. etcd transactions and Redis WATCH mostly serve as one.
+ */
 const casRegister = define<number | null>({
   name: "cas-register",
   initial: null,
@@ -44,15 +46,15 @@ const casRegister = define<number | null>({
   },
 });
 
-/** Who has it, and the token of the last grant. */
+/** A lock's owner and the fencing token of the latest grant. */
 interface Lock {
   readonly owner: number | null;
   readonly token: number;
 }
 
 /**
- * Tokens fence: whoever writes with one that is older than one seen before is refused (Kleppmann, "How to do distributed locking", 2016;
- * Burrows, "The Chubby lock service", OSDI 2006, §2.4, sequencers).
+ * A lock with fencing tokens, which let a resource reject writes from a stale holder (Kleppmann, "How to do
+ * distributed locking", 2016; sequencers in Burrows, "The Chubby lock service", OSDI 2006, §2.4).
  */
 const lock = define<Lock>({
   name: "lock",
@@ -84,10 +86,13 @@ interface Lease extends Lock {
   readonly until: number;
 }
 
-/** A lease lasts for so many seconds (or actions of a walk); clients tell whole ones. */
+/** Lease duration, in seconds or in actions of a walk. Clients round their timestamps down to integers. */
 const LEASE = 5;
 
-/** A state machine has no clock, or its replicas would differ: the time comes with the call (Gray & Cheriton, "Leases", SOSP 1989). */
+/**
+ * A lease (Gray & Cheriton, "Leases", SOSP 1989). Each call carries the time, because replicas would diverge
+ * if the state machine read a clock.
+ */
 const lease = define<Lease>({
   name: "lease",
   initial: { owner: null, token: 0, until: 0 },
@@ -114,7 +119,7 @@ const lease = define<Lease>({
   },
 });
 
-/** Entries of a log that one poll answers at most. */
+/** Maximum number of log entries that one poll returns. */
 const AT_ONCE = 4;
 
 const log = define<SharedList<number>>({
@@ -190,7 +195,7 @@ const set = define<readonly number[]>({
   },
 });
 
-/** In the order of every list. */
+/** All built-in semantics, in display order. */
 export const SHIPPED: readonly SemanticsDefinition<unknown>[] = [
   counter,
   casRegister,

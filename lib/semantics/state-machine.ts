@@ -1,19 +1,20 @@
 /**
- * The replicated state machine of every log: values by key, and which writes it has applied.
+ * The replicated state machine used by all log protocols: a key-value store that applies each write once.
  *
- * Source: Ongaro, "Consensus: Bridging Theory and Practice", 2014, §6.3: a client that asks again must not have its write
- * applied a second time. Ids of operations are unique in a run, so one set of ids serves all sessions; it is a part of the state,
- * so that nodes which apply the same writes in the same order agree on it. A write too old for that set to know is not applied and
- * not answered, as one of a session that has expired.
+ * A retried write must not be applied twice (Ongaro, "Consensus: Bridging Theory and Practice", 2014, §6.3).
+ * Operation IDs are unique within a run, so one set of applied IDs covers all client sessions. The set is
+ * part of the replicated state. A write too old for the set to track is neither applied nor acknowledged, as
+ * if its session had expired.
  *
- * Reading and writing a value is the common case, and columns of numbers. Calls of other semantics have their states in `calls`.
+ * Plain reads and writes are the common case, so their values are stored in compact numeric arrays. Other
+ * semantics keep their states in `calls`.
  */
 import { IdSet } from "../core/id-set.ts";
 import { ValueStore } from "../core/value-store.ts";
 import { CallStates } from "./call-states.ts";
 import type { Call, Plain } from "./semantics.ts";
 
-/** What a state machine needs of a write; its value is its id. */
+/** The fields of a write that a state machine needs. The value written is the write's ID. */
 export interface Write {
   readonly id: number;
   readonly key: number;
@@ -21,7 +22,7 @@ export interface Write {
   readonly call?: Call;
 }
 
-/** What a client asked, and who passes its answer on: an operation and a handler's context. */
+/** The fields of a client request that are needed to reply to it. */
 interface Asked extends Write {
   readonly kind: "read" | "write";
 }
@@ -29,16 +30,20 @@ interface Replier<Operation> {
   reply(operation: Operation, value: number, seen?: number, answer?: Plain): void;
 }
 
+/** A key-value state machine for replicated logs, with deduplication of retried writes. */
 export class StateMachine {
   values = new ValueStore();
   applied = new IdSet();
-  /** Size of all values, in bytes: kept only where snapshots are written. */
+  /**
+   * Total size of all values, in bytes. Tracked only if `measured` is set, for protocols that write
+   * snapshots.
+   */
   bytes = 0;
-  /** What calls have made, and were answered; null before the first. */
+  /** The states and cached results of calls, or null before the first call. */
   calls: CallStates | null = null;
   private sizes: ValueStore | null;
 
-  /** @param measured whether to keep the size of all values */
+  /** @param measured whether to track the total size of all values */
   constructor(measured = false) {
     this.sizes = measured ? new ValueStore() : null;
   }
@@ -55,16 +60,16 @@ export class StateMachine {
     this.sizes.set(key, bytes);
   }
 
-  /** Writes unless that has been done, or may have been. */
+  /** Applies a write unless it has already been applied or is too old to check. */
   writeOnce(write: Write): void {
     if (this.applied.addNew(write.id)) this.write(write);
   }
 
   /**
-   * Answers a client from this state: a write that it has applied, or a read now. Of a call that was asked for again the first answer counts;
-   * where that is forgotten, there is none.
+   * Replies to a client, either for a write that has been applied or for a read of the current state. A
+   * retried call gets its original result, or no reply if that result is no longer cached.
    *
-   * @param seen how far this state is, where reads may be old
+   * @param seen this state's position in the version order, for protocols that allow stale reads
    */
   answer<Operation extends Asked>(operation: Operation, context: Replier<Operation>, seen = 0): void {
     const { id, key, kind, call } = operation;
@@ -77,7 +82,7 @@ export class StateMachine {
     if (answer !== undefined) context.reply(operation, id, seen, answer);
   }
 
-  /** The same state, which changes on its own. */
+  /** Returns an independent copy. */
   copy(): StateMachine {
     const copy = new StateMachine();
     copy.values = this.values.copy();

@@ -1,37 +1,37 @@
 /**
- * Transactions: several keys in one call, told step by step.
+ * Multi-key transactions, expressed as a list of steps.
  *
- * A step reads a key, or reads it and then writes to it, as one who books a seat does; so what was read tells the order of the values
- * of a key, and the judge need not be told it. The steps' form is that of Kingsbury & Alvaro, "Elle: Inferring Isolation Anomalies from
- * Experimental Observations", VLDB 14(3), 2020, §2.
+ * Each step reads a key and optionally writes it. Because every write reads first, the checker can infer each
+ * key's version order from the results alone. The step format follows Kingsbury & Alvaro, "Elle: Inferring
+ * Isolation Anomalies from Experimental Observations", VLDB 14(3), 2020, §2.
  */
 import { type Access, NO_VALUE } from "../core/history-types.ts";
 import type { RandomStream } from "../core/random.ts";
 import type { KeysAskedFor, Plain, SemanticsDefinition } from "./semantics.ts";
 import { SharedArray } from "./shared-array.ts";
 
-/** `["r", 3]` reads key 3; `["w", 3, 17]` reads it and then writes 17 to it. */
+/** A transaction step. `["r", 3]` reads key 3, and `["w", 3, 17]` reads it and then writes 17. */
 export type Step = readonly [kind: "r", key: number] | readonly [kind: "w", key: number, value: number];
 
-/** What a transaction that committed is answered. */
+/** The result of a committed transaction. */
 export interface TransactionAnswer {
-  /** What each step read, −1 of a key never written. */
+  /** The value that each step read, or -1 for a key that was never written. */
   readonly saw: readonly number[];
-  /** What its steps have written instead of what they were to: each attempt of a store that tries again writes another value. */
+  /** The value written, if it differs from the steps' values. A store that retries writes one per attempt. */
   readonly wrote?: number;
 }
 
-/** Draws the steps of a transaction: other keys in each, in any order. */
+/** Generates a transaction's steps on distinct random keys. */
 function drawSteps(random: RandomStream, id: number, { size, reads, key }: KeysAskedFor): Step[] {
   const keys = new Set<number>();
   while (keys.size < size) keys.add(key());
   return Array.from(keys, (one) => (random.uniform() < reads ? ["r", one] : ["w", one, id]));
 }
 
-/** What a step has read that the answer says nothing of: a value that nobody writes. */
+/** Placeholder for a read that is missing from the result. No transaction writes this value. */
 const UNTOLD = -2;
 
-/** What a transaction did, for who judges it; null where nobody knows. */
+/** Returns a transaction's reads and writes for the checker, or null if its result is unknown. */
 export function accessesOf(steps: readonly Step[], answer: Plain | undefined): readonly Access[] | null {
   if (answer === undefined) return null;
   const { saw, wrote } = answer as unknown as TransactionAnswer;
@@ -41,7 +41,7 @@ export function accessesOf(steps: readonly Step[], answer: Plain | undefined): r
   });
 }
 
-/** All keys are one state, of which a log's replicas apply one transaction after the other. */
+/** Transaction semantics. All keys share one state, to which replicas apply transactions one at a time. */
 export const transaction: SemanticsDefinition<SharedArray> = {
   name: "transaction",
   initial: new SharedArray(NO_VALUE),

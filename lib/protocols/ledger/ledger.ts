@@ -1,31 +1,31 @@
 /**
- * What every member of a Byzantine group keeps, whatever its protocol: transactions that wait for a block, and the state that blocks make.
+ * Code shared by the BFT protocols: quorum sizes, signature costs, the mempool, and the state machine.
  *
- * A member answers the clients that asked it, once it has executed what they asked. Clients of real systems compare the answers of
- * f + 1 members; here no member answers before it has executed, so the first answer is the right one.
+ * A replica replies to its own clients once it has executed their requests. Real clients wait for f + 1
+ * matching replies. Here, even Byzantine replicas reply only after executing, so the first reply is correct.
  */
 import type { NumberParameter } from "../../core/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
 
-/** f of n = 3f + 1 nodes may lie. */
+/** Returns f, the number of Byzantine nodes tolerated, which is the largest f with 3f + 1 <= `nodes`. */
 export const faultsBorne = (nodes: number): number => Math.floor((nodes - 1) / 3);
 
-/** Votes that decide: any two such sets share a node that does not lie. */
+/** Returns the quorum size, n - f. Any two quorums share at least one correct node. */
 export const byzantineQuorum = (nodes: number): number => nodes - faultsBorne(nodes);
 
-/** Bytes of a signature or a digest with what it is about. */
+/** Size of a signature together with the header that it signs, in bytes. */
 export const SIGNED = 100;
 export const DIGEST = 32;
 
-/** Returns the bytes of transactions in a message that carries them whole. */
+/** Returns the size in bytes of transactions that are sent with their payloads. */
 export const sizeOf = (operations: readonly Operation[]): number =>
   operations.reduce((sum, { bytes }) => sum + DIGEST + bytes, 0);
 
 const DALEK =
   "ed25519-dalek 0.7, README: 15.6 us to sign and 46.0 us to verify on an Intel i9-7900X at 3.3 GHz";
 
-/** What signatures cost. */
+/** Settings for the CPU cost of signatures. */
 export const signatureSettings = {
   signTime: {
     dimension: "time",
@@ -43,7 +43,7 @@ export const signatureSettings = {
   },
 } as const satisfies Readonly<Record<string, NumberParameter>>;
 
-/** What the protocols of this room have in common. */
+/** Protocol fields shared by all BFT protocols. */
 export const amongLiars = {
   defaults: { nodes: 4 },
   entry: "any",
@@ -56,20 +56,24 @@ export const amongLiars = {
 
 type Signing = Context<{ readonly signTime: number; readonly verifyTime: number }, MessageShape>;
 
-/** Spends the time of so many signatures, made and checked. */
+/** Spends the CPU time to create `made` signatures and verify `checked` signatures. */
 export const sign = (context: Signing, made: number, checked = 0): void =>
   context.compute?.(made * context.settings.signTime + checked * context.settings.verifyTime);
 
 type Replies = Pick<Context<never, MessageShape>, "reply">;
 
+/** A replica's mempool and state machine. */
 export class Ledger {
   machine = new StateMachine();
-  /** Known, and not executed yet: by id, the oldest first. */
+  /** The mempool: transactions that are known but not executed, by ID, oldest first. */
   readonly waiting = new Map<number, Operation>();
-  /** What this node's own clients wait for. */
+  /** Requests from local clients that await a reply. */
   private readonly asked = new Map<number, Operation>();
 
-  /** A client asks this node. False where it has been executed: then it is answered, unless that is too long ago to know. */
+  /**
+   * Accepts a client's request. Returns false if it was already executed, in which case the client gets a
+   * reply unless the execution is too old to be remembered.
+   */
   ask(operation: Operation, context: Replies): boolean {
     const { applied } = this.machine;
     if (applied.has(operation.id)) this.machine.answer(operation, context);
@@ -79,14 +83,14 @@ export class Ledger {
     return true;
   }
 
-  /** Another node has passed it on; false where it is known already. */
+  /** Adds a transaction received from another node. Returns false if it is already known. */
   hear(operation: Operation): boolean {
     if (this.has(operation)) return false;
     this.waiting.set(operation.id, operation);
     return true;
   }
 
-  /** Whether it is known here, executed or not. */
+  /** Returns whether a transaction is pending or already executed. */
   has({ id }: Operation): boolean {
     return this.waiting.has(id) || this.machine.applied.mayHave(id);
   }
@@ -99,12 +103,12 @@ export class Ledger {
     return named.filter((operation) => !this.has(operation));
   }
 
-  /** What this node's clients asked and still wait for. */
+  /** Requests from local clients that await a reply. */
   get own(): readonly Operation[] {
     return [...this.asked.values()];
   }
 
-  /** The oldest that wait, up to so many, without those of `underWay`. */
+  /** Returns up to `limit` of the oldest pending transactions, skipping the IDs in `excluded`. */
   next(most: number, underWay: ReadonlySet<number>): readonly Operation[] {
     const next: Operation[] = [];
     for (const operation of this.waiting.values()) {
@@ -114,7 +118,7 @@ export class Ledger {
     return next;
   }
 
-  /** Executes what a block holds, and answers this node's clients. */
+  /** Executes a block's transactions and replies to local clients. */
   execute(operations: readonly Operation[], context: Replies): void {
     for (const operation of operations) {
       execute(this.machine, operation);
@@ -123,7 +127,7 @@ export class Ledger {
     }
   }
 
-  /** Takes over the state of another node, which is ahead. */
+  /** Installs a snapshot from a node that is ahead, and replies to the requests that it covers. */
   adopt(machine: StateMachine, context: Replies): void {
     this.machine = machine.copy();
     for (const id of this.waiting.keys())
@@ -141,7 +145,7 @@ export class Ledger {
   }
 }
 
-/** Applies an operation once. Reads are remembered too, so that they are not ordered again. */
+/** Applies an operation at most once. Reads are recorded too, so that they are not proposed again. */
 export function execute(machine: StateMachine, operation: Operation): void {
   if (operation.kind === "write") machine.writeOnce(operation);
   else machine.applied.addNew(operation.id);

@@ -1,7 +1,7 @@
-/** A lower bound on the demand for locks, which one holder at a time keeps for a known time. */
+/** Lower bounds on the utilization of locks with a fixed hold time. */
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 
-/** A lock has one holder at a time, and a node holds one lock at a time. */
+/** Returns the demand on the busiest lock and on the busiest node, which holds one lock at a time. */
 export function lockDemand(
   { hold }: { readonly hold: number },
   { rate, rates, keys }: OfferedLoad,

@@ -1,15 +1,16 @@
 /**
- * Links on which every message arrives once and in order, as the classic algorithms assume, over a network that keeps to neither.
+ * Exactly-once FIFO links over a lossy, reordering network, as the classic algorithms assume.
  *
- * Messages are numbered by link. What comes early waits, what comes twice is dropped, and what was sent is kept until the other end
- * has told that it came: by any message that goes back. So while nothing is lost, nothing is sent for it.
+ * Each link numbers its messages. The receiver buffers early messages and drops duplicates. The sender keeps
+ * a message until it is acknowledged. Acknowledgments are piggybacked on reverse traffic, so they usually add
+ * no messages.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 
 export interface Numbered {
-  /** Its number on its link. */
+  /** Sequence number on the link. */
   readonly number: number;
-  /** Messages that its sender has taken from the other end. */
+  /** Cumulative acknowledgment: the number of messages that the sender has received from the other end. */
   readonly taken: number;
 }
 
@@ -17,14 +18,14 @@ export interface Numbered {
 export interface Link<Letter extends Numbered> {
   sent: number;
   taken: number;
-  /** What the other end knows to be taken. */
+  /** The last acknowledgment sent to the other end. */
   told: number;
-  /** Sent, and not known to have come. */
+  /** Messages that were sent but not acknowledged yet. */
   kept: Letter[];
   readonly early: Map<number, Letter>;
 }
 
-/** The link to a node, made when it is first used: most nodes talk to few. */
+/** Returns the link to a node. Links are created on first use, because most nodes have few peers. */
 export function linkTo<Letter extends Numbered>(links: Map<NodeId, Link<Letter>>, to: NodeId): Link<Letter> {
   const known = links.get(to);
   if (known !== undefined) return known;
@@ -33,13 +34,13 @@ export function linkTo<Letter extends Numbered>(links: Map<NodeId, Link<Letter>>
   return link;
 }
 
-/** Forgets what the other end has taken. */
+/** Discards the messages that the other end has acknowledged. */
 export function forget<Letter extends Numbered>(link: Link<Letter>, taken: number): void {
   const { kept } = link;
   if (kept.length === 0 || kept[0].number >= taken) return;
   let gone = 1;
   while (gone < kept.length && kept[gone].number < taken) gone++;
-  // One at a time is the common case, and makes no list of what goes.
+  // Usually only one message is acknowledged. Unlike `splice`, `shift` allocates no array.
   if (gone === 1) kept.shift();
   else kept.splice(0, gone);
 }

@@ -1,9 +1,11 @@
-/** Clients whose node asks for one visit at a time. */
+/** The request queue of a node that serves one client at a time. */
 import type { Operation } from "../../simulation/protocol.ts";
 
 /**
- * The operation to visit for next, or undefined where nobody waits. Clients that have given up are passed over: else a node that is asked
- * for more than it can do would work for nobody but them, and hold ever more of them.
+ * Returns the first operation whose client is still waiting, or undefined if there is none.
+ *
+ * Drops timed-out operations from the front of the queue. Otherwise, an overloaded node would serve only
+ * abandoned requests, and its queue would grow without bound.
  */
 export function nextAwaited(
   operations: Operation[],

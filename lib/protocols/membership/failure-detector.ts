@@ -1,14 +1,16 @@
 /**
- * Failure detectors that go by heartbeats: every node tells all others that it lives, and judges each of them.
+ * Heartbeat failure detectors. Every node sends heartbeats to all others and monitors each of them.
  *
- * Source      Chen, Toueg, Aguilera, "On the Quality of Service of Failure Detectors", IEEE Trans. Computers 51(5), 2002 (NFD-S,
- *             NFD-E, and the measures); Hayashibara et al., "The φ Accrual Failure Detector", SRDS 2004
- * Promises    a node that has crashed is suspected for good, by everybody who is up
- * Assumes     crash-recovery nodes; for NFD-S clocks that agree
- * Leaves out  telling other nodes which nodes are suspected; who acts on it (see `primary-backup`)
+ * Source      Chen, Toueg, Aguilera, "On the Quality of Service of Failure Detectors", IEEE Trans. Computers
+ *             51(5), 2002 (NFD-S, NFD-E, and the metrics); Hayashibara et al., "The φ Accrual Failure
+ *             Detector", SRDS 2004
+ * Promises    Strong completeness. Every live node eventually suspects a crashed node permanently.
+ * Assumes     Nodes crash and recover. NFD-S requires synchronized clocks.
+ * Leaves out  Sharing suspicions with other nodes, and acting on them (see `primary-backup`).
  *
- * A mistake is a suspicion that its node takes back on a heartbeat of the same life of the suspected: so nobody needs to know
- * the truth to count them, and a crash is none. Counting begins once the estimates stand on a full window.
+ * A mistake (false positive) is a suspicion that ends with a heartbeat from the same incarnation of the
+ * suspected node. Nodes can therefore count mistakes locally, and a real crash never counts as one. Counting
+ * starts once the sample window is full.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
@@ -45,27 +47,27 @@ const parameters = {
 
 type Settings = ValuesOf<typeof parameters>;
 
-/** `life` tells a node that has started again from what it was before: its clock when it started. */
+/** A heartbeat. `life` is the sender's local time at boot, which identifies its incarnation. */
 export type FailureDetectorMessage = {
   readonly kind: "heartbeat";
   readonly life: number;
   readonly sequence: number;
 };
 
-/** The decisions on which the detectors' quality rests. */
+/** The decisions that detection quality depends on. */
 export interface FailureDetectorRules {
-  /** Whether a heartbeat tells anything new: one that was overtaken does not (Chen et al. 2002, Fig. 6, line 8). */
+  /** Returns whether a heartbeat is newer than all received so far (Chen et al. 2002, Fig. 6, line 8). */
   isNewer(sequence: number, newest: number): boolean;
 }
 
 type Ctx = Context<Settings, FailureDetectorMessage, FailureDetectorRules>;
 
-/** Another node, as this one sees it. */
+/** This node's view of another node. */
 interface Peer extends Watch {
   life: number;
   isSuspected: boolean;
   suspectedAt: number;
-  /** Up to when its time is counted; NaN: not yet. */
+  /** Time up to which this peer is included in the metrics, or NaN if counting has not started. */
   countedTo: number;
 }
 
@@ -73,26 +75,28 @@ interface DetectorNode {
   readonly id: NodeId;
   readonly members: number;
   readonly life: number;
-  /** When heartbeat 0 is sent, or would have been. */
+  /** Send time of heartbeat 0, which is the origin of the heartbeat schedule. */
   readonly from: number;
   readonly peers: readonly Peer[];
-  /** When peers are looked at next. */
+  /** Time of the next check for expired peers. */
   nextLook: number;
-  /** Sent heartbeats, one for each receiver. */
+  /** Number of heartbeats sent, counted once per receiver. */
   sent: number;
   mistakes: number;
-  /** Seconds in which a node was watched that lived, and suspected by mistake. */
+  /**
+   * Total seconds spent monitoring live peers. `mistaken` is the part in which they were wrongly suspected.
+   */
   watched: number;
   mistaken: number;
 }
 
-/** Times nearer than this are one: clocks and timers round differently. */
+/** Tolerance for floating-point differences between clocks and timers. */
 const ROUNDING = 1e-9;
 
-/** NFD-S needs clocks that agree; the others only that each runs evenly. */
+/** Returns the wall clock for NFD-S, which needs synchronized clocks, and the monotonic clock otherwise. */
 const clockOf = (ctx: Ctx): number => (ctx.settings.detector === "nfd-s" ? ctx.wallTime() : ctx.localTime());
 
-/** Number of the last heartbeat that was due: a process that stood still skips those that it missed. */
+/** Returns the sequence number of the latest due heartbeat. A paused process skips those that it missed. */
 const lastDue = (node: DetectorNode, ctx: Ctx): number =>
   Math.floor((clockOf(ctx) - node.from) / ctx.settings.heartbeatInterval + ROUNDING);
 
@@ -128,7 +132,7 @@ const setBeat = (node: DetectorNode, ctx: Ctx): void =>
     Math.max(0, node.from + (lastDue(node, ctx) + 1) * ctx.settings.heartbeatInterval - clockOf(ctx)),
   );
 
-/** Counts the time since the last heartbeat that came before this one: that node lived all the while. */
+/** Adds the time since the peer's previous heartbeat to the metrics. The peer was alive throughout. */
 function count(node: DetectorNode, peer: Peer, now: number, isTrusted: boolean): void {
   const from = peer.countedTo;
   if (!Number.isNaN(from)) {
@@ -136,11 +140,14 @@ function count(node: DetectorNode, peer: Peer, now: number, isTrusted: boolean):
     if (peer.isSuspected) node.mistaken += now - Math.max(from, peer.suspectedAt);
     if (peer.isSuspected && isTrusted) node.mistakes++;
   }
-  // What is suspected before anything is counted is no mistake of these settings.
+  // Start counting only once the peer is trusted and the window is full, to exclude warm-up suspicions.
   if (!Number.isNaN(from) || (isTrusted && peer.samples.isFull)) peer.countedTo = now;
 }
 
-/** What a node has counted; at the end also of peers that live and are not heard any more, which may be suspected for good. */
+/**
+ * Returns the node's counters. At the end of a run, also counts the time since each live peer's last
+ * heartbeat, including suspicions that were never corrected.
+ */
 function countsOf(
   { sent, mistakes, watched, mistaken, peers }: DetectorNode,
   at?: CountedAt<Settings>,
@@ -165,7 +172,7 @@ function countsOf(
   };
 }
 
-/** Looks at the next peer whose trust ends, when it ends. */
+/** Schedules a check for time `at`, unless an earlier one is already scheduled. */
 function setLook(node: DetectorNode, at: number, now: number, ctx: Ctx): void {
   if (at >= node.nextLook) return;
   node.nextLook = at;
@@ -221,17 +228,17 @@ function heartbeat(
 
 const takesForFailed = ({ peers }: DetectorNode, member: NodeId): boolean => peers[member].isSuspected;
 
-/** A moment: somebody who is up suspects whoever is not. */
+/** Returns the condition that at least one live node suspects every node that is down. */
 function failureDetected(): (nodes: readonly DetectorNode[]) => boolean {
   const downOf = whoIsDown();
   return (nodes) => nodes.some((node) => downOf(nodes).every((member) => takesForFailed(node, member)));
 }
 
-/** Whether everybody who is up trusts all others who are. */
+/** Returns whether all live nodes trust each other. */
 const allTrust = (nodes: readonly DetectorNode[]): boolean =>
   nodes.every(({ id, peers }) => nodes.every((other) => other.id === id || !peers[other.id].isSuspected));
 
-/** As Chen, Toueg and Aguilera define them, 2002, §2.2. */
+/** Quality-of-service metrics as defined by Chen, Toueg, and Aguilera 2002, §2.2. */
 const measures: Readonly<Record<string, OwnMeasure>> = {
   mistakeRate: mistakeRateMeasure,
   mistakeDuration: {
@@ -255,7 +262,9 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
 };
 
 /**
- * Nodes that send each other heartbeats and suspect silent nodes: by a fixed timeout, NFD-S, NFD-E or φ accrual.
+ * Heartbeat failure detection with a fixed timeout, NFD-S, NFD-E, or the φ (phi) accrual detector. Every node
+ * monitors all others.
+ *
  * @example failureDetector({ network: network.lan({ nodes: 2, rtt: ms(1) }), detector: "nfd-e" }).settings.sampleWindow; // => 32
  */
 export const failureDetector: Protocol<
@@ -286,11 +295,11 @@ export const failureDetector: Protocol<
         `failure-detector: detectionTimeout must be > heartbeatInterval ${heartbeatInterval} s, got ${detectionTimeout} s`,
       );
   },
-  // What a node knows of others is worth nothing once it has been down.
+  // Nothing is persisted, because heartbeat history is useless after a restart.
   durable: { empty: () => ({}), store: () => {} },
   boot,
   ready: () => true,
-  /** A write changes nothing; a read asks how many are suspected. */
+  /** A write is a no-op. A read returns the number of suspected nodes. */
   request: ({ peers, id }, operation, ctx) =>
     ctx.reply(
       operation,

@@ -1,13 +1,16 @@
-/** When a crash is known to all who are up: a moment of every detector of failures. */
+/** Conditions for timing how long failure detectors take to notice a crash. */
 import type { NodeId } from "../../simulation/protocol.ts";
 
 interface Member {
   readonly id: NodeId;
-  /** Nodes of the group. */
+  /** Total number of nodes in the group. */
   readonly members: number;
 }
 
-/** Members that are down, by those that are up; asked after each event, so found anew only when those are others. */
+/**
+ * Returns a function that lists the nodes that are down, given those that are up. It runs after every event,
+ * so it caches the result until it gets a different array.
+ */
 export function whoIsDown(): (up: readonly Member[]) => readonly NodeId[] {
   let asked: readonly Member[] = [];
   let down: readonly NodeId[] = [];
@@ -20,7 +23,10 @@ export function whoIsDown(): (up: readonly Member[]) => readonly NodeId[] {
   };
 }
 
-/** Whether all who are up take all who are not for failed; asks on from the first who did not. */
+/**
+ * Returns the condition that every live node considers every down node failed. To save work, each check
+ * resumes at the first node that did not satisfy it.
+ */
 export function untilAllKnow<Node extends Member>(
   takesForFailed: (node: Node, member: NodeId) => boolean,
 ): (up: readonly Node[]) => boolean {

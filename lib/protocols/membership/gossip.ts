@@ -1,12 +1,13 @@
 /**
- * Gossip: a rumour spreads from the first node, round by round, between nodes drawn at random.
+ * Epidemic gossip. A rumor spreads from node 0 as nodes contact random peers in each round.
  *
- * Source: Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, §1.3 (push, pull, push-pull);
- * the rumour as the papers count it: Pittel, "On Spreading a Rumor", SIAM J. Appl. Math. 47(1) 1987 (push); Karp et al.,
- * "Randomized Rumor Spreading", FOCS 2000 (push-pull).
- * Promises: every node that is up and can be reached knows in the end.
- * Assumes: every node can name every other; draws are independent, so that two of one round may hit the same node.
- * Leaves out: when to stop (a counter, a coin, the age of the rumour), more than one rumour.
+ * Source      Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, §1.3
+ *             (push, pull, push-pull). Rounds are counted as in Pittel, "On Spreading a Rumor", SIAM J. Appl.
+ *             Math. 47(1), 1987 (push), and Karp et al., "Randomized Rumor Spreading", FOCS 2000 (push-pull).
+ * Promises    Every live, reachable node eventually learns the rumor.
+ * Assumes     Every node knows the full membership. Peers are sampled with replacement, so a node may contact
+ *             the same peer twice in a round.
+ * Leaves out  Stopping rules (by counter, coin, or age) and multiple rumors.
  */
 import type { ValuesOf } from "../../core/parameters.ts";
 import { meanOfNodes, timeUntil } from "../../simulation/own-measures.ts";
@@ -35,17 +36,19 @@ const parameters = {
 
 export type GossipMessage = {
   readonly kind: "rumour" | "ask";
-  /** In which round it was sent; 0 where each node has its own. */
+  /** The round in which the message was sent, or 0 if rounds are not aligned. */
   readonly round: number;
 };
 
-/** Numbers only: there are a million of them, and each is its own counts. */
+/**
+ * A node's state. All fields are numbers, so it doubles as its counters, which saves memory in large runs.
+ */
 type GossipNode = {
-  /** 1: knows the rumour. */
+  /** 1 if the node knows the rumor. */
   knows: 0 | 1;
-  /** The first common round in which the rumour counts; 0 where each node has its own. */
+  /** First round in which the node may pass on the rumor, or 0 if rounds are not aligned. */
   from: number;
-  /** Messages that it has sent. */
+  /** Number of messages sent. */
   sent: number;
 };
 
@@ -53,22 +56,22 @@ const knows = (node: GossipNode): boolean => node.knows === 1;
 
 type Ctx = Context<ValuesOf<typeof parameters>, GossipMessage>;
 
-// One object each for all nodes: a million new ones per round would only be thrown away.
+// All nodes share these two messages, to avoid allocating up to a million objects per round.
 const RUMOUR: GossipMessage = { kind: "rumour", round: 0 };
 const ASK: GossipMessage = { kind: "ask", round: 0 };
 
-/** Sets the timer of a node that has not called yet, to its next round. */
+/** Schedules a node's first gossip round. */
 function beginRounds(ctx: Ctx): void {
   const { aligned, round } = ctx.settings;
   ctx.setTimer("round", aligned ? untilNextRound(ctx) : ctx.random.uniform() * round);
 }
 
-/** The common round, also for a message that was sent in round `sent`; 0 where each node has its own. */
+/** Returns the current round, at least `sent` for a received message. Returns 0 if rounds are not aligned. */
 const roundOf = (ctx: Ctx, sent = 0): number => (ctx.settings.aligned ? roundOfArrival(sent, ctx) : 0);
 
 const countsIn = (node: GossipNode, round: number): boolean => node.knows === 1 && node.from <= round;
 
-/** Sends the rumour if it counts in the round, else a question. */
+/** Sends the rumor if the node may pass it on in this round, or else a pull request. */
 function send(node: GossipNode, to: number, round: number, ctx: Ctx): void {
   node.sent++;
   const message = countsIn(node, round) ? RUMOUR : ASK;
@@ -82,7 +85,7 @@ function learn(node: GossipNode, round: number, ctx: Ctx): void {
   if (ctx.settings.mode === "push") beginRounds(ctx);
 }
 
-/** Calls other nodes, to pass the rumour on or to ask for it. */
+/** Contacts `fanout` random peers to push or pull the rumor. */
 function call(node: GossipNode, ctx: Ctx): void {
   if (ctx.nodes === 1) return;
   const round = roundOf(ctx);
@@ -92,6 +95,11 @@ function call(node: GossipNode, ctx: Ctx): void {
   }
 }
 
+/**
+ * Epidemic gossip by push, pull, or push-pull, which spreads one rumor from node 0 to all other nodes.
+ *
+ * @example gossip({ network: network.lan({ nodes: 100, rtt: ms(1) }), mode: "push-pull" }).settings.fanout; // => 1
+ */
 export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
   name: "gossip",
   title: "Gossip: push, pull, push-pull",
@@ -104,7 +112,7 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
   entry: "any",
   answers: "none",
   commits: false,
-  // A rumour is kept in memory; the first node has it from its own disk.
+  // Nothing is persisted. After a restart, only node 0 knows the rumor.
   durable: { empty: () => ({}), store: () => {} },
   boot(ctx) {
     const node: GossipNode = { knows: 0, from: 0, sent: 0 };
@@ -113,7 +121,7 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
     return node;
   },
   ready: () => true,
-  /** A write gives the node the rumour, a read asks whether it knows. */
+  /** A write gives the node the rumor. A read returns -1 if the node does not know it. */
   request(node, operation, ctx) {
     if (operation.kind === "write") learn(node, roundOf(ctx), ctx);
     ctx.reply(operation, node.knows === 1 ? operation.id : -1);

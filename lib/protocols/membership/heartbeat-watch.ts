@@ -1,17 +1,20 @@
 /**
- * How a node judges another by its heartbeats: the one piece that every detector of crashes is made of.
+ * Heartbeat monitoring of one peer, shared by all heartbeat-based failure detectors.
  *
- * A heartbeat buys trust until some time; what the detectors differ in is until when:
- * - fixed timeout: so long after it came (Chen, Toueg and Aguilera, IEEE Trans. Computers 51(5), 2002, §1.2.1, "common algorithm")
- * - NFD-S: until the next one's freshness point, its sending time and a margin, on clocks that agree (§3, Fig. 6)
- * - NFD-E: the same about the next one's expected arrival, estimated from the last of them (§6.3, Fig. 9)
- * - φ accrual: until so late an arrival is as unlikely as 10^−Φ by the intervals seen (Hayashibara et al., SRDS 2004, §4)
+ * Each heartbeat sets a deadline, after which the peer is suspected. The detectors differ in that deadline:
+ * - Fixed timeout: a constant time after the heartbeat's arrival (the "common algorithm" in Chen, Toueg, and
+ *   Aguilera, IEEE Trans. Computers 51(5), 2002, §1.2.1).
+ * - NFD-S: the next heartbeat's send time plus a margin, using synchronized clocks (§3, Fig. 6).
+ * - NFD-E: the next heartbeat's expected arrival, estimated from recent arrivals, plus a margin (§6.3, Fig.
+ *   9).
+ * - φ accrual: the time at which a still later arrival has probability 10^−Φ, given the recent intervals
+ *   (Hayashibara et al., SRDS 2004, §4).
  */
 import { normalQuantile } from "../../core/normal.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
 
-/** Settings of a detector, for every protocol that has one. */
+/** Settings shared by all protocols that include a failure detector. */
 export const detectorSettings = {
   detector: {
     kind: "choice",
@@ -47,13 +50,15 @@ export const detectorSettings = {
   },
 } as const;
 
-/** What a detector goes by: its settings, the interval of heartbeats, and the fixed timeout. */
+/** The detector settings, plus the heartbeat interval and fixed timeout that the host protocol defines. */
 export type DetectorSettings = ValuesOf<typeof detectorSettings> & {
   readonly heartbeatInterval: number;
   readonly detectionTimeout: number;
 };
 
-/** Fills what follows the interval, and sets to 0 what the chosen detector does not read, so that sweeping it is refused. */
+/**
+ * Resolves the defaults. Zeroes the settings that the chosen detector ignores, so sweeping one is rejected.
+ */
 export function deriveDetector<S extends DetectorSettings>(settings: S): S {
   const { detector, heartbeatInterval: interval } = settings;
   const isFixed = detector === "fixed-timeout";
@@ -69,7 +74,7 @@ export function deriveDetector<S extends DetectorSettings>(settings: S): S {
   };
 }
 
-/** The last so many numbers, their mean and deviation. */
+/** A sliding window of samples, with their mean and standard deviation. */
 export class Samples {
   private readonly size: number;
   private readonly values: number[] = [];
@@ -102,17 +107,19 @@ export class Samples {
   }
 }
 
-/** What one node knows of another by its heartbeats. */
+/** The heartbeat history of one peer. */
 export interface Watch {
-  /** The greatest number that a heartbeat has had; −1: none has come. */
+  /** Highest sequence number received, or -1 before the first heartbeat. */
   newest: number;
   heardAt: number;
-  /** Trusted until this time, unless a newer heartbeat comes. */
+  /** The peer is trusted until this time, unless a newer heartbeat extends it. */
   until: number;
   readonly samples: Samples;
 }
 
-/** Before the first heartbeat nobody is trusted (Fig. 6, line 1). */
+/**
+ * Creates a peer's initial state. It is not trusted before its first heartbeat (Chen et al., Fig. 6, line 1).
+ */
 export const newWatch = ({ sampleWindow }: Pick<DetectorSettings, "sampleWindow">): Watch => ({
   newest: -1,
   heardAt: Number.NaN,
@@ -121,10 +128,11 @@ export const newWatch = ({ sampleWindow }: Pick<DetectorSettings, "sampleWindow"
 });
 
 /**
- * Takes in a heartbeat that is newer than all before it.
+ * Records a heartbeat that is newer than all previous ones, and updates the peer's deadline.
  *
- * @param sequence its number: sent at so many intervals from a time that is 0 of the clock for `nfd-s`, and any for the others
- * @param now this node's clock
+ * @param sequence the heartbeat's send time, in intervals. For `nfd-s`, it counts from time 0 of the
+ *   synchronized clock. For the other detectors, the origin is arbitrary.
+ * @param now this node's clock, in seconds
  */
 export function hear(watch: Watch, sequence: number, now: number, settings: DetectorSettings): void {
   const { heartbeatInterval: interval, margin } = settings;
@@ -139,12 +147,12 @@ export function hear(watch: Watch, sequence: number, now: number, settings: Dete
     samples.add(now - sequence * interval);
     watch.until = samples.mean + (sequence + 1) * interval + margin;
   } else {
-    // Before there are intervals, one a quarter shorter and one longer than stated, as Akka begins.
+    // Like Akka, seed the window with two intervals, 25% below and 25% above the configured one.
     for (const gap of first ? [0.75 * interval, 1.25 * interval] : [since]) samples.add(gap);
     const spread = Math.max(settings.minDeviation, samples.deviation);
     watch.until = now + samples.mean + spread * deviationsOf(settings.threshold);
   }
 }
 
-/** Deviations above the mean beyond which a normal variable is so unlikely as 10^−Φ. */
+/** Returns the z-score that a normal variable exceeds with probability 10^−`threshold`. */
 export const deviationsOf = (threshold: number): number => -normalQuantile(10 ** -threshold);

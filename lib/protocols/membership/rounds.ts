@@ -1,9 +1,11 @@
 /**
- * Rounds that all nodes begin together, as the analyses of epidemics have them.
+ * Synchronous rounds, as assumed in the analysis of epidemic protocols.
  *
- * Which of two nodes learns first within a round is up to microseconds of processor time, and must not matter: what a node learns in a
- * round counts from the next round on, for what it sends and for what it answers. Messages carry the round in which they were sent, for
- * receivers whose own round has not begun yet: a clock a little late, or a network without delay.
+ * The order of events within a round depends on microseconds of CPU time, and must not affect the result. A
+ * node therefore acts on new information only from the next round on, in both its pushes and its replies.
+ *
+ * Messages carry their round number, because the receiver may not have started that round yet. This happens
+ * if its clock is slightly behind or the network has no delay.
  */
 
 interface RoundContext {
@@ -11,16 +13,16 @@ interface RoundContext {
   wallTime(): number;
 }
 
-/** Share of a round by which a timer may fire early: clocks and timers round differently. */
+/** Fraction of a round by which a timer may fire early because of floating-point rounding. */
 const ROUNDING = 1e-6;
 
-/** The number of the round that a node's clock shows; the first is 0. */
+/** Returns the current round by the node's wall clock, starting at 0. */
 export const currentRound = (ctx: RoundContext): number =>
   Math.floor(ctx.wallTime() / ctx.settings.round + ROUNDING);
 
-/** Seconds until a node's next round. */
+/** Returns the seconds until the node's next round. */
 export const untilNextRound = (ctx: RoundContext): number =>
   (currentRound(ctx) + 1) * ctx.settings.round - ctx.wallTime();
 
-/** The round in which a message is received that was sent in round `sent`. */
+/** Returns the round in which a message sent in round `sent` counts as received. */
 export const roundOfArrival = (sent: number, ctx: RoundContext): number => Math.max(sent, currentRound(ctx));

@@ -1,11 +1,12 @@
 /**
- * Rumour mongering: a node that has heard a rumour passes it on until it loses interest; some nodes may never hear it.
+ * Rumor mongering. A node spreads a rumor until it loses interest, so some nodes may never receive it.
  *
- * Source: Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, §1.4: push or pull, blind or with
- * feedback, with a counter or a coin.
- * Promises: it comes to an end. How many have heard by then is the question (`residue`).
- * Assumes: every node can name every other; answers come within a round.
- * Leaves out: a limit of connections, hunting for another partner; anti-entropy, which would reach the rest (`gossip`).
+ * Source      Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, §1.4 (push
+ *             or pull, blind or with feedback, counter or coin)
+ * Promises    Spreading eventually stops. The `residue` metric is the fraction of nodes that it missed.
+ * Assumes     Every node knows the full membership. Replies arrive within one round.
+ * Leaves out  Connection limits, hunting for another peer, and anti-entropy, which would reach the remaining
+ *             nodes (see `gossip`).
  */
 import type { ValuesOf } from "../../core/parameters.ts";
 import {
@@ -51,18 +52,20 @@ export type RumourMessage =
   | { readonly kind: "known" }
   | { readonly kind: "ask"; readonly round: number };
 
-/** Numbers only, as in `gossip`: each node is its own counts. */
+/** A node's state. As in `gossip`, all fields are numbers, so it doubles as its counters. */
 type RumourNode = {
   knows: 0 | 1;
-  /** 1: it passes the rumour on. */
+  /** 1 while the node is spreading the rumor. */
   tells: 0 | 1;
-  /** When it heard, and in which round: the rumour counts from the next one on. */
+  /**
+   * Local time and round in which the node learned the rumor. It spreads the rumor from the next round on.
+   */
   heard: number;
   heardIn: number;
-  /** Rumours sent in all, and rounds that count against its interest. */
+  /** Total number of rumors sent. `counted` is the number of rounds that count toward losing interest. */
   told: number;
   counted: number;
-  /** Its latest round, rumours sent in it, and how many of them to nodes that knew. */
+  /** The current round. `toldNow` counts rumors sent in it, and `refused` those sent to informed nodes. */
   round: number;
   toldNow: number;
   refused: number;
@@ -91,14 +94,16 @@ function tell(node: RumourNode, other: number, round: number, ctx: Ctx): void {
   ctx.send(other, { kind: "rumour", round });
 }
 
-/** Ends the round before: a question may come before the node's own timer. */
+/** Advances to `round` and evaluates the previous one. A pull request can trigger this before the timer. */
 function beginRound(node: RumourNode, round: number, ctx: Ctx): void {
   if (round <= node.round) return;
   node.round = round;
   if (isTired(node, ctx)) node.tells = 0;
 }
 
-/** Whether a node loses interest after the round that has ended. */
+/**
+ * Updates the loss-of-interest state for the round that just ended. Returns true if the node stops spreading.
+ */
 function isTired(node: RumourNode, { settings, random }: Ctx): boolean {
   const { interest, removal, feedback } = settings;
   if (node.toldNow === 0) return false;
@@ -109,16 +114,24 @@ function isTired(node: RumourNode, { settings, random }: Ctx): boolean {
   return node.counted >= interest;
 }
 
-/** Whether a run was measured from the first message to the last: clients may end it earlier, or drop its beginning. */
+/**
+ * Returns whether the measurement covers the whole epidemic. With clients, it may start late or end early.
+ */
 const isWhole = (counts: readonly Counts[]): boolean =>
   counts[0]["knows"] > 0 && counts.every(({ tells }) => tells === 0);
 
-/** A measure of whole runs only. */
+/** Wraps a metric so that it is NaN unless the measurement covers the whole epidemic. */
 const ofAll =
   (of: OwnMeasure["of"]): OwnMeasure["of"] =>
   (counts, seconds) =>
     isWhole(counts) ? of(counts, seconds) : Number.NaN;
 
+/**
+ * Rumor mongering, a gossip protocol in which nodes stop spreading a rumor once they lose interest. Some
+ * nodes may never receive the rumor.
+ *
+ * @example rumourMongering({ network: network.lan({ nodes: 100, rtt: ms(1) }), interest: 2 }).settings.removal; // => "counter"
+ */
 export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMessage> = {
   name: "rumour-mongering",
   title: "Rumour mongering: gossip that ends",
@@ -131,7 +144,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
   entry: "any",
   answers: "none",
   commits: false,
-  // As in gossip: the first node has the rumour from its own disk.
+  // Nothing is persisted. After a restart, only node 0 knows the rumor.
   durable: { empty: () => ({}), store: () => {} },
   boot(ctx) {
     const round = currentRound(ctx);
@@ -151,7 +164,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     return node;
   },
   ready: () => true,
-  /** A write gives the node the rumour, a read asks whether it knows. */
+  /** A write gives the node the rumor. A read returns -1 if the node does not know it. */
   request(node, operation, ctx) {
     if (operation.kind === "write") learn(node, currentRound(ctx), ctx);
     ctx.reply(operation, node.knows === 1 ? operation.id : -1);

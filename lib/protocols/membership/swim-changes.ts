@@ -1,4 +1,4 @@
-/** How nodes of `swim` learn of changes and pass them on: infection-style dissemination, suspicion, refutation (§4). */
+/** SWIM's infection-style dissemination of membership updates, with suspicion and refutation (§4). */
 import type { NodeId } from "../../simulation/protocol.ts";
 import {
   ALIVE,
@@ -17,7 +17,7 @@ import {
 
 const NONE: readonly Change[] = [];
 
-/** Times that a node passes a change on. */
+/** Returns how many times a node transmits each update. */
 const timesToTell = ({ retransmitMultiplier }: Settings, nodes: number): number =>
   retransmitMultiplier * Math.ceil(Math.log10(nodes + 1));
 
@@ -28,7 +28,7 @@ const spread = (node: SwimNode, change: Change): void => {
 
 export const hasRumours = (node: SwimNode): boolean => node.rumours.some(({ length }) => length > 0);
 
-/** The changes that the next message carries: those least often passed on, and none that is out of date. */
+/** Selects the updates to piggyback on the next message, least transmitted first. Drops superseded ones. */
 export function changesToTell(node: SwimNode, ctx: Ctx): readonly Change[] {
   const { rumours } = node;
   if (rumours.length === 0) return NONE;
@@ -53,11 +53,11 @@ export function changesToTell(node: SwimNode, ctx: Ctx): readonly Change[] {
   return told;
 }
 
-/** Shortest time that a suspect has to answer. */
+/** Returns the minimum suspicion timeout, in seconds. */
 export const leastSuspicion = ({ suspicionMultiplier, period }: Settings, nodes: number): number =>
   suspicionMultiplier * Math.max(1, Math.log10(nodes)) * period;
 
-/** Lifeguard, §IV-B: the more suspect it besides the first, the sooner it has failed. */
+/** Sets a suspicion's deadline, which shrinks as other nodes confirm it (Lifeguard, §IV-B). */
 function setUntil(suspicion: Suspicion, ctx: Ctx): void {
   const { suspicionMaxMultiplier, confirmations } = ctx.settings;
   const least = leastSuspicion(ctx.settings, ctx.nodes);
@@ -76,7 +76,7 @@ export function setSuspicionTimer({ suspicions }: SwimNode, ctx: Ctx): void {
   ctx.setTimer("suspicion", Math.max(0, first - ctx.localTime()));
 }
 
-/** Another one suspects a suspect: that is news to pass on while it may shorten the time. */
+/** Records an independent confirmation of a suspicion, and gossips it if it shortens the timeout. */
 function confirm(node: SwimNode, change: Change, ctx: Ctx): void {
   const { suspicionMaxMultiplier, confirmations } = ctx.settings;
   const suspicion = node.suspicions.find(({ member }) => member === change.member);
@@ -118,7 +118,7 @@ function change(node: SwimNode, news: Change, ctx: Ctx): void {
   spread(node, news);
 }
 
-/** Says of itself that it lives, in an incarnation above the one that was doubted. */
+/** Announces that this node is alive, with a higher incarnation than the one in the key `doubted`. */
 export function refute(node: SwimNode, doubted: number, isBack: boolean, ctx: Ctx): void {
   const key = keyOf(incarnationOf(doubted) + 1, ALIVE);
   node.known ??= new Map();
@@ -127,12 +127,12 @@ export function refute(node: SwimNode, doubted: number, isBack: boolean, ctx: Ct
   if (!isBack) worsen(node, 1, ctx);
 }
 
-/** Lifeguard, §IV-A: local health falls and rises. */
+/** Adjusts Lifeguard's local health score within its bounds (§IV-A). Higher means less healthy. */
 export function worsen(node: SwimNode, by: number, { settings }: Ctx): void {
   node.health = Math.max(0, Math.min(settings.localHealthMax - 1, node.health + by));
 }
 
-/** Takes in what a message carries. */
+/** Applies the updates piggybacked on a message. */
 export function learn(node: SwimNode, changes: readonly Change[], ctx: Ctx): void {
   for (const news of changes) {
     const { member, key } = news;
@@ -144,7 +144,7 @@ export function learn(node: SwimNode, changes: readonly Change[], ctx: Ctx): voi
   }
 }
 
-/** A probe has gone without an answer. */
+/** Suspects a member after a failed probe. If suspicion is disabled, declares it failed immediately. */
 export function suspect(node: SwimNode, member: NodeId, ctx: Ctx): void {
   const known = keyIn(node, member);
   if (stateOf(known) === FAILED) return;
@@ -152,7 +152,7 @@ export function suspect(node: SwimNode, member: NodeId, ctx: Ctx): void {
   learn(node, [{ member, key: keyOf(incarnationOf(known), state), from: node.id, isBack: false }], ctx);
 }
 
-/** The time of some suspects is over. */
+/** Declares members failed once their suspicion has timed out. */
 export function expire(node: SwimNode, ctx: Ctx): void {
   const now = ctx.localTime() + 1e-9;
   const due = node.suspicions.filter(({ until }) => until <= now);

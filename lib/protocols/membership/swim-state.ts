@@ -1,4 +1,4 @@
-/** What a node of `swim` holds and what nodes tell one another. */
+/** Settings, messages, and node state for SWIM. */
 import type { ValuesOf } from "../../core/parameters.ts";
 import type { Context, NodeId } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
@@ -88,15 +88,15 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 
 /**
- * What is said of a member. Its key tells incarnation and state in one number, and the greater one holds: alive, suspected, failed,
- * then alive in the next incarnation (§4.2).
+ * A membership update. `key` encodes the incarnation and state so that the higher key wins. The order is
+ * alive, suspect, failed, and then alive in the next incarnation (§4.2).
  */
 export interface Change {
   readonly member: NodeId;
   readonly key: number;
-  /** Who suspects it. */
+  /** The node that originated the update. */
   readonly from: NodeId;
-  /** It says itself that it has crashed and is back. */
+  /** True if the member is announcing its own restart rather than refuting a suspicion. */
   readonly isBack: boolean;
 }
 
@@ -109,11 +109,11 @@ export const stateOf = (key: number): number => key % STATES;
 export const incarnationOf = (key: number): number => Math.floor(key / STATES);
 export const keyOf = (incarnation: number, state: number): number => incarnation * STATES + state;
 
-/** Changes, shared by all that pass them on. */
+/** Membership updates. All nodes that forward an update share the same object. */
 type Changes = readonly Change[];
 
 export type SwimMessage =
-  /** `asker` is whose probe it is: the sender's own, or that of whoever asked it to. */
+  /** `asker` is the node that started the probe, which differs from the sender in an indirect probe. */
   | { readonly kind: "ping"; readonly probe: number; readonly asker: NodeId; readonly changes: Changes }
   | { readonly kind: "ack"; readonly probe: number; readonly asker: NodeId; readonly changes: Changes }
   | {
@@ -122,68 +122,73 @@ export type SwimMessage =
       readonly target: NodeId;
       readonly changes: Changes;
     }
-  /** Whoever was asked is there, whether its target is or not: Lifeguard's. */
+  /** Lifeguard: confirms that the relay of an indirect probe is reachable, even if the target is not. */
   | { readonly kind: "nack"; readonly probe: number; readonly changes: Changes }
   | { readonly kind: "gossip"; readonly changes: Changes };
 
-/** The decisions on which the detector's quality rests. */
+/** The decisions that detection quality depends on. */
 export interface SwimRules {
-  /** Whether what is said of a member changes what is known (§4.2). */
+  /** Returns whether an update overrides the member's known state (§4.2). */
   isNews(key: number, known: number): boolean;
-  /** Whether a node that hears that it is suspected says that it lives. */
+  /** Returns whether a node refutes a suspicion about itself. */
   mayRefute(): boolean;
-  /** Whether a suspicion ends in a failure once its time is over. */
+  /** Returns whether a suspect is declared failed when the suspicion times out. */
   expires(): boolean;
 }
 
 export type Ctx = Context<Settings, SwimMessage, SwimRules>;
 
-/** Somebody who has until then to say that it lives. */
+/** A suspected member, which is declared failed at time `until` unless it refutes the suspicion. */
 export interface Suspicion {
   readonly member: NodeId;
   readonly since: number;
-  /** Who has said so, the first one first. */
+  /** The nodes that suspect the member, starting with the first accuser. */
   readonly accusers: NodeId[];
   until: number;
 }
 
-/** Members that somebody takes for failed, told by the nodes: asking them all after each event would cost more than the run. */
+/**
+ * A shared list to which nodes add each member that they declare failed. Scanning all nodes after every event
+ * would cost more than the simulation itself.
+ */
 export type Witness = NodeId[];
 
 export interface SwimNode {
   readonly id: NodeId;
-  /** Members of the group, itself among them. */
+  /** Group size, including this node. */
   readonly members: number;
   /**
-   * Keys of members of whom there is more to say than that they live in their first incarnation, as all do at the beginning: the
-   * list of members that all nodes share, and what each knows besides. Whole lists would be n² entries.
+   * Keys of the members that are no longer in the initial state (alive, incarnation 0), or null if there are
+   * none. Storing only these avoids n² entries in total.
    */
   known: Map<NodeId, number> | null;
-  /** Of those in `known`, how many have failed. */
+  /** Number of members in `known` that are marked failed. */
   failed: number;
   readonly suspicions: Suspicion[];
-  /** Changes to pass on, by how often this node has. */
+  /** Updates to disseminate, grouped by the number of times that this node has sent them. */
   readonly rumours: Change[][];
-  /** The pass over all members: the next, how far on the one after it is, and how many are left. */
+  /** Round-robin state: the current position, the step between targets, and the number of members left. */
   next: NodeId;
   stride: number;
   left: number;
-  /** The probe under way: its number, whom it is of (−1: nobody), whether it was answered. */
+  /** The current probe's sequence number, its target (-1 if none), and whether it was acknowledged. */
   probe: number;
   target: NodeId;
   isAnswered: boolean;
-  /** Who was asked to help and has not said that it is there. */
+  /** Number of relays of the current indirect probe that have not sent a nack. */
   silent: number;
-  /** Lifeguard's local health: 0 is well. */
+  /** Lifeguard's local health score, where 0 is healthy. */
   health: number;
   witness: Witness | null;
   sent: number;
-  /** Probes that nobody answered. */
+  /** Number of probes that got no ack. */
   unanswered: number;
-  /** Members taken for failed, each time; and those that were not. */
+  /** Number of failure declarations. `mistakes` counts those that turned out to be false. */
   failures: number;
   mistakes: number;
-  /** Members that it takes for failed now, by when it first did; null: none so far. */
+  /**
+   * Members currently marked failed, each with the local time when it was marked. Null until there is one.
+   */
   failedSince: Map<NodeId, number> | null;
 }
 

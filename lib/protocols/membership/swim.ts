@@ -1,16 +1,22 @@
 /**
- * SWIM: each node probes one other a period, through some more where it does not answer; who has failed is told on the probes.
+ * SWIM group membership. In each period, a node probes one peer, directly and then, if there is no ack,
+ * through other nodes. Membership updates are piggybacked on the probes.
  *
- * Source      Das, Gupta, Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", DSN 2002;
- *             Dadgar, Phillips, Currey, "Lifeguard: Local Health Awareness for More Accurate Failure Detection", DSN-W 2018
- * Promises    every node eventually considers a crashed node as failed; the load of a node does not grow with the group
- * Assumes     crash-recovery nodes; messages lost, never forged; all know all others at the beginning
- * Leaves out  joining a group, full exchanges of state (memberlist's push-pull), the TCP probe
+ * Source      Das, Gupta, Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group
+ *             Membership Protocol", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard: Local Health Awareness
+ *             for More Accurate Failure Detection", DSN-W 2018
+ * Promises    Every node eventually marks a crashed node as failed. The load per node does not grow with the
+ *             group size.
+ * Assumes     Nodes crash and recover. Messages may be lost, but not forged. All nodes know the full
+ *             membership at the start.
+ * Leaves out  Joins, full state synchronization (memberlist's push-pull), and the fallback TCP probe.
  *
- * A hundred thousand nodes hold no list each: what all knew at the beginning is shared, a node holds what differs from it, and a
- * change is one object for all that pass it on. The order in which a node probes all others is a stride through their numbers,
- * drawn anew for each pass, so that it needs no list either.
- * Lifeguard's nack is sent at once, and not after most of the timeout: it tells the same, that whoever was asked is there.
+ * To scale to 100,000 nodes, a node stores only its differences from the initial membership, and nodes share
+ * update objects. The probe order needs no list either. It steps through the node IDs with a random stride,
+ * which is chosen anew for each pass.
+ *
+ * Unlike in Lifeguard, a relay sends its nack immediately instead of near the timeout. Either way, the nack
+ * shows that the relay is reachable.
  */
 import { DomainError } from "../../core/errors.ts";
 import { type Counts, partOf, tallied, total } from "../../simulation/own-measures.ts";
@@ -44,7 +50,7 @@ import {
 
 type Handlers = Protocol<typeof parameters, SwimNode, SwimMessage, object, SwimRules>;
 
-/** Bytes of a change in a message: a member, its incarnation and state, who says so. */
+/** Size of one update (member, incarnation, state, and originator), in bytes. */
 const CHANGE_BYTES = 16;
 
 function send(node: SwimNode, to: NodeId, message: SwimMessage, ctx: Ctx): void {
@@ -54,7 +60,7 @@ function send(node: SwimNode, to: NodeId, message: SwimMessage, ctx: Ctx): void 
 
 const greatestDivisor = (a: number, b: number): number => (b === 0 ? a : greatestDivisor(b, a % b));
 
-/** Begins a pass over all members: from any of them on, by a stride that meets each once. */
+/** Starts a round-robin pass at a random member, with a stride that visits each member exactly once. */
 function beginPass(node: SwimNode, { nodes, random }: Ctx): void {
   node.next = random.integer(nodes);
   do node.stride = 1 + random.integer(Math.max(1, nodes - 1));
@@ -62,7 +68,7 @@ function beginPass(node: SwimNode, { nodes, random }: Ctx): void {
   node.left = nodes;
 }
 
-/** Whom to probe; −1 where all others have failed. */
+/** Returns the next member to probe, or -1 if all others have failed. */
 function nextTarget(node: SwimNode, ctx: Ctx): NodeId {
   const { nodes, random, settings } = ctx;
   if (node.failed >= nodes - 1) return -1;
@@ -77,7 +83,7 @@ function nextTarget(node: SwimNode, ctx: Ctx): NodeId {
   }
 }
 
-/** The changes for a member: Lifeguard's buddy system tells a suspect of the suspicion first. */
+/** Returns the updates for a probe of `member`. With the buddy system, they include any suspicion of it. */
 function changesFor(node: SwimNode, member: NodeId, ctx: Ctx): readonly Change[] {
   const changes = changesToTell(node, ctx);
   const key = keyIn(node, member);
@@ -86,7 +92,7 @@ function changesFor(node: SwimNode, member: NodeId, ctx: Ctx): readonly Change[]
   return [{ member, key, from: node.id, isBack: false }, ...changes];
 }
 
-/** The last probe is over: its target answered, or is suspected. */
+/** Ends the previous probe. Updates local health, and suspects the target if it did not reply. */
 function endProbe(node: SwimNode, ctx: Ctx): void {
   if (node.target < 0) return;
   if (node.isAnswered) worsen(node, -1, ctx);
@@ -116,7 +122,7 @@ const timers: Handlers["timers"] = {
     if (isAnswered || target < 0) return;
     const others = new Set<NodeId>();
     const most = Math.min(ctx.settings.indirectProbes, ctx.nodes - 2 - node.failed);
-    // Who has failed is not asked; after some tries fewer are.
+    // Sample relays that have not failed. The number of tries is bounded, so this may find too few.
     for (let tries = 0; others.size < most && tries < 20 * most; tries++) {
       const other = ctx.random.integer(ctx.nodes);
       if (other !== id && other !== target && stateOf(keyIn(node, other)) !== FAILED) others.add(other);
@@ -170,7 +176,8 @@ function boot(ctx: Ctx): SwimNode {
   if (ctx.nodes === 1) return node;
   ctx.setTimer("period", ctx.random.uniform() * period);
   if (gossipInterval > 0) ctx.setTimer("gossip", ctx.random.uniform() * gossipInterval);
-  // Whoever is back needs an incarnation above all that it had: its clock has run on, and they rise by less than one a millisecond.
+  // A restarted node needs a higher incarnation than any before. Its clock in milliseconds works, because
+  // incarnations grow by less than one per millisecond.
   const incarnation = Math.ceil(1000 * ctx.localTime());
   if (incarnation > 0) refute(node, keyOf(incarnation, FAILED), true, ctx);
   return node;
@@ -178,7 +185,7 @@ function boot(ctx: Ctx): SwimNode {
 
 const takesForFailed = (node: SwimNode, member: NodeId): boolean => stateOf(keyIn(node, member)) === FAILED;
 
-/** A moment: somebody takes a node for failed that is down. */
+/** Returns the condition that some node has declared a crashed node failed. */
 function failureDetected(atFault: readonly SwimNode[]): (nodes: readonly SwimNode[]) => boolean {
   const witness: NodeId[] = [];
   for (const node of atFault) {
@@ -200,11 +207,13 @@ function check({ period, pingTimeout }: Settings, nodes: number): void {
     throw new DomainError(`swim: pingTimeout must be < period ${period} s, got ${pingTimeout} s`);
 }
 
-/** Seconds in which one node could have taken another for failed: each watches all others all the while. */
+/** Returns the total monitoring time in seconds, counting every ordered pair of nodes. */
 const watched = ({ length }: readonly Counts[], seconds: number): number => length * (length - 1) * seconds;
 
 /**
- * A group whose members probe one another and spread news of failures with their probes; Lifeguard's additions are settings.
+ * SWIM group membership and failure detection, in which nodes probe random peers and piggyback updates on the
+ * probes. The Lifeguard extensions are optional settings.
+ *
  * @example swim({ network: network.lan({ nodes: 100, rtt: ms(1) }), suspicionMultiplier: 5 }).settings.pingTimeout; // => 0.5
  */
 export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, SwimRules> = {
@@ -223,17 +232,17 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
   derive: (settings) => ({
     ...settings,
     pingTimeout: settings.pingTimeout || settings.period / 2,
-    // Without messages of their own for changes, and suspicions that others shorten, these say nothing.
+    // Reset settings that have no effect without dedicated gossip or dynamic suspicion.
     gossipNodes: settings.gossipInterval > 0 ? settings.gossipNodes : parameters.gossipNodes.default,
     confirmations:
       settings.suspicionMaxMultiplier > 1 ? settings.confirmations : parameters.confirmations.default,
   }),
   check,
-  // Who is back has all to hear anew, but for its incarnation.
+  // Nothing is persisted. A restarted node derives its incarnation from its clock and relearns the rest.
   durable: { empty: () => ({}), store: () => {} },
   boot,
   ready: () => true,
-  /** A write changes nothing; a read asks how many have failed. */
+  /** A write is a no-op. A read returns the number of members marked failed. */
   request: ({ failed }, operation, ctx) =>
     ctx.reply(operation, operation.kind === "write" ? operation.id : failed),
   timers,
@@ -244,7 +253,7 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
   sometimes: { failed: (nodes) => nodes.some(({ failures }) => failures > 0) },
   describe: ({ failed, suspicions }) => `${failed} failed, ${suspicions.length} suspected`,
   counts({ sent, probe, unanswered, failures, mistakes, failedSince }, at) {
-    // Members that live and are taken for failed to the end.
+    // Count live members that are still marked failed at the end of the run as mistakes.
     const lasting = [...(failedSince ?? [])].filter(
       ([member, since]) => at !== undefined && at.upFor(member) > at.now - since,
     );

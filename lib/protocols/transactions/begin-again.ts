@@ -1,22 +1,22 @@
-/** Transactions that have aborted: each begins again after a pause, as old as it was. */
+/** Restarts aborted transactions after a random backoff. A restarted transaction keeps its age (priority). */
 import type { Context, MessageShape } from "../../simulation/protocol.ts";
 
-/** Attempts of one transaction, told apart by what stands after the point. */
+/** Maximum attempts per transaction. The fractional part of an attempt ID holds the attempt number. */
 const ATTEMPTS = 2 ** 20;
 
-/** The next attempt of the same transaction: older than all attempts of those that came later. */
+/** Returns the ID of the next attempt. It sorts before every attempt of a younger transaction. */
 export const nextAttempt = (attempt: number): number => attempt + 1 / ATTEMPTS;
 
-/** The one before it; of the first one none that there is. */
+/** Returns the ID of the previous attempt. For a first attempt, the result is an unused ID. */
 export const lastAttempt = (attempt: number): number => attempt - 1 / ATTEMPTS;
 
-/** A number for an attempt's outcome: a whole one. */
+/** Converts an attempt ID to an integer, for use as the slot of a claim. */
 export const slotOf = (attempt: number): number => attempt * ATTEMPTS;
 
-/** A transaction that can rest. */
+/** An aborted transaction that is waiting to restart. */
 interface Resting {
   attempt: number;
-  /** Seconds of the node's clock: when it begins again. */
+  /** Local time of the restart, in seconds. */
   moved: number;
 }
 
@@ -25,7 +25,7 @@ type Ctx = Pick<
   "settings" | "random" | "localTime" | "setTimer"
 >;
 
-/** Lets an aborted transaction rest, among others by the time at which they begin again: the timer `restart` tells of it. */
+/** Schedules an aborted transaction's next attempt on the `restart` timer. Keeps the queue in time order. */
 export function rest<Running extends Resting>(resting: Running[], running: Running, ctx: Ctx): void {
   running.attempt = nextAttempt(running.attempt);
   running.moved = ctx.localTime() + 2 * ctx.settings.restartDelay * ctx.random.uniform();
@@ -38,7 +38,7 @@ function timeRestart(resting: readonly Resting[], ctx: Ctx): void {
   if (resting.length > 0) ctx.setTimer("restart", Math.max(0, resting[0].moved - ctx.localTime()));
 }
 
-/** What the timer does: the next one begins again. */
+/** Handles the `restart` timer by restarting the first transaction in the queue. */
 export function beginNext<Running extends Resting>(
   resting: Running[],
   begin: (running: Running) => void,

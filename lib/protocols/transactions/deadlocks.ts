@@ -1,27 +1,29 @@
 /**
- * What is done about transactions that wait for one another.
+ * Deadlock handling policies: wait-die, wound-wait, distributed detection, and lock timeouts. A smaller
+ * attempt ID means an older transaction, and a transaction keeps its age when it restarts.
  *
- * Source: Rosenkrantz, Stearns & Lewis, "System Level Concurrency Control for Distributed Database Systems", TODS 3(2), 1978, for the
- * two rules by age, which a transaction keeps when it begins again; Chandy, Misra & Haas, "Distributed Deadlock Detection", TOCS 1(2),
- * 1983, for probes that follow who waits for whom.
+ * Sources:
+ * - Wait-die and wound-wait: Rosenkrantz, Stearns & Lewis, "System Level Concurrency Control for Distributed
+ *   Database Systems", TODS 3(2), 1978.
+ * - Edge-chasing probes: Chandy, Misra & Haas, "Distributed Deadlock Detection", TOCS 1(2), 1983.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 import type { Ctx, Said, Settings, StoreNode, Visitor, Waiter } from "./transaction-store/state.ts";
 
 export interface Deadlocks {
-  /** Whether the older goes first among those who wait. */
+  /** Whether lock queues are ordered by age instead of by arrival. */
   readonly oldestFirst: boolean;
-  /** Whether an attempt may wait for others, or must abort. */
+  /** Returns whether an attempt may wait for the transactions in `before`. If not, it must abort. */
   mayWait(attempt: number, before: readonly number[]): boolean;
-  /** It waits now. */
+  /** Called when an attempt starts waiting for a lock. */
   waits(node: StoreNode, attempt: number, before: readonly number[], ctx: Ctx): void;
-  /** It has waited for long. */
+  /** Called periodically while an attempt is still waiting. */
   again(node: StoreNode, attempt: number, ctx: Ctx): void;
 }
 
 const nothing = (): void => {};
 
-/** Whoever keeps locks for transactions, each of which some node runs. */
+/** A server that holds locks for transactions coordinated by any node. */
 interface Keeper {
   readonly visitors: ReadonlyMap<number, { readonly coordinator: NodeId; readonly standing: string }>;
   deadlocks: number;
@@ -30,7 +32,7 @@ interface Sender {
   send(to: NodeId, message: { readonly kind: "abort"; readonly attempt: number }): void;
 }
 
-/** Tells a coordinator that an attempt must end; it says when it has. */
+/** Requests that a coordinator abort an attempt. The locks stay held until the coordinator confirms. */
 export function abort(
   node: Keeper,
   attempt: number,
@@ -41,7 +43,7 @@ export function abort(
   ctx.send(coordinator, { kind: "abort", attempt });
 }
 
-/** Those who are younger than who asks, and in its way, make room unless they have promised to commit. */
+/** Wound-wait: aborts the younger transactions that block `attempt`, unless they are already prepared. */
 export function wound(node: Keeper, attempt: number, before: readonly number[], ctx: Sender): void {
   for (const other of before) {
     const visitor = node.visitors.get(other);
@@ -49,7 +51,10 @@ export function wound(node: Keeper, attempt: number, before: readonly number[], 
   }
 }
 
-/** Asks on, for the last of a path: each of those in its way, by its coordinator, which knows where that one waits itself. */
+/**
+ * Extends a wait-for path by probing each transaction that blocks its last element. A probe goes to the
+ * blocker's coordinator, which knows the server where the blocker is itself waiting.
+ */
 function follow(node: StoreNode, path: readonly Waiter[], ctx: Ctx): void {
   for (const attempt of node.locks.blockers(path[path.length - 1].attempt)) {
     if (path.some((waiter) => waiter.attempt === attempt)) continue;
@@ -93,7 +98,10 @@ const RULES: Readonly<Record<Settings["deadlocks"], Deadlocks>> = {
 
 export const deadlocksBy = ({ deadlocks }: Settings): Deadlocks => RULES[deadlocks];
 
-/** At the server where that one waits: for whom? Who meets the first again has found a circle, and the youngest of it aborts. */
+/**
+ * Handles a probe at the server where `attempt` waits. If the path closes a cycle, aborts the youngest
+ * transaction in it. Otherwise, forwards the probe.
+ */
 export function chase(node: StoreNode, { attempt, path }: Said<"chase">, _from: NodeId, ctx: Ctx): void {
   const visitor = node.visitors.get(attempt);
   if (visitor === undefined) return;
@@ -104,7 +112,7 @@ export function chase(node: StoreNode, { attempt, path }: Said<"chase">, _from: 
   } else follow(node, longer, ctx);
 }
 
-/** Whoever has waited too long for a lock aborts; the timer follows the one that has waited longest. */
+/** Aborts transactions whose lock wait has timed out, and sets the timer for the next deadline. */
 export function lockTimeout(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();
   let next = Number.POSITIVE_INFINITY;

@@ -1,7 +1,8 @@
 /**
- * Shared and exclusive locks of keys, with those who wait for them in a queue.
+ * A table of shared and exclusive locks with a wait queue per key (Gray & Reuter, "Transaction Processing:
+ * Concepts and Techniques", 1993, §8.3 and §8.4).
  *
- * Source: Gray & Reuter, "Transaction Processing: Concepts and Techniques", 1993, §8.3 and 8.4. Whoever asks is a number; a smaller one is older.
+ * Transactions are identified by number. A smaller number means an older transaction.
  */
 
 interface Claim {
@@ -9,10 +10,10 @@ interface Claim {
   readonly exclusive: boolean;
 }
 
-/** One that nobody waits for is the common case: it has no list. */
+/** A key's lock. `queue` is null if there are no waiters, which is the common case. */
 interface Lock {
   readonly holders: number[];
-  /** Whether its one holder has it alone. */
+  /** Whether the lock is in exclusive mode, and thus has a single holder. */
   exclusive: boolean;
   queue: Claim[] | null;
 }
@@ -21,27 +22,30 @@ const NOBODY: readonly number[] = [];
 
 export class LockTable {
   private readonly locks = new Map<number, Lock>();
-  /** By who waits: for which key. */
+  /** The key that each blocked transaction is waiting for. */
   private readonly waiting = new Map<number, number>();
 
-  /** Whether `who` holds a key, exclusively if asked so. */
+  /** Returns whether `who` holds the lock on `key`. If `exclusive` is set, a shared lock does not count. */
   holds(key: number, who: number, exclusive: boolean): boolean {
     const lock = this.locks.get(key);
     return lock !== undefined && (lock.exclusive || !exclusive) && lock.holders.includes(who);
   }
 
-  /** The key that `who` waits for. */
+  /** Returns the key that `who` is waiting for, if any. */
   waitsFor(who: number): number | undefined {
     return this.waiting.size === 0 ? undefined : this.waiting.get(who);
   }
 
-  /** Who holds a key exclusively. */
+  /** Returns the holder of the exclusive lock on `key`, if any. */
   writerOf(key: number): number | undefined {
     const lock = this.locks.get(key);
     return lock?.exclusive ? lock.holders[0] : undefined;
   }
 
-  /** Those whom `who` has to wait for, before it asks or while it does: none where the lock is free for it. */
+  /**
+   * Returns the holders and earlier waiters that conflict with a lock request, whether or not it is already
+   * queued. An empty result means that the lock can be granted.
+   */
   before(key: number, who: number, exclusive: boolean, oldestFirst = false): readonly number[] {
     const lock = this.locks.get(key);
     if (lock === undefined) return NOBODY;
@@ -54,8 +58,8 @@ export class LockTable {
   }
 
   /**
-   * Those because of whom `who` still waits, as few as tell of any circle: the holders it cannot share with, or else the last one in the queue
-   * before it that it cannot share with.
+   * Returns enough wait-for edges from `who` to detect any deadlock. These are the conflicting holders or, if
+   * there are none, the nearest conflicting waiter ahead in the queue.
    */
   blockers(who: number): readonly number[] {
     const lock = this.locks.get(this.waiting.get(who) ?? -1);
@@ -69,7 +73,7 @@ export class LockTable {
     return NOBODY;
   }
 
-  /** Takes what `before` says is free. */
+  /** Grants a lock. The caller must first check that `before` returns no conflicts. */
   take(key: number, who: number, exclusive: boolean): void {
     const lock = this.locks.get(key);
     if (lock === undefined) this.locks.set(key, { holders: [who], exclusive, queue: null });
@@ -79,7 +83,7 @@ export class LockTable {
     }
   }
 
-  /** Joins the queue: at its end, or before all who are younger. */
+  /** Queues a lock request at the tail or, with `oldestFirst`, ahead of all younger transactions. */
   wait(key: number, who: number, exclusive: boolean, oldestFirst = false): void {
     const lock = this.locks.get(key) as Lock;
     lock.queue ??= [];
@@ -87,7 +91,9 @@ export class LockTable {
     this.waiting.set(who, key);
   }
 
-  /** Gives a key back, or leaves its queue; returns those who have it now. */
+  /**
+   * Releases a lock or cancels a queued request. Returns the transactions that acquire the lock as a result.
+   */
   release(key: number, who: number): readonly number[] {
     const lock = this.locks.get(key);
     if (lock === undefined) return NOBODY;
@@ -105,14 +111,14 @@ export class LockTable {
     return this.grant(key, lock, queue);
   }
 
-  /** The first in the queue, and those after it that can share with it. */
+  /** Grants the lock to the longest compatible prefix of the queue, and returns those transactions. */
   private grant(key: number, lock: Lock, queue: Claim[]): readonly number[] {
     const { holders } = lock;
     const granted: number[] = [];
     while (queue.length > 0 && holdersBefore(lock, queue[0].who, queue[0].exclusive).length === 0) {
       const next = queue.shift() as Claim;
       this.waiting.delete(next.who);
-      // Whoever shared it may have asked to have it alone.
+      // In a lock upgrade, the transaction is already a holder.
       if (!holders.includes(next.who)) holders.push(next.who);
       lock.exclusive = next.exclusive;
       granted.push(next.who);
@@ -128,13 +134,13 @@ function holdersBefore({ holders, exclusive }: Lock, who: number, asksAlone: boo
   return holders.length === 1 && holders[0] !== who ? holders.slice() : holders.filter((one) => one !== who);
 }
 
-/** Where `who` waits in a queue; -1: nowhere. Under overload a queue has thousands. */
+/** Returns the queue index of `who`, or -1. Uses a plain loop, as overloaded queues hold thousands. */
 function indexOf(queue: readonly Claim[], who: number): number {
   for (let i = 0; i < queue.length; i++) if (queue[i].who === who) return i;
   return -1;
 }
 
-/** Where a claim stands in the queue, or would. */
+/** Returns the index of a request in the queue, or the index at which to insert it. */
 function placeOf(queue: readonly Claim[], who: number, oldestFirst: boolean): number {
   const there = indexOf(queue, who);
   if (there >= 0) return there;

@@ -1,4 +1,4 @@
-/** What stores of transactions have in common: where keys are kept, what clients ask for, and how they are answered. */
+/** Settings, key placement, and client replies shared by the transactional stores. */
 
 import { DomainError } from "../../core/errors.ts";
 import type { Step } from "../../semantics/transaction.ts";
@@ -16,7 +16,7 @@ export const patienceSetting = timeSetting(
   0,
 );
 
-/** What clients ask for by default: with one key that everybody writes, waiting for it would be all that is measured. */
+/** Default workload. It uses many keys, because a single hot key would measure only lock contention. */
 export const TRANSACTION_LOAD = { transactionSize: 4, keys: 1000, readShare: 0.5 } as const;
 
 interface Patient {
@@ -25,7 +25,7 @@ interface Patient {
   readonly patience: number;
 }
 
-/** Fills what follows the longest round trip and the disk. */
+/** Resolves timeouts that are set to 0, based on the longest round trip and the disk write time. */
 export function derivePatience(given: Patient, { longestRtt, write }: SystemFacts): Patient {
   const patience = given.patience || Math.max(0.1, 5 * longestRtt + 10 * write);
   return {
@@ -47,13 +47,13 @@ export const checkServers =
     if (servers > nodes) throw new DomainError(`${store}: servers must be <= nodes ${nodes}, got ${servers}`);
   };
 
-/** A client's operation as a transaction: many steps, or one where it reads or writes a value. */
+/** Returns an operation's transaction steps. A plain read or write is a one-step transaction. */
 export function stepsOf({ id, kind, key, call }: Operation): readonly Step[] {
   if (call !== undefined) return call.given as readonly Step[];
   return [kind === "read" ? ["r", key] : ["w", key, id]];
 }
 
-/** Tells a client what its transaction has read, and by which attempt it has written. */
+/** Replies to the client with the values read and the attempt ID, which is the value written. */
 export function answerClient(
   operation: Operation,
   saw: readonly number[],

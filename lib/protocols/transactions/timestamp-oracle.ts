@@ -1,15 +1,16 @@
 /**
- * The timestamp oracle: one node that gives numbers in order, and, where transactions are to be serializable, says which may commit.
+ * Percolator's timestamp oracle. It issues increasing timestamps from a durably reserved range (Peng & Dabek,
+ * OSDI 2010, §2.3).
  *
- * Source: Peng & Dabek, OSDI 2010, §2.3, for numbers given out of a range that is written down before; Cahill, Röhm & Fekete, SIGMOD 2008,
- * §3, for what makes a snapshot's anomaly: a transaction that has read what another replaces, and replaced what a third has read. Here the
- * oracle keeps both marks, as every commit passes it.
+ * In serializable mode, it also certifies commits. Every snapshot isolation anomaly involves a pivot, a
+ * transaction with both an incoming and an outgoing rw-antidependency (Cahill, Röhm & Fekete, SIGMOD 2008,
+ * §3). The oracle tracks both flags because it sees every commit.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
 import { lastAttempt } from "./begin-again.ts";
 import { type Ctx, type Known, type PercolatorNode, type Said, WINDOW } from "./percolator/state.ts";
 
-/** Numbers that one record covers. */
+/** Number of timestamps reserved per disk write. */
 const RANGE = 1e5;
 
 function next(node: PercolatorNode, ctx: Ctx): number {
@@ -23,7 +24,7 @@ function next(node: PercolatorNode, ctx: Ctx): number {
   return node.clock;
 }
 
-/** The range is durable: from now on its numbers wait for no disk. */
+/** Marks a range as durable, so that its timestamps are issued without waiting for the disk. */
 export function reserved(node: PercolatorNode, { upTo }: Said<"reserved">): void {
   node.reserved = upTo;
 }
@@ -33,10 +34,13 @@ export function begin(node: PercolatorNode, { attempt }: Said<"begin">, from: No
   ctx.send(from, { kind: "begun", attempt, start, oldest: oldestBeside(node, attempt, start) });
 }
 
-/** The start of the oldest that may be under way. Whoever begins again has ended before; of whom nothing is heard it is taken for granted after a while. */
+/**
+ * Registers an attempt, and returns the start timestamp of the oldest one that may still be running. An
+ * attempt counts as finished once it is retried or is older than `WINDOW`.
+ */
 function oldestBeside({ active, clock }: PercolatorNode, attempt: number, start: number): number {
   active.delete(lastAttempt(attempt));
-  // One that asks twice may go by the first answer.
+  // After a duplicate request, the client may use the first reply, so keep the earlier timestamp.
   if (!active.has(attempt)) active.set(attempt, start);
   for (const [other, began] of active) {
     if (began > clock - WINDOW) return began;
@@ -61,7 +65,7 @@ export function order(node: PercolatorNode, m: Said<"order">, from: NodeId, ctx:
   }
   if (ctx.settings.isolation === "serializable") {
     const own = knownAs(node, attempt);
-    // Who had committed before this one began is not beside it.
+    // Readers that committed before this transaction began are not concurrent with it.
     const beside = readers.map((other) => knownAs(node, other)).filter(({ at }) => at === 0 || at > start);
     const after = newer.map((other) => knownAs(node, other));
     const marked = {
@@ -84,7 +88,10 @@ export function order(node: PercolatorNode, m: Said<"order">, from: NodeId, ctx:
   ctx.send(from, { kind: "ordered", attempt, at });
 }
 
-/** Whether all that matters for it is still known: here since it began, and at the servers where it has read since it did. */
+/**
+ * Returns whether the transaction's conflict information is complete. It is not if the transaction is older
+ * than `WINDOW`, or if the oracle or a server that it used has restarted since it began.
+ */
 function isRemembered(node: PercolatorNode, { start, lives }: Said<"order">): boolean {
   let remembered = start > node.floor && start > node.clock - WINDOW;
   for (const [server, life] of lives) {
@@ -97,7 +104,7 @@ function isRemembered(node: PercolatorNode, { start, lives }: Said<"order">): bo
   return remembered;
 }
 
-/** What ended long before all that may still commit began is of no use. */
+/** Discards the conflict flags of transactions too old to overlap with any that can still commit. */
 function forget({ known, clock }: PercolatorNode): void {
   for (const [attempt, { at }] of known) {
     if (known.size <= 2 * WINDOW || (at > 0 && at > clock - 2 * WINDOW)) return;

@@ -1,9 +1,12 @@
-/** HotStuff's tree of blocks: the way from one to another, what is committed on disk, and the next block. */
+/** HotStuff's block tree: walking it, pruning it, extending it, and applying records on disk. */
 import type { Certificate } from "../../parts/certificates.ts";
 import { execute } from "../ledger.ts";
 import type { Block, Ctx, Disk, HotStuffRecord, Ref, Replica } from "./state.ts";
 
-/** Blocks from `last` back to the one after `done`, and where they end: at `done`, unless one is missing or they lead elsewhere. */
+/**
+ * Follows parent links from `last` down to the height of `done`, and returns the blocks oldest first. `end`
+ * is where the walk stopped, which is `done` unless a block is missing or the branch conflicts with it.
+ */
 export function pathTo(blocks: ReadonlyMap<Ref, Block>, last: Ref, done: Ref): { path: Block[]; end: Ref } {
   const path: Block[] = [];
   let end = last;
@@ -14,12 +17,12 @@ export function pathTo(blocks: ReadonlyMap<Ref, Block>, last: Ref, done: Ref): {
   return { path: path.reverse(), end };
 }
 
-/** Forgets blocks that are committed, or never will be. */
+/** Deletes blocks at or below the committed height, except `done` and those in the last `kept` heights. */
 export function prune(blocks: Map<Ref, Block>, done: Ref, kept = 0): void {
   for (const ref of blocks.keys()) if (ref !== done && ref.height <= done.height - kept) blocks.delete(ref);
 }
 
-/** A block on top of a certified one. */
+/** Creates a block that extends `parent`, with pending transactions that its ancestors do not contain. */
 export function blockOn(node: Replica, parent: Certificate<Ref>, context: Ctx): Block {
   const underWay = new Set<number>();
   for (let block = node.blocks.get(parent.of); block; block = node.blocks.get(block.parent.of))

@@ -1,4 +1,4 @@
-/** HotStuff with one rule broken at a time. */
+/** HotStuff mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { hotstuff } from "./hotstuff.ts";

@@ -1,18 +1,25 @@
 /**
- * Chained HotStuff with 2 or 3 views in a row: leaders take turns, and each certificate is a phase of several blocks.
+ * Chained HotStuff with a 2-chain or 3-chain commit rule. Leaders rotate every view, and each quorum
+ * certificate (QC) advances several blocks by one phase.
  *
- * Source      Yin, Malkhi, Reiter, Golan Gueta, Abraham, "HotStuff: BFT Consensus with Linearity and Responsiveness", PODC 2019, §5;
- *             with 2 views Gelashvili et al., "Jolteon and Ditto", FC 2022
- * Promises    with f of 3f + 1 nodes lying no two correct nodes commit different blocks at a height; operations are linearizable
- * Assumes     signatures cannot be forged; messages lost, repeated, reordered
- * Leaves out  threshold signatures, changes of the group, clients that compare the answers of f + 1 nodes, the size of a copied state
+ * Source      Yin, Malkhi, Reiter, Golan Gueta, Abraham, "HotStuff: BFT Consensus with Linearity and
+ *             Responsiveness", PODC 2019, §5; for the 2-chain rule, Gelashvili et al., "Jolteon and Ditto",
+ *             FC 2022
+ * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes commit different blocks at
+ *             the same height. Operations are linearizable.
+ * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
+ * Leaves out  Threshold signatures, membership changes, clients that compare f + 1 replies, and the size of
+ *             state snapshots.
  *
- * Views change as in DiemBFT: a node that waits too long notifies all others, and a quorum of such messages begins the next view. Leaders
- * propose only while there are transactions, and until the last of them is committed everywhere. A lying node proposes two blocks, an
- * old branch or nothing, votes for everything, and hides the certificates that it has.
+ * View changes follow DiemBFT. A node that times out broadcasts a timeout message, and a quorum of them forms
+ * a timeout certificate (TC) that starts the next view. Leaders stop proposing once all transactions are
+ * committed everywhere.
  *
- * A vote goes to the next leader, so a dead node costs two views of each round: of four nodes then never three in a row lead a view
- * that ends well, and `chain: 3` commits nothing until the node is back.
+ * A Byzantine node equivocates, extends stale branches, or stays silent. It also votes for every block and
+ * withholds certificates.
+ *
+ * Votes go to the next leader, so one crashed node causes two failed views per rotation. With four nodes,
+ * three consecutive views then never succeed, and `chain: 3` commits nothing until the node recovers.
  */
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import { counted, observed } from "../../../simulation/own-measures.ts";
@@ -42,9 +49,9 @@ import {
   type Stored,
 } from "./state.ts";
 
-// ---- blocks
+// Blocks.
 
-/** A block is committed, and with it all before it. */
+/** Commits a block and all its ancestors. */
 function commit(node: Replica, last: Ref, context: Ctx): void {
   const { path, end } = pathTo(node.blocks, last, node.done);
   if (end !== FIRST.of) context.claim("block", end.height, end.id);
@@ -58,14 +65,14 @@ function commit(node: Replica, last: Ref, context: Ctx): void {
     node.counts.blocks++;
     node.ledger.execute(writes, context);
   }
-  // Old branches are what a liar tries to revive.
+  // A Byzantine node keeps old branches so that it can try to revive them.
   const kept = context.lies ? 9 : 0;
   prune(node.blocks, node.done, kept);
   node.certificates.forget(({ height }) => height <= node.done.height - kept);
   if (node.ledger.waiting.size === 0) context.clearTimer("view");
 }
 
-/** What a certified block locks and commits, with the blocks before it. */
+/** Applies the locking and commit rules to a newly certified block and its ancestors. */
 function settle(node: Replica, last: Ref, from: NodeId, context: Ctx): void {
   const { chain } = context.settings;
   const refs = [last];
@@ -89,14 +96,14 @@ function learn(node: Replica, seen: Certificate<Ref>, from: NodeId, context: Ctx
   enter(node, seen.of.view + 1, null, context);
 }
 
-/** Asks another node for what this one has missed, once in a view. */
+/** Requests missing blocks or transactions from another node, at most once per view. */
 function ask(node: Replica, from: NodeId, missing: readonly Operation[], context: Ctx): void {
   if (node.asked === node.view || from === context.self) return;
   node.asked = node.view;
   context.send(from, { kind: "ask", done: node.done.height, missing });
 }
 
-/** Sends another node what it has missed, if it has executed `done` blocks. */
+/** Sends blocks and certificates to a lagging node, plus a snapshot if its height `done` is behind. */
 function help(node: Replica, to: NodeId, done: number, context: Ctx): void {
   const machine = done < node.done.height ? node.ledger.machine.copy() : null;
   const { best, proof } = node;
@@ -110,7 +117,7 @@ function help(node: Replica, to: NodeId, done: number, context: Ctx): void {
   });
 }
 
-/** Writes down what a crash must not undo; what is sent afterwards waits for it. */
+/** Persists the node's safety state and new blocks. Later sends wait until the record is durable. */
 function save(node: Replica, context: Ctx): void {
   const { view, voted, locked, best, proof, done, unsaved, adopted } = node;
   const record: HotStuffRecord = { view, voted, locked, best, proof, done, blocks: unsaved, adopted };
@@ -119,7 +126,7 @@ function save(node: Replica, context: Ctx): void {
   node.adopted = null;
 }
 
-/** Keeps a block that may still be committed; `isWhole`: it holds the transactions, not their digests. */
+/** Stores an uncommitted block. `hasPayload` is true if it carries transactions rather than digests. */
 function keep(node: Replica, block: Block, isWhole: boolean, context: Ctx): void {
   if (node.blocks.has(block.ref)) return;
   node.blocks.set(block.ref, block);
@@ -127,13 +134,13 @@ function keep(node: Replica, block: Block, isWhole: boolean, context: Ctx): void
   if (isWhole) take(node, block.writes, context);
 }
 
-// ---- views
+// Views.
 
 function watch(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout, "adaptive");
 }
 
-/** Transactions that clients wait for: their views must end. */
+/** Adds transactions to the mempool, and starts the view timer if the mempool was empty. */
 function take(node: Replica, operations: readonly Operation[], context: Ctx): void {
   const wasIdle = node.ledger.waiting.size === 0;
   for (const operation of operations) node.ledger.hear(operation);
@@ -154,13 +161,13 @@ function enter(node: Replica, view: number, proof: Proof | null, context: Ctx): 
   if (!node.isReady) context.setTimer("propose", blockInterval);
 }
 
-/** Proposes a block where it is this node's turn, and there is something to say. */
+/** Proposes a block if this node leads the view and there are transactions left to commit. */
 function propose(node: Replica, context: Ctx): void {
   const { view, best, done } = node;
   if (!node.isReady || leaderOf(view, context.nodes) !== context.self || view <= node.proposed) return;
   if (best.of !== done && !node.blocks.has(best.of)) return;
   const block = blockOn(node, best, context);
-  // The last transactions are committed everywhere once a block has brought the certificates of those after them.
+  // Propose empty blocks only until the last nonempty block is committed everywhere.
   if (block.writes.length === 0 && block.ref.height > block.ref.full + context.settings.chain) return;
   node.proposed = view;
   if (context.lies) {
@@ -168,13 +175,13 @@ function propose(node: Replica, context: Ctx): void {
     return;
   }
   sign(context, 1);
-  // Empty blocks only bring certificates to those before them, and the last may wait long for their own.
+  // Do not time empty blocks. The last ones stay uncommitted until new transactions arrive.
   if (block.writes.length > 0) context.began?.("blockTime", block.ref.id);
   context.broadcast({ kind: "propose", block });
   context.send(context.self, { kind: "propose", block });
 }
 
-/** Votes for the block that was held back, if everything that it names is here. */
+/** Votes for the pending proposal once its parent and its transactions are available. */
 function vote(node: Replica, context: Ctx): void {
   const { held } = node;
   if (held === null) return;
@@ -199,7 +206,7 @@ function vote(node: Replica, context: Ctx): void {
   context.send(next, { kind: "vote", vote: node.certificates.sign(ref, context) });
 }
 
-/** A block needs a certificate of the view before, or the proof that a quorum gave that view up. */
+/** Returns whether a block is well formed and carries a QC or TC for the previous view. */
 function isValid({ ref, parent, proof }: Block, node: Replica, context: Ctx): boolean {
   if (ref.height !== parent.of.height + 1 || ref.view <= parent.of.view) return false;
   if (parent.of !== FIRST.of && !node.certificates.holds(parent)) return false;
@@ -260,7 +267,7 @@ function giveUp(node: Replica, context: Ctx): void {
     vote: signed(of, context),
     proof: node.proof,
     done: node.done.height,
-    // A node that knows of no transaction runs no view timer.
+    // Announce pending transactions, because a node with an empty mempool runs no view timer.
     pending: ledger.own,
   } as const;
   context.broadcast(late);
@@ -274,7 +281,7 @@ function hear(node: Replica, operations: readonly Operation[], context: Ctx): vo
   propose(node, context);
 }
 
-/** Passes on what clients have asked here. */
+/** Broadcasts the transactions that local clients have submitted. */
 function passOn(node: Replica, context: Ctx): void {
   if (node.unsent.length === 0) return;
   context.broadcast({ kind: "transactions", operations: node.unsent });
@@ -313,7 +320,9 @@ function boot({ nodes, rules }: Ctx, disk: Disk | null): Replica {
 const greatest = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ done }) => done.height));
 
 /**
- * Consensus among nodes of which some may lie, with leaders that take turns.
+ * Chained HotStuff, a Byzantine fault-tolerant (BFT) consensus protocol with rotating leaders. It tolerates f
+ * Byzantine nodes out of 3f + 1.
+ *
  * @example hotstuff({ network: network.lan({ nodes: 4, rtt: ms(1) }), chain: 2 }).settings.viewTimeout; // => 0.1
  */
 export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotStuffRules> = {
@@ -367,7 +376,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
       const certificate = node.certificates.add(vote);
       if (certificate === null) return;
       learn(node, certificate, from, context);
-      // A liar leads on every branch that it can.
+      // A Byzantine leader proposes again on every branch that gets certified.
       if (context.lies) node.proposed = 0;
       propose(node, context);
     },

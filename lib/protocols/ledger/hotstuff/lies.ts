@@ -1,20 +1,25 @@
-/** What lying nodes of HotStuff do: lead on several branches at once, and show old certificates. */
+/**
+ * Byzantine behavior in HotStuff: proposing on several branches at once and presenting stale certificates.
+ */
 import type { Certificate } from "../../parts/certificates.ts";
 import { blockOn } from "./blocks.ts";
 import type { Ctx, Ref, Replica } from "./state.ts";
 
-/** Certificates that a lying node may show in place of its best one, the latest first. */
+/** Returns the node's four most recent certificates, newest first. */
 function known(node: Replica): Certificate<Ref>[] {
   const known = new Map(node.certificates.complete().map((one) => [one.of, one]));
   for (const { parent } of node.blocks.values()) known.set(parent.of, parent);
   return [...known.values()].sort((a, b) => b.of.view - a.of.view).slice(0, 4);
 }
 
-/** A certificate to show in place of the best one. */
+/** Returns a random recent certificate to present instead of the highest one. */
 export const anyOf = (node: Replica, { random }: Ctx): Certificate<Ref> =>
   known(node)[random.integer(4)] ?? node.best;
 
-/** A lying leader: nothing, or several blocks in another order to each node, on two branches if it can. */
+/**
+ * Acts as a Byzantine leader. It either stays silent or proposes three blocks, on different branches if
+ * possible, in a random order for each node.
+ */
 export function deceive(node: Replica, context: Ctx): void {
   const { random } = context;
   const late = node.lates.get(node.view - 1);

@@ -1,4 +1,4 @@
-/** What HotStuff's nodes hold, say and write, and the decisions that its safety rests on. */
+/** Settings, messages, node state, and safety rules for HotStuff. */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -62,21 +62,21 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** What a certificate names of a block. */
+/** A reference to a block, which is the subject of a vote or certificate. */
 export interface Ref {
   readonly view: number;
   readonly height: number;
   readonly id: number;
-  /** Height of the last block with transactions on the way to it, itself included. */
+  /** Height of the latest nonempty block among this block and its ancestors. */
   readonly full: number;
 }
 
-/** A node has given up a view. */
+/** The content of a timeout message: the abandoned view and the sender's highest certificate. */
 export interface Late {
   readonly view: number;
   readonly best: Certificate<Ref>;
 }
-/** Why a view may begin though the one before has no certificate: a quorum had given that up. */
+/** A timeout certificate (TC): a quorum of timeouts, which lets the next view start without a QC. */
 export type Proof = readonly Vote<Late>[];
 
 export interface Block {
@@ -96,34 +96,34 @@ export type Message =
       readonly kind: "late";
       readonly vote: Vote<Late>;
       readonly proof: Proof | null;
-      /** Height up to which the sender has executed. */
+      /** The sender's committed height. */
       readonly done: number;
-      /** Digests of the transactions that the sender's clients wait for. */
+      /** Digests of the transactions that the sender's clients are waiting for. */
       readonly pending: readonly Operation[];
     }
   | { readonly kind: "ask"; readonly done: number; readonly missing: readonly Operation[] }
   | {
       readonly kind: "state";
       readonly done: Ref;
-      /** Absent where the other node has executed as much. */
+      /** A state snapshot, or null if the receiver has already executed as many blocks. */
       readonly machine: StateMachine | null;
       readonly blocks: readonly Block[];
-      /** Why it is in its view. */
+      /** The highest QC and the TC, if any, which justify the sender's view. */
       readonly best: Certificate<Ref>;
       readonly proof: Proof | null;
     };
 
-/** What must outlive a crash: whatever a node has voted for, and on what grounds. */
+/** The safety state that must survive a crash. */
 export interface Stored {
   readonly view: number;
   readonly voted: number;
   readonly locked: number;
   readonly best: Certificate<Ref>;
-  /** Why the node is in its view: others that are behind need it. */
+  /** The TC that started the current view, if any. Lagging nodes need it to catch up. */
   readonly proof: Proof | null;
   readonly done: Ref;
 }
-/** Blocks since the last record, and a state that was taken over. */
+/** A log record: the safety state, the blocks added since the last record, and any installed snapshot. */
 export interface HotStuffRecord extends Stored {
   readonly blocks: readonly Block[];
   readonly adopted: { readonly done: Ref; readonly machine: StateMachine } | null;
@@ -132,18 +132,18 @@ export interface Disk {
   last: Stored;
   machine: StateMachine;
   readonly blocks: Map<Ref, Block>;
-  /** Up to where `machine` has executed. */
+  /** The last block that `machine` has executed. */
   done: Ref;
 }
 
 export interface Replica {
   readonly ledger: Ledger;
-  /** Blocks that are not committed yet, and the last that is. */
+  /** The uncommitted blocks and the last committed one. */
   readonly blocks: Map<Ref, Block>;
   readonly certificates: Certificates<Ref>;
-  /** Who has given up which view. */
+  /** Timeout messages received, by view and sender. */
   readonly lates: Map<number, Map<NodeId, Vote<Late>>>;
-  /** The certificate of the highest view. */
+  /** The certificate with the highest view (highQC). */
   best: Certificate<Ref>;
   proof: Proof | null;
   view: number;
@@ -151,16 +151,16 @@ export interface Replica {
   locked: number;
   /** The last committed block. */
   done: Ref;
-  /** Last view in which this node proposed, and in which it asked for what it had missed. */
+  /** Last view in which this node proposed. The next field is the last view in which it requested a sync. */
   proposed: number;
   asked: number;
-  /** Blocks made here. */
+  /** Counter for the IDs of blocks that this node creates. */
   made: number;
-  /** Whether the time to gather transactions is over. */
+  /** Whether the leader's batching interval (`blockInterval`) has elapsed. */
   isReady: boolean;
-  /** Transactions that the others do not know yet. */
+  /** Transactions from local clients that have not been broadcast yet. */
   unsent: Operation[];
-  /** A block to vote for once what it names has arrived. */
+  /** A proposal to vote for once its parent and transactions have arrived. */
   held: { readonly block: Block; readonly from: NodeId } | null;
   unsaved: Block[];
   adopted: HotStuffRecord["adopted"];
@@ -168,15 +168,17 @@ export interface Replica {
 }
 
 export interface HotStuffRules {
-  /** Whether a node may vote for a block. */
+  /** Returns whether a node may vote for a block. */
   mayVote(node: Pick<Replica, "voted" | "locked">, block: Block, chain: number): boolean;
-  /** Whether the first of some certified blocks in a row is committed by the certificate of the last. */
+  /**
+   * Returns whether the certificate for `last` commits `first`, the start of its chain of certified blocks.
+   */
   commits(first: Ref, last: Ref, chain: number): boolean;
-  /** Whose vote it is: one of each counts. */
+  /** Returns a vote's voter. Only one vote per voter counts. */
   voterOf(vote: Vote<Ref>): unknown;
 }
 
-/** A block that follows a view without a certificate has at least the best one that its proof shows. */
+/** Returns whether a block's parent is at least as recent as every certificate in its TC. */
 const followsProof = ({ parent, proof }: Block): boolean =>
   proof?.every(({ of }) => of.best.of.view <= parent.of.view) ?? true;
 
@@ -191,7 +193,7 @@ export type Ctx = Context<Settings, Message, HotStuffRules>;
 
 export const leaderOf = (view: number, nodes: number): NodeId => view % nodes;
 
-/** Whether a quorum has given up a view. */
+/** Returns whether `proof` holds timeouts for `view` from a quorum of distinct nodes. */
 export function isProof(proof: Proof | null, view: number, nodes: number): boolean {
   if (proof === null || proof.some(({ of }) => of.view !== view)) return false;
   return new Set(proof.map(({ by }) => by)).size >= byzantineQuorum(nodes);

@@ -1,13 +1,14 @@
 /**
- * Mysticeti's graph of blocks, and the order that each node reads from it (Babel et al. 2023).
+ * Mysticeti's block DAG and the commit rule that each node applies to it (Babel et al. 2023).
  *
- * Each round has some slots, each for the block of one leader. A block of the next round votes for the leader's block by referring to
- * it. A block of the round after that certifies it by referring to a quorum of votes.
+ * Each round has a number of leader slots. A block in the next round votes for a leader's block by
+ * referencing it. A block in the round after that certifies the leader's block by referencing a quorum of
+ * votes.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { byzantineQuorum } from "../ledger.ts";
 
-/** The name of a block, as its digest is. */
+/** A reference to a block, equivalent to its digest. */
 export interface Ref {
   readonly author: NodeId;
   readonly round: number;
@@ -18,19 +19,22 @@ export interface Block {
   readonly ref: Ref;
   readonly parents: readonly Ref[];
   readonly operations: readonly Operation[];
-  /** By slot, the leader's block that it votes for and the one that it certifies. Both follow from `parents` and are not sent. */
+  /**
+   * For each slot, the leader block that this block votes for. `certifies` has the one that it certifies.
+   * Both are derived from `parents`, so they add nothing to the message size.
+   */
   readonly votes: readonly (Ref | null)[];
   readonly certifies: readonly (Ref | null)[];
 }
 
 export interface MysticetiRules {
-  /** Whether the blocks of this many nodes that certify a leader commit it. */
+  /** Returns whether certificates from this many nodes commit a leader. */
   commits(certifiers: number, nodes: number): boolean;
-  /** Whether the blocks of this many nodes that do not vote for a leader skip it. */
+  /** Returns whether non-votes from this many nodes skip a leader. */
   skips(against: number, nodes: number): boolean;
-  /** Rounds from an open slot to the first leader that may decide it. */
+  /** Minimum number of rounds between an undecided slot and the anchor that decides it indirectly. */
   readonly anchorDistance: number;
-  /** Whom a block counts for: a node with two blocks in a round counts once. */
+  /** Returns the voter that a block counts as. A node with two blocks in a round must count only once. */
   voterOf(ref: Ref): unknown;
 }
 
@@ -41,7 +45,7 @@ export const mysticetiRules: MysticetiRules = {
   voterOf: ({ author }) => author,
 };
 
-/** What all nodes agree on before they start. */
+/** Configuration shared by all nodes. */
 export interface Group {
   readonly nodes: number;
   readonly leaders: number;
@@ -49,11 +53,11 @@ export interface Group {
   readonly rules: MysticetiRules;
 }
 
-/** The block that a slot commits; null if it is skipped, undefined while it is open. */
+/** A slot's committed block, null if the slot is skipped, or undefined if it is undecided. */
 type Decision = Ref | null | undefined;
 
 interface Slot {
-  /** Nodes that certify each block of the leader, and under null those that vote for none. */
+  /** The nodes that certify each of the leader's blocks. The key null holds the nodes that did not vote. */
   readonly tally: Map<Ref | null, Set<unknown>>;
   decision: Decision;
 }
@@ -64,14 +68,14 @@ interface Entry {
 }
 
 interface Round {
-  /** By author, the first block that came; further ones of lying nodes are in `others`. */
+  /** The first block received from each author. Equivocating blocks go in `others`. */
   readonly first: (Entry | undefined)[];
   readonly others: Entry[];
   authors: number;
   readonly slots: readonly Slot[];
 }
 
-/** A decided slot by its number, with the blocks that it orders: none if it is skipped. */
+/** A decided slot and the blocks that it orders. A skipped slot orders none. */
 export interface Commit {
   readonly slot: number;
   readonly leader: Ref | null;
@@ -83,15 +87,15 @@ const inOrder = ({ ref: a }: Block, { ref: b }: Block): number =>
 
 export class Graph {
   readonly group: Group;
-  /** Rounds up to this one are forgotten. */
+  /** Rounds up to and including this one have been garbage-collected. */
   floor = 0;
-  /** The last round with blocks of a quorum. */
+  /** Highest round with blocks from a quorum. */
   top = 0;
-  /** The first slot that is not executed; slot k of round r has the number r · leaders + k. */
+  /** First slot not yet executed. Slot k of round r has the number r · leaders + k. */
   next: number;
-  /** The rounds after `floor`. */
+  /** The rounds above `floor`, in order. */
   private rounds: Round[] = [];
-  /** By author, its block of the highest round. */
+  /** Each author's highest-round block. */
   private latest: (Ref | undefined)[];
 
   constructor(group: Group) {
@@ -119,7 +123,7 @@ export class Graph {
     return this.entry(ref)?.block;
   }
 
-  /** Whether a block is neither here nor forgotten. */
+  /** Returns whether a block is missing. A garbage-collected block does not count as missing. */
   lacks(ref: Ref): boolean {
     return ref.round > this.floor && this.entry(ref) === undefined;
   }
@@ -128,14 +132,17 @@ export class Graph {
     return this.round(round)?.first[author] !== undefined;
   }
 
-  /** All blocks after a round, the oldest first. */
+  /** Returns all blocks above a round, oldest first. */
   after(round: number): Block[] {
     return this.rounds
       .slice(Math.max(0, round - this.floor))
       .flatMap(({ first, others }) => [...first, ...others].flatMap((entry) => entry?.block ?? []));
   }
 
-  /** What a new block refers to: each node's block of the top round, or else its last one that is not ordered yet. */
+  /**
+   * Returns the parents for a new block: each node's block in the top round or, failing that, its latest
+   * block if that is older and not ordered yet.
+   */
   parents(): Ref[] {
     const parents: Ref[] = [];
     for (const [author, last] of this.latest.entries()) {
@@ -147,7 +154,7 @@ export class Graph {
     return parents;
   }
 
-  /** Makes a block from parents that are here, at most one of each author. */
+  /** Creates a block. The parents must be in the DAG, with at most one per author. */
   blockOn(ref: Ref, parents: readonly Ref[], operations: readonly Operation[]): Block {
     const before = parents.filter(({ round }) => round === ref.round - 1);
     const votes: (Ref | null)[] = [];
@@ -167,7 +174,7 @@ export class Graph {
     return { ref, parents, operations, votes, certifies };
   }
 
-  /** Adds a new block whose parents are here; true if that decides a slot. */
+  /** Adds a new block whose parents are present. Returns true if this decides a slot. */
   add(block: Block): boolean {
     const { nodes, leaders } = this.group;
     const { ref, votes, certifies } = block;
@@ -193,7 +200,10 @@ export class Graph {
     return decides;
   }
 
-  /** The direct rule: counts a block for a leader's block, or against all of them; true if that decides the slot. */
+  /**
+   * Direct decision rule: counts a certificate, or a non-vote if `leader` is null. Returns true if this
+   * decides the slot.
+   */
   private count(round: number, index: number, leader: Ref | null, by: Ref): boolean {
     const { nodes, rules } = this.group;
     const slot = this.round(round)?.slots[index];
@@ -206,7 +216,10 @@ export class Graph {
     return true;
   }
 
-  /** The indirect rule: the next leader that is not skipped commits an open slot if it refers to a certificate, and else skips it. */
+  /**
+   * Indirect decision rule: finds the anchor, the first sufficiently later leader that is not skipped.
+   * Commits the slot if the anchor's causal history has a certificate for it, and skips it otherwise.
+   */
   private decide(number: number): Decision {
     const { leaders, rules } = this.group;
     const [round, index] = [Math.floor(number / leaders), number % leaders];
@@ -226,7 +239,9 @@ export class Graph {
     return slot.decision;
   }
 
-  /** Orders what a leader refers to and what is not ordered yet, and forgets rounds that are `depth` before it. */
+  /**
+   * Orders the leader's unordered causal history, after discarding rounds that are `depth` or more below it.
+   */
   private order(leader: Ref): Block[] {
     const floor = Math.max(this.floor, leader.round - this.group.depth);
     this.rounds.splice(0, floor - this.floor);
@@ -243,7 +258,7 @@ export class Graph {
     return blocks.sort(inOrder);
   }
 
-  /** Takes the slots that are decided, up to the first open one. */
+  /** Returns the newly decided slots in order, stopping at the first undecided one. */
   commit(): Commit[] {
     const commits: Commit[] = [];
     for (let leader = this.decide(this.next); leader !== undefined; leader = this.decide(++this.next))
@@ -251,7 +266,7 @@ export class Graph {
     return commits;
   }
 
-  /** The same graph, which changes separately. */
+  /** Returns an independent copy. */
   copy(): Graph {
     const copy = new Graph(this.group);
     [copy.floor, copy.top, copy.next, copy.latest] = [this.floor, this.top, this.next, this.latest.slice()];

@@ -1,6 +1,7 @@
 /**
- * What lying nodes of Mysticeti do. They agree on two halves of the group for some rounds, and show each half blocks that refer to that
- * half's blocks, as in Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021. In other rounds each sends blocks at random.
+ * Byzantine behavior in Mysticeti. For several rounds at a time, Byzantine nodes collude to split the nodes
+ * into two halves, and show each half blocks that build on that half's blocks (Bano et al., "Twins: BFT
+ * Systems Made Robust", OPODIS 2021). In other rounds, each sends conflicting blocks at random.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { lotsOf } from "../../lots.ts";
@@ -8,10 +9,10 @@ import { byzantineQuorum } from "../ledger.ts";
 import type { Block, Graph, Ref } from "./graph.ts";
 import { type Ctx, newBlock } from "./state.ts";
 
-/** Rounds for which liars keep to one plan. */
+/** Number of rounds for which Byzantine nodes follow the same plan. */
 const PLAN_ROUNDS = 6;
 
-/** A block on a quorum of the top round, taken in the order of `rank`. */
+/** Creates a block whose parents are the quorum of top-round blocks with the lowest `rank`. */
 function blockBy(
   graph: Graph,
   rank: (ref: Ref, all: readonly Ref[]) => number,
@@ -27,7 +28,7 @@ function blockBy(
   return newBlock(graph, [...parents.values()], [], context, half);
 }
 
-/** Sends several blocks in place of `honest`, or none. */
+/** Sends conflicting blocks instead of just `honest`. Some nodes may receive none. */
 export function deceive(graph: Graph, honest: Block, context: Ctx): void {
   const { random, nodes, self } = context;
   const plan = lotsOf(context, Math.floor(graph.top / PLAN_ROUNDS));

@@ -1,4 +1,4 @@
-/** Mysticeti with one rule broken at a time. */
+/** Mysticeti mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { faultsBorne } from "../ledger.ts";

@@ -1,15 +1,20 @@
 /**
- * Mysticeti: every node sends one block in each round, and later blocks are its votes; a leader's block commits after three delays.
+ * Mysticeti: BFT consensus on an uncertified DAG. Each node sends one block per round, and later blocks act
+ * as votes. A leader's block commits in three message delays.
  *
- * Source      Babel et al., "Mysticeti: Reaching the Limits of Latency with Uncertified DAGs", arXiv 2310.14821, 2023, Mysticeti-C;
- *             leaders and pace of rounds from asonnino/mysticeti and Sui
- * Promises    with f of 3f + 1 nodes lying all correct nodes decide each slot alike; operations are linearizable
- * Assumes     signatures cannot be forged; messages lost, repeated, reordered
- * Leaves out  the fast path for owned objects; choosing leaders by their past; changes of the group; clients that compare the answers of
- *             f + 1 nodes; the size of a copied state and the proof that it is right
+ * Source      Babel et al., "Mysticeti: Reaching the Limits of Latency with Uncertified DAGs", arXiv
+ *             2310.14821, 2023 (Mysticeti-C). Leader count and round pacing follow asonnino/mysticeti and
+ *             Sui.
+ * Promises    With at most f Byzantine nodes out of 3f + 1, all correct nodes decide each slot the same way.
+ *             Operations are linearizable.
+ * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
+ * Leaves out  The fast path for owned objects, leader reputation, membership changes, clients that compare f
+ *             + 1 replies, and the size and verification of state snapshots.
  *
- * Rounds continue while there is nothing to order. A silent leader costs `leaderTimeout` in each of its rounds, a killed one does not: its
- * connections close. A lying node sends several blocks in a round or none, each to some nodes, and answers no request for blocks.
+ * Rounds advance even without transactions. An unresponsive leader delays each of its rounds by
+ * `leaderTimeout`. A killed leader causes no delay, because its connections close.
+ *
+ * A Byzantine node sends conflicting blocks, or none, to different nodes, and ignores requests for blocks.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -34,9 +39,9 @@ import {
   store,
 } from "./state.ts";
 
-// ---- proposing
+// Proposing.
 
-/** Whether the node still waits for a leader of the top round; it then starts the timer. */
+/** Returns whether a leader block of the top round is still awaited. If so, starts the leader timer. */
 function awaitsLeader(node: Replica, context: Ctx): boolean {
   const { graph } = node;
   const { top } = graph;
@@ -51,7 +56,7 @@ function awaitsLeader(node: Replica, context: Ctx): boolean {
   return false;
 }
 
-/** Transactions of own blocks that were forgotten before a leader referred to them go into the next block. */
+/** Requeues the transactions of this node's blocks that were garbage-collected without being ordered. */
 function reclaim({ own, graph, ledger, unsent }: Replica): void {
   while (own.length > 0 && own[0].ref.round <= graph.floor)
     for (const operation of (own.shift() as Block).operations)
@@ -59,8 +64,9 @@ function reclaim({ own, graph, ledger, unsent }: Replica): void {
 }
 
 /**
- * Returns the shortest time between two blocks. While transfers are slow, `depth` rounds must outlast them. Otherwise, a block
- * would be forgotten before it arrives, and its transactions would be sent again without end.
+ * Returns the minimum interval between this node's blocks. While transfers are slow, `depth` rounds must
+ * outlast them. Otherwise, a block would be garbage-collected before it arrives, and its transactions would
+ * be resent forever.
  */
 function paceOf(context: Ctx): number {
   const { roundDelay, depth } = context.settings;
@@ -69,7 +75,9 @@ function paceOf(context: Ctx): number {
   return roundDelay * (adaptiveTimeout(kept, context) / kept);
 }
 
-/** Sends the next block once a round has a quorum and its leaders, and this node's last block is on its disk. */
+/**
+ * Proposes a block once the round has a quorum and its leaders, and this node's previous block is durable.
+ */
 function propose(node: Replica, context: Ctx): void {
   const { graph, last } = node;
   if (last !== null && (graph.top < last.ref.round || graph.lacks(last.ref))) return;
@@ -96,7 +104,7 @@ function propose(node: Replica, context: Ctx): void {
   }
 }
 
-// ---- receiving
+// Receiving.
 
 function commit(node: Replica, context: Ctx): void {
   const { counts, ledger } = node;
@@ -123,7 +131,10 @@ const ONE_WAY = 0.05;
 const mayBeInTransit = (context: Ctx): boolean =>
   (context.transferDelay?.(context.settings.resendDelay) ?? 0) > ONE_WAY * context.settings.resendDelay;
 
-/** Adds blocks to the graph, with those that waited for them. A block whose parents are missing waits, and the sender is asked for them. */
+/**
+ * Adds blocks to the DAG, along with any that were waiting for them. Buffers a block with missing parents,
+ * and requests the parents from the sender.
+ */
 function accept(node: Replica, blocks: Block[], from: NodeId, context: Ctx): void {
   const { graph, waiting, asked } = node;
   for (const block of blocks) {
@@ -160,9 +171,9 @@ function receive(node: Replica, blocks: readonly Block[], from: NodeId, context:
   accept(node, fresh, from, context);
 }
 
-// ---- catching up
+// Catching up.
 
-/** Sends the blocks that another node lacks, or a copy of the state if some are forgotten here. */
+/** Sends the requested blocks, or a snapshot if some of them have been garbage-collected. */
 function help(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeId, context: Ctx): void {
   const { graph, ledger } = node;
   const { missing, top, next } = asked;
@@ -177,7 +188,7 @@ function help(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeI
   if (blocks.length > 0) context.send(to, { kind: "blocks", blocks });
 }
 
-/** Takes over the state of a node that is ahead, and adds the blocks that only this node has. */
+/** Installs a snapshot from a node that is ahead, and then re-adds the blocks that only this node has. */
 function adopt(node: Replica, snapshot: Snapshot, context: Ctx): void {
   if (snapshot.graph.next <= node.graph.next) return;
   const known = [...node.graph.after(0), ...[...node.waiting.values()].flatMap((blocks) => [...blocks])];
@@ -188,7 +199,7 @@ function adopt(node: Replica, snapshot: Snapshot, context: Ctx): void {
   accept(node, known, context.self, context);
 }
 
-/** Asks a random node for blocks that are still missing, and names its last block if no round has begun since the last check. */
+/** Requests overdue blocks from a random node. Announces this node's latest block if rounds have stalled. */
 function resend(node: Replica, context: Ctx): void {
   const { self, nodes, random, settings } = context;
   context.setTimer("resend", settings.resendDelay, "adaptive");
@@ -198,13 +209,13 @@ function resend(node: Replica, context: Ctx): void {
   node.asked.clear();
   for (const ref of missing) node.asked.add(ref);
   const { last, graph } = node;
-  // Once it is in the graph, it is on the disk.
+  // A node adds its own block to the DAG only once the block is durable.
   if (last !== null && last === node.before && !graph.lacks(last.ref))
     context.broadcast({ kind: "latest", ref: last.ref });
   node.before = last;
 }
 
-/** Whether a block has arrived and waits for its parents. */
+/** Returns whether a block has arrived but is waiting for its parents. */
 const isWaiting = ({ waiting }: Replica, ref: Ref): boolean =>
   [...waiting.values()].some((blocks) => [...blocks].some((block) => block.ref === ref));
 
@@ -237,7 +248,9 @@ function boot(context: Ctx, disk: Disk | null): Replica {
 const decided = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ graph }) => graph.next));
 
 /**
- * Consensus among nodes of which some may lie, where all of them send blocks and none sends votes.
+ * Mysticeti, a Byzantine fault-tolerant (BFT) consensus protocol on an uncertified DAG. Every node proposes
+ * blocks, and references between blocks replace explicit votes. It tolerates f Byzantine nodes out of 3f + 1.
+ *
  * @example mysticeti({ network: network.lan({ nodes: 4, rtt: ms(1) }), leaders: 1 }).settings.roundDelay; // => 0.05
  */
 export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, MysticetiRules> = {

@@ -1,4 +1,4 @@
-/** Mysticeti's settings, and what its nodes hold, send and write. */
+/** Settings, messages, log records, and node state for Mysticeti. */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -58,7 +58,7 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** A graph, and the state that its commits have made. */
+/** A DAG and the state that results from executing its commits. */
 export interface Snapshot {
   readonly graph: Graph;
   readonly machine: StateMachine;
@@ -66,16 +66,18 @@ export interface Snapshot {
 
 export type Message =
   | { readonly kind: "block"; readonly block: Block }
-  /** Names the last block of a node whose rounds have stalled. Nodes that lack the block fetch it. */
+  /** Announces the latest block of a node whose rounds have stalled. Nodes that lack the block fetch it. */
   | { readonly kind: "latest"; readonly ref: Ref }
-  /** With the sender's `top` and `next`, so that the answer can hold all that it has missed. */
+  /**
+   * Requests missing blocks. The sender's `top` and `next` let the reply include everything else it lacks.
+   */
   | { readonly kind: "ask"; readonly missing: readonly Ref[]; readonly top: number; readonly next: number }
   | { readonly kind: "blocks"; readonly blocks: readonly Block[] }
   | { readonly kind: "state"; readonly snapshot: Snapshot }
-  /** The sender's process was killed. */
+  /** Signals that the sender's process was killed. */
   | { readonly kind: "closed" };
 
-/** A node writes its block before it sends it, with all that has come since the last one. */
+/** The record written before a node sends a block: that block and everything received since the last one. */
 export interface MysticetiRecord {
   readonly adopted: Snapshot | null;
   readonly blocks: readonly Block[];
@@ -91,21 +93,24 @@ export interface Disk {
 export interface Replica {
   readonly ledger: Ledger;
   graph: Graph;
-  /** This node's last block, and those with transactions whose rounds are not forgotten yet. */
+  /** This node's latest block. `own` has its nonempty blocks that are not garbage-collected yet. */
   last: Block | null;
   readonly own: Block[];
   readonly unsent: Operation[];
-  /** Blocks by the first parent that they lack, and blocks that were requested or were missing at the last check. */
+  /**
+   * Buffered blocks, keyed by their first missing parent. `asked` has the blocks that were requested or were
+   * missing at the last check.
+   */
   readonly waiting: Map<Ref, Set<Block>>;
   readonly asked: Set<Ref>;
-  /** Nodes whose connections are closed: no one waits for them as leaders. */
+  /** Nodes whose connections are closed. This node does not wait for their leader blocks. */
   readonly closed: Set<NodeId>;
-  /** Whether `roundDelay` has passed since the last block. */
+  /** Whether `roundDelay` has passed since this node's latest block. */
   isRested: boolean;
-  /** The round whose leaders the timer waits for, and the last one for which it has fired. */
+  /** The round that the leader timer is running for. The next field is the last round that timed out. */
   awaited: number;
   givenUp: number;
-  /** `last` at the previous check for progress. */
+  /** The value of `last` at the previous progress check. */
   before: Block | null;
   adopted: Snapshot | null;
   unsaved: Block[];
@@ -114,7 +119,9 @@ export interface Replica {
 
 export type Ctx = Context<Settings, Message, MysticetiRules>;
 
-/** A block of the round after the top one. Its id is like a digest, and ends with the bit `last`. */
+/**
+ * Creates a block for the round after the top one. Its ID acts as a digest, with `last` as the lowest bit.
+ */
 export function newBlock(
   graph: Graph,
   parents: Ref[],
@@ -134,7 +141,9 @@ export const emptyDisk = ({ leaders, depth }: Settings, nodes: number, rules: My
   last: null,
 });
 
-/** The disk orders and executes its blocks as the node does, so that it can forget old rounds, too. */
+/**
+ * Applies a record to the disk. The disk orders and executes blocks too, so that it can discard old rounds.
+ */
 export function store(disk: Disk, { adopted, blocks, own }: MysticetiRecord): void {
   if (adopted !== null) [disk.graph, disk.machine] = [adopted.graph.copy(), adopted.machine.copy()];
   const { graph, machine } = disk;
@@ -147,7 +156,7 @@ export function store(disk: Disk, { adopted, blocks, own }: MysticetiRecord): vo
   disk.last = own;
 }
 
-/** A digest with its author and round. */
+/** Size of a block reference (digest, author, and round), in bytes. */
 const REF = DIGEST + 16;
 
 const blockBytes = ({ parents, operations }: Block): number =>

@@ -1,13 +1,14 @@
 /**
- * The graph of Narwhal's headers: rounds of certificates, each of which refers to a quorum of the round before.
+ * Narwhal's DAG of certified headers. Each header references a quorum of certificates from the previous
+ * round.
  *
- * No two certificates have the same author and round, since nodes vote once for each: so one bit stands for a certificate, and a
- * header's references are a few words, however many nodes there are.
+ * Nodes vote only once per author and round, so that pair identifies a certificate. A header's references can
+ * therefore be stored as a bitset of authors.
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate } from "../../parts/certificates.ts";
 
-/** A set of nodes. */
+/** A set of nodes, stored as a bitset. */
 export type Bits = Int32Array;
 
 export const noBits = (nodes: number): Bits => new Int32Array((nodes + 31) >> 5);
@@ -22,13 +23,16 @@ export function countBits(bits: Bits): number {
   return count;
 }
 
-/** Whether all of `part` are in `whole`. */
+/** Returns whether `part` is a subset of `whole`. */
 export function covers(whole: Bits, part: Bits): boolean {
   for (let i = 0; i < part.length; i++) if ((part[i] & ~whole[i]) !== 0) return false;
   return true;
 }
 
-/** Transactions that travel together. The object stands for its digest, too: only nodes that stored the batch read `operations`. */
+/**
+ * A batch of transactions. The object doubles as its digest, so only a node that has stored the batch may
+ * read `operations`.
+ */
 export interface Batch {
   readonly id: number;
   readonly by: NodeId;
@@ -39,26 +43,29 @@ export interface Batch {
 export interface Header {
   readonly author: NodeId;
   readonly round: number;
-  /** Differs between any two headers. */
+  /** Unique ID, which acts as the header's digest. */
   readonly id: number;
   readonly batches: readonly Batch[];
-  /** Authors of the certificates of the round before that it refers to, and how many. */
+  /** Authors of the referenced certificates from the previous round. `parents` is their number. */
   readonly links: Bits;
   readonly parents: number;
 }
 
-/** What a node knows of a round. */
+/** A node's state for one round. */
 export interface Level {
   readonly certificates: (Certificate<Header> | undefined)[];
-  /** Authors whose certificates are here, with all that those refer to. */
+  /** Authors whose certificates are present, along with all their ancestors. */
   readonly here: Bits;
   count: number;
-  /** The first of them that were a quorum. */
+  /** The first quorum of authors whose certificates arrived, or null until there is one. */
   first: Bits | null;
   readonly ordered: Bits;
-  /** By author: the header that this node has voted for. */
+  /** The header that this node has voted for, by author. */
   readonly voted: (Header | undefined)[];
-  /** Headers and certificates that refer to what is not here yet, and which certificates of this round were asked for. */
+  /**
+   * Headers with missing dependencies. `waiting` has the certificates with missing ancestors, and `asked`
+   * marks the certificates of this round that were requested.
+   */
   headers: Header[];
   waiting: Certificate<Header>[];
   asked: Bits;
@@ -76,7 +83,7 @@ export const newLevel = (nodes: number): Level => ({
   asked: noBits(nodes),
 });
 
-/** Rounds by their number. Of those up to `floor` nothing is needed any more. */
+/** The DAG, indexed by round. Rounds up to and including `floor` have been garbage-collected. */
 export class Dag {
   readonly nodes: number;
   floor = 0;
@@ -86,12 +93,12 @@ export class Dag {
     this.nodes = nodes;
   }
 
-  /** A round as it is; undefined where nothing is known of it. */
+  /** Returns a round's state, or undefined if there is none. */
   get(round: number): Level | undefined {
     return this.levels.get(round);
   }
 
-  /** A round to write to, above the floor. */
+  /** Returns a round's state, creating it if necessary. The round must be above `floor`. */
   at(round: number): Level {
     let level = this.levels.get(round);
     if (level === undefined) {
@@ -105,14 +112,14 @@ export class Dag {
     return this.levels.get(round)?.certificates[author]?.of;
   }
 
-  /** Whether everything is here that a header refers to. */
+  /** Returns whether all certificates that a header references are present or garbage-collected. */
   hasParents({ round, links }: Header): boolean {
     if (round - 1 <= this.floor) return true;
     const level = this.levels.get(round - 1);
     return level !== undefined && covers(level.here, links);
   }
 
-  /** Takes in a certificate whose ancestors are here; `quorum` of them let the next round begin. */
+  /** Adds a certificate whose ancestors are present. The next round can start once there are `quorum`. */
   add(certificate: Certificate<Header>, quorum: number): Level {
     const { round, author } = certificate.of;
     const level = this.at(round);
@@ -124,7 +131,7 @@ export class Dag {
     return level;
   }
 
-  /** Certificates of the next round that refer to a header. */
+  /** Returns the number of certificates in the next round that reference a header. */
   support({ round, author }: Header): number {
     let support = 0;
     for (const next of this.levels.get(round + 1)?.certificates ?? [])
@@ -132,7 +139,10 @@ export class Dag {
     return support;
   }
 
-  /** What a header refers to, itself included, round by round down to the one after `end`: `visit` is told of each, and may end the search there. */
+  /**
+   * Walks a header's causal history from its own round down to round `end + 1`. `visit` receives the authors
+   * reached in each round, and can clear bits to prune the walk.
+   */
   private descend(
     last: Header,
     end: number,
@@ -158,7 +168,7 @@ export class Dag {
     }
   }
 
-  /** Whether a header refers to an earlier one, over others. */
+  /** Returns whether the DAG has a path from `last` to the earlier header `first`. */
   isLinked(last: Header, first: Header): boolean {
     let isLinked = false;
     this.descend(last, first.round - 1, (_, round, reached) => {
@@ -167,11 +177,14 @@ export class Dag {
     return isLinked;
   }
 
-  /** What a header refers to after round `end` and is not ordered yet, itself included: by round, then by author. They are now. */
+  /**
+   * Marks the unordered causal history of `last` above round `end` as ordered. Returns those headers,
+   * including `last`, sorted by round and then by author.
+   */
   order(last: Header, end: number): Header[] {
     const rounds: Header[][] = [];
     this.descend(last, Math.max(end, this.floor), (level, _, reached) => {
-      // What those refer to that are ordered is ordered, too, or too old.
+      // Stop at ordered headers, because their ancestors are either ordered or too old.
       for (let i = 0; i < reached.length; i++) {
         reached[i] &= ~level.ordered[i];
         level.ordered[i] |= reached[i];
@@ -186,31 +199,31 @@ export class Dag {
     return rounds.reverse().flat();
   }
 
-  /** Forgets the rounds up to `floor`. */
+  /** Garbage-collects all rounds up to and including `floor`. */
   cut(floor: number): void {
     if (floor <= this.floor) return;
     this.floor = floor;
     for (const round of this.levels.keys()) if (round <= floor) this.levels.delete(round);
   }
 
-  /** The last round with a quorum of certificates; 0 where there is none. */
+  /** The highest round with a quorum of certificates, or 0 if there is none. */
   get top(): number {
     let top = 0;
     for (const [round, { first }] of this.levels) if (first !== null && round > top) top = round;
     return top;
   }
 
-  /** Rounds of which something is known, in order. */
+  /** Returns the known rounds in ascending order. */
   rounds(): number[] {
     return [...this.levels.keys()].sort((a, b) => a - b);
   }
 
-  /** Certificates that wait for their ancestors. */
+  /** Removes and returns the certificates that are waiting for their ancestors. */
   waiting(): Certificate<Header>[] {
     return this.rounds().flatMap((round) => this.levels.get(round)?.waiting.splice(0) ?? []);
   }
 
-  /** Headers, certified or not, that refer to what is not here; from now on that may be asked for again. */
+  /** Returns the headers, certified or not, with missing dependencies, and allows requesting those again. */
   lacking(): Header[] {
     const lacking: Header[] = [];
     for (const { asked, waiting, headers } of this.levels.values()) {
@@ -221,13 +234,13 @@ export class Dag {
     return lacking;
   }
 
-  /** All certificates after a round, the oldest first. */
+  /** Returns all certificates above a round, oldest first. */
   after(round: number): Certificate<Header>[] {
     const rounds = this.rounds().filter((at) => at > round);
     return rounds.flatMap((at) => this.at(at).certificates.flatMap((one) => one ?? []));
   }
 
-  /** The same certificates and votes, for a node that starts from its disk. */
+  /** Returns a copy of the certificates and votes, without the buffered headers and pending requests. */
   copy(): Dag {
     const copy = new Dag(this.nodes);
     copy.floor = this.floor;
@@ -244,7 +257,7 @@ export class Dag {
     return copy;
   }
 
-  /** Takes over the certificates of another node, which is ahead; votes stay this node's. */
+  /** Replaces the certificates with those of a node that is ahead. Keeps this node's votes. */
   adopt(other: Dag): void {
     this.cut(other.floor);
     for (const [round, level] of this.levels) {

@@ -1,4 +1,4 @@
-/** Narwhal's rounds: each node proposes a header, collects votes for it, and spreads the certificate. */
+/** Narwhal's rounds. Each node proposes a header, collects votes for it, and broadcasts the certificate. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Certificate, Vote } from "../../parts/certificates.ts";
 import { byzantineQuorum, DIGEST, sign } from "../ledger.ts";
@@ -7,7 +7,7 @@ import { deceive, someNodes } from "./lies.ts";
 import { decide, isSettled, lacks, note, save, want } from "./order.ts";
 import { type Ctx, headerOn, leaderOf, markOf, type Replica } from "./state.ts";
 
-/** Spends the time of checking what another node has signed. */
+/** Spends the CPU time to verify another node's signature, plus a certificate's `votes` signatures. */
 function check(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
   if (from === context.self) return;
   sign(context, 0, 1);
@@ -15,9 +15,12 @@ function check(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
   node.counts.checked += 1 + votes;
 }
 
-// ---- proposing
+// Proposing.
 
-/** Bullshark waits for the leader's certificate, and a round later until its fate is known. */
+/**
+ * Returns whether the node may leave its round. Bullshark waits for the leader's certificate in even rounds,
+ * and for enough votes for or against that leader in odd rounds.
+ */
 function mayAdvance(node: Replica, context: Ctx): boolean {
   const { round, dag } = node;
   if (context.settings.rule === "tusk" || round === 0) return true;
@@ -26,7 +29,10 @@ function mayAdvance(node: Replica, context: Ctx): boolean {
   return leader === undefined || isSettled(node, leader, context);
 }
 
-/** Certificates that the next header refers to; null while they are too few. Tusk takes the first quorum and no more. */
+/**
+ * Returns the parents for the next header, or null if there is no quorum yet. Tusk uses only the first
+ * quorum.
+ */
 function parents({ dag, round }: Replica, { nodes, settings }: Ctx): Bits | null {
   if (round === 0) return noBits(nodes);
   const level = dag.get(round);
@@ -34,7 +40,7 @@ function parents({ dag, round }: Replica, { nodes, settings }: Ctx): Bits | null
   return settings.rule === "tusk" ? level.first : level.here.slice();
 }
 
-/** Proposes a header where it is time to. */
+/** Proposes a header once it is full or `headerDelay` has elapsed, provided that the round can advance. */
 export function propose(node: Replica, context: Ctx): void {
   const { headerSize, headerDelay } = context.settings;
   const isFull = DIGEST * node.ready.length >= headerSize;
@@ -64,9 +70,9 @@ export function propose(node: Replica, context: Ctx): void {
   context.send(context.self, { kind: "vote", vote: node.votes.sign(header, context) });
 }
 
-// ---- voting
+// Voting.
 
-/** Asks for the certificates that a header refers to and that are not here. */
+/** Requests a header's missing parent certificates. */
 export function askParents(node: Replica, { round, links }: Header, from: NodeId, context: Ctx): void {
   const { here, asked } = node.dag.at(round - 1);
   const missing = links.map((word, i) => word & ~here[i] & ~asked[i]);
@@ -75,7 +81,7 @@ export function askParents(node: Replica, { round, links }: Header, from: NodeId
   context.send(from, { kind: "ask", round: round - 1, links: missing, top: node.dag.top });
 }
 
-/** Votes for a header, once all that it refers to is here. */
+/** Votes for a header if its parents and batches are present. Otherwise, buffers it and requests them. */
 export function consider(node: Replica, header: Header, from: NodeId, context: Ctx): void {
   const { dag } = node;
   const { round, author, batches } = header;
@@ -105,7 +111,7 @@ export function onHeader(node: Replica, header: Header, from: NodeId, context: C
   consider(node, header, from, context);
 }
 
-/** Looks again at headers of a round that lacked something. */
+/** Retries the buffered headers of a round. */
 export function reconsider(node: Replica, round: number, context: Ctx): void {
   const level = node.dag.get(round);
   if (level === undefined || level.headers.length === 0) return;
@@ -121,16 +127,16 @@ export function onVote(node: Replica, vote: Vote<Header>, from: NodeId, context:
   const certificate = node.votes.add(vote);
   if (certificate === null) return;
   context.ended?.("certificateTime", of.id);
-  // A liar shows its certificate to some nodes only.
+  // A Byzantine node sends its certificate to only some nodes.
   if (context.lies)
     for (const to of someNodes(context)) context.send(to, { kind: "certificate", certificate });
   else context.broadcast({ kind: "certificate", certificate });
   context.send(context.self, { kind: "certificate", certificate });
 }
 
-// ---- certificates
+// Certificates.
 
-/** Takes in a certificate, or keeps it until its ancestors are here. */
+/** Adds a certificate to the DAG, or buffers it until its ancestors arrive. */
 function accept(node: Replica, certificate: Certificate<Header>, from: NodeId, context: Ctx): void {
   const { dag } = node;
   const { round, author } = certificate.of;
@@ -158,7 +164,10 @@ function accept(node: Replica, certificate: Certificate<Header>, from: NodeId, c
   reconsider(node, round + 1, context);
 }
 
-/** A certificate comes from another node. It is written down with the next vote or header: what refers to it must not outlive it. */
+/**
+ * Handles a received certificate. It is persisted with the next vote or header, so that a durable record
+ * never references a certificate that a crash could lose.
+ */
 export function onCertificate(
   node: Replica,
   certificate: Certificate<Header>,

@@ -1,14 +1,14 @@
-/** What lying nodes of Narwhal do: two headers in a round, and certificates that only some nodes see. */
+/** Byzantine behavior in Narwhal: proposing two headers in a round, and withholding certificates. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { byzantineQuorum } from "../ledger.ts";
 import { addBit, type Bits, hasBit, noBits } from "./dag.ts";
 import { type Ctx, headerOn, leaderOf, type Replica } from "./state.ts";
 
-/** Other nodes, each with an even chance. */
+/** Returns a random subset of the other nodes, each included with probability 1/2. */
 export const someNodes = ({ self, nodes, random }: Ctx): NodeId[] =>
   Array.from({ length: nodes }, (_, node) => node).filter((node) => node !== self && random.integer(2) === 0);
 
-/** A quorum of these certificates without the leader's, if there are enough. */
+/** Returns `links` without the leader's certificate, unless that would leave less than a quorum. */
 function withoutLeader(replica: Replica, links: Bits, context: Ctx): Bits {
   const { round } = replica;
   const leader = round > 0 && round % 2 === 0 ? leaderOf(round, replica) : -1;
@@ -22,7 +22,7 @@ function withoutLeader(replica: Replica, links: Bits, context: Ctx): Bits {
   return count >= byzantineQuorum(context.nodes) ? fewer : links;
 }
 
-/** No header, or two, of which each node sees one first and perhaps the other. */
+/** Stays silent or proposes two headers. Each node receives a random one first, and possibly the other. */
 export function deceive(node: Replica, links: Bits, context: Ctx): void {
   const { random, nodes, self } = context;
   if (random.integer(4) === 0) return;

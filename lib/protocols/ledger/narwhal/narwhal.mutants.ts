@@ -1,4 +1,4 @@
-/** Narwhal with one rule broken at a time. */
+/** Narwhal mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { narwhal } from "./narwhal.ts";

@@ -1,15 +1,19 @@
 /**
- * Narwhal with Tusk or Bullshark: all nodes spread transactions and certify them in rounds; the order is read off the graph.
+ * Narwhal with Tusk or Bullshark. All nodes disseminate batches of transactions and certify them in rounds.
+ * Each node derives the total order from the resulting DAG.
  *
- * Source      Danezis, Kokoris-Kogias, Sonnino, Spiegelman, "Narwhal and Tusk", EuroSys 2022; Spiegelman, Giridharan, Sonnino,
- *             Kokoris-Kogias, "Bullshark", CCS 2022, §5 (partially synchronous); pace of headers from facebookresearch/narwhal
- * Promises    with f of 3f + 1 nodes lying no two correct nodes order different headers as the n-th; operations are linearizable
- * Assumes     signatures cannot be forged; messages lost, repeated, reordered
- * Leaves out  Tusk's common coin (leaders take turns, as in the original code); changes of the group; clients that compare the answers of f + 1
- *             nodes; the size of a copied state and the proof that it is right
+ * Source      Danezis, Kokoris-Kogias, Sonnino, Spiegelman, "Narwhal and Tusk", EuroSys 2022; Spiegelman,
+ *             Giridharan, Sonnino, Kokoris-Kogias, "Bullshark", CCS 2022, §5 (partially synchronous version).
+ *             Header pacing follows facebookresearch/narwhal.
+ * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes order different headers at
+ *             the same position. Operations are linearizable.
+ * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
+ * Leaves out  Tusk's common coin (leaders rotate, as in the original code), membership changes, clients that
+ *             compare f + 1 replies, and the size and verification of state snapshots.
  *
- * Rounds go on while there is nothing to order, as in the original. A lying node sends two headers in a round or none, votes for
- * everything, shows its certificates to some nodes only, and helps nobody.
+ * As in the original, rounds advance even without transactions. A Byzantine node proposes two headers per
+ * round or none, votes for every header, sends its certificates to only some nodes, and ignores sync
+ * requests.
  */
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { Operation, Protocol } from "../../../simulation/protocol.ts";
@@ -31,7 +35,7 @@ import {
   recordBytes,
 } from "./state.ts";
 
-/** Spreads what clients have asked here. */
+/** Seals the pending client transactions into a batch and broadcasts it. */
 function spread(node: Replica, context: Ctx): void {
   context.clearTimer("batch");
   const { unsent: operations, unsentBytes: bytes } = node;
@@ -43,7 +47,7 @@ function spread(node: Replica, context: Ctx): void {
   node.batches.add(batch);
   note(node, "batches", batch);
   context.broadcast({ kind: "batch", batch });
-  // Its own copy counts once it is on the disk.
+  // This node's copy counts toward the quorum only once it is durable.
   save(node, context);
   context.send(context.self, { kind: "stored", batch });
 }
@@ -60,7 +64,9 @@ function gather(node: Replica, operation: Operation, context: Ctx): void {
 const lastRound = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ leader }) => leader));
 
 /**
- * Consensus among nodes of which some may lie, where all of them spread transactions.
+ * Narwhal, a DAG-based mempool, with Tusk or Bullshark for Byzantine fault-tolerant (BFT) ordering. Every
+ * node disseminates transactions. It tolerates f Byzantine nodes out of 3f + 1.
+ *
  * @example narwhal({ network: network.lan({ nodes: 4, rtt: ms(1) }), rule: "tusk" }).settings.headerDelay; // => 0.2
  */
 export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, NarwhalRules> = {

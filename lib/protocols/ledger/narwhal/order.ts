@@ -1,4 +1,4 @@
-/** The order of Narwhal's headers, which each node reads off the graph: leaders that have support, and what they refer to. */
+/** The Tusk and Bullshark commit rules, which order each supported leader and its causal history. */
 import { byzantineQuorum } from "../ledger.ts";
 import type { Batch, Header } from "./dag.ts";
 import {
@@ -11,7 +11,7 @@ import {
   type Replica,
 } from "./state.ts";
 
-/** Writes down what a crash must not undo; what is sent afterwards waits for it. */
+/** Persists the pending record, if any. Later sends wait until it is durable. */
 export function save(node: Replica, context: Ctx): void {
   if (node.unsaved === null) return;
   context.persist(node.unsaved);
@@ -22,42 +22,44 @@ const NOTHING: NarwhalRecord = { votes: [], batches: [], certificates: [], commi
 
 type Lists = Pick<NarwhalRecord, "votes" | "batches" | "certificates" | "commits">;
 
-/** Puts something into the next record. */
+/** Adds an entry to the pending record. */
 export function note<Kind extends keyof Lists>(node: Replica, kind: Kind, entry: Lists[Kind][number]): void {
   node.unsaved ??= { ...NOTHING };
-  // Most records hold one thing, and there are as many as messages.
+  // Allocate lists lazily. There is about one record per message, and most have a single entry.
   const list = node.unsaved[kind] as Lists[Kind][number][];
   if (list === NOTHING[kind]) (node.unsaved as Record<Kind, unknown>)[kind] = [entry];
   else list.push(entry);
 }
 
-/** The same for a state that was taken over. */
+/** Adds an installed snapshot to the pending record. */
 export function noteState(node: Replica, adopted: Adopted): void {
   node.unsaved = { ...(node.unsaved ?? NOTHING), adopted };
 }
 
-/** Whether a batch was executed already: it may be named twice, and its transactions are not kept for ever. */
+/** Returns whether a batch was already executed. It can appear in a second header after being discarded. */
 const isDone = ({ ledger }: Replica, { operations }: Batch): boolean =>
   operations.every(({ id }) => ledger.machine.applied.mayHave(id));
 
-/** Whether the transactions of a batch are needed and not here. */
+/** Returns whether a batch is still needed but not stored locally. */
 export const lacks = (node: Replica, batch: Batch): boolean =>
   !node.batches.has(batch) && !isDone(node, batch);
 
-/** Puts batches into the next header, but for those that were executed after all. */
+/** Requeues unexecuted batches for the next header, if `proposesAgain` is set. */
 export function proposeAgain(node: Replica, batches: readonly Batch[], context: Ctx): void {
   if (!context.settings.proposesAgain) return;
   for (const batch of batches) if (!isDone(node, batch)) node.ready.push(batch);
 }
 
-/** Asks for the transactions of a batch that others have stored. */
+/** Requests a missing batch from another node, unless it has already been requested. */
 export function want(node: Replica, batch: Batch, from: number, context: Ctx): void {
   if (node.wanted.has(batch) || from === context.self) return;
   node.wanted.add(batch);
   context.send(from, { kind: "askBatch", batch, done: node.done.round });
 }
 
-/** A commit has been executed. Its batches are kept for others that may lack them, as long as the rounds are. */
+/**
+ * Records an executed commit. Its batches are kept for lagging nodes until its round is garbage-collected.
+ */
 export function keepFor(stored: Pick<Replica, "batches" | "executed">, last: Commit): void {
   const { batches, executed } = stored;
   executed.push(last);
@@ -66,7 +68,7 @@ export function keepFor(stored: Pick<Replica, "batches" | "executed">, last: Com
       for (const batch of header.batches) batches.delete(batch);
 }
 
-/** Leaders since the last committed one that come before this one, the oldest first, and this one. */
+/** Returns the uncommitted earlier leaders that must be ordered first, oldest first, followed by `last`. */
 function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
   const leaders = [last];
   for (let round = last.round - 2; round > Math.max(node.leader, node.dag.floor); round -= 2) {
@@ -77,7 +79,7 @@ function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
   return leaders;
 }
 
-/** Batches of headers that nobody will refer to any more go into the next one. */
+/** Requeues the batches of this node's headers that can no longer be ordered. */
 function reclaim(node: Replica, headers: readonly Header[], context: Ctx): void {
   let settled = node.dag.floor;
   for (const { author, round } of headers)
@@ -110,7 +112,7 @@ function commit(node: Replica, leader: Header, context: Ctx): void {
   reclaim(node, headers, context);
 }
 
-/** A certificate of this round has come: it may let a leader commit. */
+/** Applies the commit rule after a certificate for `round` arrives. */
 export function decide(node: Replica, round: number, context: Ctx): void {
   const at = round - (context.settings.rule === "tusk" ? 3 : 1);
   if (at < 2 || at % 2 !== 0 || at <= node.leader) return;
@@ -120,7 +122,7 @@ export function decide(node: Replica, round: number, context: Ctx): void {
   execute(node, context);
 }
 
-/** Whether all transactions of a commit are here; asks for those that are not. */
+/** Returns whether all of a commit's batches are present, and requests any that are not. */
 function isWhole(node: Replica, { headers }: Commit, context: Ctx): boolean {
   let isWhole = true;
   for (const { author, batches } of headers)
@@ -132,7 +134,7 @@ function isWhole(node: Replica, { headers }: Commit, context: Ctx): boolean {
   return isWhole;
 }
 
-/** Executes what is ordered, as far as the transactions are known. */
+/** Executes queued commits in order, stopping at the first with a missing batch. */
 export function execute(node: Replica, context: Ctx): void {
   for (let next = node.queue[0]; next !== undefined && isWhole(node, next, context); next = node.queue[0]) {
     node.queue.shift();
@@ -144,7 +146,7 @@ export function execute(node: Replica, context: Ctx): void {
   }
 }
 
-/** Whether the leader of a round has what Bullshark waits for: 2f + 1 votes, or too many against it. */
+/** Returns whether Bullshark can stop waiting: the leader has 2f + 1 votes, or can no longer get them. */
 export function isSettled(node: Replica, leader: Header, context: Ctx): boolean {
   const quorum = byzantineQuorum(context.nodes);
   const support = node.dag.support(leader);

@@ -1,4 +1,4 @@
-/** How a node of Narwhal gets what it has missed: single certificates, whole rounds, or a copy of the state. */
+/** Catch-up and crash recovery in Narwhal: fetching batches, certificates, and snapshots. */
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { Certificates } from "../../parts/certificates.ts";
@@ -18,13 +18,13 @@ import {
 
 type Asked = Extract<Message, { kind: "ask" }>;
 
-/** Sends a copy of the state, unless the next commit waits for its batches: then others can help better. */
+/** Sends a snapshot, unless this node is itself missing batches for a commit. */
 function sendState({ dag, queue, done, ledger }: Replica, to: NodeId, context: Ctx): void {
   if (queue.length > 0) return;
   context.send(to, { kind: "state", done, machine: ledger.machine.copy(), dag: dag.copy() });
 }
 
-/** Another node lacks the transactions of a batch. */
+/** Replies to a batch request with the batch or, if it is gone, with a snapshot. */
 export function helpOut(
   node: Replica,
   { batch, done }: Extract<Message, { kind: "askBatch" }>,
@@ -36,7 +36,7 @@ export function helpOut(
   else if (node.done.round > done) sendState(node, to, context);
 }
 
-/** Another node lacks certificates. What nobody keeps any more is replaced by a copy of the state. */
+/** Replies to a certificate request with the certificates or, if they are gone, with a snapshot. */
 export function help(node: Replica, { round, links, top }: Asked, to: NodeId, context: Ctx): void {
   const { dag } = node;
   if (context.lies) return;
@@ -50,7 +50,7 @@ export function help(node: Replica, { round, links, top }: Asked, to: NodeId, co
   if (certificates.length > 0) context.send(to, { kind: "certificates", certificates });
 }
 
-/** Takes over the state of a node that is ahead. */
+/** Installs a snapshot from a node that is ahead. */
 export function adopt(node: Replica, adopted: Adopted, context: Ctx): void {
   const { done, machine, dag } = adopted;
   if (done.round <= node.done.round) return;
@@ -73,7 +73,7 @@ export function adopt(node: Replica, adopted: Adopted, context: Ctx): void {
   for (const one of [...known, ...node.dag.waiting()]) onCertificate(node, one, context.self, context);
 }
 
-/** Asks a node, chosen at random, for what is still missing. */
+/** Requests each missing batch and parent certificate from a random node. */
 function askAgain(node: Replica, context: Ctx): void {
   const { random, nodes, self } = context;
   const other = (): NodeId => (self + 1 + random.integer(nodes - 1)) % nodes;
@@ -119,7 +119,7 @@ export function onBatch(node: Replica, batch: Batch, context: Ctx): void {
   for (const round of node.dag.rounds()) reconsider(node, round, context);
 }
 
-// ---- disk
+// Durable state.
 
 export const emptyDisk = (nodes: number): Disk => ({
   done: { round: 0, ordered: 0 },
@@ -155,7 +155,7 @@ export function store(disk: Disk, record: NarwhalRecord): void {
   }
 }
 
-/** Headers of a node that its disk knows and that are not ordered. */
+/** Returns this node's unordered headers, by round. */
 function ownOf(dag: Dag, self: NodeId): Map<number, Header> {
   const own = new Map<number, Header>();
   for (const round of dag.rounds()) {

@@ -1,4 +1,4 @@
-/** What Narwhal's nodes hold, say and write, and the decisions that its safety rests on. */
+/** Settings, messages, node state, and safety rules for Narwhal. */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -89,16 +89,16 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Headers that a leader has committed, as the `first`-th and following. */
+/** The headers that a leader commits. `first` is the position of the first one in the total order. */
 export interface Commit {
   readonly leader: Header;
   readonly headers: readonly Header[];
   readonly first: number;
-  /** Rounds up to this one are forgotten. */
+  /** Rounds up to and including this one are garbage-collected after the commit. */
   readonly floor: number;
 }
 
-/** How far a node has executed: everything that leaders up to `round` have committed, `ordered` headers. */
+/** Execution progress: the round of the last executed leader, and the total number of headers executed. */
 export interface Done {
   readonly round: number;
   readonly ordered: number;
@@ -115,12 +115,14 @@ export type Message =
   | { readonly kind: "certificates"; readonly certificates: readonly Certificate<Header>[] }
   | {
       readonly kind: "ask";
-      /** Certificates of a round, by author, and all between the last whole round here and that one. */
+      /**
+       * Requests the certificates by `links` in this round, and all between it and the sender's `top` round.
+       */
       readonly round: number;
       readonly links: Bits;
       readonly top: number;
     }
-  /** With the round up to which the sender has executed. */
+  /** Requests a batch. `done` is the round of the last leader that the sender has executed. */
   | { readonly kind: "askBatch"; readonly batch: Batch; readonly done: number }
   | {
       readonly kind: "state";
@@ -129,12 +131,12 @@ export type Message =
       readonly dag: Dag;
     };
 
-/** What must outlive a crash: headers that a node has voted for, its own too, batches that it said to have, certificates. */
+/** A log record: headers voted for (including this node's own), acknowledged batches, and certificates. */
 export interface NarwhalRecord {
   readonly votes: readonly Header[];
   readonly batches: readonly Batch[];
   readonly certificates: readonly Certificate<Header>[];
-  /** Commits that were executed since the last record. */
+  /** Commits executed since the previous record. */
   readonly commits: readonly Commit[];
   readonly adopted: Adopted | null;
 }
@@ -155,32 +157,35 @@ export interface Replica {
   readonly ledger: Ledger;
   readonly dag: Dag;
   readonly votes: Certificates<Header>;
-  /** All nodes, in the order in which they lead. */
+  /** The leader rotation. */
   readonly leaders: readonly NodeId[];
-  /** The round whose certificates the next header refers to: the last in which this node proposed, or a later one. */
+  /** The round of the next header's parents. It is at least the last round in which this node proposed. */
   round: number;
-  /** Whether the last header has been out for longer than a node may wait, and whether it referred to a leader. */
+  /** Whether `headerDelay` has elapsed. `sawLeader` is true if the latest header referenced a leader. */
   isLate: boolean;
   sawLeader: boolean;
-  /** Headers of this node that are not ordered yet. */
+  /** This node's unordered headers, by round. */
   readonly own: Map<number, Header>;
-  /** Batches that a quorum has stored and that no header names yet. */
+  /** Batches that a quorum has stored and that are not in a header yet. */
   ready: Batch[];
-  /** Batches of this node, with those that have stored them. */
+  /** This node's batches that lack a quorum, each with the nodes that have stored it. */
   readonly spreading: Map<Batch, { readonly by: Set<NodeId>; isOld: boolean }>;
-  /** Batches whose transactions are here, and those that were asked for. */
+  /** Batches stored locally. `wanted` has the batches that were requested. */
   readonly batches: Set<Batch>;
   readonly wanted: Set<Batch>;
-  /** Commits whose batches others may still ask for, the oldest first. */
+  /** Executed commits whose batches are kept for lagging nodes, oldest first. */
   readonly executed: Commit[];
   unsent: Operation[];
   unsentBytes: number;
-  /** Round of the last leader that was committed, headers ordered so far, and commits that wait for their batches. */
+  /**
+   * Round of the last committed leader. `ordered` counts ordered headers, and `queue` has the commits that
+   * are waiting for batches.
+   */
   leader: number;
   ordered: number;
   readonly queue: Commit[];
   done: Done;
-  /** The round at the last look for progress. */
+  /** The value of `round` at the previous progress check. */
   before: number;
   unsaved: NarwhalRecord | null;
   readonly counts: {
@@ -193,13 +198,13 @@ export interface Replica {
 }
 
 export interface NarwhalRules {
-  /** Whether a node may vote for a header, given the one it has voted for in that round of that author. */
+  /** Returns whether a node may vote for a header, given its earlier vote for that author and round. */
   mayVote(before: Header | undefined, header: Header): boolean;
-  /** Whether so many certificates that refer to a leader commit it. */
+  /** Returns whether a leader commits when this many certificates reference it. */
   commits(support: number, nodes: number): boolean;
-  /** Whether an earlier leader comes first, given whether the later one refers to it. */
+  /** Returns whether an earlier leader is ordered first, given whether the later leader has a path to it. */
   comesFirst(isLinked: boolean): boolean;
-  /** Whose vote it is: one of each counts. */
+  /** Returns a vote's voter. Only one vote per voter counts. */
   voterOf(vote: Vote<Header>): unknown;
 }
 
@@ -213,7 +218,7 @@ export const narwhalRules: NarwhalRules = {
 export type Ctx = Context<Settings, Message, NarwhalRules>;
 
 /**
- * Returns the nodes in the order in which they lead. Tusk's code has no common coin: it takes turns in the order of the public
+ * Returns the leader rotation. Tusk's code has no common coin, and instead rotates in the order of the public
  * keys (`consensus/src/lib.rs`). That order is random, but the same at all nodes throughout a run.
  */
 export function leaderOrder(context: Ctx): readonly NodeId[] {
@@ -228,10 +233,10 @@ export function leaderOrder(context: Ctx): readonly NodeId[] {
 export const leaderOf = (round: number, { leaders }: Replica): NodeId =>
   leaders[(round / 2) % leaders.length];
 
-/** What the time of a batch in a header is measured by. */
+/** Returns the ID under which `orderTime` is measured for a header's batch. */
 export const markOf = ({ id }: Header, batch: number): number => 1024 * id + batch;
 
-/** A header of the next round. */
+/** Creates this node's header for the next round. */
 export const headerOn = (
   { round }: Replica,
   links: Bits,
@@ -243,13 +248,13 @@ export const headerOn = (
   batches,
   links,
   parents: countBits(links),
-  // Like a digest: no two headers share it.
+  // The ID acts as a digest, so it must differ between headers.
   id: ((round + 1) * nodes + self) * 2 ** 20 + random.integer(2 ** 20),
 });
 
 /**
- * Bytes as the original writes them (`primary/src/messages.rs`): keys as text of 52, digests of 32, signatures of 64. They decide which
- * messages fill a packet together.
+ * Field sizes in bytes, as the original serializes them (`primary/src/messages.rs`, with keys as text). They
+ * determine which messages share a packet.
  */
 const [KEY, SIGNATURE, COUNT] = [52, 64, 8];
 const VOTE = KEY + SIGNATURE;

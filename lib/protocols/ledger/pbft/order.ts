@@ -1,4 +1,4 @@
-/** PBFT within a view: batches are proposed, voted for twice, executed, and forgotten after a checkpoint. */
+/** PBFT's normal case: pre-prepare, prepare, commit, execution, and checkpoints. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { type Certificate, signed } from "../../parts/certificates.ts";
 import { sign } from "../ledger.ts";
@@ -13,7 +13,7 @@ import {
   slotOf,
 } from "./state.ts";
 
-/** Writes down what a crash must not undo; what is sent afterwards waits for it. */
+/** Persists the view and the unsaved protocol state. Later sends wait until the record is durable. */
 export function save(node: Replica, context: Ctx): void {
   const { view, isChanging, begun, stable, unsaved } = node;
   const record: PbftRecord = { view, isChanging, begun, stable, ...unsaved };
@@ -26,14 +26,14 @@ export function watch(node: Replica, context: Ctx): void {
   else context.clearTimer("view");
 }
 
-/** Operations that clients wait for: the view must serve them. */
+/** Adds requests to the mempool, and starts the view timer if the mempool was empty. */
 export function take(node: Replica, operations: readonly Operation[], context: Ctx): void {
   const wasIdle = node.ledger.waiting.size === 0;
   for (const operation of operations) node.ledger.hear(operation);
   if (wasIdle) watch(node, context);
 }
 
-/** Fetches the requests that another node waits for and that this node lacks. */
+/** Fetches any of another node's pending requests that this node lacks. */
 export function fetchMissing(node: Replica, pending: readonly Operation[], from: NodeId, context: Ctx): void {
   const missing = node.ledger.missing(pending);
   if (missing.length > 0) context.send(from, { kind: "fetch", missing });
@@ -67,7 +67,7 @@ export function prePrepare(view: number, batch: Batch, context: Ctx): PrePrepare
   return { proposal, vote: signed(proposal, context) };
 }
 
-/** A lying primary sends some nodes one batch, some another, and some both or nothing. */
+/** Acts as a Byzantine primary. Each node receives one of the conflicting batches, both, or neither. */
 function deceive(node: Replica, prepared: readonly PrePrepare[], context: Ctx): void {
   for (const one of prepared) {
     accept(node, one, context);
@@ -77,7 +77,7 @@ function deceive(node: Replica, prepared: readonly PrePrepare[], context: Ctx): 
   }
 }
 
-/** Votes for a proposal of the view's primary. */
+/** Accepts a pre-prepare. A backup also broadcasts its prepare message. */
 export function accept(node: Replica, { proposal, vote }: PrePrepare, context: Ctx): void {
   const { batch } = proposal;
   node.accepted.set(batch.slot, proposal);
@@ -100,11 +100,13 @@ function confirm(node: Replica, proposal: Proposal, context: Ctx): void {
   sign(context, 1);
   const vote = node.commits.sign(proposal.commit, context);
   context.broadcast({ kind: "commit", proposal, vote });
-  // Its own vote counts once it is on disk, as it does for the others.
+  // This node's commit vote counts only once its prepared certificate is durable.
   context.send(context.self, { kind: "commit", proposal, vote });
 }
 
-/** A proposal that enough nodes have voted for is prepared, one that enough have confirmed is committed. */
+/**
+ * Marks a proposal as prepared once it has a quorum of prepares, and as committed after a quorum of commits.
+ */
 export function advance(node: Replica, proposal: Proposal, context: Ctx): void {
   const { batch, view, commit } = proposal;
   if (node.accepted.get(batch.slot) !== proposal) return;
@@ -150,7 +152,7 @@ export function checkpoint(node: Replica, last: Batch, context: Ctx): void {
   context.send(context.self, { kind: "checkpoint", vote });
 }
 
-/** A quorum has executed all up to a batch: what came before is forgotten. */
+/** Adopts a newer stable checkpoint and discards the log up to it. Requests the state if this node lags. */
 export function settle(node: Replica, stable: Certificate<Batch> | null, from: NodeId, context: Ctx): void {
   if (stable === null || stable.of.slot <= slotOf(node.stable?.of)) return;
   node.stable = stable;
@@ -167,7 +169,7 @@ export function settle(node: Replica, stable: Certificate<Batch> | null, from: N
     context.send(from, { kind: "ask", done: slotOf(node.last), view: node.view, pending: [] });
 }
 
-/** Sends another node what it has missed. */
+/** Sends a lagging node a snapshot, the latest new-view message, or both. */
 export function help(node: Replica, to: NodeId, done: number, view: number, context: Ctx): void {
   const { last, ledger, begun } = node;
   const executed = last !== null && last.slot > done ? { last, machine: ledger.machine.copy() } : null;

@@ -1,4 +1,4 @@
-/** PBFT with one rule broken at a time. */
+/** PBFT mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { pbft } from "./pbft.ts";

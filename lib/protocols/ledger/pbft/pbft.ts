@@ -1,14 +1,19 @@
 /**
- * Practical Byzantine Fault Tolerance: a primary orders operations, and all nodes confirm that order to one another, twice.
+ * Practical Byzantine Fault Tolerance (PBFT). A primary orders requests, and the nodes agree on that order in
+ * two all-to-all phases, prepare and commit.
  *
  * Source      Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4
- * Promises    with f of 3f + 1 nodes lying no two correct nodes execute different batches as the n-th; operations are linearizable
- * Assumes     signatures cannot be forged; messages lost, repeated, reordered
- * Leaves out  reads in one round trip, answers before the commit, clients that compare the answers of f + 1 nodes, the size of a copied
- *             state and the proof that it is right
+ * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes execute different batches at
+ *             the same sequence number. Operations are linearizable.
+ * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
+ * Leaves out  The read-only optimization, tentative execution, clients that compare f + 1 replies, and the
+ *             size and verification of state snapshots.
  *
- * A node that does not go on asks the others, which send it what it has missed; if that does not help, it gives the primary up. A lying
- * primary gives a slot to several batches or orders nothing; lying nodes confirm whatever they see, and hide what is prepared.
+ * A node that makes no progress first tries to catch up from its peers. If that fails, it starts a view
+ * change.
+ *
+ * A Byzantine primary assigns one slot to conflicting batches or withholds proposals. Byzantine nodes vote
+ * for every proposal, and may omit their prepared certificates from a view change.
  */
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
@@ -80,7 +85,7 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
     last: executed?.last ?? null,
     underWay: new Set(open.flatMap(({ batch }) => batch.writes.map(({ id }) => id))),
     next: Math.max(slotOf(executed?.last), slotOf(last.stable?.of), ...accepted.keys()) + 1,
-    // So that no two batches have one name.
+    // Keeps batch IDs unique across restarts.
     made: disk === null ? 0 : 2 ** 20 * (last.view + 1) + accepted.size,
     hasAsked: false,
     unsaved: { accepted: [], prepared: [], executed: null },
@@ -89,7 +94,9 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
 }
 
 /**
- * Consensus among nodes of which some may lie, with a primary that leads as long as it does.
+ * Practical Byzantine Fault Tolerance (PBFT), a consensus protocol with a stable primary that changes only in
+ * a view change. It tolerates f Byzantine nodes out of 3f + 1.
+ *
  * @example pbft({ network: network.lan({ nodes: 4, rtt: ms(1) }) }).settings.checkpointEvery; // => 128
  */
 export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules> = {

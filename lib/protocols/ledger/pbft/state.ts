@@ -1,4 +1,4 @@
-/** What PBFT's nodes hold, say and write, and the decisions that its safety rests on. */
+/** Settings, messages, node state, and safety rules for PBFT. */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -41,28 +41,30 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Operations that take effect together, as the `slot`-th; id 0 for none. A vote for it says that all up to it are executed. */
+/**
+ * The requests at sequence number `slot`. ID 0 is a no-op. A vote for a batch is a checkpoint at its slot.
+ */
 export interface Batch {
   readonly slot: number;
   readonly id: number;
   readonly writes: readonly Operation[];
 }
 
-/** The primary of a view gives a batch its slot. Votes for it prepare it, votes for `commit` commit it. */
+/** A primary's assignment of a batch to a slot. Prepares sign the proposal, and commits sign `commit`. */
 export interface Proposal {
   readonly view: number;
   readonly batch: Batch;
   readonly commit: object;
 }
 
-/** A node gives up all views before `view`. */
+/** The content of a view-change message, with which a node abandons all views before `view`. */
 export interface Change {
   readonly view: number;
   readonly stable: Certificate<Batch> | null;
   readonly prepared: readonly Certificate<Proposal>[];
 }
 
-/** A proposal with the vote of its primary. */
+/** A proposal with the primary's signature. */
 export interface PrePrepare {
   readonly proposal: Proposal;
   readonly vote: Vote<Proposal>;
@@ -82,7 +84,9 @@ export type Message =
   | { readonly kind: "commit"; readonly proposal: Proposal; readonly vote: Vote<object> }
   | { readonly kind: "checkpoint"; readonly vote: Vote<Batch> }
   | {
-      /** Sent after a timeout. `pending` holds the digests of the requests that the sender's clients wait for. */
+      /**
+       * A catch-up request, sent on timeout. `pending` has the digests of the sender's open client requests.
+       */
       readonly kind: "ask";
       readonly done: number;
       readonly view: number;
@@ -98,9 +102,9 @@ export type Message =
   | NewView
   | {
       readonly kind: "state";
-      /** The last batch that the sender has executed, and what it made; null where the other has executed as much. */
+      /** The sender's last executed batch and resulting state, or null if the receiver is not behind. */
       readonly executed: Executed | null;
-      /** Why it is in its view. */
+      /** The new-view message of the sender's view, or null if the receiver does not need it. */
       readonly begun: NewView | null;
     };
 
@@ -109,7 +113,7 @@ export interface Executed {
   readonly machine: StateMachine;
 }
 
-/** What a node must not forget: its view, which proposals it has voted for, and what is prepared. */
+/** The state that must survive a crash: the view, the accepted proposals, and the prepared certificates. */
 export interface PbftRecord {
   readonly view: number;
   readonly isChanging: boolean;
@@ -131,22 +135,22 @@ export interface Replica {
   readonly nodes: number;
   readonly ledger: Ledger;
   view: number;
-  /** It has given up the views before `view`, which has not begun. */
+  /** True during a view change, from abandoning the previous view until `view` starts. */
   isChanging: boolean;
   begun: NewView | null;
-  /** By slot: the latest proposal that it has voted for, and the latest that is prepared. */
+  /** The latest accepted proposal for each slot. `prepared` has the latest prepared certificate. */
   readonly accepted: Map<number, Proposal>;
   readonly prepared: Map<number, Certificate<Proposal>>;
-  /** Committed batches that wait for those before them. */
+  /** Committed batches that are waiting for earlier slots before they execute. */
   readonly committed: Map<number, Batch>;
   readonly prepares: Certificates<Proposal>;
   readonly commits: Certificates<object>;
   readonly checkpoints: Certificates<Batch>;
   stable: Certificate<Batch> | null;
   readonly changes: Map<NodeId, Vote<Change>>;
-  /** The last batch executed; null before the first. */
+  /** The last executed batch, or null if there is none. */
   last: Batch | null;
-  /** Slot for the next batch, and operations in batches that are not executed. */
+  /** Slot for the next batch. The next field has the IDs of operations that are proposed but not executed. */
   next: number;
   readonly underWay: Set<number>;
   made: number;
@@ -156,13 +160,13 @@ export interface Replica {
 }
 
 export interface PbftRules {
-  /** Whether a node may vote for a proposal, given the last that it voted for in the same slot. */
+  /** Returns whether a node may accept a proposal, given the last one that it accepted for that slot. */
   mayAccept(before: Proposal | undefined, proposal: Proposal): boolean;
-  /** What a node that gives a view up says to be prepared. */
+  /** Returns the prepared certificates to include in a view-change message. */
   carried(prepared: readonly Certificate<Proposal>[]): readonly Certificate<Proposal>[];
-  /** Which of two prepared proposals for a slot the next view takes over. */
+  /** Returns whether the new view prefers `one` to `other`, when both were prepared for the same slot. */
   wins(one: Proposal, other: Proposal): boolean;
-  /** Whose vote it is: one of each counts. */
+  /** Returns a vote's voter. Only one vote per voter counts. */
   voterOf(vote: Vote<object>): unknown;
 }
 
@@ -181,7 +185,10 @@ export const isPrimary = ({ self, nodes, view }: Replica): boolean => primaryOf(
 
 export const slotOf = (batch: Batch | null | undefined): number => batch?.slot ?? 0;
 
-/** What the next view begins with: the latest stable checkpoint, and after it what was prepared, without gaps. */
+/**
+ * Returns the starting state of a new view: the latest stable checkpoint and the prepared batches after it,
+ * with no-ops in any gaps.
+ */
 export function takenOver(
   changes: readonly Vote<Change>[],
   rules: PbftRules,

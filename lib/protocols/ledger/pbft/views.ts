@@ -1,4 +1,4 @@
-/** How PBFT's nodes give a primary up, and what the next one takes over. */
+/** PBFT's view change protocol. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
 import { byzantineQuorum, faultsBorne, sign } from "../ledger.ts";
@@ -26,10 +26,11 @@ import {
   takenOver,
 } from "./state.ts";
 
-/** Without progress for long: what have the others, and if that did not help, the next view. */
+/** Handles the view timer. The first timeout requests a catch-up, and the next starts a view change. */
 export function onTimer(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size === 0) return;
-  // Votes for the last checkpoint may have been lost, and without one no slots are left.
+  // Repeat the checkpoint in case its votes were lost. Without a stable checkpoint, the window cannot
+  // advance.
   if (node.last !== null && node.last.slot > slotOf(node.stable?.of)) checkpoint(node, node.last, context);
   if (!node.hasAsked && !node.isChanging) {
     node.hasAsked = true;
@@ -38,13 +39,13 @@ export function onTimer(node: Replica, context: Ctx): void {
     watch(node, context);
     return;
   }
-  // Until a quorum wants this view, the others must hear of it again.
+  // Repeat the view change for this view until a quorum has joined it.
   const wanted = [...node.changes.values()].filter(({ of }) => of.view === node.view).length;
   const isOver = !node.isChanging || wanted >= byzantineQuorum(context.nodes);
   giveUp(node, isOver ? node.view + 1 : node.view, context);
 }
 
-/** Gives up all views before one, and says what is prepared. */
+/** Moves to `view` and broadcasts a view-change message with this node's prepared certificates. */
 function giveUp(node: Replica, view: number, context: Ctx): void {
   node.view = view;
   node.isChanging = true;
@@ -80,12 +81,12 @@ export function onChange(
   if (vote.of.view >= (node.changes.get(vote.by)?.of.view ?? 0)) node.changes.set(vote.by, vote);
   help(node, from, done, vote.of.view - 1, context);
   const later = [...node.changes.values()].map(({ of }) => of.view).filter((view) => view > node.view);
-  // One of so many does not lie.
+  // Join once f + 1 nodes are in a later view, because at least one of them is correct.
   if (later.length > faultsBorne(context.nodes)) giveUp(node, Math.min(...later), context);
   else lead(node, context);
 }
 
-/** The primary of the next view begins it once a quorum wants it. */
+/** At the new primary, starts the view once a quorum of view-change messages has arrived. */
 function lead(node: Replica, context: Ctx): void {
   const { view, isChanging } = node;
   if (!isChanging || !isPrimary(node)) return;

@@ -1,4 +1,4 @@
-/** A validator of a chain by proof of stake: it chooses a head, proposes and votes, and says which blocks are justified and final. */
+/** A proof-of-stake validator, with LMD-GHOST fork choice and Casper FFG finality. */
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { lotsOf } from "../../lots.ts";
 import type { StakeSettings } from "./settings.ts";
@@ -6,12 +6,14 @@ import type { StakeSettings } from "./settings.ts";
 export interface SlotBlock {
   readonly id: number;
   readonly slot: number;
-  /** Null for the first block, which every node has. */
+  /** Null for the genesis block. */
   readonly parent: SlotBlock | null;
   readonly proposer: NodeId;
 }
 
-/** The block with which an epoch begins, once enough votes link it to an earlier such block. */
+/**
+ * A justified checkpoint: an epoch's boundary block, linked by a supermajority to the checkpoint `source`.
+ */
 export interface Checkpoint {
   readonly epoch: number;
   readonly block: SlotBlock;
@@ -30,12 +32,12 @@ export type StakeMessage =
   | { readonly kind: "block"; readonly block: SlotBlock }
   | { readonly kind: "vote"; readonly vote: Vote };
 
-/** The decisions on which finality rests (Casper FFG). */
+/** The decisions that finality depends on (Casper FFG). Mutants override them one at a time. */
 export const stakeRules = {
   isEnough: (votes: number, validators: number): boolean => 3 * votes >= 2 * validators,
-  /** A validator votes for one checkpoint in each epoch. */
+  /** A validator votes at most once per epoch. */
   mayVote: (epoch: number, last: number): boolean => epoch > last,
-  /** The block from which on the head is looked for. */
+  /** Returns the block at which fork choice starts. */
   start: (justified: Checkpoint): SlotBlock => justified.block,
 };
 
@@ -61,9 +63,9 @@ export class StakeNode {
   slot = 0;
   justified = START;
   final = START;
-  /** Counts what becomes justified or final. */
+  /** Incremented whenever a checkpoint is justified or finalized. */
   changes = 0;
-  /** Blocks after the last final one. */
+  /** Known blocks from slots after the last finalized block. */
   private readonly known = new Set<SlotBlock>();
   private readonly latest = new Map<NodeId, Vote>();
   private tallies: Tally[] = [];
@@ -91,7 +93,7 @@ export class StakeNode {
     context.broadcast({ kind: "block", block });
   }
 
-  /** Votes for a head, and for the checkpoint of this epoch that it descends from. */
+  /** Attests to the head block and to its ancestor that is this epoch's checkpoint. */
   vote(context: StakeContext): void {
     const { slotsPerEpoch } = context.settings;
     const epoch = Math.floor(this.slot / slotsPerEpoch);
@@ -105,7 +107,7 @@ export class StakeNode {
     context.broadcast({ kind: "vote", vote });
   }
 
-  /** A block brings its ancestors along. */
+  /** Adds a block and any unknown ancestors. */
   learn(block: SlotBlock): void {
     let one: SlotBlock | null = block;
     while (one !== null && one.slot > this.final.block.slot && !this.known.has(one)) {
@@ -114,7 +116,9 @@ export class StakeNode {
     }
   }
 
-  /** The end of the branch that most validators voted for last, from the justified block on. */
+  /**
+   * Returns the head by LMD-GHOST: from the justified block, follows the child with the most latest votes.
+   */
   private head({ rules }: StakeContext): SlotBlock {
     const children = new Map<SlotBlock | null, SlotBlock[]>();
     for (const block of this.known) {
@@ -138,7 +142,7 @@ export class StakeNode {
   hear(vote: Vote, context: StakeContext): void {
     const { validator, epoch, source, target, head } = vote;
     this.learn(head);
-    // What is justified comes with the votes that made it so.
+    // A vote is assumed to carry the proof that its source is justified.
     this.justify(source, context);
     if (epoch > (this.latest.get(validator)?.epoch ?? 0)) this.latest.set(validator, vote);
     const same = (tally: Tally): boolean =>
@@ -153,7 +157,7 @@ export class StakeNode {
       if (context.rules.isEnough(voters.size, context.nodes))
         this.justify({ epoch, block: target, source }, context);
     const epoch = Math.floor(this.slot / context.settings.slotsPerEpoch);
-    // Late votes still count in the next epoch.
+    // Keep the previous epoch's tallies, because late votes still count.
     this.tallies = this.tallies.filter((tally) => tally.epoch >= epoch - 1);
   }
 
@@ -162,7 +166,7 @@ export class StakeNode {
     context.claim("justified", checkpoint.epoch, checkpoint.block.id);
     this.justified = checkpoint;
     this.changes++;
-    // Final is what the checkpoint of the very next epoch was linked to.
+    // A checkpoint is finalized when it is the source of a justified checkpoint in the very next epoch.
     let one = checkpoint;
     while (one.source !== null && one.source.epoch > this.final.epoch) {
       if (one.epoch === one.source.epoch + 1) {
@@ -186,7 +190,7 @@ export class StakeNode {
     this.payments = this.payments.filter((payment) => payment.slot >= slot);
   }
 
-  /** Accepts a payment, which is in the next block. */
+  /** Accepts a payment, which is assumed to be included in the next block. */
   pay(operation: Operation): void {
     this.payments.push({ slot: this.slot, operation });
   }

@@ -1,10 +1,10 @@
-/** Known bugs of proof-of-stake chains, each with one rule broken. */
+/** Proof-of-stake mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { FIRST, stakeRules } from "./node.ts";
 import { proofOfStake } from "./proof-of-stake.ts";
 
-/** Short epochs, so that blocks become final within a walk. */
+/** Short epochs, so that blocks are finalized within a random walk. */
 export const HUNTED = { slotTime: 0.05, slotsPerEpoch: 2 } as const;
 const CASPER = "Buterin and Griffith 2017";
 

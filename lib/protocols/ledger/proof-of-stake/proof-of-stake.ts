@@ -1,26 +1,30 @@
 /**
- * A chain by proof of stake with slots and finality, after Ethereum's: validators propose in slots, and vote once in each epoch.
+ * A proof-of-stake blockchain modeled on Ethereum's Gasper. One validator proposes in each slot, and every
+ * validator votes once per epoch.
  *
- * Source      Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017; Buterin et al., "Combining GHOST and Casper", 2020
- * Promises    no two final blocks conflict while fewer than a third of the validators lie; blocks become final while two thirds vote
- * Assumes     clocks agree to a fraction of a slot; all validators have the same stake
- * Leaves out  relays and committees (every validator hears every other one), rewards and slashing, crashes
+ * Source      Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017; Buterin et al., "Combining
+ *             GHOST and Casper", 2020
+ * Promises    Finalized blocks never conflict while fewer than one third of the validators are Byzantine.
+ *             Blocks are finalized while at least two thirds vote.
+ * Assumes     Clocks agree to within a fraction of a slot. All validators have the same stake.
+ * Leaves out  Gossip and committees (validators broadcast directly), rewards, slashing, and crashes.
  *
- * A block brings its ancestors along, and a justified checkpoint the votes that made it so.
+ * Receiving a block also delivers its ancestors. A justified checkpoint carries the votes that justify it.
  */
 import { observed } from "../../../simulation/own-measures.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { isAncestor, type StakeMessage, StakeNode, stakeRules } from "./node.ts";
 import { type StakeSettings, stakeParameters } from "./settings.ts";
 
-/** Whether two nodes' final blocks are in one chain. */
+/** Returns whether two nodes' finalized blocks are on the same chain. */
 const agree = (a: StakeNode, b: StakeNode): boolean => {
   const [old, young] = a.final.epoch <= b.final.epoch ? [a, b] : [b, a];
   return isAncestor(old.final.block, young.final.block);
 };
 
 /**
- * A proof-of-stake chain on any network.
+ * A proof-of-stake blockchain modeled on Ethereum, with LMD-GHOST fork choice and Casper FFG finality.
+ *
  * @example proofOfStake({ network: network.lan({ nodes: 64, rtt: "0.2 s" }) }).settings.slotTime; // => 12
  */
 export const proofOfStake: Protocol<
@@ -47,7 +51,7 @@ export const proofOfStake: Protocol<
     return new StakeNode();
   },
   ready: () => true,
-  /** A write is a payment, answered when it is final; a read is answered at once. */
+  /** A write is a payment, which gets its reply once finalized. A read gets an immediate reply. */
   request(node, operation, context) {
     if (operation.kind === "write") node.pay(operation);
     else context.reply(operation, -1);
@@ -72,7 +76,7 @@ export const proofOfStake: Protocol<
   revision: ({ changes }) => changes,
   sometimes: { blockFinal: (nodes) => nodes.some(({ final }) => final.epoch > 0) },
   moments: {
-    /** Every node has a final block that is newer than all before the fault. */
+    /** Every node has finalized a checkpoint newer than any that was finalized before the fault. */
     finalAgain(atFault) {
       const before = Math.max(...atFault.map(({ final }) => final.epoch));
       return (nodes) => nodes.every(({ final }) => final.epoch > before);

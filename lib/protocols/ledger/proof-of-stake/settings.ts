@@ -1,4 +1,4 @@
-/** Settings of a chain by proof of stake. */
+/** Settings for the proof-of-stake blockchain. */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { countSetting } from "../../setting-shapes.ts";
 

@@ -1,38 +1,41 @@
 /**
- * Miners that withhold blocks.
+ * Attacks in which a miner withholds blocks.
  *
- * Selfish: Eyal and Sirer, "Majority is not enough: Bitcoin mining is vulnerable", Financial Cryptography 2014, algorithm 1.
- * Double spending: Rosenfeld, "Analysis of hashrate-based double spending", 2014: the attacker pays when it has a secret
- * block that undoes the payment, and publishes once the payment is final and its own chain is longer.
+ * Selfish mining follows algorithm 1 of Eyal and Sirer, "Majority is not enough: Bitcoin mining is
+ * vulnerable", Financial Cryptography 2014.
+ *
+ * Double spending follows Rosenfeld, "Analysis of hashrate-based double spending", 2014. The attacker pays
+ * once it has pre-mined a private block that conflicts with the payment. It publishes its chain once the
+ * payment is confirmed and the private chain is longer.
  */
 import type { ChainContext, ChainNode } from "./node.ts";
 import { type Block, forkOf, GENESIS } from "./tree.ts";
 
 export abstract class Attack {
-  /** The end of the attacker's own chain, of which the others may know a part. */
+  /** Tip of the attacker's chain, part of which may already be public. */
   protected tip: Block = GENESIS;
   attempts = 0;
   successes = 0;
 
-  /** The attacker has found a block. */
+  /** Mines a block on the attacker's chain. */
   find(node: ChainNode, context: ChainContext): void {
     this.tip = node.mine(this.tip, context);
     node.inChain++;
     this.found(node, context);
   }
 
-  /** The public chain has grown. */
+  /** Called when the public chain grows. */
   abstract react(node: ChainNode, context: ChainContext): void;
   protected abstract found(node: ChainNode, context: ChainContext): void;
 
-  /** Gives up the secret chain for the public one. */
+  /** Abandons the private chain and mines on the public one. */
   protected adopt(node: ChainNode): void {
     const { best } = node.tree;
     node.recount(this.tip, best, forkOf(this.tip, best).common);
     this.tip = best;
   }
 
-  /** Publishes the secret blocks up to a height. */
+  /** Publishes the private blocks up to `height`. */
   protected reveal(height: number, node: ChainNode, context: ChainContext): void {
     const blocks: Block[] = [];
     for (let one = this.tip; !node.tree.has(one); one = one.parent as Block)
@@ -45,7 +48,7 @@ export abstract class Attack {
 }
 
 export class SelfishMining extends Attack {
-  /** Two public chains have the same length, one of them the attacker's: the next block decides. */
+  /** True while the attacker's published chain is tied with the honest one. The next block breaks the tie. */
   private isRace = false;
 
   protected found(node: ChainNode, context: ChainContext): void {
@@ -63,7 +66,7 @@ export class SelfishMining extends Attack {
 }
 
 export class DoubleSpending extends Attack {
-  /** The height at which the payment is final; null: not paid yet. */
+  /** Height at which the payment is confirmed, or null if no payment has been made. */
   private finalAt: number | null = null;
 
   protected found(node: ChainNode, context: ChainContext): void {

@@ -1,11 +1,13 @@
-/** What must be true of each node's chain, worked out from all blocks that it knows and not as the node does it. */
+/** Fork choice invariants. They recompute the best chain from all known blocks, independently of the node. */
 import type { ChainNode } from "./node.ts";
 import type { Block } from "./tree.ts";
 
-/** Blocks up to which all of them are looked at: in walks and in the first hours of a run. */
+/** Skip the checks above this many known blocks. The limit covers random walks and a run's first hours. */
 const LOOKED_AT = 40;
 
-/** No known block is higher than the end of the chain; of equally high ones, the node has the one that came first. */
+/**
+ * Returns whether the tip is the highest known block. Unless `tieSwitch` is set, ties go to the first seen.
+ */
 export function longestIsFollowed({ tree, settings, attack }: ChainNode): boolean {
   if (tree.known.size > LOOKED_AT || attack !== null) return true;
   const highest = Math.max(...[...tree.known].map(({ height }) => height));
@@ -13,7 +15,7 @@ export function longestIsFollowed({ tree, settings, attack }: ChainNode): boolea
   return settings.tieSwitch > 0 ? tree.best.height === highest : tree.best === first;
 }
 
-/** At each fork, no branch beside the chain has more blocks than the chain's own. */
+/** Returns whether the chain follows the heaviest subtree at every fork, and ends at a leaf. */
 export function heaviestIsFollowed({ tree, attack }: ChainNode): boolean {
   if (tree.known.size > LOOKED_AT || attack !== null) return true;
   const blocks = [...tree.known];

@@ -1,4 +1,4 @@
-/** What a node of a proof-of-work chain does with blocks: it checks, chooses and relays them, and says which payments are final. */
+/** A proof-of-work node: block validation, fork choice, relay, and payment confirmation. */
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Attack } from "./attacks.ts";
 import { type ChainSettings, minersOf } from "./settings.ts";
@@ -7,23 +7,27 @@ import { type Block, BlockTree, forkOf } from "./tree.ts";
 export type ChainMessage =
   | { readonly kind: "connect" }
   | { readonly kind: "announce" | "request"; readonly block: Block }
-  /** `isShort`: numbers instead of transactions, which the receiver has. */
+  /**
+   * `isShort` marks a compact block, which has only short IDs of transactions that the receiver already has.
+   */
   | { readonly kind: "block"; readonly block: Block; readonly isShort: boolean };
 
-/** The decisions on which the chain rests. */
+/** The fork choice and confirmation rules. Mutants override them one at a time. */
 export const chainRules = {
-  /** How much work speaks for the branch from `root`, its first block, to `tip`. */
+  /**
+   * Returns the work in the branch from `root` to `tip`: its length or, for GHOST, the size of the subtree.
+   */
   work: (tree: BlockTree, root: Block, tip: Block, rule: ChainSettings["rule"]): number =>
     rule === "longest" ? tip.height - root.height + 1 : tree.weight(root),
-  /** Whether a node leaves its chain for one with as much work. */
+  /** Returns whether a node switches to a chain with equal work. */
   changesOnTie: (chance: number, draw: () => number): boolean => chance > 0 && draw() < chance,
-  /** Whether a payment is final after a number of blocks, its own included. */
+  /** Returns whether a payment is final after `blocks` blocks, including the one that contains it. */
   isFinal: (blocks: number, confirmations: number): boolean => blocks >= confirmations,
 };
 
 export type ChainContext = Context<ChainSettings, ChainMessage, typeof chainRules>;
 
-/** A payment: the next block after `height` has it. Without an operation only its time is measured. */
+/** A payment, included in the block after `height`. If `operation` is null, it only samples the latency. */
 interface Payment {
   readonly height: number;
   readonly id: number;
@@ -37,22 +41,22 @@ export class ChainNode {
   readonly settings: ChainSettings;
   /** Null for honest nodes. */
   attack: Attack | null = null;
-  /** Blocks that were requested, or that are being checked. */
+  /** Blocks that have been requested or are being validated. */
   readonly requested = new Set<Block>();
   private readonly unchecked: { readonly block: Block; readonly from: NodeId }[] = [];
-  /** Blocks whose parent is missing, by parent. */
+  /** Orphan blocks, keyed by their missing parent. */
   private readonly orphans = new Map<Block, Block[]>();
   private payments: Payment[] = [];
-  /** Blocks that this node found, and how many of them are in its chain. */
+  /** Number of blocks that this node has mined. `inChain` counts those that are in its best chain. */
   found = 0;
   inChain = 0;
-  /** Blocks that became final here, and how many of them were dropped later. */
+  /** Number of blocks that became final on this node. `reversed` counts those later lost in a reorg. */
   final = 0;
   reversed = 0;
   reorganisations = 0;
-  /** The fewest blocks after which a payment was final. */
+  /** The fewest confirmations with which any payment was treated as final. */
   leastBlocks = Number.POSITIVE_INFINITY;
-  /** Counts what happens to the blocks and payments. */
+  /** Incremented for each block added, so that invariants are rechecked. */
   changes = 0;
 
   constructor(self: NodeId, peers: NodeId[], settings: ChainSettings) {
@@ -61,22 +65,22 @@ export class ChainNode {
     this.settings = settings;
   }
 
-  /** The next block after `parent` is found here. */
+  /** Creates a block on top of `parent`. */
   mine(parent: Block, { nodes }: ChainContext): Block {
     return { id: ++this.found * nodes + this.self, height: parent.height + 1, parent, miner: this.self };
   }
 
-  /** An honest miner has found a block. */
+  /** Mines a block on the best chain and publishes it, as an honest miner. */
   find(context: ChainContext): void {
     const block = this.mine(this.tree.best, context);
-    // A payment made now is in the next block.
+    // Time a hypothetical payment that is made now and included in the next block.
     context.began?.("confirmationTime", block.id);
     this.payments.push({ height: block.height, id: block.id, operation: null });
     this.take(block, context);
     this.publish(block, context);
   }
 
-  /** Sends a block of this node to its connections. */
+  /** Sends or announces a block mined by this node to its peers. */
   publish(block: Block, context: ChainContext): void {
     const { nodes, settings, self } = context;
     for (let node = 0; node < nodes; node++)
@@ -90,7 +94,7 @@ export class ChainNode {
       else context.send(peer, { kind: "announce", block });
   }
 
-  /** A block has come: blocks are checked one after the other. */
+  /** Queues a received block for validation. Blocks are validated one at a time. */
   check(block: Block, from: NodeId, context: ChainContext): void {
     if (this.tree.has(block) || this.unchecked.some((other) => other.block === block)) return;
     this.requested.add(block);
@@ -121,7 +125,7 @@ export class ChainNode {
       context.ended?.("propagationTime", next.id * context.nodes + this.self);
       const { best } = this.tree;
       this.take(next, context);
-      // By the rule of the heaviest subtree, blocks beside the chain count, too.
+      // Under GHOST, blocks outside the best chain also affect fork choice, so relay them too.
       if (this.tree.best !== best || context.settings.rule === "heaviest") this.relay(next, from, context);
       queue.push(...(this.orphans.get(next) ?? []));
       this.orphans.delete(next);
@@ -134,7 +138,7 @@ export class ChainNode {
     for (const peer of this.peers) if (peer !== from) context.send(peer, message);
   }
 
-  /** Takes in a block whose parent is known, and changes to its chain if there is more work in it. */
+  /** Adds a block whose parent is known, and switches to its branch if fork choice prefers it. */
   take(block: Block, context: ChainContext): void {
     const { tree } = this;
     const { rules, settings, random } = context;
@@ -152,7 +156,7 @@ export class ChainNode {
     this.follow(settings.rule === "longest" ? block : tree.heaviestTip(other), common, context);
   }
 
-  /** The chain now ends at `tip`; `common` is the last block that stays. */
+  /** Switches the best chain to `tip`. `common` is the last block that both chains share. */
   private follow(tip: Block, common: Block, context: ChainContext): void {
     const { best } = this.tree;
     const dropped = best.height - common.height;
@@ -169,14 +173,14 @@ export class ChainNode {
     this.settle(context);
   }
 
-  /** Counts the blocks of this node that leave its chain, and those that come into it. */
+  /** Updates `inChain` for a switch from tip `from` to tip `to`. */
   recount(from: Block, to: Block, common: Block): void {
     for (let one = from; one !== common; one = one.parent as Block)
       if (one.miner === this.self) this.inChain--;
     for (let one = to; one !== common; one = one.parent as Block) if (one.miner === this.self) this.inChain++;
   }
 
-  /** Accepts a payment, which is final some blocks later. */
+  /** Accepts a payment. The client gets a reply once it has enough confirmations. */
   pay(operation: Operation): void {
     this.payments.push({ height: this.tree.best.height, id: operation.id, operation });
   }

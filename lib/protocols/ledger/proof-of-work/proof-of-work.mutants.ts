@@ -1,10 +1,10 @@
-/** Known bugs of proof-of-work chains, each with one rule broken. */
+/** Proof-of-work mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { chainRules } from "./node.ts";
 import { proofOfWork } from "./proof-of-work.ts";
 
-/** Blocks come about as fast as messages travel, so that chains fork. */
+/** A block interval close to the network delay, so that forks are frequent. */
 export const HUNTED = { interval: 0.05, confirmations: 2 } as const;
 const HUNTED_NODES = 4;
 

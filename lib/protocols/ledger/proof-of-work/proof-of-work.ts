@@ -1,14 +1,16 @@
 /**
- * A chain by proof of work, as Bitcoin keeps one: blocks found at random travel from node to node, and the chain with most work is valid.
+ * A proof-of-work blockchain modeled on Bitcoin (Nakamoto consensus). Miners find blocks at random times,
+ * peers relay them, and each node follows the chain with the most work.
  *
- * Source      Nakamoto, "Bitcoin", 2008; GHOST: Sompolinsky and Zohar, Financial Cryptography 2015; links and short blocks: Gervais et
- *             al., CCS 2016
- * Promises    nodes that hear from each other agree on all blocks except the last ones; a payment is undone with a chance that falls with
- *             every block after it
- * Assumes     honest miners have most of the hash power; payments are in the next block
- * Leaves out  the adjustment of difficulty, fees and full blocks, crashes, headers sent ahead of blocks
+ * Source      Nakamoto, "Bitcoin", 2008; for GHOST, Sompolinsky and Zohar, Financial Cryptography 2015; for
+ *             the topology and compact blocks, Gervais et al., CCS 2016
+ * Promises    Connected nodes agree on all but the most recent blocks. The probability that a payment is
+ *             reversed falls with each confirmation.
+ * Assumes     Honest miners have a majority of the hash power. A payment is included in the next block.
+ * Leaves out  Difficulty adjustment, fees, full blocks, crashes, and headers-first propagation.
  *
- * The first nodes mine; node 0 is the attacker, if there is one. Each connection is drawn at random by the node that opens it.
+ * The first nodes are the miners, and node 0 is the attacker if there is one. Each node opens connections to
+ * randomly chosen peers.
  */
 import { DomainError } from "../../../core/errors.ts";
 import { type Counts, observed, partOf, tallied } from "../../../simulation/own-measures.ts";
@@ -25,12 +27,14 @@ import {
   withoutIdle,
 } from "./settings.ts";
 
-/** Bytes of an announcement or a request (header, count, one hash), and of a block's header. */
+/**
+ * Sizes in bytes of an announcement or request (message header, count, and one hash) and of a block header.
+ */
 const [ASK_BYTES, HEADER_BYTES] = [61, 80];
-/** Bytes of a transaction, and of its number in a short block (Gervais et al., bitcoin-node.cc). */
+/** Sizes in bytes of a transaction and of its ID in a compact block (Gervais et al., bitcoin-node.cc). */
 const [TRANSACTION_BYTES, NUMBER_BYTES] = [522.4, 2];
 
-/** Other nodes that a node connects to. */
+/** Chooses the peers that a node opens connections to. */
 function drawPeers(context: ChainContext): number[] {
   const { self, nodes, settings, random } = context;
   const miners = minersOf(settings, nodes);
@@ -48,7 +52,7 @@ function drawPeers(context: ChainContext): number[] {
   return [...peers];
 }
 
-/** Sets the time at which a miner finds its next block. */
+/** Schedules a miner's next block after an exponentially distributed delay. */
 function search(context: ChainContext): void {
   const power = powerOf(context.self, context.settings, context.nodes);
   if (power > 0)
@@ -59,7 +63,9 @@ const sum = (counts: readonly Counts[], name: string): number =>
   counts.reduce((total, count) => total + (count[name] ?? 0), 0);
 
 /**
- * A proof-of-work chain on any network.
+ * A proof-of-work blockchain modeled on Bitcoin, with longest-chain or GHOST fork choice and an optional
+ * selfish-mining or double-spending attacker.
+ *
  * @example proofOfWork({ network: network.lan({ nodes: 20, rtt: "0.2 s" }), interval: "12 s" }).settings.interval; // => 12
  */
 export const proofOfWork: Protocol<
@@ -97,7 +103,7 @@ export const proofOfWork: Protocol<
     return node;
   },
   ready: () => true,
-  /** A write is a payment, answered when it is final; a read is answered at once. */
+  /** A write is a payment, which gets its reply once it is final. A read gets an immediate reply. */
   request(node, operation, context) {
     if (operation.kind === "write") node.pay(operation);
     else context.reply(operation, -1);
@@ -149,7 +155,7 @@ export const proofOfWork: Protocol<
     chainChanged: (nodes) => nodes.some(({ reorganisations }) => reorganisations > 0),
   },
   moments: {
-    /** All nodes have the same chain. */
+    /** All nodes have the same tip. */
     chainsAgree: () => (nodes) => nodes.every(({ tree }) => tree.best === nodes[0].tree.best),
   },
   describe: ({ tree: { best } }) => `height ${best.height}, block ${best.id}`,

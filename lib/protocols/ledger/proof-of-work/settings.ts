@@ -1,4 +1,4 @@
-/** Settings of a proof-of-work chain. */
+/** Settings for the proof-of-work blockchain. */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { countSetting } from "../../setting-shapes.ts";
 
@@ -82,14 +82,14 @@ export const chainParameters = {
 
 export type ChainSettings = ValuesOf<typeof chainParameters>;
 
-/** The first node that mines honestly. */
+/** Returns the ID of the first honest miner. */
 export const firstMiner = ({ attackerShare }: ChainSettings): number => (attackerShare > 0 ? 1 : 0);
 
-/** Number of nodes that mine, the attacker included: they are the first ones. */
+/** Returns the number of miners, including the attacker. Miners have the lowest node IDs. */
 export const minersOf = (settings: ChainSettings, nodes: number): number =>
   settings.miners.length === 0 ? nodes : firstMiner(settings) + settings.miners.length;
 
-/** A node's share of all hash power. */
+/** Returns a node's fraction of the total hash power. */
 export function powerOf(node: number, settings: ChainSettings, nodes: number): number {
   const { attackerShare, miners } = settings;
   const first = firstMiner(settings);
@@ -100,7 +100,7 @@ export function powerOf(node: number, settings: ChainSettings, nodes: number): n
   return (honest * miners[node - first]) / miners.reduce((sum, power) => sum + power, 0);
 }
 
-/** Settings that others leave without effect get their defaults. */
+/** Normalizes settings that have no effect in this configuration. */
 export function withoutIdle(settings: ChainSettings): ChainSettings {
   const { attackerShare, attack, miners, betweenMiners } = settings;
   const { attack: anyAttack, giveUp } = chainParameters;

@@ -1,24 +1,26 @@
 /**
- * The blocks that one node knows, and the chain that it takes for valid.
+ * A node's block tree and best chain.
  *
- * Blocks are shared between nodes and never change. A node remembers all blocks near the end of its chain; of older ones, only those
- * in its chain.
+ * Blocks are immutable and shared between nodes. A node keeps all blocks near its tip, but of the older
+ * blocks only those on its best chain.
  */
 export interface Block {
-  /** 0: the first block, which every node has. */
+  /** 0 for the genesis block. */
   readonly id: number;
   readonly height: number;
   readonly parent: Block | null;
-  /** The node that found it. */
+  /** The node that mined the block. */
   readonly miner: number;
 }
 
 export const GENESIS: Block = { id: 0, height: 0, parent: null, miner: -1 };
 
-/** Blocks below the end of the chain within which a node remembers those that are not in the chain. */
+/** Depth below the tip within which a node keeps stale blocks. */
 const REMEMBERED = 100;
 
-/** Where two chains part: the last common block, and the first block after it of each; null where a chain ends there. */
+/**
+ * The last common block of two chains, and each chain's next block, which is null if the chain ends there.
+ */
 export interface Fork {
   readonly common: Block;
   readonly roots: readonly [Block | null, Block | null];
@@ -34,11 +36,11 @@ export function forkOf(one: Block, other: Block): Fork {
 }
 
 export class BlockTree {
-  /** In the order in which they came, so that parents come before their children. */
+  /** Known blocks in arrival order, so parents precede their children. */
   readonly known = new Set<Block>([GENESIS]);
-  /** The end of the chain that the node takes for valid. */
+  /** Tip of the best chain. */
   best: Block = GENESIS;
-  /** Up to this height only the chain is remembered. */
+  /** At or below this height, only blocks on the best chain are kept. */
   private floor = -1;
 
   has(block: Block): boolean {
@@ -49,7 +51,7 @@ export class BlockTree {
     return one === block;
   }
 
-  /** Takes in a block whose parent is known. */
+  /** Adds a block whose parent is known. */
   add(block: Block): void {
     this.known.add(block);
     if (this.known.size <= 3 * REMEMBERED) return;
@@ -57,14 +59,16 @@ export class BlockTree {
     for (const old of this.known) if (old.height <= this.floor) this.known.delete(old);
   }
 
-  /** Number of blocks in the subtree that begins at `root`. */
+  /** Returns the number of blocks in the subtree rooted at `root`. */
   weight(root: Block): number {
     const inside = new Set([root]);
     for (const block of this.known) if (block.parent !== null && inside.has(block.parent)) inside.add(block);
     return inside.size;
   }
 
-  /** The end of the chain from `root` on that always follows the heaviest subtree; of equal ones, the first that came. */
+  /**
+   * Returns the tip reached from `root` by always following the heaviest subtree. Ties go to the first seen.
+   */
   heaviestTip(root: Block): Block {
     let tip = root;
     for (;;) {

@@ -1,4 +1,4 @@
-/** Stores a Tendermint node's records, and starts the node from them. */
+/** Durable state and crash recovery for Tendermint. */
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import { Certificates } from "../../parts/certificates.ts";
 import { byzantineQuorum, execute, Ledger } from "../ledger.ts";
@@ -40,7 +40,7 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
     isWatching: progress.step !== "new",
     seen: "",
     stalls: 0,
-    // So that no two blocks have one name.
+    // Keeps block IDs unique across restarts.
     made: disk === null ? 0 : 2 ** 20 * last.height,
     unsaved: { blocks: [], adopted: null },
     counts: { blocks: 0, rounds: 0, lost: 0, checked: 0 },

@@ -1,4 +1,4 @@
-/** What Tendermint's nodes hold, say and write, and the decisions that its safety rests on. */
+/** Settings, messages, node state, and safety rules for Tendermint. */
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -74,19 +74,19 @@ export interface Block {
   readonly writes: readonly Operation[];
 }
 
-/** A block for a round. Votes for it are prevotes, votes for `commit` are precommits. */
+/** A block proposed in a round. Prevotes sign the proposal, and precommits sign `commit`. */
 export interface Proposal {
   readonly height: number;
   readonly round: number;
   readonly block: Block;
-  /** The prevotes of an earlier round for the same block; null for a new one. */
+  /** A quorum of prevotes for this block from an earlier round, or null if the block is new. */
   readonly polka: Certificate<Proposal> | null;
   readonly commit: object;
 }
 
 export type Phase = "prevote" | "precommit";
 
-/** A vote of a round; for no block without a proposal. */
+/** A prevote or precommit. A null `proposal` is a vote for nil. */
 export interface Ballot {
   readonly kind: "vote";
   readonly phase: Phase;
@@ -101,19 +101,19 @@ interface Proposed {
   readonly proposal: Proposal;
 }
 
-/** What all blocks before a height have made. */
+/** A snapshot of the state after all blocks below `height`. */
 export interface Executed {
   readonly height: number;
   readonly machine: StateMachine;
 }
 
-/** Sent by a node that makes no progress. Blocks and transactions travel as digests. */
+/** A retransmission from a node that is making no progress. Blocks and transactions are sent as digests. */
 export interface Again {
   readonly kind: "again";
   readonly height: number;
-  /** The sender's votes and proposals of this round and the one before. */
+  /** The sender's votes and proposals from the current and previous rounds. */
   readonly said: readonly (Proposed | Ballot)[];
-  /** Transactions that the sender's clients wait for. */
+  /** Transactions that the sender's clients are waiting for. */
   readonly pending: readonly Operation[];
 }
 
@@ -129,10 +129,10 @@ export type Message =
     }
   | ({ readonly kind: "state" } & Executed);
 
-/** `wait`: for the time between two heights; `new`: for transactions. */
+/** A node's step in a round. In `wait`, it waits out `commitWait`. In `new`, it waits for transactions. */
 export type Step = "wait" | "new" | "propose" | "prevote" | "precommit";
 
-/** What a node must not forget while it works at a height. */
+/** The consensus state for the current height, which must survive a crash. */
 export interface Progress {
   readonly height: number;
   readonly round: number;
@@ -142,7 +142,7 @@ export interface Progress {
   readonly said: readonly (Proposed | Ballot)[];
 }
 export interface TendermintRecord extends Progress {
-  /** Decided since the last record. */
+  /** Blocks decided since the previous record. */
   readonly blocks: readonly Block[];
   readonly adopted: Executed | null;
 }
@@ -151,7 +151,7 @@ export interface Disk {
   machine: StateMachine;
 }
 
-/** Who has voted in a round, in each phase; for what is counted by certificates. */
+/** A round's votes, by phase and voter. Quorums for a specific block are counted in `Certificates`. */
 export type Voters = Readonly<Record<Phase, Map<NodeId, Proposal | null>>>;
 
 export interface Replica {
@@ -161,26 +161,26 @@ export interface Replica {
   height: number;
   round: number;
   step: Step;
-  /** The proposal that it has precommitted, and the latest that a quorum has prevoted. */
+  /** The proposal that this node is locked on. `valid` is the latest prevote quorum (polka) for a block. */
   locked: Proposal | null;
   valid: Certificate<Proposal> | null;
-  /** The proposals of this height that have come, the first of a round before others of a lying proposer. */
+  /** Proposals received at this height, in arrival order. A Byzantine proposer may send several per round. */
   proposals: Proposal[];
   readonly rounds: Map<number, Voters>;
-  /** Phases of this round in which it waits for the rest of the votes. */
+  /** Phases of this round for which the vote timeout has been started. */
   readonly waits: Set<Phase>;
   readonly prevotes: Certificates<Proposal>;
   readonly precommits: Certificates<object>;
-  /** What it has said in this round and the one before. */
+  /** This node's votes and proposals from the current and previous rounds. */
   said: (Proposed | Ballot)[];
-  /** Messages of the next height, with their senders. */
+  /** Buffered messages for the next height, with their senders. */
   early: (readonly [Proposed | Ballot, NodeId])[];
-  /** When it decided the last block, by its own clock. */
+  /** Local time of the last decision, in seconds. */
   decided: number | null;
-  /** Whether it looks for progress now and then, and what the last look found. */
+  /** Whether the progress timer is running. `seen` summarizes the state at the previous check. */
   isWatching: boolean;
   seen: string;
-  /** Checks without progress since it last resent its votes. */
+  /** Number of checks without progress since the last retransmission. */
   stalls: number;
   made: number;
   unsaved: { blocks: Block[]; adopted: Executed | null };
@@ -188,11 +188,11 @@ export interface Replica {
 }
 
 export interface TendermintRules {
-  /** Whether a node may prevote a proposal, given the one that it is locked on. */
+  /** Returns whether a node may prevote for a proposal, given the proposal that it is locked on. */
   mayPrevote(locked: Proposal | null, proposal: Proposal): boolean;
-  /** Whose vote it is: one of each counts. */
+  /** Returns a vote's voter. Only one vote per voter counts. */
   voterOf(vote: Vote<object>): unknown;
-  /** Whether a node that restarts remembers what it has voted for. */
+  /** Whether a node recovers its votes and its lock after a restart. */
   readonly remembers: boolean;
 }
 

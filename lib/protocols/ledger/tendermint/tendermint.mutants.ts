@@ -1,4 +1,4 @@
-/** Tendermint with one rule broken at a time. */
+/** Tendermint mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type TendermintRules, tendermintRules } from "./state.ts";

@@ -1,14 +1,17 @@
 /**
- * Tendermint: for each height proposers take turns until a block has the votes of a quorum, twice.
+ * Tendermint BFT consensus. At each height, proposers rotate until a block gets a quorum of prevotes and then
+ * a quorum of precommits.
  *
- * Source      Buchman, Kwon, Milosevic, "The latest gossip on BFT consensus", arXiv 1807.04938, Algorithm 1; time-outs of CometBFT
- * Promises    with f of 3f + 1 nodes lying no two correct nodes decide different blocks at a height; operations are linearizable
- * Assumes     signatures cannot be forged; messages lost, repeated, reordered
- * Leaves out  gossip over several hops (votes go to all at once), changes of the group, evidence and punishment, empty blocks, the size
- *             of a copied state and the proof that it is right
+ * Source      Buchman, Kwon, Milosevic, "The latest gossip on BFT consensus", arXiv 1807.04938, Algorithm 1.
+ *             Timeouts follow CometBFT.
+ * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes decide different blocks at
+ *             the same height. Operations are linearizable.
+ * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
+ * Leaves out  Multi-hop gossip (votes are broadcast directly), membership changes, evidence and slashing,
+ *             empty blocks, and the size and verification of state snapshots.
  *
- * A proposal carries the prevotes of the round in which its block had a quorum, so that a node need not have heard them. A lying node
- * proposes two blocks or none, and votes for whatever it sees.
+ * A re-proposed block carries its quorum of prevotes, so receivers need not have seen those votes. A
+ * Byzantine node proposes conflicting blocks or withholds them, and votes for every proposal.
  */
 
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
@@ -46,7 +49,9 @@ function save(node: Replica, context: Ctx): void {
   node.unsaved = { blocks: [], adopted: null };
 }
 
-/** Says something to all, itself included, once it is on disk; and again if nothing comes of it. */
+/**
+ * Persists a vote or proposal, and then sends it to all nodes, including this one. Keeps it for resending.
+ */
 function say(node: Replica, message: Said, context: Ctx): void {
   node.said.push(message);
   save(node, context);
@@ -55,7 +60,7 @@ function say(node: Replica, message: Said, context: Ctx): void {
   context.send(context.self, message);
 }
 
-/** Begins a height if there is something to decide. */
+/** Starts the current height if the node is idle and has pending transactions. */
 function wake(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size === 0) return;
   watch(node, context);
@@ -68,7 +73,7 @@ function watch(node: Replica, context: Ctx): void {
   context.setTimer("gossip", context.settings.gossipInterval);
 }
 
-// ---- rounds
+// Rounds.
 
 const roundOf = (said: Said): number => (said.kind === "vote" ? said.round : said.proposal.round);
 
@@ -98,7 +103,7 @@ function propose(node: Replica, context: Ctx): void {
   say(node, { kind: "propose", proposal: { height, round, block, polka: valid, commit: {} } }, context);
 }
 
-/** A lying proposer sends some nodes one block, some another, and some both or nothing. */
+/** Acts as a Byzantine proposer. Each node receives one of two blocks, both, or neither. */
 function deceive(node: Replica, context: Ctx): void {
   const { height, round } = node;
   for (let i = 0; i < 2; i++) {
@@ -132,7 +137,7 @@ function votersOf(node: Replica, round: number): Voters {
 const wantsNone = (votes: ReadonlyMap<NodeId, Proposal | null>, quorum: number): boolean =>
   [...votes.values()].filter((proposal) => proposal === null).length >= quorum;
 
-/** Does what the proposals and votes that are known allow: the rules of Algorithm 1. */
+/** Applies the rules of Algorithm 1 to the proposals and votes received so far. */
 function advance(node: Replica, context: Ctx): void {
   const decided = node.proposals.find(({ commit }) => node.precommits.has(commit));
   if (decided !== undefined) decide(node, decided, context);
@@ -156,7 +161,7 @@ function advance(node: Replica, context: Ctx): void {
   if (precommit.size >= quorum) expect(node, "precommit", context);
 }
 
-/** A quorum has voted, but not for one block: the rest of the votes may still come. */
+/** Starts the timeout for the remaining votes after a quorum has voted without agreeing on a block. */
 function expect(node: Replica, phase: Phase, context: Ctx): void {
   if (node.waits.has(phase)) return;
   node.waits.add(phase);
@@ -190,7 +195,7 @@ function nextHeight(node: Replica, height: number, context: Ctx): void {
   save(node, context);
 }
 
-// ---- messages
+// Messages.
 
 function onSaid(node: Replica, message: Said, from: NodeId, context: Ctx): void {
   const { height } = message.kind === "vote" ? message : message.proposal;
@@ -203,7 +208,7 @@ function onSaid(node: Replica, message: Said, from: NodeId, context: Ctx): void 
   else onPropose(node, message.proposal, from, context);
   const round = roundOf(message);
   const { prevote, precommit } = votersOf(node, round);
-  // One of so many does not lie.
+  // Skip to a later round once f + 1 nodes have voted in it, because at least one of them is correct.
   const isLate =
     round > node.round && new Set([...prevote.keys(), ...precommit.keys()]).size > faultsBorne(context.nodes);
   if (isLate) startRound(node, round, context);
@@ -260,14 +265,14 @@ function gossip(node: Replica, context: Ctx): void {
     node.stalls = 0;
     const again = { kind: "again", height, said: [...said], pending: ledger.own } as const;
     context.broadcast(again);
-    // After a restart it has forgotten its own votes, too.
+    // After a restart, this node must also count its own votes again.
     context.send(context.self, again);
   }
   node.seen = now;
   watch(node, context);
 }
 
-/** Counts the votes of a stalled node, and fetches the blocks and transactions that it names and this node lacks. */
+/** Counts a stalled node's votes, and fetches any of its proposals and transactions that this node lacks. */
 function onAgain(node: Replica, { height, said, pending }: Again, from: NodeId, context: Ctx): void {
   wake(node, context);
   if (height < node.height && !context.lies)
@@ -285,7 +290,9 @@ function onAgain(node: Replica, { height, said, pending }: Again, from: NodeId, 
 const greatest = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ height }) => height));
 
 /**
- * Consensus among nodes of which some may lie, with a time between blocks.
+ * Tendermint (CometBFT), a Byzantine fault-tolerant (BFT) consensus protocol that decides one block at a time
+ * and pauses between blocks. It tolerates f Byzantine nodes out of 3f + 1.
+ *
  * @example tendermint({ network: network.lan({ nodes: 4, rtt: ms(1) }) }).settings.commitWait; // => 1
  */
 export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, TendermintRules> = {

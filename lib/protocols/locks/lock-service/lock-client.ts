@@ -1,4 +1,6 @@
-/** A client of a lock service: it waits for the lock, works, looks at its lease, and writes with its token. */
+/**
+ * A lock service client. It acquires the lock, works, checks its lease, and writes with its fencing token.
+ */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { nextAwaited } from "../waiting-clients.ts";
 import {
@@ -13,7 +15,9 @@ import {
   type Visit,
 } from "./state.ts";
 
-/** The operation of the log that a step of a visit is: whoever asks again has it done once. */
+/**
+ * Returns the log operation ID for a step of a visit. A retry reuses the ID, so the step applies only once.
+ */
 const idOf = ({ operation, renewals }: Visit, step: Step): number =>
   operation.id * STEPS + STEP_NUMBERS[step] + (step === "renew" ? renewals : 0);
 const STEP_NUMBERS: Readonly<Record<Step, number>> = { enter: 0, leave: 1, look: 2, renew: 3 };
@@ -27,7 +31,7 @@ function ask(node: LockNode, visit: Visit, step: Step, ctx: Ctx): void {
   node.calls.ask(id, node.toServers, { kind: "askLock", id, key: operation.key, owner, step, renewals }, ctx);
 }
 
-/** Begins the next visit: one at a time. */
+/** Starts the next queued visit, unless one is in progress. */
 export function begin(node: LockNode, ctx: Ctx): void {
   if (node.visit !== null) return;
   const operation = nextAwaited(node.operations, ctx);
@@ -43,8 +47,10 @@ const isLeased = ({ leasedFrom }: Visit, ctx: Ctx): boolean =>
   ctx.localTime() < leasedFrom + trusted(ctx.settings);
 
 /**
- * Who holds the lock renews it; who waits looks whether it was given to him and he was not told. Whose resource does not answer for so many
- * renewals loses the lock: his write has its token.
+ * Handles the renewal timer. A holder renews its lease, and a waiter polls in case it missed the grant.
+ *
+ * Renewals stop at `MOST_RENEWALS`, so a holder whose resource stays unresponsive loses the lock. Its pending
+ * write is still protected by the fencing token.
  */
 export function renew(node: LockNode, ctx: Ctx): void {
   const { visit } = node;
@@ -53,7 +59,7 @@ export function renew(node: LockNode, ctx: Ctx): void {
   if (visit.asked === null) ask(node, visit, visit.phase === "waiting" ? "look" : "renew", ctx);
 }
 
-/** Somebody else has the lock. An answer that is still to come was given after that. */
+/** Polls the lock after it changes hands. If a request is pending, its reply will show the change instead. */
 export function lockPassed(node: LockNode, { owner }: Said<"lockPassed">, _from: NodeId, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.owner === owner && visit.phase === "waiting" && visit.asked === null)
@@ -73,12 +79,13 @@ export function lockState(node: LockNode, m: Said<"lockState">, _from: NodeId, c
       begin(node, ctx);
       return;
     }
-    // Who has it has had it since then, or later; but a look prolongs nothing. Who waits still will not be given it before.
+    // The lease cannot have started before this request was sent. The exception is a poll that finds this
+    // client holding the lock, because a poll does not renew the lease.
     if (m.place < 0) visit.leasedFrom = Number.NEGATIVE_INFINITY;
     else if (m.place > 0 || asked.step !== "look") visit.leasedFrom = asked.at;
   }
   if (visit.phase !== "waiting") return;
-  // Given and taken again, and the news of it lost.
+  // The client is no longer in the queue. Its entry expired, perhaps after a grant that it never received.
   if (m.place < 0) abandon(node, visit, ctx);
   if (m.place !== 0) return;
   visit.token = m.token;
@@ -89,7 +96,7 @@ export function lockState(node: LockNode, m: Said<"lockState">, _from: NodeId, c
   else if (visit.asked === null || visit.asked.step === "look") ask(node, visit, "renew", ctx);
 }
 
-/** The work is done: whoever sees that his lease has run out does not write. */
+/** Handles the end of the work. The client proceeds to its write only if its lease is still valid. */
 export function work(node: LockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "working") return;
@@ -106,7 +113,7 @@ function abandon(node: LockNode, visit: Visit, ctx: Ctx): void {
   end(node, visit, false, ctx);
 }
 
-/** The write leaves: if this node has stood still since it looked, it does not know. */
+/** Sends the write without rechecking the lease, which may have expired if the process was paused. */
 export function write(node: LockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "writing") return;

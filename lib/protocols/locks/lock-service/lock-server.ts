@@ -1,4 +1,4 @@
-/** A server of a lock service: what is asked goes through its log, and whoever leads that watches over the leases. */
+/** A lock server. All requests go through the replicated log, and the log's leader expires leases. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
   type Ctx,
@@ -11,12 +11,12 @@ import {
   type Watch,
 } from "./state.ts";
 
-/** In place of a question's number: nobody has asked. */
+/** Request ID of a notification that is not a reply to any request. */
 const NEWS = -1;
-/** In place of a node that has asked: the server itself. */
+/** Requester ID of an operation that the server starts itself. */
 const NOBODY = -1;
 
-/** An operation of the log, in the name of the node that has asked for it. */
+/** Submits a lock operation to the log on behalf of `requester`. */
 function askLog(
   { parts }: LockNode,
   id: number,
@@ -36,7 +36,7 @@ export function askLock(node: LockNode, m: Said<"askLock">, from: NodeId, ctx: C
   askLog(node, m.id, m.key, m.step, m.owner, m.renewals, from, ctx);
 }
 
-/** The log has done what it was asked for, and says who waits. */
+/** Handles a completed log operation. Replies to the requester and announces any change of holder. */
 export function replied(
   node: LockNode,
   { operation, answer }: Said<"replied">,
@@ -61,7 +61,10 @@ function tell(to: NodeId, id: number, key: number, owner: number, queue: Queue, 
   ctx.send(to, { kind: "lockState", id, key, owner, token, place: waiting.indexOf(owner) });
 }
 
-/** Begins the lease anew of whoever has got the lock, renewed it, or waits and was heard of; tells whether the lock has a new holder. */
+/**
+ * Restarts the lease of a client that acquired the lock, renewed it, or polled while waiting. Returns whether
+ * the lock has a new holder.
+ */
 function watch(node: LockNode, key: number, { waiting, renewals }: Queue, heard: number, ctx: Ctx): boolean {
   const { watched } = node;
   const known = watched.get(key);
@@ -88,7 +91,7 @@ function watch(node: LockNode, key: number, { waiting, renewals }: Queue, heard:
   return isNew;
 }
 
-/** Until when each is left in a queue that some have left and others have joined, at its end. */
+/** Returns the expiry times for an updated queue. Existing clients keep theirs, and new ones get `fresh`. */
 function untilOf(known: Watch, waiting: readonly number[], fresh: number): number[] {
   if (known.waiting === waiting) return known.until;
   let at = 0;
@@ -98,7 +101,9 @@ function untilOf(known: Watch, waiting: readonly number[], fresh: number): numbe
   });
 }
 
-/** Takes out whose leases have run out; the log knows whether they were renewed at another server. */
+/**
+ * Evicts clients whose leases have expired. The log ignores an eviction if the lease was renewed meanwhile.
+ */
 export function expire(node: LockNode, ctx: Ctx): void {
   if (node.watched.size === 0) return;
   const now = ctx.localTime();
@@ -112,14 +117,14 @@ export function expire(node: LockNode, ctx: Ctx): void {
     node.expired++;
     askLog(node, id, key, "expire", owner, last, NOBODY, ctx);
   };
-  // Who waits goes first: whoever is gone would else be given the lock, and keep it for a lease.
+  // Expire waiters first. Otherwise, a dead waiter could be granted the lock and hold it for a full lease.
   for (const [key, lock] of node.watched)
     for (let place = 1; place < lock.waiting.length; place++) look(key, lock, place);
   for (const [key, lock] of node.watched) look(key, lock, 0);
   ctx.setTimer("expire", next);
 }
 
-/** Another server leads: it watches from now on, and whoever asked here goes there. */
+/** Handles a loss of leadership: stops tracking the lock's leases and redirects the requester. */
 export function turnedAway(node: LockNode, m: Said<"turnedAway">, _from: NodeId, ctx: Ctx): void {
   const { id, key, client: asker } = m.operation;
   node.watched.delete(key);

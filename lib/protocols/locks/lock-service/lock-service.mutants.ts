@@ -1,6 +1,8 @@
 /**
- * A lock service with one rule broken at a time. What the resource refuses does no harm, so only bugs of the tokens show: a lease that
- * is taken too early, or released by somebody else, costs a holder his visit.
+ * Lock service mutants, each of which breaks one rule.
+ *
+ * Only bugs that affect fencing tokens violate safety. If a lease is revoked early or released by another
+ * client, the resource rejects the holder's write and the visit merely fails.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -10,7 +12,7 @@ import { lockServiceOver } from "./lock-service.ts";
 import { joined, type LockRules, lockQueue, lockRules, semanticsBy } from "./state.ts";
 
 const KLEPPMANN = "Kleppmann, How to do distributed locking, 2016";
-/** Long enough for a visit in walks, which count actions and not seconds. */
+/** A lease long enough for one visit in a random walk, where the clock counts actions instead of seconds. */
 const settings = { lease: 10 } as const;
 
 const mutant = (id: string, name: string, patch: Partial<LockRules>): Mutant => ({
@@ -22,7 +24,9 @@ const mutant = (id: string, name: string, patch: Partial<LockRules>): Mutant => 
   protocol: erased(lockServiceOver(LOGS, { ...lockRules, ...patch })),
 });
 
-/** A bug of Raft's in the log of the locks: what it forgets is given twice. */
+/**
+ * Returns a mutant whose log is the named Raft mutant. If the log loses a grant, the lock is granted twice.
+ */
 function inLog(id: string, bug: string): Mutant {
   const found = raftMutants.find(({ name }) => name === bug) as Mutant;
   const given = { ...found.settings, ...settings, replicas: 3 };
@@ -41,7 +45,7 @@ function inLog(id: string, bug: string): Mutant {
 export const lockServiceMutants: readonly Mutant[] = [
   mutant("L1", "token-not-checked", { accepts: () => true }),
   mutant("L2", "token-starts-anew", {
-    // A lock that nobody has is deleted, and its count with it.
+    // A free lock is deleted, which resets its token counter.
     locks: semanticsBy({
       ...lockQueue,
       calls: {

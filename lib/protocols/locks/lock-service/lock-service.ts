@@ -1,21 +1,31 @@
 /**
- * Locks with leases, kept by any replicated log, and the resource that they protect.
+ * A lock service with leases and fencing tokens on any replicated log, and the resource that it protects.
  *
- * Source      Gray & Cheriton, "Leases", SOSP 1989; Burrows, "The Chubby lock service", OSDI 2006, §2.4 (sequencers, lock-delay) and
- *             §2.8 (sessions, keep-alives); Hunt et al., "ZooKeeper", ATC 2010, §2.4 (a queue without a herd); Kleppmann, "How to do
- *             distributed locking", 2016 (fencing)
- * Promises    with fencing, the resource takes no write of a holder after one of a later holder, whatever stands still, and for how long
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; what is persisted is durable
- * Leaves out  sessions of several locks, files, watches; renewals by the leader's word alone: each is an entry of the log here
+ * Source      Gray & Cheriton, "Leases", SOSP 1989; Burrows, "The Chubby lock service", OSDI 2006, §2.4
+ *             (sequencers, lock-delay) and §2.8 (sessions, keep-alives); Hunt et al., "ZooKeeper", ATC 2010,
+ *             §2.4 (locks without the herd effect); Kleppmann, "How to do distributed locking", 2016
+ *             (fencing)
+ * Promises    With fencing, the resource never accepts a holder's write after a later holder's write, however
+ *             long any process pauses.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable.
+ * Leaves out  Sessions with several locks, files, watches, and leader-local renewals. Here, every renewal is
+ *             a log entry.
  *
- * The first nodes keep the locks, the last one is the resource, and clients stand at any but that. A client's operation is one visit: its
- * node waits for the lock of the key, works for `hold`, looks whether its lease still runs, and writes with the token of its grant.
+ * The first nodes are the lock servers, and the last node is the resource. Clients can use any node except
+ * the last. Each client operation is one "visit": the node acquires the key's lock, works for `hold`, checks
+ * that its lease is still valid, and writes with its fencing token.
  *
- * By its settings it is like Chubby (`lease` 12 s, `lockDelay` 1 min), a ZooKeeper's locks (`lease` as its sessions, 4 to 40 s by default) or
- * etcd's (60 s). A lock that is given on costs one message; with `wakes: "all"`, the recipe that ZooKeeper warns of, three for each who waits.
+ * To resemble a real system, use these settings:
+ * - Chubby: a `lease` of 12 s and a `lockDelay` of 1 min.
+ * - ZooKeeper: a `lease` equal to the session timeout, which is 4 to 40 s by default.
+ * - etcd: a `lease` of 60 s.
  *
- * Whether locks are safe is judged at the resource: it alone knows who has written when. Without fencing they are not: who stands still
- * between the look and the write does not know that others have the lock by then.
+ * Handing over a lock takes one message. With `wakes: "all"`, it takes three per waiter, which is the herd
+ * effect that ZooKeeper warns about.
+ *
+ * Safety is checked at the resource, which alone sees the order of writes. Without fencing, the locks are
+ * unsafe, because a client that pauses between its lease check and its write may no longer hold the lock.
  */
 import type { AnyProtocol, Protocol } from "../../../simulation/protocol.ts";
 import { lockMeasures } from "../../measure-shapes.ts";
@@ -61,12 +71,12 @@ function boot({ settings, nodes }: Ctx, disk: Fences | null, parts: readonly Par
   };
 }
 
-/** The resource is written to: it notes the token, and whether a later holder was here before. */
+/** Handles a write at the resource. Records the token, and detects a write that follows a later holder's. */
 function use(node: LockNode, { id, key, owner, token }: Said<"use">, from: number, ctx: Ctx): void {
   const greatest = node.fences.get(key) ?? 0;
   const accepted = ctx.rules.accepts(token, greatest, ctx.settings);
   const isLate = token < greatest;
-  // One whose answer was lost comes again.
+  // Count a late write only once, even if it is retried after a lost reply.
   const isNew = !isLate || node.latecomers.get(key) !== token;
   if (isLate) node.latecomers.set(key, token);
   if (accepted) {
@@ -151,7 +161,7 @@ const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
   measures: lockMeasures,
 };
 
-/** A lock service over some logs: those that are shipped, or a mutant's. */
+/** Builds the lock service over the given log protocols, either the built-in ones or a mutant. */
 export const lockServiceOver = (
   logs: readonly AnyProtocol[],
   rules: LockRules = lockRules,
@@ -167,7 +177,9 @@ export const lockServiceOver = (
   );
 
 /**
- * Locks with leases on any shipped log, and the resource that they protect: the last node.
+ * A lock service like Chubby, ZooKeeper, or etcd, with leases and fencing tokens on a replicated log. The
+ * first nodes are the lock servers, and the last node is the protected resource.
+ *
  * @example lockService({ network: network.lan({ nodes: 6, rtt: ms(1) }), lease: "12 s", lockDelay: "1 min" }).settings.replicas; // => 3
  */
 export const lockService = lockServiceOver(LOGS);

@@ -1,4 +1,4 @@
-/** A lock service: settings, what is sent, what nodes know, and the rules that exclusion rests on. */
+/** Settings, messages, node state, and safety rules for the lock service. */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { Semantics, type SemanticsDefinition } from "../../../semantics/semantics.ts";
@@ -67,13 +67,15 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** What the log holds of a lock, and answers: who waits, the first of them having it, by which token, and how often he has renewed it. */
+/**
+ * A lock's replicated state. The head of `waiting` holds the lock, and `token` and `renewals` are its own.
+ */
 export type Queue = {
   readonly waiting: readonly number[];
   readonly token: number;
   readonly renewals: number;
 };
-/** In place of renewals: of whoever waits for the lock. */
+/** The renewal count used to expire a client that is still waiting for the lock. */
 export const WAITS = -1;
 
 type Change = readonly [state: Queue, answer: Queue];
@@ -86,7 +88,7 @@ export const joined = (state: Queue, owner: number): Change => {
   return answered({ waiting: waiting.length === 0 ? [owner] : [...waiting, owner], token, renewals });
 };
 
-/** Whoever leaves the head of the queue gives the lock to the next, with a token of its own. */
+/** Removes a client from the queue. If it held the lock, the next client gets the lock with a new token. */
 const without = (state: Queue, owner: number): Change => {
   const { waiting, token, renewals } = state;
   if (waiting[0] === owner) return answered({ waiting: waiting.slice(1), token: token + 1, renewals: 0 });
@@ -95,8 +97,11 @@ const without = (state: Queue, owner: number): Change => {
 };
 
 /**
- * The lock as its log keeps it: a queue, as of ZooKeeper's recipe (Hunt et al., ATC 2010, §2.4), so that a free lock wakes one client. It has
- * no clock: a server that finds a lease run out says which renewal was the last that it knows, and is not heard if there was another.
+ * The lock's state machine. It is a queue, so that a release wakes only one client, as in ZooKeeper's recipe
+ * (Hunt et al., ATC 2010, §2.4).
+ *
+ * The state machine has no clock. An `expire` call names the last renewal that the server saw, and has no
+ * effect if the lease has been renewed since.
  */
 export const lockQueue: SemanticsDefinition<Queue> = {
   name: "lock-queue",
@@ -127,7 +132,7 @@ export type Step = "enter" | "renew" | "leave" | "look";
 
 interface OfLock {
   readonly key: number;
-  /** A visit: the operation, and the node of its client. */
+  /** Identifies a visit by its operation ID and its client's node. */
   readonly owner: number;
 }
 
@@ -139,46 +144,46 @@ export type LockMessage =
       readonly step: Step;
       readonly renewals: number;
     })
-  /** Who has the lock now: an answer, or of id −1 news for its new holder. */
+  /** The client's position in the queue, where 0 is the holder. An `id` of -1 marks an unsolicited grant. */
   | (OfLock & {
       readonly kind: "lockState";
       readonly id: number;
       readonly token: number;
       readonly place: number;
     })
-  /** To whoever waits, where all are woken: somebody else has the lock now. */
+  /** Notifies each waiter that the lock has a new holder. Used with `wakes: "all"`. */
   | (OfLock & { readonly kind: "lockPassed" })
   | { readonly kind: "elsewhere"; readonly id: number; readonly leader: NodeId | null }
-  /** To the resource, and back. */
+  /** A write to the resource. `used` is the reply. */
   | (OfLock & { readonly kind: "use"; readonly id: number; readonly token: number })
   | { readonly kind: "used"; readonly id: number; readonly accepted: boolean };
 
 export type Said<Kind extends LockMessage["kind"]> = Extract<LockMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, LockMessage, LockRules>;
 
-/** A client's visit to the resource. */
+/** One client operation: acquire the lock, work, write to the resource, and release the lock. */
 export interface Visit {
   readonly operation: Operation;
   readonly owner: number;
   phase: "waiting" | "working" | "writing" | "done";
   token: number;
   renewals: number;
-  /** The question to the lock's servers that is open, and when it was first asked. */
+  /** The pending request to the lock servers, with the local time at which it was first sent. */
   asked: { readonly id: number; readonly step: Step; readonly at: number } | null;
-  /** By the own clock: the lock was not taken before then, for no lease is shorter. */
+  /** Local time that is a lower bound on the start of the current lease. */
   leasedFrom: number;
 }
 
-/** What a server watches over of a lock: its holder's lease, and that those who wait are still there. */
+/** A server's lease timers for one lock, covering the holder and all waiters. */
 export interface Watch {
-  /** As the log told last. */
+  /** The queue from the most recent log reply. */
   waiting: readonly number[];
   renewals: number;
-  /** By their places: until when each is left there. */
+  /** Expiry time of each client, in queue order. */
   until: number[];
 }
 
-/** What the resource has seen of a key. */
+/** The resource's durable record of the highest token accepted for a key. */
 export interface Fence {
   readonly key: number;
   readonly token: number;
@@ -188,16 +193,16 @@ export interface LockNode extends Holder {
   readonly calls: Calls<LockMessage>;
   readonly toServers: Group;
   readonly toResource: Group;
-  // ---- a client's
+  // Client state.
   readonly operations: Operation[];
   visit: Visit | null;
-  // ---- a server's: by key
+  // Server state: lease timers by key.
   readonly watched: Map<number, Watch>;
-  // ---- the resource's: by key the greatest token, and that of the last write that came after a later holder's
+  // Resource state, by key: the highest token seen, and the token of the most recent late write.
   readonly fences: Map<number, number>;
   readonly latecomers: Map<number, number>;
   isViolated: boolean;
-  // What has happened.
+  // Counters for metrics.
   uses: number;
   late: number;
   refused: number;
@@ -205,12 +210,12 @@ export interface LockNode extends Holder {
   abandoned: number;
 }
 
-/** What exclusion rests on. */
+/** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
 export interface LockRules {
   readonly locks: Semantics;
-  /** Whether the resource takes a write. */
+  /** Returns whether the resource accepts a write. */
   accepts(token: number, greatest: number, settings: Settings): boolean;
-  /** What outlives a crash of the resource. */
+  /** Applies a record to the state that survives a crash of the resource. */
   remember(fences: Map<number, number>, fence: Fence): void;
 }
 
@@ -220,13 +225,16 @@ export const lockRules: LockRules = {
   remember: (fences, { key, token }) => void fences.set(key, Math.max(token, fences.get(key) ?? 0)),
 };
 
-/** Operations of the log for each visit: to enter, to leave, and as many renewals, each of which may expire. */
+/** Log operation IDs reserved per visit. Half are for the client's steps, and half for expirations. */
 export const STEPS = 256;
 export const MOST_RENEWALS = (STEPS - 4) / 2;
-/** Renewals in the time of a lease. */
+/** Number of renewals per lease duration. */
 export const RENEWALS_PER_LEASE = 3;
 
-/** By the holder's own clock (Gray & Cheriton, SOSP 1989, §2): his may be slow, the server's fast. */
+/**
+ * Returns how long a holder may trust its lease by its own clock, which may run slow while the server's runs
+ * fast (Gray & Cheriton, SOSP 1989, §2).
+ */
 export const trusted = ({ lease, drift }: Settings): number => (lease * (1 - drift)) / (1 + drift);
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {

@@ -1,10 +1,10 @@
-/** Mutual exclusion by consent: of one node, of all, or of a quorum. Each handler is what its paper has one paragraph for. */
+/** Permission-based mutual exclusion: a central coordinator, Lamport, Ricart-Agrawala, and Maekawa. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { post, postAll } from "./letters.ts";
 import { quorumOf } from "./quorums.ts";
 import { type Algorithm, type Ctx, enter, type Letter, type MutexNode, type Request } from "./state.ts";
 
-/** Takes the earliest request out of the queue, or undefined of an empty one. */
+/** Removes and returns the earliest queued request, or undefined if the queue is empty. */
 function takeFirst({ requests }: MutexNode, { rules }: Ctx): Request | undefined {
   if (requests.length === 0) return undefined;
   let first = 0;
@@ -12,7 +12,7 @@ function takeFirst({ requests }: MutexNode, { rules }: Ctx): Request | undefined
   return requests.splice(first, 1)[0];
 }
 
-/** A new request, later than all that the node has heard of (Lamport 1978, implementation rules 1 and 2). */
+/** Timestamps a new request later than any seen so far (Lamport 1978, implementation rules 1 and 2). */
 function newStamp(node: MutexNode): void {
   node.stamp = ++node.clock;
   node.grants.clear();
@@ -22,14 +22,14 @@ function hear(node: MutexNode, { stamp }: Letter): void {
   if (stamp > node.clock) node.clock = stamp;
 }
 
-/** Consent to the own request; one to an earlier request says nothing. */
+/** Records a grant for the current request. Ignores grants for earlier requests. */
 function count(node: MutexNode, { stamp }: Letter, from: NodeId): void {
   if (node.phase === "waiting" && stamp === node.stamp) node.grants.add(from);
 }
 
-// ---- one node decides
+// Central coordinator.
 
-/** Grants the next request, where none is granted. */
+/** Grants the next request unless a grant is outstanding. */
 function grantNext(node: MutexNode, ctx: Ctx): void {
   if (node.requests.length === 0 || !ctx.rules.mayGrant(node.granted)) return;
   node.granted = node.requests.shift() as Request;
@@ -56,9 +56,10 @@ export const central: Algorithm = {
   },
 };
 
-// ---- all do, by one queue that each keeps (Lamport, "Time, Clocks, and the Ordering of Events", CACM 21(7), 1978)
+// Lamport's algorithm, in which every node keeps a copy of the request queue ("Time, Clocks, and the Ordering
+// of Events", CACM 21(7), 1978).
 
-/** Rule 5: the own request is the first in the queue, and everybody has been heard of since. */
+/** Rule 5: enters once this node's request is first in the queue and all other nodes have acknowledged it. */
 function enterIfFirst(node: MutexNode, ctx: Ctx): void {
   const { self, stamp, requests } = node;
   if (node.phase !== "waiting" || node.grants.size < ctx.rules.consentsNeeded(ctx.nodes - 1)) return;
@@ -94,7 +95,8 @@ export const lamport: Algorithm = {
   },
 };
 
-// ---- all do, by answering late (Ricart & Agrawala, "An Optimal Algorithm for Mutual Exclusion", CACM 24(1), 1981)
+// Ricart & Agrawala's algorithm, in which nodes defer their replies ("An Optimal Algorithm for Mutual
+// Exclusion", CACM 24(1), 1981).
 
 function enterIfAllAgree(node: MutexNode, ctx: Ctx): void {
   if (node.phase === "waiting" && node.grants.size >= ctx.rules.consentsNeeded(ctx.nodes - 1))
@@ -126,9 +128,10 @@ export const ricartAgrawala: Algorithm = {
   },
 };
 
-// ---- a quorum does, each member granting one request at a time (Maekawa, "A √N Algorithm for Mutual Exclusion", TOCS 3(2), 1985)
+// Maekawa's algorithm, in which each quorum member grants one request at a time ("A √N Algorithm for Mutual
+// Exclusion", TOCS 3(2), 1985).
 
-/** The member's grant goes to the earliest request that waits. */
+/** Gives this member's grant to the earliest waiting request. */
 function grantFirst(node: MutexNode, ctx: Ctx): void {
   node.granted = takeFirst(node, ctx) ?? null;
   node.inquired = false;
@@ -137,14 +140,16 @@ function grantFirst(node: MutexNode, ctx: Ctx): void {
   post(node, node.granted.node, "grant", node.granted.stamp, ctx);
 }
 
-/** Whoever waits behind another is told, once: it may give back what it holds elsewhere (Sanders, TOCS 5(3), 1987). */
+/**
+ * Sends `failed` once to a queued requester, so that it can give up its grants (Sanders, TOCS 5(3), 1987).
+ */
 function tellToWait(node: MutexNode, request: Request, ctx: Ctx): void {
   if (node.told.has(request.node)) return;
   node.told.add(request.node);
   post(node, request.node, "failed", request.stamp, ctx);
 }
 
-/** Gives back every grant that is asked for. */
+/** Returns the grants of all members that have sent `inquire`, if the rules allow it. */
 function relinquish(node: MutexNode, ctx: Ctx): void {
   if (!ctx.rules.mayRelinquish(node)) return;
   for (const member of node.inquiredBy) {

@@ -1,13 +1,15 @@
-/** How the nodes of a mutual exclusion talk: in order, and asking for what was lost once somebody waits for long. */
+/** Reliable FIFO messaging for mutual exclusion. Lost messages are resent when a node has waited too long. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isBusy, isDue } from "../../consensus/patience.ts";
 import { forget, linkTo } from "../ordered-links.ts";
 import type { Algorithm, Ctx, Letter, MutexNode, Token } from "./state.ts";
 
-/** Messages taken after which the other end is told so, where nothing else goes back. */
+/**
+ * Messages received before an explicit acknowledgment is sent, if there is no reverse traffic to carry it.
+ */
 const TELL_AFTER = 1024;
 
-/** Sends a message of an algorithm; one to itself costs nothing and is not lost. */
+/** Sends an algorithm's message reliably. A message to the node itself is free and is never lost. */
 export function post(
   node: MutexNode,
   to: NodeId,
@@ -28,12 +30,12 @@ export function post(
   ctx.send(to, letter);
 }
 
-/** The same to all others. */
+/** Sends a message reliably to all other nodes. */
 export function postAll(node: MutexNode, kind: Letter["kind"], stamp: number, ctx: Ctx): void {
   for (let to = 0; to < ctx.nodes; to++) if (to !== node.self) post(node, to, kind, stamp, ctx);
 }
 
-/** A message has come: it and what has waited for it are handled, in order. */
+/** Delivers a message in FIFO order, followed by any buffered messages that it unblocks. */
 export function take(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx, algorithm: Algorithm): void {
   if (from === node.self) {
     algorithm.on[letter.kind]?.(node, letter, from, ctx);
@@ -41,7 +43,7 @@ export function take(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx, al
   }
   const link = linkTo(node.links, from);
   forget(link, letter.taken);
-  if (letter.number < link.taken) return; // it has come before
+  if (letter.number < link.taken) return; // Duplicate.
   if (!ctx.rules.isInOrder(letter.number - link.taken)) {
     link.early.set(letter.number, letter);
     return;
@@ -54,7 +56,7 @@ export function take(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx, al
   if (link.taken - link.told >= TELL_AFTER) tell(node, from, "taken", ctx);
 }
 
-/** Tells the other end of a link how far both are. */
+/** Sends a link's sequence numbers to the other end, as an acknowledgment or a retransmission request. */
 function tell({ links }: MutexNode, to: NodeId, kind: "missing" | "taken", ctx: Ctx, alarm = 0): void {
   const link = linkTo(links, to);
   link.told = link.taken;
@@ -62,8 +64,8 @@ function tell({ links }: MutexNode, to: NodeId, kind: "missing" | "taken", ctx: 
 }
 
 /**
- * What was lost may be between any two nodes, so everybody asks everybody, once for each alarm. Alarms are numbered by whoever
- * raises them: the remainder by the number of nodes is who.
+ * Floods an alarm, which requests retransmission on every link, because the lost message could be between any
+ * two nodes. Each node forwards an alarm once. The alarm ID modulo the node count is its originator.
  */
 function spread(node: MutexNode, alarm: number, ctx: Ctx): void {
   const raisedBy = alarm % ctx.nodes;
@@ -72,7 +74,7 @@ function spread(node: MutexNode, alarm: number, ctx: Ctx): void {
   for (let to = 0; to < ctx.nodes; to++) if (to !== node.self) tell(node, to, "missing", ctx, alarm);
 }
 
-/** Somebody waits for long: what has not come is sent again. */
+/** Handles an alarm: resends the unacknowledged messages to its sender, and forwards the alarm. */
 export function missing(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx): void {
   const { kept } = linkTo(node.links, from);
   forget(linkTo(node.links, from), letter.taken);
@@ -80,7 +82,7 @@ export function missing(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx)
   spread(node, letter.stamp, ctx);
 }
 
-/** Looks whether the node has waited to enter for long. */
+/** Raises an alarm, with backoff, if this node has been waiting too long to enter. */
 export function look(node: MutexNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
   if (node.phase !== "waiting") return;

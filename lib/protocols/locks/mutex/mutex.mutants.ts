@@ -1,6 +1,4 @@
-/**
- * Mutual exclusion with one rule broken at a time: each paper says what its algorithm rests on, and what goes wrong without.
- */
+/** Mutual exclusion mutants, each of which breaks one rule from the algorithm's paper. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { mutex } from "./mutex.ts";
@@ -41,7 +39,7 @@ export const mutexMutants: readonly Mutant[] = [
     mayRelinquish: ({ phase }) => phase !== "outside",
   }),
   mutant("X7", "granted-twice", "central", RICART, { mayGrant: () => true }),
-  // Whoever waits for long takes the token for lost, and makes another.
+  // A node that waits too long assumes that the token is lost and creates another.
   mutant("X8", "token-made-twice", "suzuki-kasami", SUZUKI, {
     replaceToken: (nodes) => ({ granted: Array(nodes).fill(0), waiting: [] }),
   }),

@@ -1,15 +1,17 @@
 /**
- * Mutual exclusion among nodes: who may use a resource next, decided by seven classic algorithms.
+ * Distributed mutual exclusion with seven classic algorithms.
  *
- * Source      Lamport, CACM 21(7), 1978; Ricart & Agrawala, CACM 24(1), 1981; Maekawa, TOCS 3(2), 1985, with the messages that
- *             Sanders, TOCS 5(3), 1987, found missing; Suzuki & Kasami, TOCS 3(4), 1985; Raymond, TOCS 7(1), 1989; a token ring:
- *             Le Lann, IFIP 1977; compared as in Singhal, "A Taxonomy of Distributed Mutual Exclusion", JPDC 18(1), 1993
- * Promises    at most one node is inside; whoever asks enters in the end
- * Assumes     nodes that never crash; messages lost, repeated, reordered, never forged
- * Leaves out  crashes: a node that dies inside keeps all others out, which is what leases are for (`lock-service`)
+ * Source      Lamport, CACM 21(7), 1978; Ricart & Agrawala, CACM 24(1), 1981; Maekawa, TOCS 3(2), 1985, with
+ *             the deadlock fix by Sanders, TOCS 5(3), 1987; Suzuki & Kasami, TOCS 3(4), 1985; Raymond, TOCS
+ *             7(1), 1989; Le Lann, IFIP 1977 (token ring). The comparison follows Singhal, "A Taxonomy of
+ *             Distributed Mutual Exclusion", JPDC 18(1), 1993.
+ * Promises    At most one node is in the critical section, and every request is eventually granted.
+ * Assumes     Nodes never crash. Messages may be lost, duplicated, or reordered, but not forged.
+ * Leaves out  Crashes. A node that crashes in the critical section blocks all others. For locks with leases,
+ *             see `lock-service`.
  *
- * A client's operation is one visit: its node asks to enter, is inside for `hold`, leaves, and then answers. A node asks for one
- * visit at a time, for its clients in the order in which they came.
+ * For each client operation, the node requests the critical section, stays in it for `hold`, leaves, and then
+ * replies. A node serves its clients one at a time, in arrival order.
  */
 import { counted } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
@@ -46,7 +48,7 @@ const withToken: readonly Settings["algorithm"][] = ["suzuki-kasami", "raymond",
 
 function boot(ctx: Ctx): MutexNode {
   const { self, settings } = ctx;
-  // One number for each node, as the paper has it, at every node of the one algorithm that needs it.
+  // Only Suzuki-Kasami needs an array of sequence numbers with one entry per node.
   const perNode = (): number[] => (settings.algorithm === "suzuki-kasami" ? Array(ctx.nodes).fill(0) : []);
   const node: MutexNode = {
     self,
@@ -76,12 +78,12 @@ function boot(ctx: Ctx): MutexNode {
     secondsWaited: 0,
     secondsInside: 0,
   };
-  // The ring's sets out at once.
+  // Start the token circulating.
   if (settings.algorithm === "token-ring") tokenRing.leave(node, ctx);
   return node;
 }
 
-/** Asks for the next visit, if a client wants one. */
+/** Requests the critical section if this node is idle and a client is waiting. */
 function begin(node: MutexNode, ctx: Ctx): void {
   if (node.phase !== "outside" || nextAwaited(node.operations, ctx) === undefined) return;
   node.phase = "waiting";
@@ -107,7 +109,9 @@ const arrived = (node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx): void 
 const isInside = ({ phase }: MutexNode): boolean => phase === "inside";
 
 /**
- * Mutual exclusion: one node at a time may use a resource. Seven algorithms, from one coordinator to a token ring.
+ * Distributed mutual exclusion with a choice of seven algorithms: a central coordinator, Lamport,
+ * Ricart-Agrawala, Maekawa, Suzuki-Kasami, Raymond, and a token ring.
+ *
  * @example mutex({ network: network.lan({ nodes: 13, rtt: ms(1) }), algorithm: "maekawa" }).settings.hold; // => 0.01
  */
 export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, MutexRules> = {
@@ -119,7 +123,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, Mutex
   assumes: "nodes never crash; messages are never forged",
   leavesOut: "crashes: a node that dies inside keeps all others out",
   parameters,
-  // A resource that each holds for 10 ms, half of its time in use.
+  // With the default hold time of 10 ms, this rate gives 50% utilization.
   defaults: { rate: "50 1/s", clients: "every node" },
   rules: mutexRules,
   entry: "any",
@@ -146,7 +150,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, Mutex
     missing,
     taken: (node, letter, from) => forget(linkTo(node.links, from), letter.taken),
   },
-  // A token has two numbers for each node that was ever inside or waits.
+  // A Suzuki-Kasami token carries 8 bytes for each node that it has been granted to, and 8 for each waiter.
   bytes: ({ token }, { headerBytes }) =>
     headerBytes +
     (token === null ? 0 : 8 * (token.granted.filter((last) => last > 0).length + token.waiting.length)),

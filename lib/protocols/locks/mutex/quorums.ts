@@ -1,22 +1,26 @@
 /**
- * Quorums of about √N nodes of which any two meet, each node in as many as any other (Maekawa 1985, §2).
+ * Pairwise intersecting quorums of about √N nodes, with every node in equally many (Maekawa 1985, §2).
  *
- * Node i's are i + d for every d of one set whose differences are all numbers below N: cyclic quorums (Luk & Wong, "Two new
- * quorum based algorithms for distributed mutual exclusion", ICDCS 1997). Where a finite projective plane has N points, that is
- * it: K members with K(K − 1) + 1 = N (Singer, Trans. AMS 43, 1938).
+ * These are cyclic quorums (Luk & Wong, "Two new quorum based algorithms for distributed mutual exclusion",
+ * ICDCS 1997). Node i's quorum is i + d (mod N) for each d in a difference cover, a set whose pairwise
+ * differences include every residue mod N. If a finite projective plane has N points, the quorums are its
+ * lines, with K members each and K(K − 1) + 1 = N (Singer, Trans. AMS 43, 1938).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 
-/** The least set is searched for up to so many nodes; beyond, twice √N is enough. */
+/**
+ * Largest node count for which a minimal difference cover is searched for. Beyond it, quorums have about 2√N
+ * members.
+ */
 const SEARCHED = 31;
 
-/** Whether any two quorums meet: every distance is a difference of two members. */
+/** Returns whether `set` is a difference cover, which makes any two quorums intersect. */
 function meets(set: readonly number[], nodes: number): boolean {
   const differences = new Set(set.flatMap((a) => set.map((b) => (a - b + nodes) % nodes)));
   return differences.size === nodes;
 }
 
-/** A set of so many numbers that begins with these, or null. */
+/** Extends `prefix` to a difference cover with `size` members. Returns null if that is impossible. */
 function complete(begun: number[], size: number, nodes: number): number[] | null {
   if (begun.length === size) return meets(begun, nodes) ? begun : null;
   for (let next = begun[begun.length - 1] + 1; next < nodes; next++) {
@@ -26,7 +30,7 @@ function complete(begun: number[], size: number, nodes: number): number[] | null
   return null;
 }
 
-/** The numbers up to √N, and every multiple of it: the difference of a multiple and a small one is any number. */
+/** Returns a difference cover of about 2√N members: the numbers below √N and the multiples of √N. */
 function wide(nodes: number): number[] {
   const step = Math.ceil(Math.sqrt(nodes));
   const set = new Set(Array.from({ length: step }, (_, i) => i));
@@ -37,17 +41,17 @@ function wide(nodes: number): number[] {
 function differenceSet(nodes: number): number[] {
   if (nodes > SEARCHED) return wide(nodes);
   if (nodes <= 2) return Array.from({ length: nodes }, (_, i) => i);
-  // Fewer have too few differences: K(K − 1) + 1 must be N at least.
+  // A set of size K has at most K(K − 1) + 1 distinct differences, so start at the first K that reaches N.
   for (let size = Math.ceil((1 + Math.sqrt(4 * nodes - 3)) / 2); ; size++) {
     const found = complete([0, 1], size, nodes);
     if (found !== null) return found;
   }
 }
 
-/** By number of nodes: the quorums of them all. */
+/** Cache of all nodes' quorums, by node count. */
 const known = new Map<number, readonly (readonly NodeId[])[]>();
 
-/** Whom a node asks for consent, itself among them. */
+/** Returns a node's quorum, which includes the node itself. */
 export function quorumOf(node: NodeId, nodes: number): readonly NodeId[] {
   let quorums = known.get(nodes);
   if (quorums === undefined) {

@@ -1,4 +1,4 @@
-/** Mutual exclusion: settings, what is sent, what a node knows, and the rules that safety rests on. */
+/** Settings, messages, node state, and safety rules for mutual exclusion. */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
@@ -35,34 +35,37 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Who may enter next where a token tells it: by node, the last of its requests that was granted, and who waits. */
+/** The token. In Suzuki-Kasami, it holds each node's last granted request number and the queue of waiters. */
 export interface Token {
   readonly granted: readonly number[];
   readonly waiting: readonly NodeId[];
 }
 
 type Kind =
-  /** Wants to enter; `stamp` numbers the request, with Lamport's clock or the node's own count. */
+  /** Requests the critical section. `stamp` is a Lamport timestamp or the node's own request number. */
   | "request"
-  /** Consent to the request of that stamp. */
+  /** Grants the request with the same `stamp`. */
   | "grant"
   | "release"
-  /** Maekawa's: an earlier request waits, is the grant still needed? No, others have failed me; you wait for others. */
+  /**
+   * Maekawa's deadlock avoidance. A member sends `inquire` to recall its grant for an earlier request, and
+   * the grantee returns it with `relinquish`. `failed` informs a requester that it is queued behind another.
+   */
   | "inquire"
   | "relinquish"
   | "failed"
   | "token"
-  /** Somebody waits for long: what each end of a link has sent and taken. `stamp` numbers the alarm. */
+  /** An alarm, which requests retransmission of unacknowledged messages. `stamp` is the alarm ID. */
   | "missing"
-  /** What has been taken, on a link that otherwise leads one way. */
+  /** An explicit acknowledgment, for a link with no reverse traffic. */
   | "taken";
 
-/** One shape for all: they are many. */
+/** A message. All kinds have the same fields, which keeps this hot path fast. */
 export type Letter = {
   [K in Kind]: Numbered & { readonly kind: K; readonly stamp: number; readonly token: Token | null };
 }[Kind];
 
-/** A request in somebody's queue. */
+/** A queued request for the critical section. */
 export interface Request {
   readonly node: NodeId;
   readonly stamp: number;
@@ -73,40 +76,40 @@ export type Phase = "outside" | "waiting" | "inside";
 export interface MutexNode {
   readonly self: NodeId;
   readonly links: Map<NodeId, Link<Letter>>;
-  /** Operations of clients here: the node asks for the first one. */
+  /** Queued client operations. The node's current request is for the first one. */
   readonly operations: Operation[];
   phase: Phase;
-  /** Lamport's clock; of Suzuki and Kasami the number of requests. */
+  /** Lamport clock. */
   clock: number;
-  /** The stamp of the own request, the last one while outside. */
+  /** Stamp of this node's current or most recent request. */
   stamp: number;
-  /** Consents to it so far. */
+  /** Nodes that have granted the current request. */
   readonly grants: Set<NodeId>;
-  /** Requests of others that wait here, and the own one where it queues with them. */
+  /** Requests queued at this node. In Lamport's and Raymond's algorithms, this includes its own. */
   requests: Request[];
-  /** Whose request this node has granted, where it grants one at a time. */
+  /** The request that holds this node's grant, for a central coordinator or a Maekawa quorum member. */
   granted: Request | null;
-  // ---- Maekawa's: who has failed the own request, or may have its grant back; and whether the grant given was asked back
+  // Maekawa state: the members that have sent `failed` or `inquire` for this node's request.
   readonly failedBy: Set<NodeId>;
   readonly inquiredBy: Set<NodeId>;
-  /** Requests here that were told to wait. */
+  /** Requesters that were sent `failed`. `inquired` is true once the current grant has been recalled. */
   readonly told: Set<NodeId>;
   inquired: boolean;
-  // ---- where there is a token
+  // State for token-based algorithms.
   token: Token | null;
-  /** The highest request of each node; empty where tokens are not broadcast for. */
+  /** Suzuki-Kasami: the highest request number received from each node. Empty in other algorithms. */
   readonly asked: number[];
-  /** Raymond's: the neighbour towards the token, and whether it was asked. */
+  /** Raymond: the neighbor in the direction of the token. `hasAsked` is true if it was sent a request. */
   towards: NodeId;
   hasAsked: boolean;
-  // ---- waiting for long
+  // Loss detection: timeout checks during the current wait, and alarms raised in total.
   looks: number;
   alarms: number;
-  /** By who raised it: the last alarm that was heard of. */
+  /** The latest alarm seen from each originator. */
   readonly heard: Map<NodeId, number>;
-  /** Changes of what `always` reads. */
+  /** Incremented on every entry and exit, so that the invariant is rechecked. */
   revision: number;
-  // ---- counted for measures
+  // Metrics. `since` is the local time at which the current wait or critical section began.
   since: number;
   entries: number;
   letters: number;
@@ -116,23 +119,25 @@ export interface MutexNode {
 
 export type Ctx = Context<Settings, Letter, MutexRules>;
 
-/** What exclusion rests on. */
+/** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
 export interface MutexRules {
-  /** Requests are in one order, whoever looks. */
+  /** Returns whether `request` has priority over `other`. This must be a total order. */
   comesBefore(request: Request, other: Request): boolean;
-  /** Ricart and Agrawala's: whether a request is answered only when this node has left. */
+  /** Ricart-Agrawala: returns whether to defer the reply until this node leaves the critical section. */
   mustDefer(node: MutexNode, request: Request, rules: MutexRules): boolean;
-  /** Consents that a node needs of so many others. */
+  /** Returns the number of grants needed, given the number of other nodes. */
   consentsNeeded(others: number): number;
-  /** Whether whoever grants one request at a time may grant the next. */
+  /** Returns whether the central coordinator may grant another request. */
   mayGrant(granted: Request | null): boolean;
-  /** Maekawa's: whether a grant may be given back: once it is certain that others are missing. */
+  /**
+   * Maekawa: returns whether a grant may be returned, which requires that the request has failed elsewhere.
+   */
   mayRelinquish(node: MutexNode): boolean;
-  /** What is left of a token at whoever has sent it on. */
+  /** Returns the token that a node keeps after passing it on. The correct rule returns null. */
   afterPassing(token: Token): Token | null;
-  /** A token for whoever has waited for it so long that it might be lost. */
+  /** Returns a replacement token for a node that suspects a lost token. The correct rule returns null. */
   replaceToken(nodes: number): Token | null;
-  /** Whether a message is handled that comes when `due` others of its link must come first. */
+  /** Returns whether a message may be delivered while `due` earlier messages on its link are missing. */
   isInOrder(due: number): boolean;
 }
 
@@ -149,16 +154,18 @@ export const mutexRules: MutexRules = {
   isInOrder: (due) => due === 0,
 };
 
-/** What an algorithm adds to what all nodes do. */
+/** The handlers that are specific to one mutual exclusion algorithm. */
 export interface Algorithm {
-  /** The node wants to enter; it does by `enter`, now or later. */
+  /**
+   * Requests the critical section. The algorithm calls `enter` immediately or once the request is granted.
+   */
   ask(node: MutexNode, ctx: Ctx): void;
-  /** It has left. */
+  /** Called after the node leaves the critical section. */
   leave(node: MutexNode, ctx: Ctx): void;
   readonly on: { readonly [K in Kind]?: (node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx) => void };
 }
 
-/** The node's client is inside, and leaves when it is done: a pause puts that off. */
+/** Enters the critical section and schedules the exit. A process pause delays the exit. */
 export function enter(node: MutexNode, ctx: Ctx): void {
   const now = ctx.localTime();
   node.phase = "inside";

@@ -1,15 +1,16 @@
-/** Mutual exclusion by a token: whoever has it may enter. */
+/** Token-based mutual exclusion: Suzuki-Kasami, Raymond, and a token ring. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { post, postAll } from "./letters.ts";
 import { type Algorithm, type Ctx, enter, type MutexNode, type Token } from "./state.ts";
 
-/** The node's token goes to another, changed on the way. */
+/** Passes the token to another node. */
 function pass(node: MutexNode, to: NodeId, token: Token, ctx: Ctx): void {
   node.token = ctx.rules.afterPassing(token);
   post(node, to, "token", 0, ctx, token);
 }
 
-// ---- asked for by a broadcast (Suzuki & Kasami, "A Distributed Mutual Exclusion Algorithm", TOCS 3(4), 1985)
+// Suzuki & Kasami's algorithm, which broadcasts requests ("A Distributed Mutual Exclusion Algorithm", TOCS
+// 3(4), 1985).
 
 export const suzukiKasami: Algorithm = {
   ask(node, ctx) {
@@ -26,7 +27,7 @@ export const suzukiKasami: Algorithm = {
     const granted = token.granted.slice();
     granted[self] = node.stamp;
     const waiting = token.waiting.slice();
-    // Whoever has asked since, from the next node on: as in the paper, nobody is passed over for ever.
+    // Queue new requesters in cyclic order from the next node, so that no node starves.
     for (let i = 1; i < ctx.nodes; i++) {
       const other = (self + i) % ctx.nodes;
       if (asked[other] > granted[other] && !waiting.includes(other)) waiting.push(other);
@@ -48,9 +49,13 @@ export const suzukiKasami: Algorithm = {
   },
 };
 
-// ---- asked for along a tree (Raymond, "A Tree-Based Algorithm for Distributed Mutual Exclusion", TOCS 7(1), 1989)
+// Raymond's algorithm, which routes requests along a tree ("A Tree-Based Algorithm for Distributed Mutual
+// Exclusion", TOCS 7(1), 1989).
 
-/** The two procedures of the paper: the token goes to whoever asked first; if others wait, it is asked back for them. */
+/**
+ * The paper's ASSIGN_PRIVILEGE and MAKE_REQUEST: passes the token to the first requester, and requests the
+ * token if others are still waiting.
+ */
 function serveTree(node: MutexNode, ctx: Ctx): void {
   const { requests, token, self } = node;
   if (token !== null && node.phase !== "inside" && requests.length > 0) {
@@ -85,14 +90,14 @@ export const raymond: Algorithm = {
   },
 };
 
-/** The neighbour towards the first node, where the token is at first. */
+/** Returns a node's parent in the tree rooted at node 0, which holds the token initially. */
 export const parentOf = (node: NodeId, branches: number): NodeId =>
   node === 0 ? 0 : Math.floor((node - 1) / branches);
 
-// ---- going round (Le Lann, "Distributed Systems: Towards a Formal Approach", IFIP 1977)
+// Token ring (Le Lann, "Distributed Systems: Towards a Formal Approach", IFIP 1977).
 
 function passOn(node: MutexNode, ctx: Ctx): void {
-  // Alone it stays where it is, or it would go round for ever in no time.
+  // A single node keeps the token. Otherwise, it would circulate forever without time advancing.
   if (node.token !== null && ctx.nodes > 1) pass(node, (node.self + 1) % ctx.nodes, node.token, ctx);
 }
 

@@ -1,12 +1,12 @@
-/** A client of Redlock: it asks all masters, works while its lock is valid, and changes what it has read. */
+/** A Redlock client. It locks a majority of the masters and then does a read-modify-write on the resource. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { nextAwaited } from "../waiting-clients.ts";
 import type { Ctx, RedlockNode, Said, Visit } from "./state.ts";
 
-/** Random values are whole numbers below this. */
+/** Exclusive upper bound on the random value that identifies a lock attempt. */
 const VALUES = 2 ** 52;
 
-/** Begins the next visit: one at a time. */
+/** Starts the next queued visit, unless one is in progress. */
 export function begin(node: RedlockNode, ctx: Ctx): void {
   if (node.visit !== null) return;
   const operation = nextAwaited(node.operations, ctx);
@@ -40,14 +40,16 @@ function tryAgain(node: RedlockNode, visit: Visit, ctx: Ctx): void {
   ctx.setTimer("attempt", ctx.settings.askTimeout, "adaptive");
 }
 
-/** No majority, or too late: whatever was granted is given back, and the next try comes at random, lest the same clients meet again. */
+/**
+ * Releases a failed attempt's locks, and retries after a random delay so that clients do not collide again.
+ */
 function rest(visit: Visit, ctx: Ctx): void {
   visit.phase = "resting";
   toMasters("release", visit, ctx);
   ctx.setTimer("attempt", 2 * ctx.settings.retryDelay * ctx.random.uniform());
 }
 
-/** The time for a try is over, or that between two. */
+/** Handles the end of an attempt's timeout or of the backoff between attempts. */
 export function attempt(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase === "asking") rest(visit, ctx);
@@ -84,7 +86,7 @@ export function seen(node: RedlockNode, { id, last }: Said<"seen">, _from: NodeI
   ctx.setWorkTimer?.("work", ctx.settings.hold);
 }
 
-/** The work is done: whoever sees that his lock is not valid any more does not write. */
+/** Handles the end of the work. The client proceeds to its write only if its lock is still valid. */
 export function work(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "working") return;
@@ -97,7 +99,7 @@ export function work(node: RedlockNode, ctx: Ctx): void {
   end(node, visit, false, ctx);
 }
 
-/** The write leaves: if this node has stood still since it looked, it does not know. */
+/** Sends the write without rechecking the lock, which may have expired if the process was paused. */
 export function write(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "writing") return;

@@ -1,6 +1,8 @@
 /**
- * Redlock with one rule broken at a time. What the resource refuses does no harm, so only a resource that takes everything is caught by
- * campaigns; how often the others let two holders in where nothing else keeps them apart stands in `redlock.test.ts`.
+ * Redlock mutants, each of which breaks one rule.
+ *
+ * With fencing, the resource rejects conflicting writes, so fuzzing catches only the mutant that disables
+ * fencing. `redlock.test.ts` measures how often the others admit two holders when there is no fencing.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

@@ -1,18 +1,23 @@
 /**
- * Redlock: a lock that a majority of independent masters grants for a time, and the resource that it protects.
+ * Redlock, a time-limited lock granted by a majority of independent Redis masters, and the resource that it
+ * protects.
  *
- * Source      Sanfilippo, "Distributed Locks with Redis", redis.io, 2015 (the algorithm, delayed restarts); Kleppmann, "How to do
- *             distributed locking", 2016 (holders that stand still, clocks that jump); Sanfilippo, "Is Redlock safe?", 2016
- * Promises    with fencing, no holder overwrites what another has written since it read, whatever stands still, and for how long
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; masters forget their locks in a crash
- * Leaves out  extending a lock; masters with replicas; asking one master after the other: all are asked at once
+ * Source      Sanfilippo, "Distributed Locks with Redis", redis.io, 2015 (the algorithm, delayed restarts);
+ *             Kleppmann, "How to do distributed locking", 2016 (process pauses, clock jumps); Sanfilippo, "Is
+ *             Redlock safe?", 2016
+ * Promises    With fencing, a holder never overwrites a write made since its own read, however long any
+ *             process pauses.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged. A
+ *             master loses its locks in a crash.
+ * Leaves out  Lock extension, replicated masters, and contacting the masters sequentially.
  *
- * The first nodes are the masters, the last one is the resource, and clients stand at any but that. A client's operation is one visit: its
- * node asks all masters until a majority grants the lock of the key, reads the resource, works for `hold`, looks whether its lock is still
- * valid, and writes.
+ * The first nodes are the masters, and the last node is the resource. Clients can use any node except the
+ * last. Each client operation is one "visit": the node retries until a majority grants the key's lock, reads
+ * the resource, works for `hold`, checks that its lock is still valid, and writes.
  *
- * Whether locks are safe is judged at the resource: a write is late where another holder has written since this one read. Redlock has no
- * tokens that grow, so without fencing nothing but time keeps holders apart.
+ * Safety is checked at the resource, where a write is late if another holder has written since this holder's
+ * read. Redlock has no increasing tokens, so fencing here means compare-and-set. Without it, mutual exclusion
+ * depends on timing alone.
  */
 
 import { atLeastOnePer } from "../../../simulation/own-measures.ts";
@@ -58,7 +63,7 @@ function boot(ctx: Ctx, disk: Writes | null): RedlockNode {
   };
 }
 
-/** `SET key value NX PX ttl`. */
+/** Implements `SET key value NX PX ttl`. */
 function acquire(node: RedlockNode, { key, value }: Said<"acquire">, from: NodeId, ctx: Ctx): void {
   if (ctx.localTime() < node.servesFrom) return;
   const now = ctx.rules.clock(ctx);
@@ -77,7 +82,7 @@ function read(node: RedlockNode, { id, key }: Said<"read">, from: NodeId, ctx: C
   ctx.send(from, { kind: "seen", id, last: node.writes.get(key) ?? NOBODY });
 }
 
-/** The resource is written to. A write that comes again was not late before. */
+/** Handles a write at the resource. A retry of the most recent write does not count as late. */
 function use(node: RedlockNode, { id, key, value, last }: Said<"use">, from: NodeId, ctx: Ctx): void {
   const now = node.writes.get(key) ?? NOBODY;
   const isLate = now !== last && now !== value;
@@ -91,7 +96,7 @@ function use(node: RedlockNode, { id, key, value, last }: Said<"use">, from: Nod
     node.writes.set(key, value);
     ctx.persist({ key, value } satisfies Write);
   } else {
-    // One whose answer was lost comes again.
+    // Count a rejected write only once, even if it is retried after a lost reply.
     if (node.turnedAway.get(key) !== value) node.refused++;
     node.turnedAway.set(key, value);
   }
@@ -99,7 +104,9 @@ function use(node: RedlockNode, { id, key, value, last }: Said<"use">, from: Nod
 }
 
 /**
- * Redlock on independent masters, the first nodes, and the resource that it protects: the last node.
+ * Redlock, the Redis distributed lock, which a client acquires from a majority of independent masters. The
+ * first nodes are the masters, and the last node is the protected resource.
+ *
  * @example redlock({ network: network.lan({ nodes: 8, rtt: ms(1) }), ttl: "10 s" }).settings.masters; // => 5
  */
 export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, Writes, RedlockRules> = {

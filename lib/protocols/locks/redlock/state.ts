@@ -1,4 +1,4 @@
-/** Redlock: settings, what is sent, what nodes know, and the rules that exclusion rests on. */
+/** Settings, messages, node state, and safety rules for Redlock. */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
@@ -57,16 +57,18 @@ export type Settings = ValuesOf<typeof parameters>;
 
 interface OfLock {
   readonly key: number;
-  /** The random value by which a master tells whose the lock is: another one for each try. */
+  /** A random value that identifies the lock's owner. Each attempt uses a new one. */
   readonly value: number;
 }
 
 export type RedlockMessage =
-  /** To the masters: `SET key value NX PX ttl`, its answer, and the release. */
+  /** Messages between clients and masters: `SET key value NX PX ttl`, its reply, and the release. */
   | (OfLock & { readonly kind: "acquire" })
   | (OfLock & { readonly kind: "acquired"; readonly isGranted: boolean })
   | (OfLock & { readonly kind: "release" })
-  /** To the resource, and back: what a holder changes it has read before. `last` is whose write it has seen. */
+  /**
+   * A holder's read and write at the resource, and their replies. `last` identifies the write that was read.
+   */
   | (OfLock & { readonly kind: "read"; readonly id: number })
   | { readonly kind: "seen"; readonly id: number; readonly last: number }
   | (OfLock & { readonly kind: "use"; readonly id: number; readonly last: number })
@@ -75,49 +77,49 @@ export type RedlockMessage =
 export type Said<Kind extends RedlockMessage["kind"]> = Extract<RedlockMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, RedlockMessage, RedlockRules>;
 
-/** A client's visit to the resource. */
+/** One client operation: acquire the lock, read, work, write, and release the lock. */
 export interface Visit {
   readonly operation: Operation;
   phase: "asking" | "resting" | "reading" | "working" | "writing";
   value: number;
-  /** By the own clock: when the masters were asked, and until when the lock is valid. */
+  /** Local time at which the attempt started. `validUntil` is the local time at which the lock expires. */
   askedAt: number;
   validUntil: number;
   readonly grants: Set<NodeId>;
   readonly refusals: Set<NodeId>;
-  /** Whose write it has read. */
+  /** Lock value of the write that this visit read. */
   last: number;
 }
 
-/** A lock at a master. */
+/** A lock held at a master. */
 export interface Lock {
   readonly value: number;
   readonly until: number;
 }
 
-/** Who has written to a key last. */
+/** The resource's durable record of a key's last writer. */
 export interface Write {
   readonly key: number;
   readonly value: number;
 }
 
-/** In place of a value: nobody has written. */
+/** Placeholder value for a key that has never been written. */
 export const NOBODY = -1;
 
 export interface RedlockNode {
   readonly calls: Calls<RedlockMessage>;
   readonly toResource: Group;
-  // ---- a client's
+  // Client state.
   readonly operations: Operation[];
   visit: Visit | null;
-  // ---- a master's: by key; and from when on it serves
+  // Master state: the locks by key, and the local time at which the restart delay ends.
   readonly locks: Map<number, Lock>;
   readonly servesFrom: number;
-  // ---- the resource's: by key the value of who wrote last, and of who was last refused
+  // Resource state, by key: the lock values of the last accepted write and of the last rejected write.
   readonly writes: Map<number, number>;
   readonly turnedAway: Map<number, number>;
   isViolated: boolean;
-  // What has happened.
+  // Counters for metrics.
   uses: number;
   late: number;
   refused: number;
@@ -126,23 +128,25 @@ export interface RedlockNode {
   visits: number;
 }
 
-/** What exclusion rests on. */
+/** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
 export interface RedlockRules {
-  /** Masters that must grant a lock. */
+  /** Returns the number of masters that must grant a lock. */
   quorum(masters: number): number;
-  /** Seconds that a lock stays valid whose masters were asked `elapsed` seconds ago. */
+  /** Returns the remaining validity, in seconds, of a lock that took `elapsed` seconds to acquire. */
   validity(elapsed: number, settings: Settings): number;
-  /** Seconds for which a master that has crashed, and forgotten its locks, does not serve. */
+  /**
+   * Returns how long a restarted master ignores requests, in seconds, so that the locks it lost can expire.
+   */
   restartDelay(settings: Settings): number;
-  /** The clock by which masters forget locks. */
+  /** Reads the clock that masters use to expire locks. */
   clock(ctx: Pick<Ctx, "localTime" | "wallTime">): number;
-  /** Whether a master releases a lock for whoever says this value. */
+  /** Returns whether a release request with this value may release the lock. */
   mayRelease(lock: Lock, value: number): boolean;
-  /** Whether the resource takes a write. */
+  /** Returns whether the resource accepts a write. */
   accepts(isLate: boolean, settings: Settings): boolean;
 }
 
-/** Redis counts 2 ms more for its expiry's precision. */
+/** Safety margin for the precision of Redis key expiry, in seconds. */
 const PRECISION = 0.002;
 
 export const redlockRules: RedlockRules = {
@@ -175,7 +179,7 @@ export function check({ masters, ttl, hold, clockDrift }: Settings, nodes: numbe
     );
   const validFor = (life: number): number => redlockRules.validity(0, { ttl: life, clockDrift } as Settings);
   const longest = validFor(ttl);
-  // Validity grows evenly with the life of a lock.
+  // Validity is linear in the TTL, so solve for the TTL at which it equals `hold`.
   const least = (hold - validFor(0)) / (validFor(1) - validFor(0));
   if (longest <= 0)
     throw new DomainError(

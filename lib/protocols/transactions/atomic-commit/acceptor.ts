@@ -1,9 +1,10 @@
 /**
- * The acceptors of Paxos Commit, any of which can lead: Paxos on every participant's vote.
+ * Paxos Commit acceptors (Gray and Lamport, "Consensus on Transaction Commit", TODS 2006, §4 and §5). Any
+ * acceptor can act as the leader.
  *
- * Gray and Lamport, "Consensus on Transaction Commit", TODS 2006, §4 and 5. A participant's vote is phase 2a of ballot 0 of its
- * instance. An acceptor gathers all of them, writes once and answers once. Later ballots settle all instances of a transaction
- * together, so what they accept is its outcome.
+ * Each participant's vote has its own Paxos instance, and the vote is the phase 2a message of ballot 0. An
+ * acceptor collects all votes of a transaction, then does one write and sends one phase 2b message. Later
+ * ballots cover all instances of a transaction together, so their value is the transaction's outcome.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSettled, settle } from "./outcome.ts";
@@ -13,7 +14,7 @@ const NONE: Ballot = { promised: 0, accepted: 0, outcome: null, votes: new Map()
 
 const ballotOf = ({ log }: CommitNode, transaction: number): Ballot => log.ballots.get(transaction) ?? NONE;
 
-/** A participant that is prepared wants to commit: this acceptor leads. */
+/** Handles a prepared participant's request to commit. This acceptor becomes the transaction's leader. */
 export function beginBallot(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx): void {
   const { transaction, operation } = m;
   if (!node.seen.addNew(transaction)) return;
@@ -23,13 +24,13 @@ export function beginBallot(node: CommitNode, m: Said<"begin">, from: NodeId, ct
   takeVote(node, transaction, from, "yes", ctx.self, ctx);
 }
 
-/** Accepted in ballot 0: that everybody has voted yes. */
+/** Returns the node's shared ballot 0 state for transactions in which every participant voted yes. */
 function allYesOf(node: CommitNode, votes: Ballot["votes"]): Ballot {
   node.allYes ??= { ...NONE, votes };
   return node.allYes;
 }
 
-/** Phase 2a of ballot 0, of one instance. */
+/** Records one participant's vote (phase 2a of ballot 0). Accepts the votes once all have arrived. */
 export function takeVote(
   node: CommitNode,
   transaction: number,
@@ -46,28 +47,29 @@ export function takeVote(
   }
   const { votes } = ballot;
   if (ballot.promised > 0 || votes.has(participant)) return;
-  // Gathered, and not accepted yet: from the first record on they stay as they are.
+  // Mutating the map is safe, because it is not written to the log until it is complete.
   (votes as Map<NodeId, Vote>).set(participant, vote);
   if (votes.size < participants) return;
   const yes: NodeId[] = [];
   for (const [who, cast] of votes) if (cast === "yes") yes.push(who);
   const commits = yes.length === participants;
-  // Nearly all transactions end so: they share what is remembered of them.
+  // Nearly all transactions commit, so they share one object to save memory.
   if (commits) ballot = allYesOf(node, votes);
   write(node, { what: "ballot", transaction, ballot }, ctx.rules.isForced(variant, "ballot"), ctx);
-  // Faster Paxos Commit: the participants learn it from the acceptors themselves (§5).
+  // In Faster Paxos Commit, acceptors send phase 2b directly to the participants (§5).
   for (const to of variant === "faster-paxos" ? yes : [leader])
     ctx.send(to, { kind: "phase2b", transaction, ballot: 0, commits });
 }
 
-/** Of ballot 0 nobody has to promise anything, or asks for it. */
+/** Shared empty collections for ballot 0, which has no phase 1 and no inquirers. */
 const [NO_PROMISES, NOBODY]: [Count["promises"], Count["askers"]] = [new Map(), new Set()];
 
 export function phase2b(node: CommitNode, m: Said<"phase2b">, from: NodeId, ctx: Ctx): void {
   const { transaction, ballot, commits } = m;
   let count = node.counts.get(transaction);
   if (count === undefined) {
-    if (ballot > 0 || node.outcomes.has(transaction)) return; // of a ballot before a crash, or done
+    // The ballot predates a crash, or the outcome is already known.
+    if (ballot > 0 || node.outcomes.has(transaction)) return;
     count = { ballot: 0, promises: NO_PROMISES, accepted: new Set(), askers: NOBODY };
     node.counts.set(transaction, count);
   }
@@ -86,7 +88,7 @@ export function phase2b(node: CommitNode, m: Said<"phase2b">, from: NodeId, ctx:
     if (votes.get(to) !== "no") ctx.send(to, { kind: "decision", transaction, commits });
 }
 
-/** A participant is in doubt: this acceptor tells it, or leads a ballot that ends the transaction. */
+/** Handles an inquiry from an in-doubt participant. Sends the outcome if known, or else starts a ballot. */
 export function lead(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
   const outcome = node.outcomes.get(transaction);
   if (outcome !== undefined) {
@@ -105,7 +107,7 @@ export function lead(node: CommitNode, transaction: number, from: NodeId, ctx: C
   node.counts.set(transaction, count);
   node.seen.add(transaction);
   node.terminated++;
-  // The own promise is durable before anybody hears of the ballot: it is used once.
+  // Persist this node's promise before announcing the ballot, so that the number is never reused.
   promise(node, transaction, ballot, ctx.self, ctx);
   for (const to of members) if (to !== ctx.self) ctx.send(to, { kind: "phase1a", transaction, ballot });
 }

@@ -1,9 +1,11 @@
 /**
- * Atomic commit with one rule broken at a time.
+ * Atomic commit mutants, each of which breaks one rule.
  *
- * Sources: Mohan, Lindsay & Obermarck, TODS 1986, §2 to 4, for what is forced, acknowledged and presumed; Bernstein, Hadzilacos &
- * Goodman, 1987, §7.4, for who may answer whom; Gray & Lamport, TODS 2006, §4, for what acceptors owe one another. Heuristic
- * outcomes are what operators do to blocked participants (X/Open XA, §2.3).
+ * Sources:
+ * - Forced writes, acknowledgments, and presumptions: Mohan, Lindsay & Obermarck, TODS 1986, §2 to §4.
+ * - Cooperative termination: Bernstein, Hadzilacos & Goodman, 1987, §7.4.
+ * - Acceptor rules: Gray & Lamport, TODS 2006, §4.
+ * - Heuristic outcomes, which operators impose on blocked participants: X/Open XA, §2.3.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -27,13 +29,13 @@ function mutant(
   return { id, name, source, kind: "safety", nodes, settings, protocol };
 }
 
-/** All that is forced, but for one kind of record. */
+/** Returns a patch that stops forcing one kind of log record to disk. */
 const lazy = (one: Parameters<CommitRules["isForced"]>[1]): Partial<CommitRules> => ({
   isForced: (variant, what) => what !== one && commitRules.isForced(variant, what),
 });
 
 const [SOME_NO, SOME_READ] = [{ noVotes: 0.3 }, { readOnly: 0.5 }] as const;
-/** Two participants and three acceptors. */
+/** On five nodes, this gives two participants and three acceptors. */
 const ACCEPTORS = { variant: "paxos", toleratedFaults: 1 } as const;
 
 export const atomicCommitMutants: readonly Mutant[] = [

@@ -1,18 +1,23 @@
 /**
- * Atomic commit among plain participants with disks: two-phase commit and its presumptions, three-phase commit, Paxos Commit.
+ * Atomic commit among unreplicated participants with disks: two-phase commit (2PC) with its presumed-abort
+ * and presumed-commit variants, three-phase commit (3PC), and Paxos Commit.
  *
- * Source      Mohan, Lindsay & Obermarck, "Transaction Management in the R* Distributed Database Management System", TODS 11(4),
- *             1986, §2 to 4; Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; Gray & Lamport, "Consensus on Transaction
- *             Commit", TODS 31(1), 2006
- * Promises    atomicity: no participant commits what another aborts, or what one has not prepared; but for three-phase commit,
- *             which keeps to it only while silence means a crash: a partition breaks it
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a client that
- *             asks again begins another transaction
- * Leaves out  locks and data: whether a participant can commit is drawn; trees of participants; acceptors that forget
+ * Source      Mohan, Lindsay & Obermarck, "Transaction Management in the R* Distributed Database Management
+ *             System", TODS 11(4), 1986, §2 to §4; Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; Gray &
+ *             Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006
+ * Promises    Atomicity. No participant commits a transaction that another has aborted or has not prepared.
+ *             3PC guarantees this only if every timeout is due to a crash, so a partition can break it.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable. A client's retry is a new transaction.
+ * Leaves out  Locks and data (votes are random), trees of participants, and garbage collection at acceptors.
  *
- * A client asks any node, which coordinates its transaction among the others. With one coordinator for all, or acceptors, it asks a
- * participant, which prepares and begins the commit. Records are forced, or wait for the next forced one: a crash loses those. The
- * presumption says what it means that a node knows nothing of a transaction.
+ * By default, a client sends its transaction to any node, and that node coordinates it. With a single
+ * coordinator or with Paxos Commit, the client contacts a participant, which prepares and then requests the
+ * commit.
+ *
+ * A log record is either forced to disk or buffered until the next forced write. A crash loses buffered
+ * records. The variant's presumption determines the outcome of a transaction that the coordinator has no
+ * record of.
  */
 import { IdSet } from "../../../core/id-set.ts";
 import { counted } from "../../../simulation/own-measures.ts";
@@ -52,7 +57,7 @@ import {
 } from "./state.ts";
 import { askState, preCommit, state } from "./termination.ts";
 
-/** Of a coordinator that has never crashed. */
+/** Incarnation number of a coordinator that has never crashed. */
 const FIRST_INCARNATION = 1;
 
 function boot(ctx: Ctx, disk: Log | null): CommitNode {
@@ -63,7 +68,8 @@ function boot(ctx: Ctx, disk: Log | null): CommitNode {
     tail: [],
     isWatching: false,
     coordinators: new Group(coordinators),
-    // What participants take the coordinator's to be. Its own it goes by once that is durable.
+    // Participants assume the first incarnation. A single coordinator starts at 0 and adopts its incarnation
+    // number once that is durable.
     incarnation: isPaxos(settings) || isBySite(settings) || self !== coordinators[0] ? FIRST_INCARNATION : 0,
     clients: new Map(),
     doubts: new Map(),
@@ -123,7 +129,11 @@ function inquire(node: CommitNode, m: Said<"inquire">, from: NodeId, ctx: Ctx): 
 }
 
 /**
- * Atomic commit: the node that a client asks coordinates the transaction, the others are participants; Paxos Commit has acceptors after them.
+ * Atomic commit with two-phase commit, three-phase commit, or Paxos Commit, as selected by `variant`.
+ *
+ * By default, the node that receives a request coordinates the transaction, and the other nodes are
+ * participants. In Paxos Commit, the first nodes are participants and the next 2F + 1 are acceptors.
+ *
  * @example atomicCommit({ network: network.lan({ nodes: 6, rtt: ms(1) }), variant: "paxos", toleratedFaults: 1 }).settings.participants; // => 3
  */
 export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage, Log, CommitRules> = {

@@ -1,4 +1,4 @@
-/** The coordinator of a transaction in two-phase commit, its presumed variants, and three-phase commit. */
+/** The coordinator in two-phase commit, its presumed-abort and presumed-commit variants, and 3PC. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isDue } from "../../consensus/patience.ts";
 import {
@@ -13,12 +13,14 @@ import {
   write,
 } from "./state.ts";
 
-/** Looks before it asks again, at the least; the next time it gives up who has not voted. */
+/** Timeout checks before the first resend. At the second deadline, missing votes count as timed out. */
 const LEAST = 2;
 
 /**
- * The one coordinator starts. It writes that down even the first time: an empty disk does not show whether it had answered an inquiry, and a
- * transaction that was only begun is aborted after a crash.
+ * Starts the single coordinator under a new incarnation number.
+ *
+ * The number is persisted even on first boot. Otherwise, a coordinator that restarts with an empty disk could
+ * begin a transaction that it had already reported as aborted in reply to an inquiry.
  */
 export function start(node: CommitNode, ctx: Ctx): void {
   const isFirst = node.log.incarnation === 0;
@@ -27,7 +29,7 @@ export function start(node: CommitNode, ctx: Ctx): void {
   if (!isFirst) resume(node, node.log.incarnation, ctx);
 }
 
-/** After a crash: participants may ask again, and outcomes that some may not know are sent again. */
+/** Announces recovery, so that in-doubt participants inquire again, and resends unacknowledged decisions. */
 export function resume(node: CommitNode, incarnation: number, ctx: Ctx): void {
   ctx.broadcast({ kind: "recovered", incarnation });
   for (const [transaction, { commits, to }] of node.log.open) {
@@ -41,7 +43,7 @@ export function resume(node: CommitNode, incarnation: number, ctx: Ctx): void {
 export function begin(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx): void {
   const { transaction, operation, prepared, incarnation } = m;
   if (incarnation !== node.incarnation) {
-    // Sent before a crash, or by one that has not heard of it: it may have been begun, and aborted, already.
+    // The request is from an earlier incarnation, which may already have begun and aborted this transaction.
     ctx.barrier();
     ctx.send(from, { kind: "recovered", incarnation: node.log.incarnation });
     return;
@@ -105,16 +107,16 @@ export function preCommitted(node: CommitNode, m: Said<"preCommitted">, from: No
   if (round.waiting.size === 0) conclude(node, m.transaction, round, true, ctx);
 }
 
-/** The decision: written, and sent to all that have voted yes, or may have. */
+/** Logs the decision and sends it to every participant that voted yes or whose vote is missing. */
 function conclude(node: CommitNode, transaction: number, round: Round, commits: boolean, ctx: Ctx): void {
   const { variant } = ctx.settings;
   const to = participantsOf(ctx.self, ctx).filter((one) => (round.votes.get(one) ?? "yes") === "yes");
   const isAcknowledged = to.length > 0 && ctx.rules.isAcknowledged(variant, commits);
   const what = commits ? "committing" : "aborting";
-  // An abort stands in no log where the lack of a commit says as much.
+  // Only basic 2PC logs aborts. In the other variants, a missing commit record is enough.
   if (commits || variant === "two-phase")
     write(node, { what, transaction, to: isAcknowledged ? to : [] }, ctx.rules.isForced(variant, what), ctx);
-  // The client is answered once the decision is durable.
+  // Reply to the client once the decision is durable.
   if (isApart(ctx.settings)) ctx.send(ctx.self, { kind: "settledAlone", transaction, commits });
   for (const participant of to) ctx.send(participant, { kind: "decision", transaction, commits });
   if (!isAcknowledged) {
@@ -135,11 +137,11 @@ export function ack(node: CommitNode, { transaction }: Said<"ack">, from: NodeId
   write(node, { what: "end", transaction }, ctx.rules.isForced(ctx.settings.variant, "end"), ctx);
 }
 
-/** Answers a participant in doubt with the decision; without any trace of the transaction, with what that means. */
+/** Sends the decision to an in-doubt participant, or the presumed outcome if the transaction is unknown. */
 export function answerInquiry(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
   const round = node.rounds.get(transaction);
-  if (round === undefined) node.seen.add(transaction); // a late `begin` must not contradict the answer
-  // Three-phase commit presumes nothing: a coordinator that is up answers with what it has written.
+  if (round === undefined) node.seen.add(transaction); // A delayed `begin` must not contradict this reply.
+  // 3PC has no presumption. Its coordinator reports only the commits in its log.
   const presumed = ctx.rules.presumed(ctx.settings.variant) ?? (node.log.decided.has(transaction) || null);
   const commits = round === undefined ? presumed : round.commits;
   ctx.barrier();
@@ -149,7 +151,7 @@ export function answerInquiry(node: CommitNode, transaction: number, from: NodeI
     ctx.send(from, { kind: "state", transaction, state: "begun", recovered: false });
 }
 
-/** Asks again for what is missing, and gives up who does not vote. */
+/** Resends messages that got no reply, and times out participants that still do not respond. */
 export function lookAtRounds(node: CommitNode, ctx: Ctx): void {
   for (const [transaction, round] of node.rounds) {
     if (!isDue(++round.looks, LEAST)) continue;
@@ -158,7 +160,8 @@ export function lookAtRounds(node: CommitNode, ctx: Ctx): void {
     if (phase === "telling")
       for (const to of waiting) ctx.send(to, { kind: "decision", transaction, commits });
     else if (round.looks > LEAST) {
-      // Who is silent has crashed: in the last phase it will commit when it is back.
+      // Assume that silent participants have crashed. Abort during voting. Commit during 3PC's precommit
+      // phase, since they will commit when they recover.
       if (phase === "voting") countVote(node, transaction, round, ctx.self, "no", ctx, true);
       else conclude(node, transaction, round, true, ctx);
     } else if (phase === "preparing to commit")

@@ -1,4 +1,4 @@
-/** A participant learns the outcome of a transaction, or makes it. */
+/** Applies a transaction's outcome at a participant, and tracks the time spent in doubt. */
 import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { waitsSince } from "../../overdue.ts";
@@ -7,7 +7,7 @@ import { type CommitNode, type Ctx, type Doubt, type Said, write } from "./state
 export const isSettled = ({ log }: CommitNode, transaction: number): boolean =>
   log.committed.mayHave(transaction) || log.aborted.mayHave(transaction);
 
-/** The outcome is certain, whatever this node forgets. */
+/** Applies and logs an outcome that is final even if this node crashes before the record is durable. */
 export function settle(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   ctx.claim("outcome", transaction, commits ? 1 : 0);
   endDoubt(node, transaction, commits, ctx);
@@ -16,7 +16,7 @@ export function settle(node: CommitNode, transaction: number, commits: boolean, 
   write(node, { what, transaction }, ctx.rules.isForced(ctx.settings.variant, what), ctx);
 }
 
-/** The participant makes the outcome itself, mostly before it has voted: nobody is told before that is durable. */
+/** Decides an outcome unilaterally, usually before voting. It is announced only once it is durable. */
 export function settleAlone(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   endDoubt(node, transaction, commits, ctx);
   const forced = ctx.rules.isForced(ctx.settings.variant, "alone");
@@ -44,10 +44,10 @@ function endDoubt(node: CommitNode, transaction: number, commits: boolean, ctx: 
   node.secondsBlocked += seconds;
 }
 
-/** Whether a participant has asked for the outcome of its vote, and had to ask again. */
+/** Returns whether a participant that voted yes has inquired about the outcome at least twice. */
 const isBlocked = ({ standing, asked }: Doubt): boolean => standing !== "begun" && asked >= 2;
 
-/** What a node has counted; a participant that is blocked counts as long as it is. */
+/** Returns the node's counters, including the waits of transactions that are still blocked. */
 export function countsOf(node: CommitNode, at?: CountedAt<unknown>): Counts {
   const { committed, refused, forcedWrites, lazyWrites } = node;
   const since = [...node.doubts.values()].flatMap((doubt) => (isBlocked(doubt) ? [doubt.since] : []));
@@ -64,7 +64,7 @@ export function countsOf(node: CommitNode, at?: CountedAt<unknown>): Counts {
   };
 }
 
-/** Answers the client that asked this node for the transaction, if one did. */
+/** Replies to the transaction's client, if the client sent its request to this node. */
 function answerClient(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   const operation = node.clients.get(transaction);
   if (operation === undefined) return;

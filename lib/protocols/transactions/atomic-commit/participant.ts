@@ -1,4 +1,4 @@
-/** A participant of atomic commit: it votes, keeps its word, and asks when it hears nothing. */
+/** The atomic commit participant: voting, applying decisions, and inquiring about in-doubt transactions. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isDue } from "../../consensus/patience.ts";
 import { lotsOf } from "../../lots.ts";
@@ -20,10 +20,10 @@ import {
 } from "./state.ts";
 import { askStates, terminate } from "./termination.ts";
 
-/** Looks before a participant asks, at the least. */
+/** Timeout checks before a participant first inquires about an outcome. */
 const LEAST = 2;
 
-/** What a participant can vote: the same however often it is asked. */
+/** Samples this participant's vote. Repeated calls for a transaction use the same random numbers. */
 function drawVote(node: CommitNode, transaction: number, ctx: Ctx): Vote {
   const { noVotes, readOnly } = ctx.settings;
   if (noVotes === 0 && readOnly === 0) return "yes";
@@ -36,7 +36,9 @@ function doubtOf(standing: Doubt["standing"], leader: NodeId, ctx: Ctx, recovere
   return { standing, leader, since: ctx.localTime(), looks: 0, asked: 0, recovered, states: null };
 }
 
-/** After a crash: what was promised is asked after. */
+/**
+ * Restores in-doubt transactions from the log after a crash, and starts the timer that inquires about them.
+ */
 export function recoverDoubts(node: CommitNode, ctx: Ctx): void {
   for (const [transaction, { standing, leader }] of node.log.inDoubt)
     node.doubts.set(transaction, doubtOf(standing, leader, ctx, true));
@@ -50,7 +52,7 @@ function becomePrepared(node: CommitNode, transaction: number, leader: NodeId, c
   watch(node, ctx);
 }
 
-/** The acceptors of ballot 0: as many as make a quorum, the leader first. */
+/** Returns the F + 1 acceptors that receive votes in ballot 0, starting with the leader. */
 function firstAcceptors(leader: NodeId, ctx: Ctx): NodeId[] {
   const all = coordinatorsOf(ctx.settings);
   const first = all.indexOf(leader);
@@ -58,13 +60,15 @@ function firstAcceptors(leader: NodeId, ctx: Ctx): NodeId[] {
   return Array.from({ length: needed }, (_, i) => all[(first + i) % all.length]);
 }
 
-/** A client's transaction: this node coordinates it, or is a participant that asks for the commit. */
+/**
+ * Starts a client's transaction, either as its coordinator or as the participant that requests the commit.
+ */
 export function request(node: CommitNode, operation: Operation, ctx: Ctx): void {
   const { settings, self } = ctx;
   const { id: transaction, kind } = operation;
   if (!isBySite(settings) && self >= settings.participants) ctx.refuse(operation, 0);
   else if (kind === "read")
-    ctx.reply(operation, -1); // concerns no other node
+    ctx.reply(operation, -1); // A read involves no other node.
   else if (!node.clients.has(transaction) && !isSettled(node, transaction)) {
     node.clients.set(transaction, operation);
     if (isApart(settings)) {
@@ -79,7 +83,8 @@ function askToCommit(node: CommitNode, operation: Operation, ctx: Ctx): void {
   const { settings } = ctx;
   const { id: transaction } = operation;
   const leader = isBySite(settings) ? ctx.self : node.coordinators.to;
-  // Presumed commit: the coordinator knows of all participants before any is prepared (Mohan et al. 1986, §4).
+  // In presumed commit, the coordinator must log the participants before any of them prepares (Mohan et al.
+  // 1986, §4).
   const prepared = settings.variant !== "presumed-commit";
   if (prepared) becomePrepared(node, transaction, leader, ctx);
   else {
@@ -117,13 +122,16 @@ export function decision(node: CommitNode, m: Said<"decision">, from: NodeId, ct
   ctx.send(from, { kind: "ack", transaction });
 }
 
-/** Another participant is in doubt: it is told the outcome, and who has not voted yet makes one. */
+/**
+ * Cooperative termination: sends the outcome to an in-doubt peer. If this participant has not voted yet, it
+ * aborts the transaction first.
+ */
 export function answerDoubt(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
   if (!isSettled(node, transaction)) {
     if (node.doubts.has(transaction) || !ctx.rules.mayAbortFor(ctx.settings)) return;
     settleAlone(node, transaction, false, ctx);
   }
-  ctx.barrier(); // an abort of its own making may be on its way to the disk
+  ctx.barrier(); // A unilateral abort may not be durable yet.
   ctx.send(from, {
     kind: "decision",
     transaction,
@@ -132,7 +140,7 @@ export function answerDoubt(node: CommitNode, transaction: number, from: NodeId,
   });
 }
 
-/** A coordinator is back. */
+/** Handles a coordinator's recovery by inquiring about its in-doubt transactions. */
 export function recovered(node: CommitNode, m: Said<"recovered">, from: NodeId, ctx: Ctx): void {
   node.incarnation = Math.max(node.incarnation, m.incarnation);
   ctx.barrier();
@@ -140,7 +148,7 @@ export function recovered(node: CommitNode, m: Said<"recovered">, from: NodeId, 
     if (standing !== "begun" && leader === from) ctx.send(from, { kind: "inquire", transaction, leader });
 }
 
-/** Asks after what has been in doubt for long. */
+/** Inquires about transactions that have been in doubt for too long. */
 export function lookAtDoubts(node: CommitNode, ctx: Ctx): void {
   const { settings, rules } = ctx;
   let hasTurned = false;
@@ -153,7 +161,7 @@ export function lookAtDoubts(node: CommitNode, ctx: Ctx): void {
       continue;
     }
     doubt.asked++;
-    // Any acceptor can end it: the next one is tried.
+    // Any acceptor can finish the transaction, so try the next one.
     if (isPaxos(settings) && !hasTurned) node.coordinators.turn();
     hasTurned = true;
     ask(node, transaction, doubt, ctx);

@@ -1,36 +1,51 @@
-/** What atomicity rests on: who writes what before it says what, what silence means, and what may be decided. */
+/** The decisions that atomicity depends on. Mutants override them one at a time. */
 import type { Ballot, LogRecord, Settings, Standing, Variant, Vote } from "./state.ts";
 
 export interface CommitRules {
-  /** The outcome once the votes allow one, null before. Silence has no vote: who is given up is none of `votes`. */
+  /**
+   * Returns true to commit, false to abort, or null to keep waiting. `votes` holds only the votes received,
+   * even after a timeout.
+   */
   decide(votes: readonly Vote[], participants: number, givenUp: boolean): boolean | null;
-  /** Whether a record is forced: durable before anything else is said. `alone`: an outcome that a participant makes by itself. */
+  /**
+   * Returns whether a record must be durable before later messages are sent. `alone` is a participant's
+   * unilateral decision.
+   */
   isForced(variant: Variant, what: LogRecord["what"] | "alone"): boolean;
-  /** Whether the participants acknowledge an outcome, which the coordinator remembers until then. */
+  /**
+   * Returns whether participants acknowledge this outcome. If so, the coordinator keeps it until all have.
+   */
   isAcknowledged(variant: Variant, commits: boolean): boolean;
-  /** The outcome of a transaction that the coordinator knows nothing of; null: it does not say. */
+  /**
+   * Returns the outcome presumed for a transaction that the coordinator has no record of, or null if none.
+   */
   presumed(variant: Variant): boolean | null;
-  /** What a participant that has voted yes does by itself when it hears nothing; null: it waits. */
+  /**
+   * Returns the heuristic outcome that a prepared participant picks on a timeout, or null to keep waiting.
+   */
   heuristic(): boolean | null;
-  /** Whether who has not voted may abort for one that asks; it must not have forgotten that it has. */
+  /**
+   * Returns whether a participant with no record of a vote may abort when a peer inquires. This is unsafe
+   * with read-only votes, which leave no record.
+   */
   mayAbortFor(settings: Settings): boolean;
-  /** Paxos: the acceptors that any two of whose groups meet. */
+  /** Returns the Paxos quorum size. Any two quorums must intersect. */
   quorum(toleratedFaults: number): number;
   mayPromise(ballot: number, promised: number): boolean;
   mayAccept(ballot: number, promised: number): boolean;
-  /** What a new ballot must propose after what a quorum has accepted. */
+  /** Returns the outcome that a new ballot must propose, given a quorum's phase 1b replies. */
   proposed(found: readonly Ballot[], participants: number): boolean;
-  /** Three-phase commit: what a new coordinator does among those that have answered it. */
+  /** Returns the action of a 3PC backup coordinator, given the states of the participants that replied. */
   terminate(standings: readonly Standing[]): "commit" | "abort" | "preCommit";
 }
 
-/** Mohan, Lindsay and Obermarck 1986, §2 to §4: what each of their variants need not force. */
+/** Records that each variant need not force to disk (Mohan, Lindsay and Obermarck 1986, §2 to §4). */
 const LAZY: Readonly<Record<Variant, readonly string[]>> = {
   "two-phase": [],
   "presumed-abort": ["aborted"],
   "presumed-commit": ["committed"],
   "three-phase": ["committed", "aborted"],
-  // Acceptors remember the outcome for everybody.
+  // The acceptors store the outcome on behalf of the participants.
   paxos: ["committed", "aborted"],
   "faster-paxos": ["committed", "aborted"],
 };
@@ -52,7 +67,8 @@ export const commitRules: CommitRules = {
   proposed(found, participants) {
     const last = found.reduce((a, b) => (b.accepted > a.accepted ? b : a));
     if (last.outcome !== null) return last.outcome;
-    // An instance of which nobody has accepted anything is proposed to abort (Gray and Lamport 2006, §4).
+    // Abort unless every participant's yes vote was accepted by some acceptor in the quorum (Gray and Lamport
+    // 2006, §4).
     const yes = new Set(
       found.flatMap(({ votes }) => [...votes].flatMap(([who, vote]) => (vote === "yes" ? [who] : []))),
     );
@@ -62,7 +78,7 @@ export const commitRules: CommitRules = {
     if (standings.includes("committed")) return "commit";
     if (standings.includes("aborted")) return "abort";
     if (!standings.includes("preCommitted")) return "abort";
-    // Whoever fails next must leave nobody that could think otherwise.
+    // Commit only once all are precommitted. Otherwise, the next backup coordinator could still abort.
     return standings.every((standing) => standing === "preCommitted") ? "commit" : "preCommit";
   },
 };

@@ -1,4 +1,4 @@
-/** Atomic commit among plain participants: its settings, what is sent, written and kept. */
+/** Settings, messages, log records, and node state for atomic commit. */
 import { DomainError } from "../../../core/errors.ts";
 import { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -63,26 +63,26 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 export type Variant = Settings["variant"];
 
-/** Of one transaction, by the id of the client's operation. */
+/** Identifies a transaction by the ID of the client's operation. */
 interface OfTransaction {
   readonly transaction: number;
 }
 
 export type Vote = "yes" | "no" | "read";
 
-/** What an acceptor holds of a transaction: the votes of ballot 0, or what a later ballot had it accept. */
+/** An acceptor's state for one transaction: the votes of ballot 0, or the outcome of a later ballot. */
 export interface Ballot {
-  /** No lower ballot is accepted any more. */
+  /** Highest ballot promised. The acceptor rejects lower ballots. */
   promised: number;
-  /** The ballot in which `outcome` was accepted; 0 while there are only votes. */
+  /** The ballot in which `outcome` was accepted, or 0 if there are only votes. */
   accepted: number;
   outcome: boolean | null;
-  /** By participant. */
+  /** Votes by participant. */
   votes: ReadonlyMap<number, Vote>;
 }
 
 export type CommitMessage =
-  /** A participant wants to commit (BeginCommit); mostly it is prepared, and this is its vote as well. */
+  /** Requests a commit (BeginCommit in Gray and Lamport). If `prepared`, it is also the sender's yes vote. */
   | (OfTransaction & {
       readonly kind: "begin";
       readonly operation: Operation;
@@ -90,68 +90,68 @@ export type CommitMessage =
       readonly incarnation: number;
     })
   | (OfTransaction & { readonly kind: "prepare"; readonly operation: Operation; readonly leader: NodeId })
-  /** Repeated, it asks for the decision. To acceptors it is phase 2a of ballot 0. */
+  /** A late yes vote also acts as an inquiry. In Paxos Commit, a vote is phase 2a of ballot 0. */
   | (OfTransaction & { readonly kind: "vote"; readonly vote: Vote; readonly leader: NodeId })
-  /** `secondHand`: from another participant, and not from who coordinates it. */
+  /** `secondHand` is set if the sender is another participant rather than the coordinator. */
   | (OfTransaction & { readonly kind: "decision"; readonly commits: boolean; readonly secondHand?: true })
   | (OfTransaction & { readonly kind: "ack" })
-  /** The coordinator has crashed since: what was begun before is not begun any more. */
+  /** Announces that the coordinator has restarted. It rejects `begin` messages of earlier incarnations. */
   | { readonly kind: "recovered"; readonly incarnation: number }
-  /** To itself: an outcome that it has decided is durable. */
+  /** Sent by a node to itself, and delivered once the outcome that it decided is durable. */
   | (OfTransaction & { readonly kind: "settledAlone"; readonly commits: boolean })
-  /** A participant in doubt asks the coordinator, its leader, or another participant. */
+  /** An in-doubt participant's query for the outcome, sent to the coordinator (`leader`) or to a peer. */
   | (OfTransaction & { readonly kind: "inquire"; readonly leader: NodeId })
-  // Three-phase commit, and its termination protocol.
+  // Three-phase commit and its termination protocol.
   | (OfTransaction & { readonly kind: "preCommit" })
   | (OfTransaction & { readonly kind: "preCommitted" })
   | (OfTransaction & { readonly kind: "askState" })
   | (OfTransaction & { readonly kind: "state"; readonly state: Standing; readonly recovered: boolean })
-  // Paxos Commit: its names for messages are Paxos's.
+  // Paxos Commit.
   | (OfTransaction & { readonly kind: "phase1a"; readonly ballot: number })
   | (OfTransaction & { readonly kind: "phase1b"; readonly ballot: number; readonly found: Ballot })
   | (OfTransaction & { readonly kind: "phase2a"; readonly ballot: number; readonly commits: boolean })
   | (OfTransaction & { readonly kind: "phase2b"; readonly ballot: number; readonly commits: boolean });
 
-/** What a message of some kind says. */
+/** The message type with the given `kind`. */
 export type Said<Kind extends CommitMessage["kind"]> = Extract<CommitMessage, { kind: Kind }>;
 
 export type Ctx = Context<Settings, CommitMessage, CommitRules>;
 
-/** Where a participant is with a transaction. */
+/** A transaction's state at a participant. */
 export type Standing = "begun" | "prepared" | "preCommitted" | "committed" | "aborted";
 
-/** What a log is told. A coordinator's `collecting`, `committing` and `aborting` name the participants that must hear the outcome. */
+/** A log record. In a coordinator's records, `to` lists the participants that must learn the outcome. */
 export type LogRecord = OfTransaction &
   (
     | { readonly what: "prepared" | "preCommitted"; readonly leader: NodeId }
     | { readonly what: "committed" | "aborted" | "end" }
     | { readonly what: "collecting" | "committing" | "aborting"; readonly to: readonly NodeId[] }
     | { readonly what: "ballot"; readonly ballot: Ballot }
-    /** The transaction's number is the coordinator's incarnation. */
+    /** In this record, `transaction` holds the coordinator's incarnation number. */
     | { readonly what: "incarnation" }
   );
 
-/** Records that reach the disk together: one that is forced, and before it those that were not. */
+/** One disk write: a forced record, preceded by any buffered records. */
 export interface Forced {
   readonly records: readonly LogRecord[];
 }
 
-/** What a log says of a vote of yes without an outcome. */
+/** The logged state of a transaction with a yes vote and no outcome yet. */
 export interface Promised {
   readonly standing: "prepared" | "preCommitted";
-  /** The node that coordinates it. */
+  /** The transaction's coordinator. */
   readonly leader: NodeId;
 }
 
-/** What a log comes to. */
+/** The state obtained by replaying a node's log. */
 export interface Log {
   incarnation: number;
   readonly inDoubt: Map<number, Promised>;
   readonly committed: IdSet;
   readonly aborted: IdSet;
-  /** The coordinator's, of transactions that have not ended. */
+  /** Transactions that this node coordinates and that have no end record yet. */
   readonly open: Map<number, { readonly commits: boolean; readonly to: readonly NodeId[] }>;
-  /** Transactions that this node has coordinated and committed. */
+  /** Transactions that this node committed as coordinator. */
   readonly decided: IdSet;
   readonly ballots: Map<number, Ballot>;
 }
@@ -166,7 +166,7 @@ export const emptyLog = (): Log => ({
   ballots: new Map(),
 });
 
-/** Takes a record in; also what a node does to what it knows when it writes one. */
+/** Applies a record to a log, either the in-memory copy or the one on disk. */
 export function enter(log: Log, record: LogRecord): void {
   const { transaction } = record;
   if ("ballot" in record) log.ballots.set(transaction, record.ballot);
@@ -183,65 +183,65 @@ export function enter(log: Log, record: LogRecord): void {
     log.inDoubt.set(transaction, { standing: record.what, leader: record.leader });
 }
 
-/** A participant's transaction without an outcome. */
+/** A transaction whose outcome this participant does not know yet. */
 export interface Doubt {
   standing: "begun" | "prepared" | "preCommitted";
   readonly leader: NodeId;
-  /** When the vote was cast, by the own clock. */
+  /** Local time of the vote, in seconds. */
   since: number;
-  /** Looks since then, and how often it has asked for the outcome. */
+  /** Timeout checks since the vote. The next field counts the inquiries sent. */
   looks: number;
   asked: number;
-  /** It was found in the log after a crash. */
+  /** True if the transaction was restored from the log after a crash. */
   readonly recovered: boolean;
-  /** What others have said of theirs, since they were asked: three-phase commit's termination. */
+  /** States reported by peers during 3PC termination. Null if no query is in progress. */
   states: Map<NodeId, Said<"state">> | null;
 }
 
-/** A coordinator's transaction that has not ended. */
+/** The coordinator's state for an unfinished transaction. */
 export interface Round {
   readonly operation: Operation | null;
   phase: "voting" | "preparing to commit" | "telling";
   readonly votes: Map<NodeId, Vote>;
-  /** Whose answer is awaited in a later phase. */
+  /** Participants that have not yet acknowledged the precommit or the decision. */
   readonly waiting: Set<NodeId>;
   commits: boolean;
   looks: number;
 }
 
-/** A ballot that this node has begun, or ballot 0, whose outcome it counts. */
+/** The replies to a ballot that this node started, or to ballot 0. */
 export interface Count {
   ballot: number;
   readonly promises: Map<NodeId, Ballot>;
   readonly accepted: Set<NodeId>;
-  /** Who has asked since it began: asked by one of them again it has failed. */
+  /** Participants that have inquired during this ballot. A repeat inquiry starts a new ballot. */
   readonly askers: Set<NodeId>;
 }
 
-/** A node: a participant, a coordinator or acceptor, or both. */
+/** A node's state. A node can be a participant, a coordinator or acceptor, or both. */
 export interface CommitNode {
   readonly log: Log;
-  /** Written, and not forced yet: a crash loses it. */
+  /** Records that are buffered until the next forced write. A crash loses them. */
   tail: LogRecord[];
   isWatching: boolean;
-  // ---- a participant's
+  // Participant state.
   readonly coordinators: Group;
   incarnation: number;
   readonly clients: Map<number, Operation>;
   readonly doubts: Map<number, Doubt>;
-  /** Commits it was told of without being prepared for them. */
+  /** Number of commit decisions received for transactions that were not prepared here. Must stay 0. */
   unprepared: number;
-  // ---- a coordinator's
-  /** Begun or answered for since it started: a late `begin` begins nothing again. */
+  // Coordinator state.
+  /** Transactions begun or inquired about since boot. A delayed `begin` for one of them is ignored. */
   readonly seen: IdSet;
   readonly rounds: Map<number, Round>;
   leads: boolean;
-  // ---- an acceptor's
+  // Acceptor state.
   readonly counts: Map<number, Count>;
   readonly outcomes: Map<number, boolean>;
-  /** What it holds of a transaction that everybody has voted yes on. */
+  /** Ballot state shared by all transactions in which every participant voted yes. */
   allYes: Ballot | null;
-  // What has happened, for measures and `sometimes`.
+  // Counters for metrics and `sometimes` conditions.
   committed: number;
   refused: number;
   resolved: number;
@@ -257,13 +257,13 @@ export interface CommitNode {
 export const isPaxos = ({ variant }: Pick<Settings, "variant">): boolean =>
   variant === "paxos" || variant === "faster-paxos";
 
-/** Whether each transaction is coordinated by the site where it began. */
+/** Returns whether each transaction is coordinated by the node that received it. */
 export const isBySite = ({ coordinator }: Pick<Settings, "coordinator">): boolean => coordinator === "site";
 
-/** Whether that site is no participant: it answers its client when it has decided. */
+/** Returns whether the node that receives a transaction coordinates it without being a participant. */
 export const isApart = (settings: Settings): boolean => isBySite(settings) && !settings.colocated;
 
-/** The participants of a transaction that `leader` coordinates. */
+/** Returns the participants of a transaction that `leader` coordinates. */
 export function participantsOf(
   leader: NodeId,
   { settings, nodes }: Pick<Ctx, "settings" | "nodes">,
@@ -272,13 +272,15 @@ export function participantsOf(
   return Array.from({ length: settings.participants }, (_, i) => (first + i) % nodes);
 }
 
-/** The one coordinator, or the acceptors. */
+/** Returns the single coordinator or, in Paxos Commit, the acceptors. */
 export function coordinatorsOf({ participants, toleratedFaults, colocated }: Settings): NodeId[] {
   const first = colocated ? 0 : participants;
   return Array.from({ length: 2 * toleratedFaults + 1 }, (_, i) => first + i);
 }
 
-/** Writes a record; forced, what is sent afterwards waits until it is durable, with all that was written before. */
+/**
+ * Appends a record to the log. If `forced`, later sends wait until it and all earlier records are durable.
+ */
 export function write(node: CommitNode, record: LogRecord, forced: boolean, ctx: Ctx): void {
   enter(node.log, record);
   node.tail.push(record);
@@ -291,20 +293,21 @@ export function write(node: CommitNode, record: LogRecord, forced: boolean, ctx:
   node.tail = [];
 }
 
-/** Sees to it that what is open is looked after. */
+/** Starts the timeout timer unless it is already running. */
 export function watch(node: CommitNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;
   ctx.setTimer("unanswered", ctx.settings.patience, "adaptive");
 }
 
-/** Fills what follows from the system. */
+/** Resolves the defaults that depend on the system. */
 export function derive(settings: Settings, { nodes, longestRtt, write }: SystemFacts): Settings {
   const others = settings.colocated ? 0 : 2 * settings.toleratedFaults + 1;
   return {
     ...settings,
     coordinator: isPaxos(settings) ? "one" : settings.coordinator,
-    // Acceptors can tell whatever a participant could, and three-phase commit asks the others anyway.
+    // `cooperative` has no effect in Paxos Commit, where acceptors know the outcome, or in 3PC, which always
+    // queries the peers.
     cooperative: settings.cooperative || isPaxos(settings) || settings.variant === "three-phase",
     participants: settings.participants || Math.max(0, nodes - others),
     patience: settings.patience || Math.max(0.1, 5 * longestRtt + 10 * write),

@@ -1,8 +1,9 @@
 /**
- * Three-phase commit's termination: participants end a transaction whose coordinator is silent.
+ * The termination protocol of three-phase commit, which participants run when the coordinator is silent
+ * (Skeen, "Nonblocking Commit Protocols", SIGMOD 1981, §5 and §6).
  *
- * Skeen, "Nonblocking Commit Protocols", SIGMOD 1981, §5 and 6. The lowest-numbered participant that is up coordinates. All of
- * it rests on silence meaning a crash: under a partition two such coordinators end one transaction in two ways.
+ * The lowest-numbered live participant acts as backup coordinator. The protocol assumes that a silent node
+ * has crashed. During a partition, two backup coordinators can therefore reach opposite outcomes.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSettled, settle, settleAlone } from "./outcome.ts";
@@ -17,7 +18,7 @@ export function askStates(transaction: number, doubt: Doubt, ctx: Ctx): void {
   for (const other of others(doubt, ctx)) ctx.send(other, { kind: "askState", transaction });
 }
 
-/** Tells where it is; who has not voted aborts, and then nobody can commit. */
+/** Reports this participant's state. If it has not voted, it aborts first, which rules out a commit. */
 export function askState(node: CommitNode, { transaction }: Said<"askState">, from: NodeId, ctx: Ctx): void {
   const doubt = node.doubts.get(transaction);
   if (doubt === undefined && !isSettled(node, transaction)) settleAlone(node, transaction, false, ctx);
@@ -45,24 +46,25 @@ function becomePreCommitted(node: CommitNode, transaction: number, doubt: Doubt,
   write(node, { what: "preCommitted", transaction, leader: doubt.leader }, forced, ctx);
 }
 
-/** Who was asked has had time to answer. */
+/** Applies the termination rule to the states that peers reported before the timeout. */
 export function terminate(node: CommitNode, transaction: number, doubt: Doubt, ctx: Ctx): void {
   const { states, standing } = doubt;
   doubt.states = null;
-  if (states === null || states.has(doubt.leader)) return; // the coordinator is there, and will decide
-  // A node that was down does not know what was done meanwhile: it counts once none is missing, a coordinator that answers clients included.
+  if (states === null || states.has(doubt.leader)) return; // The coordinator is alive and will decide.
+  // A recovered node may have missed a decision while it was down. Trust its state only if all participants
+  // replied and no separate coordinator could have replied to the client.
   const isWhole = states.size === ctx.settings.participants - 1 && !isApart(ctx.settings);
   const told = [...states].filter(([, { state, recovered }]) => isWhole || !recovered || isOutcome(state));
   const known = told.find(([, { state }]) => isOutcome(state));
   if (known === undefined) {
     if (doubt.recovered && !isWhole) return;
-    if (told.some(([other]) => other < ctx.self)) return; // that one coordinates
+    if (told.some(([other]) => other < ctx.self)) return; // A lower-numbered node is the backup coordinator.
   }
   const action = ctx.rules.terminate([standing, ...told.map(([, { state }]) => state)]);
   if (action === "preCommit") {
     if (standing === "prepared") becomePreCommitted(node, transaction, doubt, ctx);
     for (const [other] of told) ctx.send(other, { kind: "preCommit", transaction });
-    return; // and commits when it has asked again
+    return; // Commit after the next round of state queries.
   }
   node.terminated++;
   settle(node, transaction, action === "commit", ctx);

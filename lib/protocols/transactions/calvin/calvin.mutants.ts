@@ -1,8 +1,8 @@
 /**
- * Calvin with one rule broken at a time.
+ * Calvin mutants, each of which breaks one rule.
  *
- * Source: Thomson et al., SIGMOD 2012: §3.1 for the order of epochs and the log of the inputs, §3.2 for locks in that order, §5 for how
- * long inputs are kept.
+ * Source: Thomson et al., SIGMOD 2012, §3.1 (epoch order and input logging), §3.2 (deterministic locking),
+ * and §5 (input retention).
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

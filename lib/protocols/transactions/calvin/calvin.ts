@@ -1,17 +1,20 @@
 /**
- * Calvin: transactions whose order is agreed on before any of them begins.
+ * Calvin: deterministic transactions, which are ordered before they execute.
  *
- * Source      Thomson, Diamond, Weng, Ren, Shao & Abadi, "Calvin: Fast Distributed Transactions for Partitioned Database Systems",
- *             SIGMOD 2012, §3
- * Promises    transactions are all or nothing, serializable in the order of time, and never aborted for others
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; keys are
- *             known before a transaction begins
- * Leaves out  replicas of the nodes: while one is down, all wait for it; transactions that must read to know their keys (§3.2.1);
- *             data on slow disks (§4)
+ * Source      Thomson, Diamond, Weng, Ren, Shao & Abadi, "Calvin: Fast Distributed Transactions for
+ *             Partitioned Database Systems", SIGMOD 2012, §3
+ * Promises    Transactions are atomic and strictly serializable. Conflicts never cause aborts.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable. A transaction's keys are known in advance.
+ * Leaves out  Replication (all nodes stall while one is down), dependent transactions that must read to find
+ *             their keys (§3.2.1), and disk-resident data (§4).
  *
- * Every node gathers requests for an epoch, writes them down and tells all servers. Once a server knows the requests of all nodes, it
- * locks keys in their order, so there is no deadlock. Servers tell those that write what they have read, and each of these comes to the same
- * result: no vote is needed. An epoch's record also has what was executed since the last one, so that little is done again after a crash.
+ * Each node batches requests for one epoch, logs the batch, and sends it to the servers. Once a server has
+ * every node's batch, it acquires locks in the global order, which prevents deadlock. Servers send their
+ * local reads to the servers that write. Each writer computes the same result, so no commit vote is needed.
+ *
+ * An epoch's log record also lists the transactions executed since the previous record, which keeps replay
+ * after a crash short.
  */
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { lockWaitMeasures } from "../../measure-shapes.ts";
@@ -63,8 +66,9 @@ function boot(ctx: Ctx, disk: CalvinLog | null): CalvinNode {
 }
 
 /**
- * Calvin's transactions: nodes agree on their order first, so that no transaction aborts because of another; the
- * first nodes keep the keys.
+ * Calvin, a deterministic transaction protocol in which conflicts never cause aborts. Nodes agree on the
+ * order of transactions before executing them. The first `servers` nodes store the keys.
+ *
  * @example calvin({ network: network.lan({ nodes: 4, rtt: ms(1) }), epoch: ms(5) }).settings.servers; // => 4
  */
 export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, CalvinLog, CalvinRules> = {

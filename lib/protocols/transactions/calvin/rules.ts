@@ -1,15 +1,19 @@
-/** What it rests on that all servers come to the same state. */
+/** The decisions that keep execution deterministic across servers. Mutants override them one at a time. */
 
 export interface CalvinRules {
-  /** The last epoch whose requests are all known, by the last one heard of from each node. */
+  /**
+   * Returns the last epoch for which all batches have arrived, given the last epoch received from each node.
+   */
   complete(heard: readonly number[]): number;
-  /** Below 0 where the first of two places comes first. */
+  /** Compares two positions in the global order. Negative if `a` comes first. */
   compare(a: number, b: number): number;
-  /** Whether a node's requests are durable before another hears of them. */
+  /** Returns whether a node persists its batch before sending it. */
   isForced(): boolean;
-  /** Whether a step that only reads locks its key too. */
+  /** Returns whether reads acquire locks. */
   locksReads(): boolean;
-  /** The last epoch that nobody will ask about any more, by the last one that each node is done with. */
+  /**
+   * Returns the last epoch that can be garbage-collected, given the last epoch that each node has finished.
+   */
   settled(done: readonly number[]): number;
 }
 

@@ -1,4 +1,4 @@
-/** Calvin's scheduler, one at every server: locks in the order of places, reads that are shared, and execution. */
+/** Calvin's scheduler, which runs on each server. It locks keys in order, exchanges reads, and executes. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { serverOf } from "../stores.ts";
 import {
@@ -15,7 +15,7 @@ import {
   UNREAD,
 } from "./state.ts";
 
-/** Takes in the epochs of which all nodes' requests are known. */
+/** Schedules the transactions of every epoch for which all batches have arrived. */
 export function schedule(node: CalvinNode, ctx: Ctx): void {
   const { inputs, log } = node;
   const complete = ctx.rules.complete(inputs.map(({ epoch }) => epoch));
@@ -23,18 +23,20 @@ export function schedule(node: CalvinNode, ctx: Ctx): void {
   node.scheduled = complete;
   const next: Transaction[] = [];
   for (const { transactions } of inputs) {
-    // They are in order, and mostly all are next.
+    // The list is sorted and usually all of it is ready, so scan from the end.
     let end = transactions.length;
     while (end > 0 && epochOf(transactions[end - 1].place, ctx.nodes) > complete) end--;
     next.push(...transactions.splice(0, end));
   }
   next.sort((a, b) => ctx.rules.compare(a.place, b.place));
-  // Some may have been executed before a crash.
+  // Skip transactions that were executed before a crash.
   for (const transaction of next) if (!log.executed.has(transaction.place)) lock(node, transaction, ctx);
   for (const place of node.early.keys()) if (epochOf(place, ctx.nodes) <= complete) node.early.delete(place);
 }
 
-/** Asks for all locks at once. As everybody does so in one order, nobody waits in a circle. */
+/**
+ * Requests all of a transaction's local locks at once. All servers lock in one order, so none can deadlock.
+ */
 function lock(node: CalvinNode, { place, steps, writers }: Transaction, ctx: Ctx): void {
   const { locks, early } = node;
   const active: Active = {
@@ -61,7 +63,7 @@ function lock(node: CalvinNode, { place, steps, writers }: Transaction, ctx: Ctx
   if (active.locksLeft === 0) proceed(node, [active], ctx);
 }
 
-/** Those that have all their locks read, and then those that this one's end lets go on. */
+/** Runs transactions that hold all their locks, and then any that their completion unblocks. */
 function proceed(node: CalvinNode, ready: Active[], ctx: Ctx): void {
   for (const active of ready) {
     read(node, active, ctx);
@@ -69,7 +71,7 @@ function proceed(node: CalvinNode, ready: Active[], ctx: Ctx): void {
   }
 }
 
-/** Reads what is here, for those who write; for the client's node where nobody does. */
+/** Reads the local keys and sends the values to the writers or, if there are none, to the sequencer. */
 function read(node: CalvinNode, active: Active, ctx: Ctx): void {
   const { place, steps, writers } = active;
   const { self, settings } = ctx;
@@ -82,7 +84,10 @@ function read(node: CalvinNode, active: Active, ctx: Ctx): void {
   for (const other of writers) if (other !== self) ctx.send(other, { kind: "reads", place, reads });
 }
 
-/** Writes what is here once all reads are known, and gives the locks back; returns those that have all of theirs now. */
+/**
+ * Applies the local writes and releases the locks. On a writer, does nothing until all reads have arrived.
+ * Returns the waiting transactions that now hold all their locks.
+ */
 function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
   const { place, steps, writers, reads } = active;
   const isWriter = writers.includes(ctx.self);
@@ -95,7 +100,7 @@ function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
   node.executed.push(executed);
   node.active.delete(place);
   const client = sequencerOf(place, ctx.nodes);
-  // All that write know the outcome; the client's node, if it is one of them, has it nearest.
+  // Every writer knows the result, but only one reports it. Prefer the sequencer itself, to save a hop.
   if (isWriter && ctx.self === (writers.includes(client) ? client : writers[0]))
     ctx.send(client, { kind: "reads", place, reads });
   const ready: Active[] = [];
@@ -109,7 +114,7 @@ function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
   return ready;
 }
 
-/** What another server has read. */
+/** Merges values read by another server, and executes the transaction if it is ready. */
 export function share(node: CalvinNode, { place, reads }: Said<"reads">, ctx: Ctx): void {
   const active = node.active.get(place);
   if (active === undefined && epochOf(place, ctx.nodes) <= node.scheduled) return;
@@ -119,7 +124,7 @@ export function share(node: CalvinNode, { place, reads }: Said<"reads">, ctx: Ct
   else if (active.locksLeft === 0) proceed(node, execute(node, active, ctx), ctx);
 }
 
-/** Tells again what was read here, if it has been. */
+/** Resends a transaction's reads, if this server has performed them. */
 export function ask(node: CalvinNode, { place }: Said<"ask">, from: NodeId, ctx: Ctx): void {
   const active = node.active.get(place);
   const reads = active?.locksLeft === 0 ? active.reads.slice() : node.log.executed.get(place);

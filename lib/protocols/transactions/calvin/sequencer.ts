@@ -1,4 +1,4 @@
-/** Calvin's sequencer, one at every node: it gathers requests, makes them durable, and tells all servers their places. */
+/** Calvin's sequencer, which runs on each node. It batches, logs, and distributes client requests. */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
@@ -28,7 +28,7 @@ export function endEpoch(node: CalvinNode, ctx: Ctx): void {
   close(node, node.log.epoch + 1, ctx);
 }
 
-/** Gives what was gathered its places, and tells everybody, also that there was nothing. */
+/** Ends an epoch: orders the pending requests, logs them, and sends each node a batch, even an empty one. */
 function close(node: CalvinNode, epoch: number, ctx: Ctx): void {
   const { log, executed, inputs } = node;
   const after = log.epoch;
@@ -63,7 +63,7 @@ function place(node: CalvinNode, epoch: number, ctx: Ctx): Transaction[] {
   return transactions;
 }
 
-/** The last epoch of which nothing is left, where places come in order. */
+/** Returns the last epoch with no transaction in `left`, at most `otherwise`. `left` must be in key order. */
 function lastBefore(left: ReadonlyMap<number, unknown>, otherwise: number, { nodes }: Ctx): number {
   const [first] = left.keys();
   return first === undefined ? otherwise : Math.min(otherwise, epochOf(first, nodes) - 1);
@@ -87,7 +87,7 @@ function tell(
   });
 }
 
-/** Requests of another node, or of this one. */
+/** Handles a batch from any sequencer, including this node's. Requests a resend if there is a gap. */
 export function batch(node: CalvinNode, m: Said<"batch">, from: NodeId, ctx: Ctx): void {
   const inputs = node.inputs[from];
   inputs.done = Math.max(inputs.done, m.done);
@@ -103,7 +103,7 @@ export function batch(node: CalvinNode, m: Said<"batch">, from: NodeId, ctx: Ctx
     inputs.askedAt = Number.NEGATIVE_INFINITY;
     schedule(node, ctx);
   }
-  // Nobody can begin before all have ended an epoch, so whose clock is slow follows the fastest.
+  // An epoch cannot execute until all nodes have ended it, so a slow node catches up with the fastest.
   if (m.epoch > node.log.epoch) close(node, m.epoch, ctx);
 }
 
@@ -118,7 +118,7 @@ export function resend(node: CalvinNode, { after }: Said<"resend">, from: NodeId
   );
 }
 
-/** Asks for reads that are long due, ever less often. */
+/** Requests overdue reads again, with exponential backoff. */
 function askAgain(node: CalvinNode, ctx: Ctx): void {
   const now = ctx.localTime();
   const { patience } = ctx.settings;
@@ -137,7 +137,7 @@ function ask(place: number, waiting: Collector, now: number, ctx: Ctx): void {
     ctx.send(server, { kind: "ask", place });
 }
 
-/** What an own client's transaction has read. */
+/** Merges reads for a local client's transaction, and replies once all have arrived. */
 export function collect(node: CalvinNode, { place, reads }: Said<"reads">, ctx: Ctx): void {
   const asked = node.asked.get(place);
   if (asked === undefined) return;

@@ -1,4 +1,4 @@
-/** Calvin: settings, what is sent, written and kept. */
+/** Settings, messages, log records, and node state for Calvin. */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { ValueStore } from "../../../core/value-store.ts";
 import type { Step } from "../../../semantics/transaction.ts";
@@ -27,75 +27,75 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Places of an epoch that one node may give. */
+/** Maximum number of transactions per node and epoch. */
 const MOST = 2 ** 20;
 
-/** A transaction's place in the order of all: by epoch, then by the node that was asked, then by who came first there. */
+/** Returns a transaction's position in the global order: by epoch, then sequencer, then arrival order. */
 export const placeOf = (epoch: number, sequencer: NodeId, i: number, nodes: number): number =>
   (epoch * nodes + sequencer) * MOST + i;
 export const epochOf = (place: number, nodes: number): number => Math.floor(place / (nodes * MOST));
 export const sequencerOf = (place: number, nodes: number): NodeId => Math.floor(place / MOST) % nodes;
 
-/** A request with its place: all that a server needs to execute it. */
+/** A sequenced transaction, with everything that a server needs to execute it. */
 export interface Transaction {
   readonly place: number;
   readonly steps: readonly Step[];
-  /** The servers of what it writes. */
+  /** The servers that store the keys it writes. */
   readonly writers: readonly NodeId[];
   readonly bytes: number;
 }
 
-/** What each step of a transaction has read, as far as it is known. */
+/** The value read by each step of a transaction, or `UNREAD`. */
 export type Reads = readonly number[];
-/** In place of a value: of a step that nobody has told of. */
+/** Placeholder for a step whose value has not arrived yet. */
 export const UNREAD = -2;
 
 export type CalvinMessage =
-  /** All requests of a node from the epoch after `after` to `epoch` that concern the receiver. */
+  /** The sender's transactions that involve the receiver, for epochs `after + 1` through `epoch`. */
   | {
       readonly kind: "batch";
       readonly after: number;
       readonly epoch: number;
       readonly transactions: readonly Transaction[];
-      /** Up to there all is executed and durable at the sender, and its own clients are answered. */
+      /** Last epoch that the sender has durably executed and sent all client replies for. */
       readonly done: number;
     }
-  /** What came after this epoch is missing. */
+  /** Requests the batches of all epochs later than `after`. */
   | { readonly kind: "resend"; readonly after: number }
   | { readonly kind: "reads"; readonly place: number; readonly reads: Reads }
-  /** What was read for this transaction is missing. */
+  /** Requests the missing reads of a transaction. */
   | { readonly kind: "ask"; readonly place: number };
 
 export type Said<Kind extends CalvinMessage["kind"]> = Extract<CalvinMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, CalvinMessage, CalvinRules>;
 
-/** A transaction that a server is done with, what it read, and what it wrote. */
+/** The reads and local writes of an executed transaction. */
 export interface Executed {
   readonly place: number;
   readonly reads: Reads;
   readonly writes: readonly (readonly [key: number, value: number])[];
 }
 
-/** The one write of an epoch: its requests, without which nobody may begin, and what was executed meanwhile. */
+/** An epoch's only log record: its batch, and the transactions executed since the previous record. */
 export interface EpochRecord {
-  /** How many there are, by which places are read. */
+  /** Number of nodes, which is needed to decode positions. */
   readonly nodes: number;
   readonly epoch: number;
   readonly transactions: readonly Transaction[];
   readonly executed: readonly Executed[];
-  /** Up to this epoch everything is executed here. */
+  /** Last epoch that this node has fully executed. */
   readonly done: number;
-  /** Up to this one nobody will ask for anything any more. */
+  /** Last epoch that every node has finished. It and earlier epochs can be garbage-collected. */
   readonly settled: number;
 }
 
 export interface CalvinLog {
   epoch: number;
   done: number;
-  /** Own requests that somebody may still ask for. */
+  /** Transactions sequenced by this node that it may still have to resend. */
   transactions: readonly Transaction[];
   readonly values: ValueStore;
-  /** By place: what executed transactions have read, in the order of their execution. */
+  /** The reads of executed transactions, keyed by position, in execution order. */
   readonly executed: Map<number, Reads>;
 }
 
@@ -118,7 +118,7 @@ export function enterExecuted({ values, executed }: CalvinLog, { place, reads, w
   for (const [key, value] of writes) values.set(key, value);
 }
 
-/** An epoch ends. */
+/** Applies an epoch record to the log, and garbage-collects the epochs that all nodes have finished. */
 export function enterEpoch(log: CalvinLog, record: Omit<EpochRecord, "executed">): void {
   const { nodes, epoch, transactions, done, settled } = record;
   log.epoch = epoch;
@@ -128,35 +128,35 @@ export function enterEpoch(log: CalvinLog, record: Omit<EpochRecord, "executed">
   for (const place of log.executed.keys()) if (!isOpen(place)) log.executed.delete(place);
 }
 
-/** Somebody who waits for what others have read. */
+/** A transaction that is waiting for reads from other servers. */
 export interface Collector {
   readonly steps: readonly Step[];
   readonly reads: number[];
-  /** Seconds of the node's clock: since when it waits, and for how long before it asks. */
+  /** Local time at which the wait began, in seconds. The reads are requested again after `patience`. */
   since: number;
   patience: number;
 }
 
-/** Takes in what others have read. */
+/** Copies the known values of `others` into `reads`. */
 export function join(reads: number[], others: Reads): void {
   for (let step = 0; step < others.length; step++) if (others[step] !== UNREAD) reads[step] = others[step];
 }
 
 export const isWhole = (reads: Reads): boolean => !reads.includes(UNREAD);
 
-/** A transaction at a server. */
+/** A scheduled transaction that this server has not finished. */
 export interface Active extends Collector {
   readonly place: number;
   readonly writers: readonly NodeId[];
-  /** Locks that it still waits for. */
+  /** Number of locks that the transaction is still waiting for. */
   locksLeft: number;
 }
 
-/** What is known of a node's requests. */
+/** The input received from one sequencer. */
 export interface Inputs {
-  /** The last epoch heard of. */
+  /** Last epoch received. */
   epoch: number;
-  /** Requests that are not complete with those of the others. */
+  /** Transactions whose epoch still lacks a batch from another sequencer. */
   transactions: Transaction[];
   done: number;
   askedAt: number;
@@ -164,19 +164,19 @@ export interface Inputs {
 
 export interface CalvinNode {
   readonly log: CalvinLog;
-  /** Requests of the epoch under way. */
+  /** Client requests received in the current epoch. */
   gathering: Operation[];
-  /** Those of own clients without an answer, by place. */
+  /** Sequenced requests from local clients that await a reply, keyed by position. */
   readonly asked: Map<number, Collector & { readonly operation: Operation }>;
   readonly inputs: readonly Inputs[];
-  /** The last epoch whose transactions have asked for their locks. */
+  /** Last epoch whose transactions have requested their locks. */
   scheduled: number;
   readonly locks: LockTable;
-  /** By place, in their order. */
+  /** Unfinished transactions, keyed and ordered by position. */
   readonly active: Map<number, Active>;
-  /** What others have read for transactions that are not scheduled here yet. */
+  /** Reads received for transactions that this server has not scheduled yet. */
   readonly early: Map<number, number[]>;
-  /** What the next record will tell the disk. */
+  /** Executed transactions to include in the next epoch record. */
   executed: Executed[];
   looked: number;
   committed: number;
@@ -186,7 +186,7 @@ export interface CalvinNode {
   secondsWaited: number;
 }
 
-/** The servers of what is written. */
+/** Returns the servers that store the keys written by `steps`. */
 export const writersOf = (steps: readonly Step[], settings: Settings): NodeId[] => [
   ...new Set(steps.flatMap(([kind, key]) => (kind === "w" ? [serverOf(key, settings)] : []))),
 ];

@@ -1,4 +1,7 @@
-/** Percolator's client library, which runs at the node that is asked: it keeps nothing that others could not clean up. */
+/**
+ * Percolator's client library, which runs on the node that receives a request. It has no durable state,
+ * because other nodes can clean up its locks after a crash.
+ */
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
@@ -55,7 +58,7 @@ function begin(node: PercolatorNode, running: Running, ctx: Ctx): void {
   enterPhase(running, "starting", [ORACLE], ctx);
 }
 
-/** Asks nodes for what the phase needs of them. */
+/** Enters a phase and sends that phase's request to each of `nodes`. */
 function enterPhase(running: Running, phase: Running["phase"], nodes: readonly NodeId[], ctx: Ctx): void {
   running.phase = phase;
   running.awaiting = nodes;
@@ -95,14 +98,14 @@ function prewriteOf(
   return { kind: "prewrite", attempt, start, oldest, keys, primary: written[0], bytes };
 }
 
-/** Locks what is written: all keys at once, or the next one. */
+/** Locks the written keys: all at once if prewrites are parallel, or else only the next one. */
 function prewrite(running: Running, ctx: Ctx): void {
   const { writes, written, locked } = running;
   const next = ctx.settings.prewrites === "parallel" ? written : [serverOf(writes[locked], ctx.settings)];
   enterPhase(running, "prewriting", next, ctx);
 }
 
-/** Whose answer it is, if it is one that is waited for. */
+/** Returns the transaction that is waiting for this reply, or null if the reply is stale. */
 function asked(node: PercolatorNode, attempt: number, phase: Running["phase"], from: NodeId): Running | null {
   const running = node.running.get(attempt);
   return running?.phase === phase && running.awaiting.includes(from) ? running : null;
@@ -197,7 +200,7 @@ function end(node: PercolatorNode, running: Running, ctx: Ctx): void {
   for (const server of running.written) ctx.send(server, { kind: "rollback", attempt, start });
 }
 
-/** Begins again after a while, with a new snapshot. */
+/** Rolls back the attempt and schedules a retry with a new snapshot. */
 function restart(node: PercolatorNode, running: Running, ctx: Ctx): void {
   node.restarts++;
   end(node, running, ctx);
@@ -213,7 +216,10 @@ function restart(node: PercolatorNode, running: Running, ctx: Ctx): void {
 export const restartNext = (node: PercolatorNode, ctx: Ctx): void =>
   beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
 
-/** Asks again where an answer is long due, and gives up what takes too long. Whether the primary has committed, only it knows. */
+/**
+ * Resends overdue requests and fails transactions that have timed out. A committing transaction never times
+ * out, because only the primary knows whether it committed.
+ */
 export function lookAtRunning(node: PercolatorNode, ctx: Ctx): void {
   const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   if (isBusy(ctx.backlog(), patience)) return;

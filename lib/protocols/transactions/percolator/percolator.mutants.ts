@@ -1,8 +1,8 @@
 /**
- * Percolator with one rule broken at a time.
+ * Percolator mutants, each of which breaks one rule.
  *
- * Sources: Peng & Dabek, OSDI 2010, §2.2, figure 6, line by line; Cahill, Röhm & Fekete, SIGMOD 2008, §3, for the marks that make snapshots
- * serializable.
+ * Sources: Peng & Dabek, OSDI 2010, §2.2, figure 6; Cahill, Röhm & Fekete, SIGMOD 2008, §3, for the conflict
+ * flags of serializable snapshot isolation.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -39,6 +39,6 @@ export const percolatorMutants: readonly Mutant[] = [
     { isDangerous: (own) => own.readBefore && own.readOld },
     SERIALIZABLE,
   ),
-  // As by an oracle that draws ahead, and gives what was drawn before others committed.
+  // Models an oracle that prefetches timestamps and hands out one that predates recent commits.
   mutant("L8", "snapshot-of-a-moment-ago", "Peng & Dabek, OSDI 2010, §2.3", { start: (drawn) => drawn - 2 }),
 ];

@@ -1,17 +1,19 @@
 /**
- * Percolator: transactions on snapshots, over a table that knows only rows.
+ * Percolator: snapshot isolation on top of a table that supports only single-row operations.
  *
- * Source      Peng & Dabek, "Large-scale Incremental Processing Using Distributed Transactions and Notifications", OSDI 2010, §2.2
- *             and 2.3; serializable as in Cahill, Röhm & Fekete, "Serializable Isolation for Snapshot Databases", SIGMOD 2008, with
- *             the timestamp oracle as the judge
- * Promises    a transaction reads what had been committed when it began, and of two that write one key at once one aborts;
- *             serializable ones are so
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a client
- *             that asks again begins another transaction
- * Leaves out  the table's own replicas, notifications, predicates and ranges
+ * Source      Peng & Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
+ *             Notifications", OSDI 2010, §2.2 and §2.3. The serializable mode follows Cahill, Röhm & Fekete,
+ *             "Serializable Isolation for Snapshot Databases", SIGMOD 2008, with conflicts checked at the
+ *             timestamp oracle.
+ * Promises    Snapshot isolation. A transaction reads the data committed before it began, and at most one of
+ *             two concurrent writers of a key commits. The serializable mode is strictly serializable.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable. A client's retry is a new transaction.
+ * Leaves out  Replication of the table, notifications, predicates, and range reads.
  *
- * The first node gives timestamps. All locks of a transaction point to its primary one: who turns that into a version has committed, and
- * whoever finds a lock that nobody tends asks the primary and cleans up. What a transaction writes it has read before.
+ * Node 0 is the timestamp oracle. Each of a transaction's locks points to its primary lock, and the
+ * transaction commits when the primary lock is replaced by a version. A server with an expired lock queries
+ * the primary and then rolls the lock forward or back. A transaction reads every key before writing it.
  */
 import { perOther } from "../../../simulation/own-measures.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
@@ -39,7 +41,7 @@ import {
 
 function boot(ctx: Ctx, disk: PercolatorLog | null): PercolatorNode {
   const log = copyOf(disk ?? emptyLog());
-  // Spelled out: walks boot nodes by the thousand.
+  // A plain object literal keeps this fast, because random walks boot thousands of nodes.
   const node: PercolatorNode = {
     log,
     life: ctx.localTime(),
@@ -79,7 +81,9 @@ function look(node: PercolatorNode, ctx: Ctx): void {
 }
 
 /**
- * Percolator's transactions; the first nodes keep the keys, and the very first gives the timestamps.
+ * Percolator transactions with snapshot isolation or serializable snapshot isolation (SSI). The first
+ * `servers` nodes store the keys, and node 0 is also the timestamp oracle.
+ *
  * @example percolator({ network: network.lan({ nodes: 4, rtt: ms(1) }), isolation: "serializable" }).settings.servers; // => 4
  */
 export const percolator: Protocol<

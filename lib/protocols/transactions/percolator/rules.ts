@@ -1,18 +1,21 @@
-/** What snapshot isolation, and more, rests on. */
+/** The decisions that isolation depends on. Mutants override them one at a time. */
 import type { Known, Prewrite } from "./state.ts";
 
 export interface PercolatorRules {
-  /** A transaction's snapshot, by the number that the oracle has just drawn: it has all that was committed until now. */
+  /** Returns the start timestamp, given the oracle's newest timestamp. It must cover all commits so far. */
   start(drawn: number): number;
-  /** Whether a read at a snapshot must wait for who has locked the key. */
+  /** Returns whether a read at timestamp `start` must wait for the key's lock to be released. */
   mustWait(lock: Prewrite, start: number): boolean;
-  /** Whether a key may be written by who has read it at `start`: who commits first wins. */
+  /** Returns whether a transaction that began at `start` may write the key (first committer wins). */
   mayWrite(isLocked: boolean, newest: number, start: number): boolean;
-  /** Whether a rollback is written down, so that what is prewritten later is refused. */
+  /** Returns whether rollbacks are logged, so that a delayed prewrite is rejected. */
   remembersRollback(): boolean;
-  /** Whether the primary's lock must still stand when it commits. */
+  /** Returns whether a commit requires that the primary lock is still held. */
   needsLock(): boolean;
-  /** Serializable: whether it must end: it, or one that has committed before, would stand between two dependencies. */
+  /**
+   * SSI: returns whether the transaction must abort because it, or a committed transaction, would be a pivot
+   * with both an incoming and an outgoing rw-antidependency.
+   */
   isDangerous(own: Known, readBefore: readonly Known[], readOld: readonly Known[]): boolean;
 }
 

@@ -1,4 +1,4 @@
-/** A server of Percolator's table: versions, locks beside them, and clean-up by whoever finds a lock that nobody tends. */
+/** A Percolator table server. It stores versions and locks, and cleans up expired locks. */
 
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { adaptiveTimeouts } from "../stores.ts";
@@ -47,7 +47,7 @@ export function get(node: PercolatorNode, m: Said<"get">, from: NodeId, ctx: Ctx
   ctx.send(from, { kind: "got", attempt, key, value, newer, life: node.life });
 }
 
-/** Serializable: remembers who has read the key, and tells who has replaced, or is about to replace, what was read. */
+/** SSI: records the read, and returns the transactions that have overwritten or locked the version read. */
 function readBy(
   node: PercolatorNode,
   { key, attempt, start }: Said<"get">,
@@ -59,7 +59,7 @@ function readBy(
     readers = [];
     node.readers.set(key, readers);
   }
-  // Those of long ago are of no use; half of the list at a time costs little.
+  // Drop expired readers. Removing half of the list at a time amortizes the cost.
   const half = readers.length >> 1;
   if (half > 0 && readers[half].start <= node.latest - 2 * WINDOW) readers.splice(0, half);
   readers.push({ attempt, start });
@@ -80,7 +80,7 @@ export function prewrite(node: PercolatorNode, m: Said<"prewrite">, from: NodeId
   if (yes && !isThere) {
     write(node, { what: "prewritten", attempt, start, keys, primary }, ctx);
     hold(node, attempt, { start, keys, primary }, ctx);
-  } else if (yes) node.since.set(attempt, ctx.localTime()); // its client lives
+  } else if (yes) node.since.set(attempt, ctx.localTime()); // A repeated prewrite renews the lock.
   const readers = keys.flatMap((key) =>
     (node.readers.get(key) ?? []).flatMap((reader) =>
       reader.attempt === attempt || reader.start < m.oldest ? [] : [reader.attempt],
@@ -90,14 +90,14 @@ export function prewrite(node: PercolatorNode, m: Said<"prewrite">, from: NodeId
   ctx.send(from, { kind: "prewritten", attempt, yes, key: keys[0], readers, life });
 }
 
-/** Locks what is prewritten; after a crash too. */
+/** Locks the keys of a prewrite. Also called during crash recovery. */
 export function hold(node: PercolatorNode, attempt: number, { keys }: Prewrite, ctx: Ctx): void {
   for (const key of keys) node.locks.set(key, attempt);
   node.since.set(attempt, ctx.localTime());
   watch(node, ctx);
 }
 
-/** The locks are gone: who waited to read asks again. */
+/** Releases an attempt's locks and retries the reads that were waiting for them. */
 function unlock(node: PercolatorNode, attempt: number, keys: readonly number[], ctx: Ctx): void {
   for (const key of keys) if (node.locks.get(key) === attempt) node.locks.delete(key);
   node.since.delete(attempt);
@@ -106,7 +106,7 @@ function unlock(node: PercolatorNode, attempt: number, keys: readonly number[], 
   for (const { question, from } of waiting) get(node, question, from, ctx);
 }
 
-/** The moment of commit: the primary's lock becomes a version. Whoever has cleaned it up was first. */
+/** The commit point: replaces the primary lock with a version. Fails if the lock was already cleaned up. */
 export function commitPrimary(node: PercolatorNode, m: Said<"commitPrimary">, from: NodeId, ctx: Ctx): void {
   const { attempt, at, secondaries } = m;
   if (node.storing.has(attempt)) return;
@@ -116,7 +116,7 @@ export function commitPrimary(node: PercolatorNode, m: Said<"commitPrimary">, fr
     return;
   }
   if (!node.log.prewrites.has(attempt) && ctx.rules.needsLock()) {
-    // Of what is long past nobody can say whether it was committed.
+    // Do not reply about an attempt so old that its commit record may have been discarded.
     if (at > node.latest - WINDOW || node.log.rolledBack.has(attempt))
       ctx.send(from, { kind: "committed", attempt, yes: false });
     return;
@@ -139,7 +139,7 @@ function persistCommit(
   ctx.persist({ what: "committed", attempt, at, outcome, heard } satisfies PercolatorRecord);
 }
 
-/** The primary's record is durable: now its value may be seen. */
+/** Makes the write visible once the primary's commit record is durable. */
 export function stored(node: PercolatorNode, { attempt }: Said<"stored">, _from: NodeId, ctx: Ctx): void {
   const { at, left, from } = node.storing.get(attempt) as Outcome & { from: NodeId };
   node.storing.delete(attempt);
@@ -154,7 +154,7 @@ function settle(node: PercolatorNode, attempt: number, at: number, outcome: Outc
   unlock(node, attempt, keys, ctx);
 }
 
-/** A secondary hears that the primary has committed; again, where the primary has not heard of that. */
+/** Commits at a secondary and acknowledges to the primary. A duplicate is acknowledged again. */
 export function commit(node: PercolatorNode, { attempt, at }: Said<"commit">, from: NodeId, ctx: Ctx): void {
   const prewrite = node.log.prewrites.get(attempt);
   if (prewrite === undefined) ctx.barrier();
@@ -172,7 +172,7 @@ export function settled(node: PercolatorNode, { attempt }: Said<"settled">, from
   if (left.length === 0) node.heard.push(attempt);
 }
 
-/** Tells outcomes again to servers that have had time to say that they know; whether some have not said so. */
+/** Resends commits that secondaries have had time to acknowledge. Returns whether any are unacknowledged. */
 export function tellAgain(node: PercolatorNode, ctx: Ctx): boolean {
   let isAwaited = false;
   for (const [attempt, { at, left }] of node.log.outcomes) {
@@ -197,7 +197,7 @@ export function rollback(
   unlock(node, attempt, keys, ctx);
 }
 
-/** Somebody has found a lock. The primary's own tells what became of it; where nobody tends that, it is taken away. */
+/** Handles a lock inquiry at the primary. Reports a commit, or rolls back if the primary lock has expired. */
 export function inquire(
   node: PercolatorNode,
   { attempt, start }: Said<"inquire">,
@@ -221,7 +221,7 @@ export function inquire(
   ctx.send(from, { kind: "rollback", attempt, start });
 }
 
-/** Asks the primary about locks that have stood for long. */
+/** Queries the primary about each lock that has outlived `lockLife`. */
 export function lookAtLocks(node: PercolatorNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [attempt, since] of [...node.since]) {

@@ -1,4 +1,4 @@
-/** Percolator's transactions: settings, what is sent, written and kept. */
+/** Settings, messages, log records, and node state for Percolator. */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Step } from "../../../semantics/transaction.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
@@ -47,25 +47,27 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Who gives the timestamps. */
+/** The node that acts as the timestamp oracle. */
 export const ORACLE: NodeId = 0;
-/** Timestamps for which it is remembered who was at work: older transactions must begin again. */
+/** Garbage collection horizon, in timestamps. A transaction with an older snapshot must restart. */
 export const WINDOW = 1 << 11;
 
-/** Of one attempt; what it writes, it writes under its own number. */
+/** Identifies one attempt of a transaction. The attempt ID is also the value that it writes. */
 interface OfAttempt {
   readonly attempt: number;
 }
 
-/** What an attempt read at servers that have crashed since is not known there any more. */
+/**
+ * The incarnation of each server that an attempt used. A server that restarts forgets the attempt's reads.
+ */
 export type Lives = readonly (readonly [server: NodeId, life: number])[];
 
 export type PercolatorMessage =
   | (OfAttempt & { readonly kind: "begin" })
-  /** Whoever began before `oldest` had ended by `start`. */
+  /** Every transaction that began before `oldest` had ended by `start`. */
   | (OfAttempt & { readonly kind: "begun"; readonly start: number; readonly oldest: number })
   | (OfAttempt & { readonly kind: "get"; readonly key: number; readonly start: number })
-  /** `newer`: who has written it since, or is about to. */
+  /** `newer` lists the transactions that have overwritten or locked the version read. */
   | (OfAttempt & {
       readonly kind: "got";
       readonly key: number;
@@ -81,11 +83,11 @@ export type PercolatorMessage =
       readonly primary: NodeId;
       readonly bytes: number;
     })
-  /** `readers`: who has read what is replaced. */
+  /** `readers` lists the transactions that read the versions being overwritten. */
   | (OfAttempt & {
       readonly kind: "prewritten";
       readonly yes: boolean;
-      /** The first of the keys that were asked for. */
+      /** The first key of the prewrite request. */
       readonly key: number;
       readonly readers: readonly number[];
       readonly life: number;
@@ -97,7 +99,7 @@ export type PercolatorMessage =
       readonly newer: readonly number[];
       readonly lives: Lives;
     })
-  /** At 0 it must not commit. */
+  /** `at` is the commit timestamp, or 0 if the transaction must abort. */
   | (OfAttempt & { readonly kind: "ordered"; readonly at: number })
   | (OfAttempt & {
       readonly kind: "commitPrimary";
@@ -107,14 +109,14 @@ export type PercolatorMessage =
   | (OfAttempt & { readonly kind: "committed"; readonly yes: boolean })
   | (OfAttempt & { readonly kind: "commit"; readonly at: number })
   | (OfAttempt & { readonly kind: "rollback"; readonly start: number })
-  /** To the primary, from one of the other servers: it has the outcome on its disk. */
+  /** A secondary's acknowledgment to the primary that its commit record is durable. */
   | (OfAttempt & { readonly kind: "settled" })
   | (OfAttempt & { readonly kind: "inquire"; readonly start: number })
-  /** To itself: the primary's record is durable. */
+  /** Sent by the primary to itself, and delivered once the commit record is durable. */
   | (OfAttempt & { readonly kind: "stored" })
-  /** To the oracle itself: numbers up to there may be given. */
+  /** Sent by the oracle to itself, and delivered once timestamps up to `upTo` are durably reserved. */
   | { readonly kind: "reserved"; readonly upTo: number }
-  /** The snapshot is too old. */
+  /** Rejects a read whose snapshot is older than `WINDOW`. */
   | (OfAttempt & { readonly kind: "tooOld" });
 
 export type Said<Kind extends PercolatorMessage["kind"]> = Extract<PercolatorMessage, { kind: Kind }>;
@@ -125,28 +127,28 @@ export interface Version {
   readonly value: number;
 }
 
-/** The place of the newest version that a snapshot sees, −1 where it sees none. */
+/** Returns the index of the newest version visible at timestamp `start`, or -1 if there is none. */
 export function placeAt(versions: readonly Version[], start: number): number {
   let place = versions.length - 1;
   while (place >= 0 && versions[place].at > start) place--;
   return place;
 }
 
-/** The newest timestamp of all versions. */
+/** Returns the highest timestamp of any stored version. */
 export function newestIn({ versions }: PercolatorLog): number {
   let newest = 0;
   for (const kept of versions.values()) newest = Math.max(newest, kept[kept.length - 1].at);
   return newest;
 }
 
-/** What a transaction has locked at a server. */
+/** A transaction's locks on one server. */
 export interface Prewrite {
   readonly start: number;
   readonly keys: readonly number[];
   readonly primary: NodeId;
 }
 
-/** At the primary: when a transaction has committed, and which of its other servers are not known to have heard. */
+/** The primary's record of a commit: its timestamp, and the secondaries that have not acknowledged it. */
 export interface Outcome {
   readonly at: number;
   readonly left: readonly NodeId[];
@@ -154,7 +156,9 @@ export interface Outcome {
 
 export type PercolatorRecord =
   | (OfAttempt & Prewrite & { readonly what: "prewritten" })
-  /** `outcome`: at the primary. All servers have heard of those in `heard` since the last such record. */
+  /**
+   * `outcome` is null at a secondary. `heard` lists attempts fully acknowledged since the last commit record.
+   */
   | (OfAttempt & {
       readonly what: "committed";
       readonly at: number;
@@ -168,9 +172,9 @@ export interface PercolatorLog {
   readonly versions: Map<number, readonly Version[]>;
   readonly prewrites: Map<number, Prewrite>;
   readonly outcomes: Map<number, Outcome>;
-  /** Attempts that must not be prewritten here any more, with their starts. */
+  /** Start timestamps of rolled-back attempts, whose prewrites must be rejected. */
   readonly rolledBack: Map<number, number>;
-  /** The oracle's: timestamps below may have been given out. */
+  /** At the oracle, an upper bound on the timestamps issued so far. */
   ceiling: number;
 }
 
@@ -190,7 +194,7 @@ export const copyOf = (log: PercolatorLog): PercolatorLog => ({
   ceiling: log.ceiling,
 });
 
-/** Takes a record in. */
+/** Applies a record to a log. */
 export function enter(log: PercolatorLog, record: PercolatorRecord): void {
   if (record.what === "ceiling") log.ceiling = record.upTo;
   else if (record.what === "prewritten") {
@@ -201,7 +205,7 @@ export function enter(log: PercolatorLog, record: PercolatorRecord): void {
   else {
     log.prewrites.delete(record.attempt);
     log.rolledBack.set(record.attempt, record.start);
-    // Whoever began so long ago is refused for that.
+    // Drop old rollback markers. Prewrites that old are rejected because of their age.
     for (const [attempt, start] of log.rolledBack) {
       if (start > record.start - 2 * WINDOW) return;
       log.rolledBack.delete(attempt);
@@ -209,7 +213,10 @@ export function enter(log: PercolatorLog, record: PercolatorRecord): void {
   }
 }
 
-/** Whoever asked for the commit may ask again for as long as `WINDOW` has it, a server for as long as it has not heard. */
+/**
+ * Stores a commit outcome. Drops earlier ones once they are older than `WINDOW`, within which the client may
+ * retry, and all secondaries have acknowledged them.
+ */
 function keepOutcome({ outcomes }: PercolatorLog, attempt: number, outcome: Outcome): void {
   outcomes.set(attempt, outcome);
   for (const [old, { at, left }] of outcomes) {
@@ -230,7 +237,7 @@ function commitIn(log: PercolatorLog, record: PercolatorRecord & { what: "commit
   if (outcome !== null) keepOutcome(log, attempt, outcome);
   for (const key of prewrite.keys) {
     const before = log.versions.get(key) ?? [];
-    // What was replaced long ago nobody reads any more.
+    // Drop versions that no snapshot within `WINDOW` can read.
     const old = Math.max(0, placeAt(before, at - WINDOW));
     const versions = before.slice(old);
     versions.push({ at, value: attempt });
@@ -238,11 +245,11 @@ function commitIn(log: PercolatorLog, record: PercolatorRecord & { what: "commit
   }
 }
 
-/** A transaction at the node that its client asks. */
+/** The client library's state for one transaction. */
 export interface Running {
   readonly operation: Operation;
   readonly steps: readonly Step[];
-  /** Keys that it writes, and their servers: the first one's is the primary. */
+  /** Keys that the transaction writes. `written` lists their servers, starting with the primary. */
   readonly writes: readonly number[];
   readonly written: readonly NodeId[];
   readonly began: number;
@@ -251,9 +258,9 @@ export interface Running {
   oldest: number;
   at: number;
   saw: number[];
-  /** Keys locked so far, where they are locked one after the other. */
+  /** Number of keys locked so far. Used only with sequential prewrites. */
   locked: number;
-  /** Serializable: who has written what it has read, and read what it writes; and where it was. */
+  /** SSI: transactions that overwrote this one's reads. `readers` read the versions that it overwrites. */
   newer: readonly number[];
   readers: readonly number[];
   lives: Lives;
@@ -262,7 +269,10 @@ export interface Running {
   moved: number;
 }
 
-/** What the oracle remembers of a transaction: whether others have read what it replaced, and it what others have. */
+/**
+ * The oracle's SSI state for a transaction. `readBefore` flags an incoming rw-antidependency (another
+ * transaction read a version that it overwrote), and `readOld` flags an outgoing one.
+ */
 export interface Known {
   at: number;
   readBefore: boolean;
@@ -272,40 +282,40 @@ export interface Known {
 export interface PercolatorNode {
   readonly log: PercolatorLog;
   readonly life: number;
-  /** By key: the attempt that has locked it. */
+  /** The attempt that holds each key's lock. */
   readonly locks: Map<number, number>;
-  /** By attempt: since when its locks stand here, and who waits to read. */
+  /** Local time at which each attempt's locks were last renewed. `waiting` has the reads that it blocks. */
   readonly since: Map<number, number>;
   readonly waiting: Map<number, { readonly question: Said<"get">; readonly from: NodeId }[]>;
-  /** By key: who has read it, in order of their starts, or nearly. */
+  /** The readers of each key, roughly in order of start timestamp. */
   readonly readers: Map<number, { readonly attempt: number; readonly start: number }[]>;
-  /** Primaries whose record is on its way to the disk. */
+  /** Primary commits whose record is not durable yet. */
   readonly storing: Map<number, Outcome & { readonly from: NodeId }>;
-  /** Outcomes that all servers have heard of, for the next record. */
+  /** Attempts that all secondaries have acknowledged, to be included in the next commit record. */
   heard: number[];
-  /** The newest timestamp heard of, and that of the last look. */
+  /** Highest timestamp seen. The next field is its value at the previous timeout check. */
   latest: number;
   looked: number;
   readonly running: Map<number, Running>;
   readonly resting: Running[];
   isWatching: boolean;
-  // The oracle's.
+  // Timestamp oracle state.
   clock: number;
-  /** Numbers up to there are written down. */
+  /** Upper end of the durably reserved timestamp range. */
   reserved: number;
   readonly floor: number;
   readonly known: Map<number, Known>;
-  /** Starts of those that may be under way, in order. */
+  /** Start timestamps of transactions that may still be running, in ascending order. */
   readonly active: Map<number, number>;
   readonly lives: Map<NodeId, { readonly life: number; readonly since: number }>;
-  // Counts.
+  // Counters for metrics.
   committed: number;
   restarts: number;
   reads: number;
   waits: number;
 }
 
-/** Looks after a while what has become of all that is under way. */
+/** Starts the timeout timer unless it is already running. */
 export function watch(node: PercolatorNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;

@@ -1,8 +1,8 @@
 /**
- * Sagas with one rule broken at a time.
+ * Saga mutants, each of which breaks one rule.
  *
- * Sources: Garcia-Molina & Salem, SIGMOD 1987, §4, for what is undone and what the log says; "Seata", documentation of its TCC mode, for a
- * step that comes after its own compensation (there "suspension").
+ * Sources: Garcia-Molina & Salem, SIGMOD 1987, §4, for compensation and logging; the documentation of Seata's
+ * TCC mode for "suspension", in which a step arrives after its own compensation.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -21,7 +21,7 @@ export const sagaMutants: readonly Mutant[] = [
   mutant("G2", "late-answer-counted", PAPER, {
     isAwaited: ({ undoes }, _service, undone) => undoes === undone,
   }),
-  // Of fewer services more of the requests that come late are for a step that was undone.
+  // With fewer services, a delayed request is more likely to be for a step that was already compensated.
   mutant(
     "G3",
     "step-after-its-compensation",

@@ -1,14 +1,17 @@
 /**
- * Sagas: long transactions as steps at several services, each committed at once, and undone backwards when a later one fails.
+ * Sagas: long transactions that run as one local transaction (step) per service. Each step commits
+ * immediately. If a step fails, the earlier steps are compensated in reverse order.
  *
- * Source      Garcia-Molina & Salem, "Sagas", SIGMOD 1987, §2 and 4: backward recovery
- * Promises    eventually all steps of a saga are kept, or none; until then others see half of it
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a step can be
- *             undone whatever has come after it
- * Leaves out  what the steps do, and what others make of half a saga; save-points and forward recovery (§5); steps side by side (§7)
+ * Source      Garcia-Molina & Salem, "Sagas", SIGMOD 1987, §2 and §4 (backward recovery)
+ * Promises    Eventually, either all steps of a saga take effect or none does. There is no isolation, so
+ *             intermediate states are visible.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable. A step can always be compensated.
+ * Leaves out  Application data, the effects of reading intermediate states, savepoints and forward recovery
+ *             (§5), and parallel steps (§7).
  *
- * Any node coordinates what its client asks for. It writes down that a saga has begun and that it has ended: after a crash all that has not
- * ended is undone, also where it is not known whether a step was done.
+ * The node that receives a request coordinates the saga, and logs only its start and end. After a crash, it
+ * compensates every step of each unfinished saga, because it does not know which steps ran.
  */
 import { perOther, shareOf } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
@@ -58,7 +61,7 @@ function request(node: SagaNode, operation: Operation, ctx: Ctx): void {
   begin(node, operation.id, operation, ctx);
 }
 
-/** From the first step on; where nobody knows how far it came, back from the last. */
+/** Runs a saga from its first step. After a crash (`operation` is null), compensates from the last step. */
 function begin(node: SagaNode, saga: number, operation: Operation | null, ctx: Ctx): void {
   const now = ctx.localTime();
   const undoes = operation === null;
@@ -107,11 +110,11 @@ function committed(node: SagaNode, { saga }: Said<"committed">, _from: NodeId, c
 function compensated(node: SagaNode, saga: number, running: Running, ctx: Ctx): void {
   end(node, saga, running, false, ctx);
   if (running.operation !== null) ctx.refuse(running.operation, null);
-  // Should this be lost, all is undone once more, which changes nothing.
+  // If this record is lost, recovery repeats the compensations, which are idempotent.
   write(node, { what: "ended", saga }, ctx);
 }
 
-/** Outcomes that invariants look at. */
+/** Number of recent outcomes that each coordinator keeps for the invariant. */
 const LAST = 4;
 
 function end(node: SagaNode, saga: number, running: Running, isCommitted: boolean, ctx: Ctx): void {
@@ -124,7 +127,7 @@ function end(node: SagaNode, saga: number, running: Running, isCommitted: boolea
   node.ended++;
   node[isCommitted ? "committed" : "compensated"]++;
   node.secondsTaken += now - running.began;
-  // Where the first step failed there was nothing to see.
+  // If the first step failed, no intermediate state was ever visible.
   if (running.firstDone > running.began) node.secondsHalfDone += now - running.firstDone;
 }
 
@@ -141,7 +144,7 @@ function look(node: SagaNode, ctx: Ctx): void {
   }
 }
 
-/** Whether the services stand by what a coordinator said of its last sagas. */
+/** Returns whether every running service agrees with the recent outcomes at the coordinators. */
 const areWhole = (nodes: readonly SagaNode[]): boolean =>
   nodes.every(({ outcomes }) =>
     outcomes.every(({ saga, committed }) =>
@@ -150,7 +153,9 @@ const areWhole = (nodes: readonly SagaNode[]): boolean =>
   );
 
 /**
- * Sagas: one step at each service; if one fails, the steps before it are undone in reverse order.
+ * Sagas with backward recovery: each service runs one step, and a failed step triggers compensation of the
+ * earlier steps in reverse order.
+ *
  * @example saga({ network: network.lan({ nodes: 4, rtt: ms(1) }), failureShare: 0.02 }).settings.services; // => 4
  */
 export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, SagaRules> = {
@@ -191,7 +196,7 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
       ...(working.length > 0 ? [`works at ${working.length}`] : []),
     ].join(", ") || "idle",
   counts: ({ ended, committed, compensated, secondsTaken, secondsHalfDone, running }, at) => {
-    // Each service may do its step and undo it.
+    // A saga counts as stuck once it has taken longer than one timeout per step and per compensation.
     const longest = at === undefined ? 0 : 2 * at.settings.services * at.settings.patience;
     const stuck = [...running.values()].filter(
       ({ operation, began }) => operation !== null && at !== undefined && at.now - began > longest,

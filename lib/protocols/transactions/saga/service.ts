@@ -1,4 +1,4 @@
-/** A saga's service: it does its step and commits at once, or undoes it, each once however often it is asked. */
+/** A service in a saga. It runs or compensates its step, and handles duplicate requests idempotently. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { type Ctx, type SagaNode, type Said, stands, type Work, write } from "./state.ts";
 
@@ -7,7 +7,7 @@ export function act(node: SagaNode, { saga, undoes }: Said<"act">, from: NodeId,
   const under = working.findIndex((work) => work.saga === saga);
   if (log.undone.has(saga) || (log.done.has(saga) && !undoes)) answer(node, saga, undoes, from, ctx);
   else if (undoes && !log.done.has(saga)) {
-    // The request to do it may still be on its way, or be worked at.
+    // The step itself may still be in flight or in progress. Cancel it, and log that it must not run later.
     if (under >= 0) working.splice(under, 1);
     timeNext(node, ctx);
     if (ctx.rules.remembersUndone()) write(node, { what: "undone", saga }, ctx);
@@ -29,7 +29,7 @@ function begin(node: SagaNode, saga: number, undoes: boolean, coordinator: NodeI
   if (node.working[0] === work) timeNext(node, ctx);
 }
 
-/** Work is timed by how long the process has run: a pause puts it off. */
+/** Returns the time that the process has spent running, so that a pause delays the work. */
 const runTime = (ctx: Ctx): number => ctx.runTime?.() ?? ctx.localTime();
 
 function timeNext({ working }: SagaNode, ctx: Ctx): void {
@@ -37,7 +37,7 @@ function timeNext({ working }: SagaNode, ctx: Ctx): void {
   else ctx.setWorkTimer?.("finish", Math.max(0, working[0].until - runTime(ctx)));
 }
 
-/** The work that was to end first is done, or has failed: then there is nothing to undo. */
+/** Completes the work with the earliest deadline. A step that fails needs no compensation. */
 export function finish(node: SagaNode, ctx: Ctx): void {
   const work = node.working.shift();
   timeNext(node, ctx);

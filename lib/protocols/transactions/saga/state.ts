@@ -1,4 +1,4 @@
-/** Sagas: settings, what is sent, written and kept. */
+/** Settings, messages, log records, and node state for sagas. */
 import { DomainError } from "../../../core/errors.ts";
 import { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -26,15 +26,15 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** What safety rests on: no saga stays half done. */
+/** The decisions that keep a saga from staying partially applied. Mutants override them one at a time. */
 export interface SagaRules {
-  /** The last step to undo, where this one has failed. */
+  /** Returns the step at which compensation starts when step `failed` fails. */
   lastToUndo(failed: number): number;
-  /** Whether an answer is the one that is waited for: messages come late, and twice. */
+  /** Returns whether a reply is the expected one, rather than a delayed or duplicate reply. */
   isAwaited(saga: Running, service: NodeId, undoes: boolean): boolean;
-  /** Whether what was undone before it was done is remembered, so that it is not done later. */
+  /** Returns whether a compensation that arrives before its step is logged, so that the step never runs. */
   remembersUndone(): boolean;
-  /** Whether the end is written down before anybody hears of it. */
+  /** Returns whether a saga's completion is persisted before the client gets a reply. */
   isForced(): boolean;
 }
 
@@ -50,17 +50,17 @@ interface OfSaga {
 }
 
 export type SagaMessage =
-  /** To a service: do your step, or undo it. */
+  /** Requests that a service run its step or, if `undoes`, compensate it. */
   | (OfSaga & { readonly kind: "act"; readonly undoes: boolean })
-  /** `stands`: the step is done and not undone. */
+  /** A service's reply. `stands` is true if the step has run and has not been compensated. */
   | (OfSaga & { readonly kind: "acted"; readonly undoes: boolean; readonly stands: boolean })
-  /** To itself: that all steps are done is durable. */
+  /** Sent by the coordinator to itself, and delivered once the saga's end record is durable. */
   | (OfSaga & { readonly kind: "committed" });
 
 export type Said<Kind extends SagaMessage["kind"]> = Extract<SagaMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, SagaMessage, SagaRules>;
 
-/** `begun` and `ended` are the coordinator's, `done` and `undone` a service's. */
+/** A log record. Coordinators write `begun` and `ended`, and services write `done` and `undone`. */
 export type SagaRecord = OfSaga & { readonly what: "begun" | "ended" | "done" | "undone" };
 
 export interface SagaLog {
@@ -86,20 +86,20 @@ export function enter({ open, done, undone }: SagaLog, { what, saga }: SagaRecor
 export const stands = ({ done, undone }: SagaLog, saga: number): boolean =>
   done.has(saga) && !undone.has(saga);
 
-/** A saga at its coordinator. */
+/** The coordinator's state for one saga. */
 export interface Running {
-  /** Null after a crash: its client is not known any more. */
+  /** The client's request, or null if the saga was recovered after a crash. */
   readonly operation: Operation | null;
-  /** The service that is at it, and whether it undoes its step. */
+  /** The service whose step is running or, if `undoes`, being compensated. */
   at: number;
   undoes: boolean;
-  /** Seconds of the node's clock: when it began, when its first step was done, when something last came of it. */
+  /** Local times, in seconds, of the saga's start, its first completed step, and its latest request. */
   readonly began: number;
   firstDone: number;
   moved: number;
 }
 
-/** Work under way at a service. */
+/** A step or compensation in progress at a service. */
 export interface Work extends OfSaga {
   readonly undoes: boolean;
   readonly coordinator: NodeId;
@@ -110,9 +110,9 @@ export interface SagaNode {
   readonly isService: boolean;
   readonly log: SagaLog;
   readonly running: Map<number, Running>;
-  /** The next to end first. */
+  /** Work in progress, ordered by completion time. */
   readonly working: Work[];
-  /** How its last sagas ended: what invariants hold the services against. */
+  /** Outcomes of this coordinator's most recent sagas. The invariant compares them with the services. */
   readonly outcomes: { readonly saga: number; readonly committed: boolean }[];
   isWatching: boolean;
   ended: number;

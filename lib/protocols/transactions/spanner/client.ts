@@ -1,4 +1,7 @@
-/** Spanner's client library, which runs at the node that is asked: it reads from the groups' leaders, and asks them to commit. */
+/**
+ * Spanner's client library, which runs on the node that receives a request. It reads from the group leaders
+ * and then starts two-phase commit.
+ */
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { beginNext, rest } from "../begin-again.ts";
@@ -40,7 +43,7 @@ function begin(node: SpannerNode, running: Running, ctx: Ctx): void {
   else readNext(node, running, ctx);
 }
 
-/** The groups of its keys, or of those that it writes, after some that are known. */
+/** Returns `known`, followed by the other groups that the transaction accesses (or writes, if `written`). */
 function groupsOf(
   { steps }: Running,
   { settings }: Ctx,
@@ -55,7 +58,7 @@ function groupsOf(
   return groups;
 }
 
-/** Who only reads takes no locks: it reads everything as it was at one time (§4.2.2). */
+/** Runs a read-only transaction, which reads all keys at one timestamp without locks (§4.2.2). */
 function lookAll(node: SpannerNode, running: Running, ctx: Ctx): void {
   const time = timeAt(node, ctx);
   if (time === null) {
@@ -73,7 +76,7 @@ function lookAll(node: SpannerNode, running: Running, ctx: Ctx): void {
   }
 }
 
-/** Whose answer it is, if it is one that is waited for. */
+/** Marks a call as complete. Returns the transaction that was waiting for it, or null. */
 function answered(node: SpannerNode, attempt: number, call: number): Running | null {
   node.calls.answered(call);
   const running = node.running.get(attempt);
@@ -111,13 +114,13 @@ export function accessed(node: SpannerNode, m: Said<"accessed">, _from: NodeId, 
   const { steps, saw, tickets } = running;
   const group = groupOf(steps[saw.length][1], ctx.settings);
   saw.push(m.value);
-  // Later ones are others where the leader has forgotten the transaction, or is another; it then refuses the first.
+  // Keep the first ticket. If the leader changes or loses the locks, it rejects that ticket at commit.
   if (!tickets.has(group)) tickets.set(group, m.ticket);
   if (saw.length < steps.length) readNext(node, running, ctx);
   else commit(node, running, ctx);
 }
 
-/** Asks all groups at once to promise; the first one that is written to decides (§4.2.1). */
+/** Sends the prepare request to all groups at once. The first written group is the coordinator (§4.2.1). */
 function commit(node: SpannerNode, running: Running, ctx: Ctx): void {
   const { attempt, steps, tickets, operation } = running;
   running.phase = "committing";
@@ -146,7 +149,7 @@ function commit(node: SpannerNode, running: Running, ctx: Ctx): void {
   }
 }
 
-/** The group that decides has done so. */
+/** Handles the coordinator group's decision. */
 export function ended(node: SpannerNode, { attempt, commits }: Said<"ended">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase !== "committing") return;
@@ -172,7 +175,7 @@ function close(node: SpannerNode, running: Running): void {
   running.calls.clear();
 }
 
-/** All groups forget an attempt that has not committed. */
+/** Abandons an uncommitted attempt and releases its locks in all groups. */
 function end(node: SpannerNode, running: Running, ctx: Ctx): void {
   const { attempt, phase } = running;
   close(node, running);
@@ -193,7 +196,10 @@ function restart(node: SpannerNode, running: Running, ctx: Ctx): void {
 export const restartNext = (node: SpannerNode, ctx: Ctx): void =>
   beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
 
-/** An older transaction needs its locks. Once it has asked for its commit, it ends only where it still waits for locks itself. */
+/**
+ * Handles a wound from an older transaction. A transaction that is already committing aborts only if it is
+ * still waiting for a lock in some group.
+ */
 export function abort(node: SpannerNode, { attempt }: Said<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase === "reading") restart(node, running, ctx);
@@ -202,20 +208,20 @@ export function abort(node: SpannerNode, { attempt }: Said<"abort">, _from: Node
       ctx.send(node.groups[group].to, { kind: "withdraw", attempt, group });
 }
 
-/** A leader has heard nothing of it for a while. */
+/** Replies to a leader that is checking whether an idle transaction is still running. */
 export function inquire(node: SpannerNode, m: Said<"inquire">, from: NodeId, ctx: Ctx): void {
   const { attempt, group } = m;
   ctx.send(from, { kind: node.running.has(attempt) ? "alive" : "forget", attempt, group });
 }
 
-/** Gives up what does not get its locks, and what nobody can tell the outcome of. */
+/** Times out transactions. One that is committing gets no reply, because its outcome is unknown. */
 export function lookAtRunning(node: SpannerNode, ctx: Ctx): void {
   const now = ctx.localTime();
   const { transactionTimeout } = adaptiveTimeouts(ctx);
   const { leaderLease } = ctx.settings;
   for (const running of [...node.running.values()]) {
     if (running.phase === "committing") {
-      // A new leader may have to wait for the end of another's lease.
+      // Allow extra time, because a new leader may have to wait for the previous lease to expire.
       if (now - running.moved < leaderLease + transactionTimeout) continue;
       node.commits++;
       node.secondsCommitting += now - running.moved;

@@ -1,7 +1,9 @@
 /**
- * Who leads a group: it begins to reign by an entry of its log, and is over when an entry of its own does not count any more.
+ * Leadership of a Spanner group. A replica takes over by committing a `reign` entry to the group's log, and
+ * steps down when the log rejects one of its entries.
  *
- * What it had locked for others is then lost, but for what the log says was promised (Corbett et al., OSDI 2012, §4.2.1).
+ * A leader change loses all locks except those of prepared transactions, which are in the log (Corbett et
+ * al., OSDI 2012, §4.2.1).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { LockTable } from "../lock-table.ts";
@@ -9,11 +11,11 @@ import { type Deed, type Entry, type GroupState, groupLog } from "./log.ts";
 import type { Asked, Ctx, Question, Said, SpannerNode, Tenure } from "./state.ts";
 import { timeAt, watch } from "./state.ts";
 
-/** What a leader does with what is asked of it, and when an entry of its own is in the log. */
+/** A leader's callbacks for handling a request, recovering after a takeover, and applying a log entry. */
 export interface Duties {
   take(node: SpannerNode, tenure: Tenure, asked: Asked, ctx: Ctx): void;
   recover(node: SpannerNode, tenure: Tenure, ctx: Ctx): void;
-  /** False where the log does not say what the entry should have made it say. */
+  /** Called once an entry is committed. Returns false if it had no effect, and the leader then steps down. */
   logged(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx): boolean;
 }
 
@@ -23,7 +25,7 @@ export interface Leadership {
   turnedAway(node: SpannerNode, m: Said<"turnedAway">, from: NodeId, ctx: Ctx): void;
 }
 
-/** The next id of what is asked of the log: no other member gives it. */
+/** Returns the next ID for a log operation. IDs are unique across the group's replicas. */
 function nextId(tenure: Tenure): number {
   const { nodes, self } = tenure.part;
   tenure.last = (Math.floor(tenure.last / nodes) + 1) * nodes + self;
@@ -45,7 +47,7 @@ function ask(
   tenure.part.request({ id, kind, key: 0, bytes, client: 0, handle: -1, call }, ctx);
 }
 
-/** Writes to the group's log; `logged` is told when it is there. */
+/** Appends an entry to the group's log, which also extends the lease. `logged` is called once it commits. */
 export function enter(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx, bytes = 0): void {
   const id = nextId(tenure);
   const latest = timeAt(node, ctx)?.latest ?? Number.NEGATIVE_INFINITY;
@@ -57,10 +59,13 @@ export function enter(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx, b
 
 const isLeading = ({ part }: Tenure): boolean => part.protocol.leads?.(part.state) ?? false;
 
-/** It leads no more, or cannot tell: whoever waits asks again, and everything begins with what the log says. */
+/**
+ * Discards all leader state when leadership is lost or uncertain. Waiting clients retry, and the next leader
+ * recovers from the log.
+ */
 export function stepDown(node: SpannerNode, tenure: Tenure): void {
   tenure.phase = "idle";
-  // The next leader asks after what was promised.
+  // Cancel pending calls. The next leader resolves the prepared transactions.
   for (const { call } of tenure.visitors.values()) node.calls.answered(call);
   tenure.visitors.clear();
   tenure.locks = new LockTable();
@@ -68,7 +73,9 @@ export function stepDown(node: SpannerNode, tenure: Tenure): void {
   Object.assign(tenure, { finished: [], unanswered: 0, extends: false });
 }
 
-/** Reads the log, which only its leader can, and finds out who that is. */
+/**
+ * Starts a takeover by reading the log. If this replica is not the leader, the rejection names the leader.
+ */
 function begin(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
   tenure.phase = "reading";
   ask(node, tenure, nextId(tenure), null, 0, ctx);

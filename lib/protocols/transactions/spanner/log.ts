@@ -1,10 +1,12 @@
 /**
- * What a group's log says: who may write to it, versions by timestamp, and what was promised and decided.
+ * The replicated state machine of a Spanner group. It holds the current leader's token, the timestamped
+ * versions of each key, and the two-phase commit state. It runs on any built-in log protocol.
  *
- * It is the state machine of every shipped log, asked by calls. Each entry bears the token of the leader that wrote it, and says nothing once
- * another has begun to reign: so whoever leads by the log's own reckoning may keep locks in memory, and be sure of them when an entry
- * of its own comes back. Until when a leader may give timestamps stands there too; the next one gives later ones (Corbett et al., OSDI
- * 2012, §4.1.1, disjoint leases).
+ * Each entry carries its leader's fencing token and has no effect once another leader has taken over. A
+ * leader can therefore keep its locks in memory. If its entry takes effect, the locks were still valid.
+ *
+ * The state also records the end of the leader's lease. The next leader assigns only later timestamps
+ * (disjoint leases; Corbett et al., OSDI 2012, §4.1.1).
  */
 import { type Plain, Semantics } from "../../../semantics/semantics.ts";
 import { SharedArray } from "../../../semantics/shared-array.ts";
@@ -21,25 +23,25 @@ export interface Touched {
   readonly writes: boolean;
 }
 
-/** What a participant has promised: not before `at`, and as its coordinator's group says. */
+/** A participant's prepare record, with its prepare timestamp (`at`) and the coordinator group. */
 export interface Promised {
   readonly at: number;
   readonly touched: readonly Touched[];
   readonly coordinator: number;
 }
 
-/** A commit that not all of its groups have logged. */
+/** A commit that some participant groups may not have logged yet. */
 export interface Open {
   readonly at: number;
   readonly to: readonly number[];
 }
 
 export interface GroupState {
-  /** The greatest id of an entry. */
+  /** Highest entry ID so far. */
   readonly last: number;
-  /** Whose entries count; 0: nobody's yet. */
+  /** Fencing token of the current leader, or 0 before the first leader. */
   readonly token: number;
-  /** Timestamps up to here were another's to give. */
+  /** End of the previous leader's lease. The current leader must assign later timestamps. */
   readonly floor: number;
   readonly until: number;
   readonly versions: SharedArray<readonly Version[]>;
@@ -47,7 +49,7 @@ export interface GroupState {
   readonly open: ReadonlyMap<number, Open>;
 }
 
-/** All that is done at a group for good. */
+/** A command in a group's log. */
 export type Deed =
   | { readonly what: "reign" }
   | { readonly what: "lease" }
@@ -59,9 +61,9 @@ export type Deed =
       readonly writes: readonly number[];
       readonly to: readonly number[];
     }
-  /** A participant has heard the decision; at 0 it aborts. */
+  /** Applies the coordinator's decision at a participant. `at` is the commit timestamp, or 0 to abort. */
   | { readonly what: "settle"; readonly attempt: number; readonly at: number }
-  /** The group that decides will not commit it, and tells who has asked. */
+  /** The coordinator's decision to abort, with the client and participants to notify. */
   | {
       readonly what: "deny";
       readonly attempt: number;
@@ -73,9 +75,9 @@ export interface Entry {
   readonly deed: Deed;
   readonly id: number;
   readonly token: number;
-  /** The leader may give timestamps up to here. */
+  /** End of the leader's lease, as a timestamp. */
   readonly until: number;
-  /** Commits that all groups have logged by now. */
+  /** Commits that all participants have logged, and that can be garbage-collected. */
   readonly finished: readonly number[];
 }
 
@@ -90,11 +92,14 @@ export const EMPTY: GroupState = {
   open: new Map(),
 };
 
-/** Versions of a key that are kept: whoever asks for older ones is not answered, or begins again. */
+/** Number of versions kept per key. A read that needs an older version restarts its transaction. */
 const VERSIONS = 1 << 5;
 
 /**
- * When an attempt that writes a key was committed, had it been so later than `since`; null: it was not; NaN: nobody knows any more.
+ * Looks up an attempt's commit timestamp in the versions of a key that it writes. `since` is a lower bound on
+ * that timestamp.
+ * @returns the timestamp, null if the attempt did not commit, or NaN if the versions since then were
+ *   discarded
  */
 export function committedAt(
   { versions }: GroupState,
@@ -107,7 +112,7 @@ export function committedAt(
   return own?.at ?? (kept[0].at > since ? Number.NaN : null);
 }
 
-/** The value of a key at a timestamp; null where that is forgotten. */
+/** Returns the version of a key visible at a timestamp, or null if it has been discarded. */
 export function versionAt({ versions }: GroupState, key: number, at: number): Version | null {
   const kept = versions.get(key);
   for (let place = kept.length - 1; place >= 0; place--) if (kept[place].at <= at) return kept[place];
@@ -136,7 +141,7 @@ function without<T>(map: ReadonlyMap<number, T>, keys: readonly number[]): Reado
   return less;
 }
 
-/** The state after an entry. */
+/** Returns the state after applying an entry. */
 function after(state: GroupState, { deed, id, token, until: given, finished }: Entry): GroupState {
   const last = Math.max(state.last, id);
   if (deed.what === "reign") return { ...state, last, token: id, floor: state.until };
@@ -160,13 +165,13 @@ function after(state: GroupState, { deed, id, token, until: given, finished }: E
       until = Math.max(until, at);
     }
   }
-  // Spelled out: spreading takes longer than all the rest.
+  // List the fields explicitly, because an object spread would dominate this function's cost.
   return { last, token, floor: state.floor, until, versions, promised, open };
 }
 
 const asPlain = (state: GroupState): Plain => state as unknown as Plain;
 
-/** Every entry is answered with the whole state after it: it is never changed, so that costs nothing. */
+/** The group's state machine. Each call returns the whole state, which is cheap because it is immutable. */
 export const groupLog = new Semantics(
   {
     name: "spanner-group",

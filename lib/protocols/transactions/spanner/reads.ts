@@ -1,4 +1,4 @@
-/** Reads of a leader's keys as they were at a time, without locks (Corbett et al., OSDI 2012, §4.1.3 and §4.2.2). */
+/** Lock-free snapshot reads at a group's leader (Corbett et al., OSDI 2012, §4.1.3 and §4.2.2). */
 import type { TimeInterval } from "../../../simulation/protocol.ts";
 import { enter } from "./leader.ts";
 import { type Version, versionAt } from "./log.ts";
@@ -12,15 +12,15 @@ import {
   timeAt,
 } from "./state.ts";
 
-/** Seconds after which a clock surely shows another time. */
+/** Minimum timer delay, in seconds, so that the clock advances between checks. */
 const SHORTEST = 1e-9;
 
-/** Looks again once a timestamp should have passed. */
+/** Sets a timer for when `stamp` should be definitely in the past. */
 export function lookAfter(stamp: number, time: TimeInterval, ctx: Ctx): void {
   ctx.setTimer("passed", Math.max(stamp - time.earliest, SHORTEST));
 }
 
-/** Whether somebody is about to write what is read, perhaps at an earlier time. */
+/** Returns whether a prepared transaction may still write one of the keys at or before the read timestamp. */
 const isAwaited = ({ visitors }: Tenure, { m }: Asked<Said<"readAt">>, ctx: Ctx): boolean =>
   [...visitors.values()].some(
     ({ standing, low, keys }) =>
@@ -30,7 +30,7 @@ const isAwaited = ({ visitors }: Tenure, { m }: Asked<Said<"readAt">>, ctx: Ctx)
 export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"readAt">>, ctx: Ctx): void {
   const { m, from } = asked;
   const { state } = tenure;
-  // Whoever commits from now on does so later.
+  // Later commits must get a higher timestamp than this read.
   tenure.floor = Math.max(tenure.floor, m.at);
   const time = timeAt(node, ctx);
   const isLeased = ctx.rules.isLeased(m.at, state.until);
@@ -45,7 +45,7 @@ export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"rea
   const known = versions.filter((version): version is Version => version !== null);
   const newest = Math.max(...known.map(({ at }) => at));
   if (!hasPassed(newest, time, ctx)) {
-    // It has been committed, but others may still read at an earlier time.
+    // The version is still in commit wait. If it were returned now, a later read could miss it.
     tenure.reads.set(m.call, asked);
     lookAfter(newest, time, ctx);
     return;
@@ -54,7 +54,7 @@ export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"rea
   ctx.send(from, { kind: "wasAt", attempt: m.attempt, call: m.call, keys: m.keys, values });
 }
 
-/** Something has changed: those that waited look again. */
+/** Retries all blocked reads. */
 export function readAgain(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
   const { reads } = tenure;
   if (reads.size === 0) return;

@@ -1,26 +1,29 @@
-/** What external consistency and atomicity rest on, in Spanner. */
+/** The decisions that external consistency and atomicity depend on. Mutants override them one at a time. */
 import type { TimeInterval } from "../../../simulation/protocol.ts";
 
 export interface SpannerRules {
-  /** A timestamp for a transaction: not before the true time, and after all that the leader has given, or read at (§4.1.2 and §4.2.1). */
+  /**
+   * Returns a timestamp no earlier than the true time, and later than any that this leader has assigned or
+   * served a read at (§4.1.2 and §4.2.1).
+   */
   stamp(now: TimeInterval, floor: number): number;
-  /** Whether the true time is later for sure. */
+  /** Returns whether a timestamp is definitely in the past (`TT.after`). */
   hasPassed(stamp: number, now: TimeInterval): boolean;
-  /** When a read-only transaction reads: nothing may have ended before it that is later (§4.2.2). */
+  /** Returns the timestamp of a read-only transaction. It must cover every completed commit (§4.2.2). */
   readAt(now: TimeInterval): number;
-  /** Whether a read must wait for one who has locked its key, and commits at `low` at the earliest (§4.1.3). */
+  /** Returns whether a read at `at` must wait for a writer that will commit at `low` or later (§4.1.3). */
   mustWait(low: number, at: number): boolean;
-  /** Whether a group may promise to commit: it has held the locks since they were taken. */
+  /** Returns whether a group may prepare, which requires that it has held the locks without interruption. */
   mayPromise(locked: number | undefined, ticket: number): boolean;
-  /** The timestamp of a transaction of several groups: none of them has given a later one (§4.2.1). */
+  /** Returns the commit timestamp, which is at least every participant's prepare timestamp (§4.2.1). */
   commitAt(low: number, promised: readonly number[]): number;
-  /** Whether a leader reads at timestamps that the log does not say are its own to give. */
+  /** Returns whether the leader's lease covers a read at timestamp `at`. */
   isLeased(at: number, until: number): boolean;
-  /** Whether a new leader locks again what was promised. */
+  /** Returns whether a new leader reacquires the locks of prepared transactions. */
   recovers(): boolean;
 }
 
-/** Clocks and timestamps are told apart by this many seconds. */
+/** Minimum gap between two timestamps, in seconds. */
 const TICK = 1e-9;
 
 export const spannerRules: SpannerRules = {

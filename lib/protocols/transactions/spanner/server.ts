@@ -1,4 +1,6 @@
-/** A group's leader: it locks keys for transactions, promises to commit, and decides for those whose first group it is. */
+/**
+ * A Spanner group's leader. It manages locks and acts as a participant or coordinator in two-phase commit.
+ */
 
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { slotOf } from "../begin-again.ts";
@@ -21,7 +23,7 @@ import {
 } from "./state.ts";
 import { acknowledge, refuse, visitorOf, wound } from "./visitors.ts";
 
-/** Locks a key for what is asked, or lets it wait: the older goes first, and the younger in its way must abort (§4.2.1). */
+/** Acquires a lock or queues for it. Older transactions go first and wound younger ones (§4.2.1). */
 function lock(
   node: SpannerNode,
   tenure: Tenure,
@@ -60,7 +62,7 @@ function granted(node: SpannerNode, tenure: Tenure, attempt: number, ctx: Ctx): 
   ctx.send(from, { kind: "accessed", attempt, call: m.call, value, ticket: visitor.ticket });
 }
 
-/** Locks all that a transaction writes here, one key after the other, and then prepares it (§4.2.1). */
+/** Acquires the transaction's write locks in this group one at a time, and then prepares it (§4.2.1). */
 function lockWrites(
   node: SpannerNode,
   tenure: Tenure,
@@ -87,7 +89,7 @@ function lockWrites(
   prepare(node, tenure, asked, visitor, ctx);
 }
 
-/** An older transaction needs a lock of one that has asked for its commit: that ends if it waits for a lock itself. */
+/** Aborts a wounded transaction that has requested its commit but is still waiting for a lock here. */
 export function withdraw(
   node: SpannerNode,
   { group, attempt }: Said<"withdraw">,
@@ -106,7 +108,7 @@ export function withdraw(
   }
 }
 
-/** A transaction is over here: its locks go to those who wait. */
+/** Removes a finished transaction and grants its locks to the waiters. */
 function leave(node: SpannerNode, tenure: Tenure, attempt: number, ctx: Ctx): void {
   const visitor = tenure.visitors.get(attempt);
   if (visitor === undefined) return;
@@ -129,7 +131,7 @@ function beginCommit(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"begin
   const [written] = touched.flatMap(({ key, writes }) => (writes ? [key] : []));
   const at = decides ? committedAt(tenure.state, attempt, written, since) : null;
   if (at !== null) {
-    // Decided under an earlier leader. Whoever asks too soon, or so late that nobody knows, is not answered.
+    // The transaction may have committed earlier. Reply only if that is certain and commit wait is over.
     const time = timeAt(node, ctx);
     if (!Number.isNaN(at) && time !== null && hasPassed(at, time, ctx))
       ctx.send(from, { kind: "ended", attempt, commits: true });
@@ -138,7 +140,10 @@ function beginCommit(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"begin
   else refuse(node, m, ctx);
 }
 
-/** All locks are held: a participant writes its promise down, the one that decides waits for those of the others. */
+/**
+ * Prepares a transaction that holds all its locks. A participant logs a prepare record, whereas the
+ * coordinator waits for the votes.
+ */
 function prepare(
   node: SpannerNode,
   tenure: Tenure,
@@ -147,7 +152,7 @@ function prepare(
   ctx: Ctx,
 ): void {
   const time = timeAt(node, ctx);
-  if (time === null) return; // it will be asked again
+  if (time === null) return; // The clock is not synchronized yet. The client will retry.
   const { attempt, group, participants, touched, bytes } = asked.m;
   visitor.asked = asked;
   visitor.low = ctx.rules.stamp(time, tenure.floor);
@@ -163,7 +168,7 @@ function prepare(
   enter(node, tenure, { what: "promise", attempt, at: visitor.low, touched, coordinator }, ctx, bytes);
 }
 
-/** A participant's promise, or that it cannot. */
+/** Handles a participant's vote at the coordinator. */
 function promised(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"promised">>, ctx: Ctx): void {
   const { m, from } = asked;
   const { attempt, participant, at } = m;
@@ -181,7 +186,7 @@ function promised(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"promised
   }
 }
 
-/** The commit is written down while its timestamp passes (§4.2.1). */
+/** Logs the commit once all votes are in. Replication overlaps with commit wait (§4.2.1). */
 function decideIfAll(node: SpannerNode, tenure: Tenure, visitor: Visitor, ctx: Ctx): void {
   if (visitor.standing !== "gathering") return;
   const { attempt, touched, participants, bytes } = (visitor.asked as Asked<Said<"beginCommit">>).m;
@@ -197,7 +202,7 @@ function decideIfAll(node: SpannerNode, tenure: Tenure, visitor: Visitor, ctx: C
   enter(node, tenure, { what: "commit", attempt, at, writes, to }, ctx, bytes);
 }
 
-/** It will not commit: said once the log does not let anybody else say otherwise. */
+/** Aborts at the coordinator. The abort is announced only once logged, so no other leader can commit. */
 function deny(node: SpannerNode, tenure: Tenure, attempt: number, visitor: Visitor, ctx: Ctx): void {
   const { coordinator: client, votes } = visitor;
   enter(node, tenure, { what: "deny", attempt, client, to: [...votes.keys()] }, ctx);
@@ -219,7 +224,7 @@ function tell(
   askGroup(node, m, ctx);
 }
 
-/** A participant hears the decision, and says so once its log has it. */
+/** Handles the decision at a participant. A commit is acknowledged once it is logged. */
 function decide(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"decide">>, ctx: Ctx): void {
   const { m, from } = asked;
   const { attempt, at } = m;
@@ -244,7 +249,7 @@ function decide(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"decide">>,
   Object.assign(visitor, { standing: "settling", low: at, asked: { m, from } });
 }
 
-/** A participant has logged the decision. */
+/** Handles a participant's acknowledgment of a commit. */
 export function decided(node: SpannerNode, m: Said<"decided">): void {
   node.calls.answered(m.call);
   const tenure = node.tenures.get(m.group);
@@ -254,7 +259,7 @@ export function decided(node: SpannerNode, m: Said<"decided">): void {
   tenure.finished.push(m.attempt);
 }
 
-/** Answers those whose commits are logged and whose time has passed, and lets reads look again. */
+/** Completes the logged commits whose commit wait is over, and retries blocked reads. */
 export function passed(node: SpannerNode, ctx: Ctx): void {
   const time = timeAt(node, ctx);
   if (time === null) return;
@@ -276,7 +281,7 @@ function finish(node: SpannerNode, tenure: Tenure, attempt: number, visitor: Vis
   leave(node, tenure, attempt, ctx);
 }
 
-/** What an entry was written for, now that it is in the log. */
+/** Continues a transaction once its log entry is committed. Returns false if the entry had no effect. */
 function logged(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx): boolean {
   const { state, group } = tenure;
   if (deed.what === "lease") {
@@ -315,7 +320,7 @@ function logged(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx): boolea
   return true;
 }
 
-/** Tells who decides, until that one has. */
+/** Sends a yes vote to the coordinator group, and keeps resending it until the decision arrives. */
 function promise(
   node: SpannerNode,
   tenure: Tenure,
@@ -336,7 +341,7 @@ function promise(
   visitor.call = askGroup(node, m, ctx);
 }
 
-/** What an earlier leader has promised is locked again, and what it has decided is told again. */
+/** After a takeover, relocks the keys of prepared transactions and resends unacknowledged commits. */
 function recover(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
   const { promised, open } = tenure.state;
   for (const [attempt, { at, touched, coordinator }] of ctx.rules.recovers() ? promised : []) {
@@ -353,21 +358,21 @@ function recover(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
     for (const participant of to) tell(node, tenure, attempt, at, participant, ctx);
 }
 
-/** From who runs it: it has ended without a commit. What was promised only the group that decides can end. */
+/** Drops a transaction that its client abandoned. Once it is prepared, only the coordinator can abort it. */
 export function forget(node: SpannerNode, { group, attempt }: Said<"forget">, _from: NodeId, ctx: Ctx): void {
   const tenure = node.tenures.get(group);
   if (tenure?.visitors.get(attempt)?.standing === "running") leave(node, tenure, attempt, ctx);
 }
 
-/** Times that a group waits for the promises of the others before it decides against them, in patience. */
+/** Time that a coordinator waits for votes before aborting, as a multiple of `patience`. */
 const GATHERING = 4;
 
-/** Asks what has become of those that nothing was heard of, and gives up those whose other groups do not promise. */
+/** Checks on idle transactions, and aborts those whose votes are overdue. */
 export function lookAtVisitors(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
   const now = ctx.localTime();
   const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   const earliest = timeAt(node, ctx)?.earliest ?? 0;
-  // Those who read have given up by then.
+  // Drop blocked reads whose clients have timed out.
   for (const [call, { m }] of tenure.reads)
     if (earliest - m.at > transactionTimeout) tenure.reads.delete(call);
   for (const [attempt, visitor] of [...tenure.visitors]) {

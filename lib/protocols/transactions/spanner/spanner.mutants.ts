@@ -1,15 +1,15 @@
 /**
- * Spanner with one rule broken at a time.
+ * Spanner mutants, each of which breaks one rule.
  *
- * Source: Corbett et al., "Spanner", OSDI 2012: §4.1.1 for leases, §4.1.2 for the start and commit wait rules, §4.1.3 and §4.2.2 for reads
- * at a timestamp, §4.2.1 for two-phase commit.
+ * Source: Corbett et al., "Spanner", OSDI 2012, §4.1.1 (leases), §4.1.2 (start and commit wait rules), §4.1.3
+ * and §4.2.2 (snapshot reads), and §4.2.1 (two-phase commit).
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type SpannerRules, spannerRules } from "./rules.ts";
 import { spannerBy } from "./spanner.ts";
 
-/** Clocks that drift so much that short runs show it. */
+/** Enough clock drift to affect a short run. */
 const DRIFTING = { maxDrift: 0.1, pollInterval: 1 } as const;
 
 const mutant = (
@@ -29,10 +29,10 @@ const mutant = (
   protocol: erased(spannerBy({ ...spannerRules, ...patch })),
 });
 
-/** Timestamps far apart, of commits that do not wait for theirs: else a read would have to be under way for as long as that. */
+/** Widely spread timestamps and no commit wait. With commit wait, the bug needs a read that outlasts it. */
 const APART = { settings: { replicas: 1, wait: false, maxDrift: 0.5 } } as const;
 
-/** Leaders that are alone for long, and do not notice. */
+/** A short lease and a long timeout, so that an isolated leader outlives its lease without noticing. */
 const ALONE = {
   nodes: 4,
   settings: { groups: 1, leaderLease: 0.05, patience: 3, maxDrift: 200e-6 },
@@ -46,7 +46,7 @@ export const spannerMutants: readonly Mutant[] = [
   mutant("SP5", "promise-without-locks", "§4.2.1", { mayPromise: () => true }),
   mutant("SP6", "commit-before-a-promise", "§4.2.1", { commitAt: (low) => low }, APART),
   mutant("SP7", "timestamps-of-another-lease", "§4.1.1", { isLeased: () => true }, ALONE),
-  // A group of one soon has its next leader: itself, after a crash.
+  // A single replica re-elects itself right after a crash, so leader changes are frequent.
   mutant(
     "SP8",
     "promises-forgotten-by-the-next-leader",

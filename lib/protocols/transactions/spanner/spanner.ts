@@ -1,16 +1,20 @@
 /**
- * Spanner's transactions: locks at the leaders of replicated groups, two-phase commit between them, timestamps in the order of time.
+ * Spanner: two-phase locking at the leaders of replicated groups, two-phase commit across groups, and
+ * TrueTime timestamps.
  *
- * Source      Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, §4; wound-wait: Rosenkrantz, Stearns & Lewis,
- *             TODS 3(2), 1978
- * Promises    transactions are all or nothing, and as if one came after the other in the order of time (external consistency); those that only
- *             read take no locks
- * Assumes     what the log and the clocks assume: no clock drifts more than `maxDrift`, and the time server is right
- * Leaves out  reads at replicas that do not lead, and at times long past; schema changes; moving keys between groups
+ * Source      Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, §4; for
+ *             wound-wait, Rosenkrantz, Stearns & Lewis, TODS 3(2), 1978
+ * Promises    Transactions are atomic and externally consistent (strictly serializable). Read-only
+ *             transactions take no locks.
+ * Assumes     The assumptions of the log protocol hold. No clock drifts more than `maxDrift`, and the time
+ *             server is correct.
+ * Leaves out  Follower reads, reads far in the past, schema changes, and moving keys between groups.
  *
- * Each group keeps a log by any shipped protocol. A client asks any node, which reads from the groups' leaders key by key, as a program
- * does that looks at what it has read, and then asks all groups at once to commit. Keys are locked shared when they are read, and those
- * that are written alone with the commit (`writeLocks`). The last node is the time server.
+ * Each group replicates a log with any built-in log protocol. The last node is the time server.
+ *
+ * The node that receives a transaction reads its keys one at a time from the group leaders, as an interactive
+ * transaction would. It then sends the commit request to all groups at once. Reads take shared locks, and by
+ * default written keys are locked exclusively only at commit (see `writeLocks`).
  */
 
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
@@ -46,10 +50,12 @@ import {
 } from "./state.ts";
 import { alive } from "./visitors.ts";
 
-/** Questions asked in a second are fewer, so a node's next life begins with others. */
+/**
+ * Upper bound on a node's call rate. Seeding serial numbers from the clock keeps them unique after a crash.
+ */
 const QUESTIONS_A_SECOND = 1e6;
 
-// Spelled out, both: walks boot nodes by the thousand.
+// This and `boot` use plain object literals for speed, because random walks boot thousands of nodes.
 const tenureOf = (part: Part): Tenure => ({
   part,
   group: part.group,
@@ -96,7 +102,7 @@ function look(node: SpannerNode, ctx: Ctx): void {
   client.lookAtRunning(node, ctx);
   let isBusy = node.running.size > 0;
   for (const tenure of node.tenures.values()) {
-    // Whoever does not hear of its own log may not lead it any more.
+    // A leader whose log has stopped responding may have been deposed.
     const isSilent =
       tenure.unanswered > 0 &&
       ctx.localTime() - tenure.moved >= 2 * adaptiveTimeout(ctx.settings.patience, ctx);
@@ -116,7 +122,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   assumes: "what the log assumes; no clock drifts more than `maxDrift`, and the time server is right",
   leavesOut: "reads at other replicas than the leader and at times long past; moving keys between groups",
   parameters,
-  // Its clocks grow less certain for half a minute, and its commits slower with them: a run must last longer than that.
+  // Clock uncertainty, and with it commit wait, grows over each 30 s polling interval. A run must be longer.
   defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",
@@ -197,12 +203,12 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   },
 };
 
-/** What the clocks' settings do not depend on. */
+/** Placeholder facts for resolving the clock settings, which do not depend on the system. */
 const CLOCKS: SystemFacts = { nodes: 2, longestRtt: 0, regions: 1, write: 0 };
 
 type Spanner = Protocol<typeof parameters, SpannerNode, SpannerMessage, SharedDisk<object>, SpannerRules>;
 
-/** Spanner's transactions by some rules: `spannerRules`, or a mutant's. */
+/** Builds the Spanner protocol with the given rules, either `spannerRules` or a mutant's. */
 export const spannerBy = (rules: SpannerRules): Spanner =>
   withParts(
     { ...own, rules },
@@ -232,7 +238,9 @@ export const spannerBy = (rules: SpannerRules): Spanner =>
   );
 
 /**
- * Transactions over replicated groups, in the order of time; the last node is the time server.
+ * Spanner's externally consistent transactions over replicated groups, with two-phase commit and TrueTime
+ * commit wait. By default, the last node is the time server and the others are replicas.
+ *
  * @example spanner({ network: network.lan({ nodes: 7, rtt: ms(1) }), groups: 2 }).settings.replicas; // => 3
  */
 export const spanner = spannerBy(spannerRules);

@@ -1,4 +1,4 @@
-/** Spanner's transactions: settings, what is sent and kept. */
+/** Settings, messages, and node state for Spanner. */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { Step } from "../../../semantics/transaction.ts";
@@ -62,11 +62,11 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Of one attempt; what it writes, it writes under its own number. */
+/** Identifies one attempt of a transaction. The attempt ID is also the value that it writes. */
 interface OfAttempt {
   readonly attempt: number;
 }
-/** A question to whoever leads a group; its answer bears the same number. */
+/** A request to a group's leader. The reply carries the same `call` ID. */
 interface ToGroup extends OfAttempt {
   readonly group: number;
   readonly call: number;
@@ -74,7 +74,7 @@ interface ToGroup extends OfAttempt {
 
 export type SpannerMessage =
   | PartAnswer
-  /** Locks a key and reads it. */
+  /** Locks and reads a key. */
   | (ToGroup & { readonly kind: "access"; readonly key: number; readonly writes: boolean })
   | (OfAttempt & {
       readonly kind: "accessed";
@@ -82,28 +82,28 @@ export type SpannerMessage =
       readonly value: number;
       readonly ticket: number;
     })
-  /** Reads keys as they were at a time, without locks. */
+  /** Reads keys at a timestamp, without locks. */
   | (ToGroup & { readonly kind: "readAt"; readonly keys: readonly number[]; readonly at: number })
   | (OfAttempt & {
       readonly kind: "wasAt";
       readonly call: number;
       readonly keys: readonly number[];
-      /** Null: that long ago is forgotten. */
+      /** Null if a required version has been discarded. */
       readonly values: readonly number[] | null;
     })
-  /** To each participant. */
+  /** The client's commit request, sent to every group in `participants`. The first one is the coordinator. */
   | (ToGroup & {
       readonly kind: "beginCommit";
       readonly ticket: number;
       readonly touched: readonly Touched[];
       readonly participants: readonly number[];
-      /** It was not committed before. */
+      /** Lower bound on the commit timestamp. */
       readonly since: number;
       readonly bytes: number;
     })
-  /** A participant's vote, to the leader of the first of them; at 0 it cannot. */
+  /** A participant's vote, sent to the coordinator. `at` is the prepare timestamp, or 0 for no. */
   | (ToGroup & { readonly kind: "promised"; readonly participant: number; readonly at: number })
-  /** To a participant; at 0 it aborts. */
+  /** The coordinator's decision, sent to a participant. `at` is the commit timestamp, or 0 to abort. */
   | (ToGroup & { readonly kind: "decide"; readonly coordinator: number; readonly at: number })
   | (OfAttempt & {
       readonly kind: "decided";
@@ -111,21 +111,21 @@ export type SpannerMessage =
       readonly group: number;
       readonly participant: number;
     })
-  /** To who has asked for the commit. */
+  /** The outcome, sent to the client library. */
   | (OfAttempt & { readonly kind: "ended"; readonly commits: boolean })
-  /** Whoever was asked does not lead the group; `leader` may. */
+  /** A redirect from a replica that is not the leader. `leader` is a hint. */
   | { readonly kind: "elsewhere"; readonly call: number; readonly leader: NodeId | null }
-  /** To who runs it: somebody older needs its locks. */
+  /** A wound, sent to the client library when an older transaction needs this one's locks. */
   | (OfAttempt & { readonly kind: "abort" })
-  /** From who runs it, to all its groups: it must not wait for locks any more, though it has asked for its commit. */
+  /** Sent by a client wounded during commit. A group in which it is still waiting for a lock aborts it. */
   | (OfAttempt & { readonly kind: "withdraw"; readonly group: number })
-  /** From who ran it: it has ended without a commit. */
+  /** Sent by the client to release the locks of an abandoned attempt. */
   | (OfAttempt & { readonly kind: "forget"; readonly group: number })
   | (OfAttempt & { readonly kind: "inquire"; readonly group: number })
   | (OfAttempt & { readonly kind: "alive"; readonly group: number });
 
 export type Said<Kind extends SpannerMessage["kind"]> = Extract<SpannerMessage, { kind: Kind }>;
-/** What only a leader can answer. */
+/** A request that only a group's leader can serve. */
 export type Question = Said<"access" | "readAt" | "beginCommit" | "promised" | "decide">;
 export type Ctx = Context<Settings, SpannerMessage, SpannerRules>;
 
@@ -134,73 +134,77 @@ export interface Asked<Message extends Question = Question> {
   readonly from: NodeId;
 }
 
-/** Locks that are taken with the commit: of a write that has read nothing. */
+/** The ticket of a blind write, which holds no locks before its commit. */
 export const UNLOCKED = -1;
 
-/** A transaction at a group's leader. */
+/** A group leader's state for one transaction. */
 export interface Visitor {
-  /** The node that runs it. */
+  /** The node whose client library runs the transaction. This is not the two-phase commit coordinator. */
   readonly coordinator: NodeId;
-  /** Told apart from the same one that had been forgotten. */
+  /** Identifies this record. The ticket changes if the leader drops the transaction and sees it again. */
   readonly ticket: number;
-  /** Keys that it has locked or waits for, and whether to write them. */
+  /** Keys locked or requested, each mapped to whether the lock is exclusive. */
   readonly keys: Map<number, boolean>;
-  /** Running; asked to commit, as a participant or as the one that decides; promised; decided, and not all is logged or over. */
+  /**
+   * A transaction starts as `running`. At a participant, it moves through `promising` (logging the prepare
+   * record), `promised` (voted yes), and `settling` (logging the commit). At the coordinator, it moves
+   * through `gathering` (collecting votes) and `committing` (logging and commit wait).
+   */
   standing: "running" | "promising" | "gathering" | "promised" | "committing" | "settling";
-  /** What it waits for an answer to. */
+  /** The request that is waiting for a reply. */
   asked: Asked | null;
-  /** Its question to the group that decides. */
+  /** Call ID of the vote sent to the coordinator. */
   call: number;
-  /** Of who is to commit: the earliest timestamp, in the end its own. */
+  /** The prepare timestamp, replaced by the commit timestamp once that is known. */
   low: number;
-  /** Those that have promised, and when at the earliest. */
+  /** Yes votes received, by participant group. */
   readonly votes: Map<number, Asked<Said<"promised">>>;
   logged: boolean;
-  /** Seconds of the node's clock: when it was last heard of, and whether it was asked for since. */
+  /** Local time of the client's last message, in seconds. `inquired` is set if it was queried since. */
   heard: number;
   inquired: boolean;
 }
 
-/** A group at a node that may lead it. */
+/** A replica's leader state for one group. */
 export interface Tenure {
   readonly part: Part;
   readonly group: number;
-  /** Reading the log, beginning to reign by it, or reigning. */
+  /** A takeover goes from `reading` the log to `beginning` (logging the takeover) to `reigning`. */
   phase: "idle" | "reading" | "beginning" | "reigning";
   token: number;
   state: GroupState;
-  /** Id of the last entry. */
+  /** ID of the latest log operation. */
   last: number;
-  /** The latest timestamp given or read at. */
+  /** Highest timestamp that has been assigned or used for a read. */
   floor: number;
   locks: LockTable;
   readonly visitors: Map<number, Visitor>;
   deadlocks: number;
-  /** What came before it reigned, and reads that cannot be answered yet, by their questions. */
+  /** Requests received during the takeover, by call ID. `reads` holds the blocked snapshot reads. */
   readonly waiting: Map<number, Asked>;
   readonly reads: Map<number, Asked<Said<"readAt">>>;
-  /** By commit: the participants that have not logged it. */
+  /** For each commit, the participants that have not acknowledged it. */
   readonly untold: Map<number, Set<number>>;
   finished: number[];
-  /** Entries without an answer, and when the last answer came. */
+  /** Number of pending log operations. `moved` is the local time of the log's latest progress. */
   unanswered: number;
   moved: number;
   extends: boolean;
 }
 
-/** A transaction at the node that its client asks. */
+/** The client library's state for one transaction. */
 export interface Running {
   readonly operation: Operation;
   readonly steps: readonly Step[];
   readonly began: number;
   attempt: number;
   saw: number[];
-  /** By group whose keys it has locked. */
+  /** The ticket from each group in which the transaction holds locks. */
   tickets: Map<number, number>;
   phase: "reading" | "looking" | "committing" | "resting";
-  /** Open questions. */
+  /** IDs of the calls that await a reply. */
   calls: Set<number>;
-  /** When it asked for its commit; of one that rests, when it begins again. */
+  /** Local time of the commit request or, while backing off, of the restart. */
   moved: number;
 }
 
@@ -209,7 +213,7 @@ export interface SpannerNode extends Holder {
   readonly calls: Calls<SpannerMessage>;
   readonly groups: readonly Group[];
   readonly tenures: ReadonlyMap<number, Tenure>;
-  /** Of the next question or ticket: more than any before a crash. */
+  /** Counter for call IDs and tickets. It starts above any value used before a crash. */
   serial: number;
   readonly running: Map<number, Running>;
   readonly resting: Running[];
@@ -222,38 +226,38 @@ export interface SpannerNode extends Holder {
   secondsCommitting: number;
 }
 
-/** Numbers that no other node gives, nor this one after a crash. */
+/** Returns an ID that is unique across nodes and restarts. */
 export const nextSerial = (node: SpannerNode, ctx: Ctx): number => node.serial++ * ctx.nodes + ctx.self;
 
 export const groupOf = (key: number, { groups }: Settings): number => key % groups;
 
-/** The nodes of a group: where there are enough, no other group has them. */
+/** Returns a group's replicas. Groups are disjoint if there are enough servers. */
 export function membersOf(group: number, { groups, replicas, servers }: Settings): NodeId[] {
   const first = Math.floor((group * servers) / groups);
   return Array.from({ length: replicas }, (_, i) => (first + i) % servers);
 }
 
-/** What a node's part that keeps its clock, the last one, takes the time to be; null while it does not know. */
+/** Returns the interval from the node's clock synchronization part, or null if it has not synchronized. */
 export function keptTime({ parts }: Holder): TimeInterval | null {
   const clock = parts[parts.length - 1];
   return clock.protocol.clocks?.read(clock.state, clock) ?? null;
 }
 
-/** What a node takes the time to be. */
+/** Returns the node's TrueTime interval (`TT.now`), or null if its clock is not synchronized. */
 export const timeAt = (node: SpannerNode, ctx: Pick<Ctx, "wallTime">): TimeInterval | null =>
   node.isTimeServer ? { earliest: ctx.wallTime(), latest: ctx.wallTime() } : keptTime(node);
 
-/** Whether a timestamp needs no more waiting for. */
+/** Returns whether commit wait for a timestamp is over. Always true if commit wait is disabled. */
 export const hasPassed = (stamp: number, time: TimeInterval, { settings, rules }: Ctx): boolean =>
   !settings.wait || rules.hasPassed(stamp, time);
 
-/** Asks the leader of a group; returns the question's number. */
+/** Sends a request to a group's leader, with retries. Returns the call ID. */
 export function askGroup(node: SpannerNode, question: Question, ctx: Ctx): number {
   node.calls.ask(question.call, node.groups[question.group], question, ctx);
   return question.call;
 }
 
-/** Looks after a while what has become of all that is under way. */
+/** Starts the timeout timer unless it is already running. */
 export function watch(node: SpannerNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;

@@ -1,4 +1,4 @@
-/** Transactions at a group's leader: how they are entered, make room for older ones, and are answered. */
+/** Helpers for the transactions at a Spanner leader: registration, wound-wait, and replies. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { abort } from "../deadlocks.ts";
 import {
@@ -38,16 +38,16 @@ export function visitorOf(
   return visitor;
 }
 
-/** Standings in which a transaction has been decided. */
+/** States in which a transaction's outcome is already decided. */
 const DECIDED: readonly Visitor["standing"][] = ["committing", "settling"];
 
 /**
- * Younger transactions in the way must make room. Those that have promised, too: they may wait for a lock of this one at another group, and
- * are aborted there (`withdraw`).
+ * Wounds the younger, undecided transactions that block `attempt`. This includes prepared ones, because they
+ * may be waiting in another group for a lock that `attempt` holds. That group aborts them (see `withdraw`).
  */
 export function wound(tenure: Tenure, attempt: number, before: readonly number[], ctx: Ctx): void {
   for (const other of before) {
-    // An older one is waited for: under overload that is nearly all of a long queue.
+    // Skip older transactions before the lookup. Under overload, they are nearly all of a long queue.
     if (other < attempt) continue;
     const visitor = tenure.visitors.get(other);
     if (other !== attempt && visitor !== undefined && !DECIDED.includes(visitor.standing))
@@ -55,7 +55,7 @@ export function wound(tenure: Tenure, attempt: number, before: readonly number[]
   }
 }
 
-/** A participant cannot promise. */
+/** Sends a no vote to the coordinator group. */
 export function refuse(
   node: SpannerNode,
   { attempt, group, participants }: Said<"beginCommit">,

@@ -1,4 +1,7 @@
-/** A transaction's coordinator, the node that its client asks: it goes from key to key, and then commits at all servers or at none. */
+/**
+ * The transaction coordinator, which runs on the node that receives a request. It accesses the keys one at a
+ * time and then runs two-phase commit.
+ */
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
@@ -18,7 +21,7 @@ import {
 const NOBODY: readonly NodeId[] = [];
 const NOTHING: readonly Touched[] = [];
 
-/** A client's operation: many steps, or one where it reads or writes a value. */
+/** Starts a transaction for a client's request. */
 export function request(node: StoreNode, operation: Operation, ctx: Ctx): void {
   const steps = stepsOf(operation);
   const began = ctx.localTime();
@@ -47,7 +50,7 @@ function begin(node: StoreNode, running: Running, ctx: Ctx): void {
 const askNext = (running: Running, ctx: Ctx): void =>
   ask(running, [serverOf(running.steps[running.saw.length][1], ctx.settings)], ctx);
 
-/** Asks servers for what the phase needs of them. */
+/** Sends the current phase's request to each of `servers`. */
 function ask(running: Running, servers: readonly NodeId[], ctx: Ctx): void {
   running.awaiting = servers;
   running.moved = ctx.localTime();
@@ -75,7 +78,7 @@ function questionTo(running: Running, server: NodeId, { settings, rules }: Ctx):
   };
 }
 
-/** What a server has not locked for the transaction: all, or what is written. */
+/** Returns the keys accessed on `server` with the values read, for optimistic validation. */
 function touchedAt(
   { steps, saw }: Running,
   server: NodeId,
@@ -95,7 +98,7 @@ export function accessed(node: StoreNode, m: Said<"accessed">, from: NodeId, ctx
   const { steps, saw, servers, tickets } = running;
   const mode = ctx.rules.mode(ctx.settings, steps[saw.length][0] === "w", steps.length === 1);
   saw.push(m.value);
-  // Later ones are others where the server has forgotten the transaction; it then refuses the first.
+  // Keep the first ticket. If the server drops the transaction, it rejects that ticket at prepare.
   if (mode !== "brief" && mode !== "dirty" && !servers.includes(from)) {
     servers.push(from);
     tickets.push(m.ticket);
@@ -104,7 +107,7 @@ export function accessed(node: StoreNode, m: Said<"accessed">, from: NodeId, ctx
   else prepareAll(node, running, ctx);
 }
 
-/** The servers where something is written. */
+/** Returns the servers that the transaction writes to. */
 const writtenBy = ({ steps, servers }: Running, { settings }: Ctx): NodeId[] =>
   servers.filter((server) => steps.some(([kind, key]) => kind === "w" && serverOf(key, settings) === server));
 
@@ -119,7 +122,10 @@ function prepareAll(node: StoreNode, running: Running, ctx: Ctx): void {
   }
 }
 
-/** Optimistic: what was only read is looked at again once all that is written is locked, so two cannot miss each other. */
+/**
+ * OCC: validates the read set once the write set is locked. In that order, at least one of two conflicting
+ * transactions sees the other.
+ */
 function validateAll(node: StoreNode, running: Running, ctx: Ctx): void {
   const { servers, steps, phase } = running;
   const read = servers.filter((server) =>
@@ -163,14 +169,14 @@ function commit(node: StoreNode, running: Running, ctx: Ctx): void {
   for (const server of to) ctx.send(server, { kind: "decide", attempt, commits: true });
 }
 
-/** All servers forget an attempt that has not committed. */
+/** Aborts an attempt at every server that it has contacted. */
 function end(node: StoreNode, { attempt, servers, awaiting }: Running, ctx: Ctx): void {
   node.running.delete(attempt);
   for (const server of new Set([...servers, ...awaiting]))
     ctx.send(server, { kind: "decide", attempt, commits: false });
 }
 
-/** Gives everything back, and begins again after a while, as old as it was. */
+/** Aborts the attempt and schedules a retry that keeps the transaction's age. */
 function restart(node: StoreNode, running: Running, ctx: Ctx): void {
   node.restarts++;
   end(node, running, ctx);
@@ -184,7 +190,7 @@ function restart(node: StoreNode, running: Running, ctx: Ctx): void {
 export const restartNext = (node: StoreNode, ctx: Ctx): void =>
   beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
 
-/** A server wants it to end. Once it is being prepared it waits for nobody any more, and will end soon. */
+/** Handles a server's abort request. Ignored once the commit has begun, as it no longer waits for locks. */
 export function abort(node: StoreNode, { attempt }: Said<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase === "reading") restart(node, running, ctx);
@@ -200,27 +206,27 @@ export function decided(node: StoreNode, { attempt }: Said<"decided">, from: Nod
   }
 }
 
-/** Of what nobody here knows anything, nothing was committed. */
+/** Replies to a server's status inquiry. An unknown transaction is presumed aborted. */
 export function inquire(node: StoreNode, { attempt }: Said<"inquire">, from: NodeId, ctx: Ctx): void {
   ctx.barrier();
   if (node.running.has(attempt)) ctx.send(from, { kind: "alive", attempt });
   else ctx.send(from, { kind: "decide", attempt, commits: node.log.open.has(attempt) });
 }
 
-/** Follows who waits for whom: to where that one waits itself. */
+/** Forwards a deadlock probe to the server where the transaction is waiting. */
 export function probe(node: StoreNode, { attempt, path }: Said<"probe">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase !== "reading") return;
   for (const server of running.awaiting) ctx.send(server, { kind: "chase", attempt, path });
 }
 
-/** Asks again where an answer is long due. */
+/** Resends overdue requests and commits, and fails transactions that have timed out. */
 export function lookAtRunning(node: StoreNode, ctx: Ctx): void {
   const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   if (isBusy(ctx.backlog(), patience)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
-    // A server that commits alone may have done so; of all others nobody commits until this node says so.
+    // A one-phase commit may already have succeeded, so it cannot time out. Any other transaction can.
     const isOpen = running.phase !== "preparing" || running.servers.length > 1;
     if (isOpen && now - running.began >= transactionTimeout) {
       end(node, running, ctx);
@@ -234,7 +240,7 @@ export function lookAtRunning(node: StoreNode, ctx: Ctx): void {
   tellOpen(node, ctx);
 }
 
-/** Tells servers again what was committed, until they have said that they know. */
+/** Resends commit decisions to the servers that have not acknowledged them. */
 export function tellOpen(node: StoreNode, ctx: Ctx): void {
   for (const [attempt, servers] of node.log.open) {
     ctx.barrier();

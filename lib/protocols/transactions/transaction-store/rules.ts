@@ -1,20 +1,20 @@
-/** What isolation and atomicity rest on, in a store of transactions. */
+/** The decisions that isolation and atomicity depend on. Mutants override them one at a time. */
 import type { Mode, Running, Said, Settings, Touched, Visitor } from "./state.ts";
 
 export interface StoreRules {
-  /** How a step takes its key; `single`: the transaction has no other. */
+  /** Returns the lock mode for a step. `single` is true if it is the transaction's only step. */
   mode(settings: Settings, writes: boolean, single: boolean): Mode;
-  /** Whether a server may promise to commit: it has held its locks since they were taken. */
+  /** Returns whether a server may prepare, which requires that it has held the locks without interruption. */
   mayPrepare(visitor: Visitor, ticket: number): boolean;
-  /** Optimistic: whether what was read still holds. */
+  /** OCC: returns whether the value that was read is still current. */
   isUnchanged(touched: Touched, value: number): boolean;
-  /** Optimistic: whether it matters that somebody else is about to write it. */
+  /** OCC: returns whether the key's write lock, held by `writer` if any, conflicts with `attempt`. */
   minds(writer: number | undefined, attempt: number): boolean;
-  /** Whether a vote answers what the coordinator waits for. */
+  /** Returns whether a vote belongs to the coordinator's current phase. */
   isAwaited(vote: Said<"vote">, phase: Running["phase"]): boolean;
-  /** Whether the transaction may still commit after a vote. */
+  /** Returns whether the transaction may still commit after this vote. */
   allows(yes: boolean): boolean;
-  /** Whether the promise is written down before it is given. */
+  /** Returns whether a record is forced to disk before the vote or decision is sent. */
   isForced(what: "prepared" | "committing"): boolean;
 }
 

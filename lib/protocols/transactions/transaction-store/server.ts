@@ -1,4 +1,4 @@
-/** A server of the store: it locks keys for transactions, votes, and writes what is decided. */
+/** A server of the transaction store. It manages locks, votes, and applies committed writes. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { slotOf } from "../begin-again.ts";
 import { abort, type Deadlocks, deadlocksBy } from "../deadlocks.ts";
@@ -20,7 +20,7 @@ function visitorOf(node: StoreNode, attempt: number, coordinator: NodeId, ctx: C
   if (there !== undefined) return there;
   const now = ctx.localTime();
   const ticket = node.nextTicket++;
-  // Spelled out: spreading others into it takes longer than all the rest.
+  // List the fields explicitly, because an object spread would dominate this function's cost.
   const visitor: Visitor = {
     coordinator,
     ticket,
@@ -41,7 +41,7 @@ function keep({ keys, modes }: Visitor, key: number, mode: Mode): void {
   modes.push(mode);
 }
 
-/** A step: it reads the key, and locks it first where that is the rule. */
+/** Handles one step: acquires the lock that its mode requires, if any, and reads the key. */
 export function access(node: StoreNode, m: Said<"access">, from: NodeId, ctx: Ctx): void {
   const { attempt, key, mode } = m;
   if (mode === "dirty" || (mode === "brief" && node.locks.before(key, attempt, false).length === 0)) {
@@ -87,7 +87,7 @@ function waitOrAbort(
   rule.waits(node, attempt, before, ctx);
 }
 
-/** An attempt has its key. */
+/** Replies to a step that has its lock. A `brief` lock is released immediately. */
 function granted(node: StoreNode, attempt: number, key: number, ctx: Ctx): void {
   const visitor = node.visitors.get(attempt) as Visitor;
   const place = visitor.keys.indexOf(key);
@@ -101,7 +101,7 @@ function granted(node: StoreNode, attempt: number, key: number, ctx: Ctx): void 
 }
 
 function answer(node: StoreNode, attempt: number, key: number, mode: Mode, to: NodeId, ctx: Ctx): void {
-  // What another has written and may yet take back.
+  // A dirty read returns the uncommitted value of the write lock's holder.
   const dirty = mode === "dirty" ? node.locks.writerOf(key) : undefined;
   const value = dirty ?? node.log.values.get(key);
   ctx.send(to, { kind: "accessed", attempt, key, value, ticket: node.visitors.get(attempt)?.ticket ?? -1 });
@@ -116,7 +116,7 @@ function release(node: StoreNode, key: number, attempt: number, ctx: Ctx): void 
   }
 }
 
-/** A transaction is over here: its locks go to those who wait. */
+/** Removes a finished transaction and grants its locks to the waiters. */
 function leave(node: StoreNode, attempt: number, ctx: Ctx): void {
   const visitor = node.visitors.get(attempt);
   if (visitor === undefined) return;
@@ -124,7 +124,7 @@ function leave(node: StoreNode, attempt: number, ctx: Ctx): void {
   for (const key of visitor.keys) release(node, key, attempt, ctx);
 }
 
-/** Optimistic: whether all that was read still is so, and nobody is about to write it. */
+/** OCC: returns whether every value read is still current and not write-locked by another transaction. */
 function isStill(node: StoreNode, attempt: number, touched: readonly Touched[], { rules }: Ctx): boolean {
   return touched.every(
     (one) =>
@@ -133,7 +133,7 @@ function isStill(node: StoreNode, attempt: number, touched: readonly Touched[], 
   );
 }
 
-/** Whether the server can promise to commit: by the locks that it has held since, or, without locks, by looking and locking now. */
+/** Returns whether the server can vote yes. Under OCC, this validates the keys and takes the write locks. */
 function canCommit(node: StoreNode, { attempt, touched, ticket }: Said<"prepare">, ctx: Ctx): boolean {
   const visitor = node.visitors.get(attempt);
   if (visitor === undefined || !ctx.rules.mayPrepare(visitor, ticket)) return false;
@@ -166,10 +166,10 @@ export function prepare(node: StoreNode, m: Said<"prepare">, from: NodeId, ctx: 
     }
     promise(node, attempt, before, writes, ctx);
   }
-  // What was promised before is durable only after its record.
+  // The prepare record from an earlier copy of this request may not be durable yet.
   ctx.barrier();
   ctx.send(from, { kind: "vote", attempt, yes, on: "prepare" });
-  // All locks of the transaction are held by now, so those of what it has only read are not needed any more.
+  // A read-only participant can release its locks, because the transaction acquires no more.
   if (!yes || writes.length === 0) leave(node, attempt, ctx);
 }
 
@@ -187,7 +187,7 @@ function promise(
   else node.tail.push(record);
 }
 
-/** What was committed here alone is durable, and may be seen. */
+/** Makes a one-phase commit visible once its record is durable. */
 export function stored(node: StoreNode, { attempt }: Said<"stored">, _from: NodeId, ctx: Ctx): void {
   const visitor = node.visitors.get(attempt) as Visitor;
   write(node, attempt, writesOf(visitor));
@@ -242,7 +242,7 @@ export function alive(node: StoreNode, { attempt }: Said<"alive">, _from: NodeId
   visitor.asked = false;
 }
 
-/** Asks what has become of those that nothing was heard of. Who has promised nothing need not wait for an answer. */
+/** Queries the coordinators of idle transactions. Drops an unprepared one if the query goes unanswered. */
 export function lookAtVisitors(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [attempt, visitor] of [...node.visitors]) {
@@ -258,7 +258,7 @@ export function lookAtVisitors(node: StoreNode, ctx: Ctx): void {
   }
 }
 
-/** After a crash: what was promised is locked again. */
+/** Reacquires the locks of prepared transactions after a crash, and queries their coordinators. */
 export function recoverVisitors(node: StoreNode, ctx: Ctx): void {
   for (const [attempt, { coordinator, writes }] of node.log.prepared) {
     const visitor = visitorOf(node, attempt, coordinator, ctx);

@@ -1,4 +1,4 @@
-/** The store of transactions: its settings, what is sent, written and kept. */
+/** Settings, messages, log records, and node state for the transaction store. */
 import { DomainError } from "../../../core/errors.ts";
 import { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -56,22 +56,26 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Of one attempt of a transaction. What it writes, it writes under its own number, so values tell who wrote them. */
+/** Identifies one attempt of a transaction. The attempt ID is also the value that it writes. */
 interface OfAttempt {
   readonly attempt: number;
 }
 
 /**
- * How a step takes its key: for itself or with other readers, to the end; with them for a moment; as it is, or as somebody has just
- * written it and may take back.
+ * How a step accesses its key:
+ * - `write`: with an exclusive lock, held until the transaction ends.
+ * - `read`: with a shared lock, held until commit.
+ * - `brief`: with a shared lock that is released right after the read.
+ * - `free`: without a lock, to be validated at commit (OCC).
+ * - `dirty`: without a lock, and seeing uncommitted writes.
  */
 export type Mode = "write" | "read" | "brief" | "free" | "dirty";
 
-/** Without locks: what a server is asked to hold still until the end. */
+/** OCC: a key that a server must validate, and lock if it is written. */
 export interface Touched {
   readonly key: number;
   readonly writes: boolean;
-  /** What was read. */
+  /** The value that was read. */
   readonly saw: number;
 }
 
@@ -83,9 +87,9 @@ export type StoreMessage =
       readonly value: number;
       readonly ticket: number;
     })
-  /** A server to the coordinator: this attempt must end. */
+  /** A server's request that the coordinator abort the attempt. */
   | (OfAttempt & { readonly kind: "abort" })
-  /** `alone`: nobody else has to be asked, so the server commits if it can. */
+  /** `alone` means that this is the only server involved, so it commits in one phase. */
   | (OfAttempt & {
       readonly kind: "prepare";
       readonly touched: readonly Touched[];
@@ -93,18 +97,21 @@ export type StoreMessage =
       readonly ticket: number;
       readonly bytes: number;
     })
-  /** To which of the two questions: one that comes late, or twice, is no answer to the other. */
+  /** `on` names the request, so that a delayed or duplicate vote is not counted in the wrong phase. */
   | (OfAttempt & { readonly kind: "vote"; readonly yes: boolean; readonly on: "prepare" | "validate" })
-  /** After all writes are locked: is what was only read still so? */
+  /** OCC: validates the read set after all writes are locked. */
   | (OfAttempt & { readonly kind: "validate"; readonly touched: readonly Touched[] })
   | (OfAttempt & { readonly kind: "decide"; readonly commits: boolean })
   | (OfAttempt & { readonly kind: "decided" })
-  /** A server to the coordinator: what has become of it? */
+  /** A server's query to the coordinator about the attempt's status. */
   | (OfAttempt & { readonly kind: "inquire" })
   | (OfAttempt & { readonly kind: "alive" })
-  /** To itself: what was committed here alone is durable. */
+  /** Sent by a server to itself, and delivered once a one-phase commit is durable. */
   | (OfAttempt & { readonly kind: "stored" })
-  /** Who waits for whom, from the first of `path` on: asked of the coordinator, then of the server where that one waits. */
+  /**
+   * Deadlock detection along the wait-for `path`. `probe` goes to the attempt's coordinator, which forwards
+   * it as `chase` to the server where the attempt is waiting.
+   */
   | (OfAttempt & { readonly kind: "probe"; readonly path: readonly Waiter[] })
   | (OfAttempt & { readonly kind: "chase"; readonly path: readonly Waiter[] });
 
@@ -117,7 +124,7 @@ export interface Waiter {
 
 export type Ctx = Context<Settings, StoreMessage, StoreRules>;
 
-/** What a disk is told. Those of `lazily` are not waited for: they reach it with the next that is. */
+/** A log record. `aborted` and `ended` are not forced, and reach the disk with the next forced record. */
 export type StoreRecord = OfAttempt &
   (
     | { readonly what: "prepared"; readonly coordinator: NodeId; readonly writes: readonly number[] }
@@ -130,13 +137,13 @@ export interface Forced {
   readonly records: readonly StoreRecord[];
 }
 
-/** What records come to. */
+/** The state obtained by replaying a node's log. */
 export interface StoreLog {
   readonly values: ValueStore;
   readonly prepared: Map<number, { readonly coordinator: NodeId; readonly writes: readonly number[] }>;
-  /** Transactions committed by this server alone. */
+  /** Transactions committed on this server. Used to detect a duplicate one-phase commit request. */
   readonly committed: IdSet;
-  /** The coordinator's, of which not all have heard. */
+  /** Commits that this node coordinates, each with the servers that have not acknowledged it. */
   readonly open: Map<number, readonly NodeId[]>;
 }
 
@@ -154,7 +161,7 @@ export const copyOf = ({ values, prepared, committed, open }: StoreLog): StoreLo
   open: new Map(open),
 });
 
-/** Takes a record in. */
+/** Applies a record to a log. */
 export function enter(log: StoreLog, record: StoreRecord): void {
   const { attempt } = record;
   switch (record.what) {
@@ -177,52 +184,57 @@ export function enter(log: StoreLog, record: StoreRecord): void {
   }
 }
 
-/** A transaction at a server. */
+/** A server's state for one transaction. */
 export interface Visitor {
   readonly coordinator: NodeId;
-  /** Told apart from the same one that had been forgotten: what was locked by that one is not any more. */
+  /**
+   * Identifies this record. If the server drops the transaction and its locks, a new record has a new ticket.
+   */
   readonly ticket: number;
-  /** Keys that it has locked, or waits for, and how. */
+  /** Keys locked or requested. `modes` has the mode of each. */
   readonly keys: number[];
   readonly modes: Mode[];
-  /** `storing`: commits here, once that is durable. */
+  /** `storing` means that a one-phase commit is being written to disk. */
   standing: "running" | "prepared" | "storing";
-  /** Seconds of the node's clock: when it began to wait for a lock, and when its coordinator was last heard of. */
+  /** Local times, in seconds, of the start of the lock wait and of the coordinator's last message. */
   waitsSince: number;
   heard: number;
   asked: boolean;
 }
 
-/** A transaction at its coordinator. */
+/** The coordinator's state for one transaction. */
 export interface Running {
   readonly operation: Operation;
   readonly steps: readonly Step[];
   attempt: number;
   saw: number[];
-  /** Servers that keep something for it, with their tickets. */
+  /** Servers that hold state for the transaction. `tickets` has the ticket of each. */
   servers: NodeId[];
   tickets: number[];
   phase: "reading" | "preparing" | "validating" | "resting";
-  /** Whose answer is missing. */
+  /** Servers that have not replied in the current phase. */
   awaiting: readonly NodeId[];
-  /** Seconds of the node's clock: when it first began, and when something last came of it; of one that rests, when it begins again. */
+  /**
+   * Local time of the first attempt, in seconds. `moved` is the time of the latest request or, while backing
+   * off, of the restart.
+   */
   readonly began: number;
   moved: number;
 }
 
 export interface StoreNode {
   readonly log: StoreLog;
-  /** Records that go with the next that is forced. */
+  /** Records that are buffered until the next forced write. */
   tail: StoreRecord[];
-  /** Of the next visitor: more than any before a crash. */
+  /** Next ticket to issue. It starts above any ticket issued before a crash. */
   nextTicket: number;
   readonly locks: LockTable;
   readonly visitors: Map<number, Visitor>;
-  /** By attempt. */
+  /** Transactions that this node coordinates, by attempt ID. */
   readonly running: Map<number, Running>;
-  /** Those that wait to restart. */
+  /** Aborted transactions that are waiting to restart. */
   readonly resting: Running[];
-  /** Whether somebody's wait for a lock is timed. */
+  /** Whether the lock timeout timer is running. */
   isTiming: boolean;
   isWatching: boolean;
   committed: number;
@@ -231,19 +243,19 @@ export interface StoreNode {
   conflicts: number;
   lockings: number;
   waits: number;
-  /** Waits that ended with the lock. */
+  /** Number of lock waits that ended with the lock being granted. */
   waited: number;
   secondsWaited: number;
 }
 
-/** Writes records, all of them forced. */
+/** Forces a record to disk, together with any buffered records. */
 export function force(node: StoreNode, record: StoreRecord, ctx: Ctx): void {
   node.tail.push(record);
   ctx.persist({ records: node.tail } satisfies Forced);
   node.tail = [];
 }
 
-/** Looks after a while what has become of all that is under way. */
+/** Starts the timeout timer unless it is already running. */
 export function watch(node: StoreNode, ctx: Ctx): void {
   if (node.isWatching) return;
   node.isWatching = true;
@@ -252,7 +264,7 @@ export function watch(node: StoreNode, ctx: Ctx): void {
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {
   const usual = Math.max(0.01, 20 * (facts.longestRtt + facts.write));
-  // Without locks nobody waits for one.
+  // OCC never waits for locks, so the deadlock policy does not apply.
   const deadlocks = settings.concurrency === "locking" ? settings.deadlocks : parameters.deadlocks.default;
   return {
     ...settings,

@@ -1,8 +1,11 @@
 /**
- * The store of transactions with one rule broken at a time.
+ * Transaction store mutants, each of which breaks one rule.
  *
- * Sources: Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995, for what goes wrong without locks to the end; Kung &
- * Robinson, TODS 1981, §3, for what a look at the end must compare; Mohan, Lindsay & Obermarck, TODS 1986, §2, for what is forced.
+ * Sources:
+ * - Anomalies caused by early lock release: Berenson et al., "A Critique of ANSI SQL Isolation Levels",
+ *   SIGMOD 1995.
+ * - Optimistic validation: Kung & Robinson, TODS 1981, §3.
+ * - Forced log writes: Mohan, Lindsay & Obermarck, TODS 1986, §2.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -25,7 +28,7 @@ function mutant(
 }
 
 const OPTIMISTIC = { concurrency: "optimistic" } as const;
-/** So that one of them keeps several keys of a transaction. */
+/** Only two servers, so that one of them stores several of a transaction's keys. */
 const TWO = { ...OPTIMISTIC, servers: 2 } as const;
 
 export const transactionStoreMutants: readonly Mutant[] = [

@@ -1,16 +1,20 @@
 /**
- * A store of transactions: keys on several servers, locks or a look at the end, and two-phase commit.
+ * A sharded transactional key-value store with two-phase commit, and either two-phase locking (2PL) or
+ * optimistic concurrency control (OCC).
  *
- * Source      Eswaran, Gray, Lorie & Traiger, "The Notions of Consistency and Predicate Locks", CACM 19(11), 1976; Kung & Robinson,
- *             "On Optimistic Methods for Concurrency Control", TODS 6(2), 1981, in two rounds where there are several servers, as
- *             Dragojević et al., "No compromises", SOSP 2015, §4; commit with presumed abort, Mohan, Lindsay & Obermarck, TODS 1986
- * Promises    transactions are all or nothing, and isolated as the setting says; serializable ones also in the order of time
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a client
- *             that asks again begins another transaction
- * Leaves out  predicates and ranges; replicas of the servers
+ * Source      2PL: Eswaran, Gray, Lorie & Traiger, "The Notions of Consistency and Predicate Locks", CACM
+ *             19(11), 1976. OCC: Kung & Robinson, "On Optimistic Methods for Concurrency Control", TODS 6(2),
+ *             1981, with separate lock and validation rounds across servers as in Dragojević et al., "No
+ *             compromises", SOSP 2015, §4. Presumed abort: Mohan, Lindsay & Obermarck, TODS 1986.
+ * Promises    Transactions are atomic and have the configured isolation level. Serializable transactions are
+ *             strictly serializable.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable. A client's retry is a new transaction.
+ * Leaves out  Predicates, range reads, and replication.
  *
- * A client asks any node, which coordinates: it goes from key to key, one answer after the other, as a program does that looks at
- * what it has read. What a transaction writes it has read before. Who aborts begins again after a while, as old as it was.
+ * The node that receives a transaction coordinates it. It accesses the keys one at a time, as an interactive
+ * transaction would, and reads every key before writing it. An aborted transaction restarts after a random
+ * backoff and keeps its age.
  */
 
 import type { Protocol } from "../../../simulation/protocol.ts";
@@ -37,7 +41,7 @@ import {
   watch,
 } from "./state.ts";
 
-/** Tickets given out in a second are fewer, so a node's next life begins with others. */
+/** Upper bound on the ticket rate. Seeding tickets from the clock keeps them unique after a crash. */
 const TICKETS_A_SECOND = 1e6;
 
 function boot(ctx: Ctx, disk: StoreLog | null): StoreNode {
@@ -74,7 +78,9 @@ function look(node: StoreNode, ctx: Ctx): void {
 }
 
 /**
- * A store of transactions on several keys; the first nodes keep them.
+ * A sharded store for multi-key transactions, with two-phase commit and either two-phase locking or
+ * optimistic concurrency control. The first `servers` nodes store the keys.
+ *
  * @example transactionStore({ network: network.lan({ nodes: 4, rtt: ms(1) }), concurrency: "optimistic" }).settings.servers; // => 4
  */
 export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessage, StoreLog, StoreRules> = {

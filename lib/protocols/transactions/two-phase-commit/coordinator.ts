@@ -1,4 +1,4 @@
-/** The coordinator of two-phase commit: it gathers votes, decides, and tells until everybody has written it down. */
+/** The two-phase commit coordinator. It collects votes, decides, and resends until all have logged it. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
   type Ctx,
@@ -11,7 +11,7 @@ import {
   ticketOf,
 } from "./state.ts";
 
-/** After a crash: who has not written a decision down is told it again, who waits for one may ask. */
+/** Recovers from a crash: announces the restart and resends the unacknowledged decisions. */
 export function recover(node: TwoPhaseNode, disk: Decisions, ctx: Ctx): void {
   node.decisions.committed.merge(disk.committed);
   node.decisions.aborted.merge(disk.aborted);
@@ -43,7 +43,7 @@ function decide(node: TwoPhaseNode, transaction: number, decision: Decision, ctx
   tell(node, transaction, decision, ctx);
 }
 
-/** Tells who asks again what was decided; false where nothing was. */
+/** Resends a transaction's decision to `to`. Returns false if the transaction is undecided. */
 function repeat({ decisions }: TwoPhaseNode, transaction: number, to: NodeId, ctx: Ctx): boolean {
   const commits = decisions.committed.has(transaction);
   if (!commits && !decisions.aborted.mayHave(transaction)) return false;
@@ -52,7 +52,7 @@ function repeat({ decisions }: TwoPhaseNode, transaction: number, to: NodeId, ct
   return true;
 }
 
-/** Asks the participants for their votes, except one that has voted. */
+/** Requests votes from all participants except `voted`, which has already voted. */
 function askForVotes(node: TwoPhaseNode, operation: Operation, voted: number | null, ctx: Ctx): void {
   const transaction = operation.id;
   const participants = participantsOf(operation, ctx);
@@ -64,14 +64,14 @@ function askForVotes(node: TwoPhaseNode, operation: Operation, voted: number | n
   }
 }
 
-/** A client's transaction, coordinated by the node that was asked. */
+/** Starts a client's transaction, with this node as the coordinator. */
 export function begin(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
   node.leads = true;
   node.begun.set(operation.id, operation);
   askForVotes(node, operation, null, ctx);
 }
 
-/** A participant wants to commit, and so has voted yes. */
+/** Handles a participant's commit request, which also counts as its yes vote. */
 export function beginCommit(node: TwoPhaseNode, m: Said<"beginCommit">, from: NodeId, ctx: Ctx): void {
   const { transaction, participant, operation } = m;
   if (repeat(node, transaction, from, ctx)) return;
@@ -85,7 +85,7 @@ export function castVote(node: TwoPhaseNode, m: Said<"castVote">, from: NodeId, 
     node.calls.answered(ticketOf(m.transaction, m.participant, ctx));
     countVote(node, m, ctx);
   } else {
-    // A crash has made it forget that it had begun, and with whom.
+    // The transaction and its participant list were lost in a crash, so abort it at every group.
     decide(node, m.transaction, { commits: false, participants: [...node.groups.keys()] }, ctx);
   }
 }
@@ -97,7 +97,7 @@ function countVote(node: TwoPhaseNode, m: Omit<Said<"castVote">, "kind">, ctx: C
   if (commits !== null) decide(node, m.transaction, { commits, participants }, ctx);
 }
 
-/** A participant has logged the decision. */
+/** Handles a participant's acknowledgment that it has logged the decision. */
 export function done(node: TwoPhaseNode, m: Said<"done">, _from: NodeId, ctx: Ctx): void {
   const unlogged = node.unlogged.get(m.transaction);
   if (unlogged === undefined) return;
@@ -109,7 +109,7 @@ export function done(node: TwoPhaseNode, m: Said<"done">, _from: NodeId, ctx: Ct
   node.finished.push(m.transaction);
 }
 
-/** Whoever was asked does not lead its participant. */
+/** Handles a redirect from a replica that is not its participant's leader. */
 export function elsewhere(node: TwoPhaseNode, m: Said<"elsewhere">, _from: NodeId, ctx: Ctx): void {
   node.calls.redirected(ticketOf(m.transaction, m.participant, ctx), m.leader, ctx);
 }

@@ -1,8 +1,9 @@
 /**
- * A participant of two-phase commit: what it votes and what it is told stands in its log before it says so.
+ * A participant in two-phase commit. It writes its yes vote and the decision to its replicated log before it
+ * sends the vote or the acknowledgment.
  *
- * The log holds a register of each transaction: written when it is prepared and again when it is decided. Whoever leads the
- * log next finds there what the one before it had promised.
+ * The log holds one register per transaction, written once at prepare and once at the decision. A new leader
+ * reads the register to find its predecessor's vote.
  */
 import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -22,14 +23,14 @@ import {
   voteTicket,
 } from "./state.ts";
 
-/** Ids of what is written to the log, two for each transaction; what it is asked before a decision has that one's id. */
+/** Each transaction has two log operation IDs. A lookup before the decision reuses the decision's ID. */
 const [PREPARE, DECIDE, STEPS] = [0, 1, 2];
-/** Registers: used again when so many later transactions have come. */
+/** Number of registers. Transaction IDs map to registers modulo this number. */
 const REGISTERS = 1 << 10;
-/** What is claimed of a vote: that it was cast, and that the log knows nothing of it. */
+/** Values of the "vote" claim: a yes vote was cast, or the log has no record of it. */
 const [YES, LOST] = [1, 0];
 
-/** Asks the node's log about a transaction; `of` is the client's operation, where it is known. */
+/** Submits a read or write of a transaction's register to the log. `of` is the client's request, if known. */
 function askLog(
   { parts }: TwoPhaseNode,
   step: number,
@@ -42,11 +43,11 @@ function askLog(
   parts[0].request({ bytes: 0, client: 0, handle: -1, ...of, kind, id, key }, ctx);
 }
 
-/** One vote of one participant, in claims and lots. */
+/** Returns a unique ID for this participant's vote, used for claims and for its shared random stream. */
 const voteOf = ({ parts }: TwoPhaseNode, transaction: number, { nodes, settings }: Ctx): number =>
   transaction * groupsIn(nodes, settings) + parts[0].group;
 
-/** Whether a participant cannot commit: the same whoever of its nodes is asked, and however often. */
+/** Samples whether this participant votes no. The result is the same on every replica and every call. */
 function isUnable(node: TwoPhaseNode, transaction: number, ctx: Ctx): boolean {
   if (ctx.settings.noVotes === 0) return false;
   const unable = lotsOf(ctx, voteOf(node, transaction, ctx)).uniform() < ctx.settings.noVotes;
@@ -85,7 +86,10 @@ function answerClient(node: TwoPhaseNode, transaction: number, commits: boolean,
   else ctx.refuse(operation, null);
 }
 
-/** A client's transaction: this participant asks for the commit. Alone it needs nobody's vote, and commits by its log. */
+/**
+ * Starts a client's transaction, as its coordinator or as the participant that requests the commit. A read or
+ * a single-participant write goes straight to the log, without voting.
+ */
 export function request(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
   const participants = participantsOf(operation, ctx);
   const { id, kind } = operation;
@@ -100,7 +104,7 @@ export function request(node: TwoPhaseNode, operation: Operation, ctx: Ctx): voi
   }
 }
 
-/** What a node has counted; a participant that is blocked counts as long as it is. */
+/** Returns the node's counters, including the waits of transactions that are still blocked. */
 export function countsOf(
   { blocked, resolved, secondsBlocked, prepared, calls }: TwoPhaseNode,
   at?: CountedAt<unknown>,
@@ -136,18 +140,18 @@ export function decision(node: TwoPhaseNode, m: Said<"decision">, from: NodeId, 
   answerClient(node, transaction, commits, ctx);
   if (commits) node.committed++;
   else node.aborted++;
-  // What another node of this participant has prepared is looked up before it is carried out.
+  // If another replica prepared the transaction, look up its vote in the log before committing.
   askLog(node, DECIDE, commits && since === undefined ? "read" : "write", transaction, ctx);
 }
 
-/** The last that this node has to say of a transaction. */
+/** Sends this node's final message about a transaction, and forgets the coordinator. */
 function tellCoordinator(node: TwoPhaseNode, message: Said<"done" | "elsewhere">, ctx: Ctx): void {
   const coordinator = coordinatorOf(node, message.transaction, ctx);
   if (coordinator !== null) ctx.send(coordinator, message);
   node.coordinators.delete(message.transaction);
 }
 
-/** The log has done what it was asked for. */
+/** Handles the completion of a log operation. */
 export function replied(node: TwoPhaseNode, m: Said<"replied">, _from: NodeId, ctx: Ctx): void {
   const { operation, value, group: participant } = m;
   const transaction = Math.floor(operation.id / STEPS);
@@ -166,7 +170,7 @@ export function replied(node: TwoPhaseNode, m: Said<"replied">, _from: NodeId, c
   }
 }
 
-/** Another node leads the log. */
+/** Handles the log's rejection of an operation because this node is not the leader. */
 export function turnedAway(node: TwoPhaseNode, m: Said<"turnedAway">, _from: NodeId, ctx: Ctx): void {
   const { operation, leader, group: participant } = m;
   const transaction = Math.floor(operation.id / STEPS);

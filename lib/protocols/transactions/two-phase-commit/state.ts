@@ -1,4 +1,4 @@
-/** Two-phase commit: its settings, what is sent and kept, and the rules that atomicity rests on. */
+/** Settings, messages, node state, and rules for two-phase commit. */
 import { DomainError } from "../../../core/errors.ts";
 import { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -45,14 +45,14 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Of one transaction, by the id of the client's operation. */
+/** Identifies a transaction by the ID of the client's operation. */
 interface OfTransaction {
   readonly transaction: number;
 }
 
 export type TwoPhaseMessage =
   | PartAnswer
-  /** To the one coordinator: a participant wants to commit, and is prepared itself (Gray and Lamport 2006, §3). */
+  /** A prepared participant's commit request to the fixed coordinator (Gray and Lamport 2006, §3). */
   | (OfTransaction & {
       readonly kind: "beginCommit";
       readonly participant: number;
@@ -61,11 +61,11 @@ export type TwoPhaseMessage =
   | (OfTransaction & { readonly kind: "askVote"; readonly operation: Operation })
   | (OfTransaction & { readonly kind: "castVote"; readonly participant: number; readonly commits: boolean })
   | (OfTransaction & { readonly kind: "decision"; readonly commits: boolean })
-  /** The coordinator is back from a crash, and may be asked again. */
+  /** Announces that a coordinator has restarted, so that participants resend their votes. */
   | { readonly kind: "recovered" }
-  /** The participant's log has the decision. */
+  /** Acknowledges that the participant has logged the decision. */
   | (OfTransaction & { readonly kind: "done"; readonly participant: number })
-  /** Whoever was asked does not lead its participant; `leader` may. */
+  /** A redirect from a replica that is not its participant's leader. `leader` is a hint. */
   | (OfTransaction & {
       readonly kind: "elsewhere";
       readonly participant: number;
@@ -74,25 +74,25 @@ export type TwoPhaseMessage =
 
 export type Ctx = Context<Settings, TwoPhaseMessage, TwoPhaseRules>;
 
-/** What a message of some kind says. */
+/** The message type with the given `kind`. */
 export type Said<Kind extends TwoPhaseMessage["kind"]> = Extract<TwoPhaseMessage, { kind: Kind }>;
 
-/** What the coordinator has decided for some participants. */
+/** A transaction's outcome and the participants that must learn it. */
 export interface Decision {
   readonly commits: boolean;
   readonly participants: readonly number[];
 }
 
-/** What it writes: a decision, and which earlier ones every participant has logged since. */
+/** The coordinator's log record. `finished` lists earlier decisions that all participants have logged. */
 export interface DecisionRecord extends OfTransaction, Decision {
   readonly finished: readonly number[];
 }
 
-/** What the coordinator knows of the past. */
+/** The coordinator's durable history of decisions. */
 export interface Decisions {
   readonly committed: IdSet;
   readonly aborted: IdSet;
-  /** Those that not every participant is known to have logged. */
+  /** Decisions that some participant has not acknowledged yet. */
   readonly unfinished: Map<number, Decision>;
 }
 
@@ -102,36 +102,38 @@ export const noDecisions = (): Decisions => ({
   unfinished: new Map(),
 });
 
-/** Takes in what the coordinator has written. */
+/** Applies a decision record to the coordinator's history. */
 export function remember(decisions: Decisions, record: DecisionRecord): void {
   (record.commits ? decisions.committed : decisions.aborted).add(record.transaction);
   decisions.unfinished.set(record.transaction, record);
   for (const old of record.finished) decisions.unfinished.delete(old);
 }
 
-/** A participant's node, a coordinator, or both; the last node has no log. */
+/**
+ * A node's state. A node can be a participant's replica, a coordinator, or both. The last node has no log.
+ */
 export interface TwoPhaseNode extends Holder {
   readonly calls: Calls<TwoPhaseMessage>;
-  // ---- the coordinator's
-  /** By undecided transaction: whose votes it takes, and who has voted yes. */
+  // Coordinator state.
+  /** For each undecided transaction, its participants and those that have voted yes. */
   readonly votes: Map<number, { readonly participants: readonly number[]; readonly yes: Set<number> }>;
   readonly decisions: Decisions;
-  /** By unfinished transaction: the participants that have not logged its decision. */
+  /** For each unfinished transaction, the participants that have not logged the decision. */
   readonly unlogged: Map<number, Set<number>>;
-  /** Finished since the last record. */
+  /** Transactions that have finished since the last log record. */
   finished: number[];
   readonly groups: readonly Group[];
-  /** Clients whose transactions this node coordinates, where the site does. */
+  /** Client requests that this node coordinates. Used only with `coordinator: "site"`. */
   readonly begun: Map<number, Operation>;
   leads: boolean;
-  // ---- a participant's
-  /** By transaction, where sites coordinate: the node that asked for the vote, until the decision is logged. */
+  // Participant state.
+  /** With `coordinator: "site"`, each transaction's coordinator. Kept until the decision is logged. */
   readonly coordinators: Map<number, NodeId>;
-  /** Transactions that clients have asked this node for. */
+  /** Client requests that this node received as a participant. */
   readonly clients: Map<number, Operation>;
-  /** Votes of yes whose decision is not logged yet, by transaction: when they were cast. */
+  /** Local time of each yes vote whose decision is not logged yet, by transaction. */
   readonly prepared: Map<number, number>;
-  // What has happened, for measures and `sometimes`.
+  // Counters for metrics and `sometimes` conditions.
   committed: number;
   aborted: number;
   resolved: number;
@@ -140,30 +142,32 @@ export interface TwoPhaseNode extends Holder {
   recalled: number;
 }
 
-/** Whether each transaction is coordinated by the site where it began. */
+/** Returns whether each transaction is coordinated by the node that received it. */
 export const isBySite = ({ coordinator }: Pick<Settings, "coordinator">): boolean => coordinator === "site";
 
-/** The node that coordinates a transaction; null if a participant does not know it, or has logged the decision since. */
+/** Returns a transaction's coordinator, or null if it is unknown or the decision is already logged. */
 export const coordinatorOf = (
   { coordinators }: TwoPhaseNode,
   transaction: number,
   { nodes, settings }: Ctx,
 ): NodeId | null => (isBySite(settings) ? (coordinators.get(transaction) ?? null) : nodes - 1);
 
-/** A question to a participant about a transaction: the decision takes the place of the vote. */
+/** Returns the ID of the coordinator's call to a participant. The decision reuses the vote request's ID. */
 export const ticketOf = (transaction: number, participant: number, { nodes, settings }: Ctx): number =>
   transaction * groupsIn(nodes, settings) + participant;
 
-/** A participant's question to the coordinator: a node may be both. */
+/**
+ * Returns the ID of a participant's call to the coordinator. It is negative, as a node can play both roles.
+ */
 export const voteTicket = (transaction: number): number => -1 - transaction;
 
-/** What atomicity rests on. */
+/** The decisions that atomicity depends on. Mutants override them one at a time. */
 export interface TwoPhaseRules {
-  /** The decision once the votes allow one, null before: yes by all, or one no. */
+  /** Returns true if all participants voted yes, false if any voted no, or null to keep waiting. */
   decide(yes: number, no: number, participants: number): boolean | null;
-  /** What outlives the coordinator's crash. */
+  /** Applies a decision record to the state that survives a coordinator crash. */
   remember(decisions: Decisions, record: DecisionRecord): void;
-  /** Whether a participant may vote yes: `logged` once its log holds all that it needs to commit. */
+  /** Returns whether a participant may vote yes. `logged` is true once its prepare record is in the log. */
   mayVoteYes(logged: boolean): boolean;
 }
 
@@ -173,27 +177,27 @@ export const twoPhaseRules: TwoPhaseRules = {
   mayVoteYes: (logged) => logged,
 };
 
-/** Participants stand one after the other, and behind them the coordinator. */
+/** Returns the number of participant groups. Each takes `replicas` nodes, and the last node is in none. */
 export const groupsIn = (nodes: number, { replicas }: Pick<Settings, "replicas">): number =>
   Math.floor((nodes - 1) / replicas);
 
-/** The nodes of a participant. */
+/** Returns a participant's replicas. */
 export const membersOf = ({ replicas }: Settings, participant: number): NodeId[] =>
   Array.from({ length: replicas }, (_, i) => participant * replicas + i);
 
-/** Whom a transaction writes to: the same whoever asks, and however often. */
+/** Returns the groups that a transaction writes to. The result is the same on every node and every call. */
 export function participantsOf({ id, key }: Operation, ctx: Ctx): readonly number[] {
   const { nodes, settings } = ctx;
   const groups = groupsIn(nodes, settings);
   if (settings.participants === groups) return Array.from({ length: groups }, (_, group) => group);
   const chosen = new Set([key % groups]);
   const lots = lotsOf(ctx, id * groups + (key % groups));
-  lots.uniform(); // tells whether that one can commit
+  lots.uniform(); // Skip the first number, which determines the vote of the key's group.
   while (chosen.size < settings.participants) chosen.add(lots.integer(groups));
   return [...chosen];
 }
 
-/** Fills what follows from the system. */
+/** Resolves the defaults that depend on the system. */
 export function derive(settings: Settings, facts: SystemFacts): Settings {
   const { heartbeatInterval, electionTimeoutMin, electionTimeoutMax } = logOf(LOGS, settings, facts).settings;
   return {

@@ -1,8 +1,9 @@
 /**
- * Two-phase commit with one rule broken at a time, and right itself over a log that is not.
+ * Two-phase commit mutants. Each either breaks one commit rule or runs the correct protocol over a Raft
+ * mutant.
  *
- * Sources: Gray & Lamport, "Consensus on Transaction Commit", TODS 2006, §3 (stability and consistency); Lampson & Lomet, VLDB
- * 1993, §2, for what must be written when. The logs' own bugs are those of their own lists.
+ * Sources: Gray & Lamport, "Consensus on Transaction Commit", TODS 2006, §3, for stability and consistency;
+ * Lampson & Lomet, VLDB 1993, §2, for the required log writes.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -13,7 +14,6 @@ import { twoPhaseCommit, twoPhaseCommitOver } from "./two-phase-commit.ts";
 const COMMIT = "Gray & Lamport, Consensus on Transaction Commit, TODS 2006, §3";
 const WRITES = "Lampson & Lomet, A New Presumed Commit Optimization for Two Phase Commit, VLDB 1993, §2";
 
-/** Participants that cannot commit now and then. */
 const SOME_VOTE_NO = { noVotes: 0.3 } as const;
 
 function mutant(
@@ -27,7 +27,7 @@ function mutant(
   return { id, name, source, kind: "safety", settings, protocol };
 }
 
-/** A bug of Raft's in the logs of replicated participants. */
+/** Returns a mutant whose replicated participants run the named Raft mutant as their log. */
 function inLog(id: string, bug: string): Mutant {
   const found = raftMutants.find(({ name }) => name === bug) as Mutant;
   const protocol = erased(twoPhaseCommitOver([found.protocol]));

@@ -1,19 +1,22 @@
 /**
- * Two-phase commit over participants that may be replicated: each keeps its log by any protocol with a leader.
+ * Two-phase commit over participants that can be replicated with any leader-based log protocol.
  *
- * Source      Gray, "Notes on Data Base Operating Systems", 1978, §5.8.3; counted as by Gray & Lamport, "Consensus on
- *             Transaction Commit", TODS 2006, §3; what is written as in Lampson & Lomet, "A New Presumed Commit Optimization
- *             for Two Phase Commit", VLDB 1993, §2 ("presumed nothing")
- * Promises    atomicity: no participant commits a transaction that another aborts; a participant that has voted yes can commit, even under a new leader
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; what is persisted is durable
- * Leaves out  locks and data: whether a participant can commit is drawn; a participant that has not voted does not give up
+ * Source      Gray, "Notes on Data Base Operating Systems", 1978, §5.8.3. Messages are counted as in Gray &
+ *             Lamport, "Consensus on Transaction Commit", TODS 2006, §3. Logging follows "presumed nothing"
+ *             in Lampson & Lomet, "A New Presumed Commit Optimization for Two Phase Commit", VLDB 1993, §2.
+ * Promises    Atomicity. No participant commits a transaction that another aborts. A participant that has
+ *             voted yes can still commit after a leader change.
+ * Assumes     Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *             Persisted records are durable.
+ * Leaves out  Locks and data (votes are random), and timeouts at participants that have not voted.
  *
- * A client's write is one transaction. The node that is asked coordinates it: it asks all participants for their votes, its own part
- * among them. A read, and a write of one participant, concern that one alone. Only the coordinator knows what it has decided: while it is
- * down, participants that have voted yes on its transactions are blocked.
+ * Each client write is one transaction. The node that receives it coordinates it and requests a vote from
+ * every participant, including its own group. Reads and single-participant writes skip the vote. Only the
+ * coordinator knows its decision, so participants that have voted yes are blocked while it is down.
  *
- * With `coordinator: "one"` the last node coordinates all transactions. The participant that is asked then prepares first, so that its vote
- * and the wish to commit are one message, and a node that takes no part sends the client on.
+ * With `coordinator: "one"`, the last node coordinates all transactions. The participant that receives a
+ * request prepares first, and sends its vote and the commit request in one message. A node that is not a
+ * participant redirects the client.
  */
 import type { AnyProtocol, Protocol } from "../../../simulation/protocol.ts";
 import { blockingMeasures } from "../../measure-shapes.ts";
@@ -125,7 +128,7 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
     ].join("; "),
 };
 
-/** Two-phase commit over some logs: those that are shipped, or a mutant's. */
+/** Builds two-phase commit over the given log protocols, either the built-in ones or a mutant. */
 export const twoPhaseCommitOver = (
   logs: readonly AnyProtocol[],
 ): Protocol<typeof parameters, TwoPhaseNode, TwoPhaseMessage, SharedDisk<Decisions>, TwoPhaseRules> =>
@@ -139,7 +142,9 @@ export const twoPhaseCommitOver = (
   });
 
 /**
- * Two-phase commit over participants that may each be replicated; the node that a client asks coordinates its transaction.
+ * Two-phase commit (2PC) over participants that can each be replicated. By default, the node that receives a
+ * transaction coordinates it. The last node stores no data.
+ *
  * @example twoPhaseCommit({ network: network.lan({ nodes: 7, rtt: ms(1) }), replicas: 3 }).settings.participants; // => 2
  */
 export const twoPhaseCommit = twoPhaseCommitOver(LOGS);
