@@ -2,7 +2,7 @@
 import type { Call, Plain } from "./semantics.ts";
 
 /** Capacity of the result cache. A retry is expected to arrive long before this many other calls. */
-const MOST_ANSWERS = 1 << 16;
+const MAX_CACHED_RESULTS = 1 << 16;
 
 export class CallStates {
   /** State by key. States are immutable, so copies share them. */
@@ -22,7 +22,7 @@ export class CallStates {
     this.states.set(key, state);
     if (call.tellsFromState) return;
     this.answers.set(id, answer);
-    if (this.answers.size <= MOST_ANSWERS) return;
+    if (this.answers.size <= MAX_CACHED_RESULTS) return;
     for (const oldest of this.answers.keys()) {
       this.answers.delete(oldest);
       return;

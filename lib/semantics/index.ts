@@ -28,13 +28,13 @@ export function semanticsOf(spec: SemanticsSpec): Semantics {
     if (known === undefined) throw unknownName("workload", "semantics", spec, [...semanticsIndex.keys()]);
     return known;
   }
-  const known = loaded.get(spec.code) ?? new Semantics(read(spec.code), spec);
+  const known = loaded.get(spec.code) ?? new Semantics(evaluate(spec.code), spec);
   loaded.set(spec.code, known);
   return known;
 }
 
 /** Evaluates a serialized definition. Some compilers insert calls to a `__name` helper, so provide a stub. */
-const read = (code: string): SemanticsDefinition<unknown> =>
+const evaluate = (code: string): SemanticsDefinition<unknown> =>
   new Function("__name", `"use strict"; return ${code};`)(
     (named: unknown) => named,
   ) as SemanticsDefinition<unknown>;
@@ -57,13 +57,13 @@ export function defineSemantics<State>(definition: SemanticsDefinition<State>): 
   const { name } = given;
   if (semanticsIndex.has(name))
     throw new DomainError(`defineSemantics: name must be new, got ${show(name)}, which comes with protolab`);
-  const own = semanticsOf({ name, code: textOf(given) });
+  const own = semanticsOf({ name, code: serialize(given) });
   tryOnce(own);
   return own;
 }
 
 /** Serializes a definition as a JavaScript expression. */
-function textOf({ name, initial, together, calls }: SemanticsDefinition<unknown>): string {
+function serialize({ name, initial, together, calls }: SemanticsDefinition<unknown>): string {
   const rules = Object.entries(calls).map(([call, { meaning, carries, refuses, ...others }]) => {
     const { reads, ...functions } = others;
     const parts = Object.entries({ meaning, carries, refuses })

@@ -6,38 +6,38 @@ const WIDTH = 1 << BITS;
 const LEVELS = 4;
 const TOP = (LEVELS - 1) * BITS;
 
-type Part = readonly unknown[];
+type TrieNode = readonly unknown[];
 
 export class SharedArray<T = number> {
-  private readonly top: Part;
+  private readonly top: TrieNode;
   /** The value at every index that has never been set. */
-  private readonly otherwise: T;
+  private readonly defaultValue: T;
 
-  constructor(otherwise: T, top: Part = []) {
-    this.otherwise = otherwise;
+  constructor(defaultValue: T, top: TrieNode = []) {
+    this.defaultValue = defaultValue;
     this.top = top;
   }
 
-  get(place: number): T {
-    let part = this.top[place >> TOP] as Part | undefined;
+  get(index: number): T {
+    let part = this.top[index >> TOP] as TrieNode | undefined;
     for (let level = LEVELS - 2; level > 0 && part !== undefined; level--)
-      part = part[(place >> (level * BITS)) & (WIDTH - 1)] as Part | undefined;
-    return (part?.[place & (WIDTH - 1)] as T | undefined) ?? this.otherwise;
+      part = part[(index >> (level * BITS)) & (WIDTH - 1)] as TrieNode | undefined;
+    return (part?.[index & (WIDTH - 1)] as T | undefined) ?? this.defaultValue;
   }
 
   /** Returns a copy with `value` at `index`. */
-  with(place: number, value: T): SharedArray<T> {
-    return new SharedArray(this.otherwise, changed(this.top, LEVELS - 1, place, value));
+  with(index: number, value: T): SharedArray<T> {
+    return new SharedArray(this.defaultValue, withValue(this.top, LEVELS - 1, index, value));
   }
 
-  toJSON(): Part {
+  toJSON(): TrieNode {
     return this.top;
   }
 }
 
-function changed(part: Part = [], level: number, place: number, value: unknown): Part {
+function withValue(part: TrieNode = [], level: number, index: number, value: unknown): TrieNode {
   const copy = part.slice();
-  const at = level === LEVELS - 1 ? place >> TOP : (place >> (level * BITS)) & (WIDTH - 1);
-  copy[at] = level === 0 ? value : changed(part[at] as Part | undefined, level - 1, place, value);
+  const at = level === LEVELS - 1 ? index >> TOP : (index >> (level * BITS)) & (WIDTH - 1);
+  copy[at] = level === 0 ? value : withValue(part[at] as TrieNode | undefined, level - 1, index, value);
   return copy;
 }

@@ -4,7 +4,7 @@
  */
 
 /** Minimum number of removed elements at which the list is compacted into a new array. */
-const MOST_TAKEN = 1024;
+const COMPACTION_THRESHOLD = 1024;
 
 export class SharedList<Element> {
   /** The backing array. It extends past this version's end if a newer version shares it. */
@@ -24,8 +24,8 @@ export class SharedList<Element> {
 
   /** Returns the elements from `first` up to but excluding `end`. Negative indexes count from the end. */
   slice(first: number, end = this.length): Element[] {
-    const at = (place: number): number =>
-      this.from + Math.min(this.length, Math.max(0, place < 0 ? this.length + place : place));
+    const at = (index: number): number =>
+      this.from + Math.min(this.length, Math.max(0, index < 0 ? this.length + index : index));
     return this.elements.slice(at(first), at(end));
   }
 
@@ -40,7 +40,7 @@ export class SharedList<Element> {
   /** Returns this list without its first element. */
   withoutFirst(): SharedList<Element> {
     const { elements, from, to } = this;
-    if (from >= MOST_TAKEN && 2 * from >= to) return new SharedList(this.slice(1));
+    if (from >= COMPACTION_THRESHOLD && 2 * from >= to) return new SharedList(this.slice(1));
     return new SharedList(elements, Math.min(from + 1, to), to);
   }
 

@@ -9,7 +9,7 @@ const define = <State>(definition: SemanticsDefinition<State>): SemanticsDefinit
   definition as unknown as SemanticsDefinition<unknown>;
 
 /** Number of distinct values, lock owners, and set members. It is small so that clients conflict. */
-const FEW = 4;
+const DISTINCT_VALUES = 4;
 
 const counter = define<number>({
   name: "counter",
@@ -33,13 +33,13 @@ const casRegister = define<number | null>({
   calls: {
     write: {
       meaning: "sets a value; answers nothing",
-      draw: (random) => [random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (_, value: number) => [value, null],
     },
     cas: {
       refuses: true,
       meaning: "sets a new value if the old one is as said; answers whether it was",
-      draw: (random) => [random.integer(FEW), random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES), random.integer(DISTINCT_VALUES)],
       apply: (now, old: number, value: number) => (now === old ? [value, true] : [now, false]),
     },
     read: { meaning: "answers the value", reads: true, apply: (now) => [now, now] },
@@ -64,7 +64,7 @@ const lock = define<Lock>({
       refuses: true,
       meaning:
         "takes the lock for an owner; answers its fencing token, the same again to who has it, null while another has it",
-      draw: (random) => [random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply(held, owner: number) {
         if (held.owner === owner) return [held, held.token];
         if (held.owner !== null) return [held, null];
@@ -74,7 +74,7 @@ const lock = define<Lock>({
     release: {
       refuses: true,
       meaning: "gives it back; answers whether the owner had it",
-      draw: (random) => [random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (held, owner: number) =>
         held.owner === owner ? [{ owner: null, token: held.token }, true] : [held, false],
     },
@@ -87,7 +87,7 @@ interface Lease extends Lock {
 }
 
 /** Lease duration, in seconds or in actions of a walk. Clients round their timestamps down to integers. */
-const LEASE = 5;
+const LEASE_DURATION = 5;
 
 /**
  * A lease (Gray & Cheriton, "Leases", SOSP 1989). Each call carries the time, because replicas would diverge
@@ -101,7 +101,7 @@ const lease = define<Lease>({
       refuses: true,
       meaning:
         "takes or renews the lease for an owner, from a time on, for a given time; answers its fencing token, or null while another's lasts",
-      draw: (random, { time }) => [random.integer(2), Math.floor(time), LEASE],
+      draw: (random, { time }) => [random.integer(2), Math.floor(time), LEASE_DURATION],
       apply(held, owner: number, time: number, length: number) {
         if (time < held.until && held.owner !== owner && held.owner !== null) return [held, null];
         const renews = time < held.until && held.owner === owner;
@@ -120,7 +120,7 @@ const lease = define<Lease>({
 });
 
 /** Maximum number of log entries that one poll returns. */
-const AT_ONCE = 4;
+const MAX_POLL_ENTRIES = 4;
 
 const log = define<SharedList<number>>({
   name: "log",
@@ -135,10 +135,10 @@ const log = define<SharedList<number>>({
     poll: {
       meaning: "answers up to 4 entries from an offset on, one below 0 counted from the end",
       reads: true,
-      draw: (random) => [-1 - random.integer(AT_ONCE)],
+      draw: (random) => [-1 - random.integer(MAX_POLL_ENTRIES)],
       apply: (entries, from: number) => [
         entries,
-        entries.slice(from, (from < 0 ? Math.max(0, entries.length + from) : from) + AT_ONCE),
+        entries.slice(from, (from < 0 ? Math.max(0, entries.length + from) : from) + MAX_POLL_ENTRIES),
       ],
     },
   },
@@ -175,21 +175,21 @@ const set = define<readonly number[]>({
     add: {
       refuses: true,
       meaning: "puts a member in; answers whether it is new",
-      draw: (random) => [random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (members, member: number) =>
         members.includes(member) ? [members, false] : [[...members, member].sort((a, b) => a - b), true],
     },
     remove: {
       refuses: true,
       meaning: "takes a member out; answers whether it was in",
-      draw: (random) => [random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (members, member: number) =>
         members.includes(member) ? [members.filter((other) => other !== member), true] : [members, false],
     },
     contains: {
       meaning: "answers whether a member is in",
       reads: true,
-      draw: (random) => [random.integer(FEW)],
+      draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (members, member: number) => [members, members.includes(member)],
     },
   },

@@ -29,14 +29,14 @@ function drawSteps(random: RandomStream, id: number, { size, reads, key }: KeysA
 }
 
 /** Placeholder for a read that is missing from the result. No transaction writes this value. */
-const UNTOLD = -2;
+const UNREPORTED = -2;
 
 /** Returns a transaction's reads and writes for the checker, or null if its result is unknown. */
 export function accessesOf(steps: readonly Step[], answer: Plain | undefined): readonly Access[] | null {
   if (answer === undefined) return null;
   const { saw, wrote } = answer as unknown as TransactionAnswer;
   return steps.flatMap(([kind, key, value], i): Access[] => {
-    const read: Access = { kind: "read", key, value: saw[i] ?? UNTOLD };
+    const read: Access = { kind: "read", key, value: saw[i] ?? UNREPORTED };
     return kind === "r" ? [read] : [read, { kind: "write", key, value: wrote ?? (value as number) }];
   });
 }

@@ -9,18 +9,18 @@ import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
 
 /** Returns f, the number of Byzantine nodes tolerated, which is the largest f with 3f + 1 <= `nodes`. */
-export const faultsBorne = (nodes: number): number => Math.floor((nodes - 1) / 3);
+export const maxFaulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
 
 /** Returns the quorum size, n - f. Any two quorums share at least one correct node. */
-export const byzantineQuorum = (nodes: number): number => nodes - faultsBorne(nodes);
+export const byzantineQuorum = (nodes: number): number => nodes - maxFaulty(nodes);
 
 /** Size of a signature together with the header that it signs, in bytes. */
-export const SIGNED = 100;
-export const DIGEST = 32;
+export const SIGNED_BYTES = 100;
+export const DIGEST_BYTES = 32;
 
 /** Returns the size in bytes of transactions that are sent with their payloads. */
 export const sizeOf = (operations: readonly Operation[]): number =>
-  operations.reduce((sum, { bytes }) => sum + DIGEST + bytes, 0);
+  operations.reduce((sum, { bytes }) => sum + DIGEST_BYTES + bytes, 0);
 
 const DALEK =
   "ed25519-dalek 0.7, README: 15.6 us to sign and 46.0 us to verify on an Intel i9-7900X at 3.3 GHz";
@@ -44,10 +44,10 @@ export const signatureSettings = {
 } as const satisfies Readonly<Record<string, NumberParameter>>;
 
 /** Protocol fields shared by all BFT protocols. */
-export const amongLiars = {
+export const bftDefaults = {
   defaults: { nodes: 4 },
   entry: "any",
-  liars: faultsBorne,
+  liars: maxFaulty,
   walkLength: 500,
   readsPayload: true,
   calls: true,
@@ -57,7 +57,7 @@ export const amongLiars = {
 type Signing = Context<{ readonly signTime: number; readonly verifyTime: number }, MessageShape>;
 
 /** Spends the CPU time to create `made` signatures and verify `checked` signatures. */
-export const sign = (context: Signing, made: number, checked = 0): void =>
+export const chargeSignatures = (context: Signing, made: number, checked = 0): void =>
   context.compute?.(made * context.settings.signTime + checked * context.settings.verifyTime);
 
 type Replies = Pick<Context<never, MessageShape>, "reply">;
@@ -68,7 +68,7 @@ export class Ledger {
   /** The mempool: transactions that are known but not executed, by ID, oldest first. */
   readonly waiting = new Map<number, Operation>();
   /** Requests from local clients that await a reply. */
-  private readonly asked = new Map<number, Operation>();
+  private readonly clientRequests = new Map<number, Operation>();
 
   /**
    * Accepts a client's request. Returns false if it was already executed, in which case the client gets a
@@ -78,13 +78,13 @@ export class Ledger {
     const { applied } = this.machine;
     if (applied.has(operation.id)) this.machine.answer(operation, context);
     if (applied.mayHave(operation.id)) return false;
-    this.asked.set(operation.id, operation);
+    this.clientRequests.set(operation.id, operation);
     this.waiting.set(operation.id, operation);
     return true;
   }
 
   /** Adds a transaction received from another node. Returns false if it is already known. */
-  hear(operation: Operation): boolean {
+  addFromPeer(operation: Operation): boolean {
     if (this.has(operation)) return false;
     this.waiting.set(operation.id, operation);
     return true;
@@ -105,15 +105,15 @@ export class Ledger {
 
   /** Requests from local clients that await a reply. */
   get own(): readonly Operation[] {
-    return [...this.asked.values()];
+    return [...this.clientRequests.values()];
   }
 
   /** Returns up to `limit` of the oldest pending transactions, skipping the IDs in `excluded`. */
-  next(most: number, underWay: ReadonlySet<number>): readonly Operation[] {
+  next(limit: number, excluded: ReadonlySet<number>): readonly Operation[] {
     const next: Operation[] = [];
     for (const operation of this.waiting.values()) {
-      if (next.length >= most) break;
-      if (!underWay.has(operation.id)) next.push(operation);
+      if (next.length >= limit) break;
+      if (!excluded.has(operation.id)) next.push(operation);
     }
     return next;
   }
@@ -123,7 +123,7 @@ export class Ledger {
     for (const operation of operations) {
       execute(this.machine, operation);
       this.waiting.delete(operation.id);
-      this.answer(operation.id, context);
+      this.replyToClient(operation.id, context);
     }
   }
 
@@ -133,15 +133,15 @@ export class Ledger {
     for (const id of this.waiting.keys())
       if (machine.applied.mayHave(id)) {
         this.waiting.delete(id);
-        this.answer(id, context);
+        this.replyToClient(id, context);
       }
   }
 
-  private answer(id: number, context: Replies): void {
-    const asked = this.asked.get(id);
-    if (asked === undefined) return;
-    this.asked.delete(id);
-    this.machine.answer(asked, context);
+  private replyToClient(id: number, context: Replies): void {
+    const clientRequests = this.clientRequests.get(id);
+    if (clientRequests === undefined) return;
+    this.clientRequests.delete(id);
+    this.machine.answer(clientRequests, context);
   }
 }
 

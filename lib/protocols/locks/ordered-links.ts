@@ -19,7 +19,7 @@ export interface Link<Letter extends Numbered> {
   sent: number;
   taken: number;
   /** The last acknowledgment sent to the other end. */
-  told: number;
+  lastAck: number;
   /** Messages that were sent but not acknowledged yet. */
   kept: Letter[];
   readonly early: Map<number, Letter>;
@@ -29,13 +29,13 @@ export interface Link<Letter extends Numbered> {
 export function linkTo<Letter extends Numbered>(links: Map<NodeId, Link<Letter>>, to: NodeId): Link<Letter> {
   const known = links.get(to);
   if (known !== undefined) return known;
-  const link: Link<Letter> = { sent: 0, taken: 0, told: 0, kept: [], early: new Map() };
+  const link: Link<Letter> = { sent: 0, taken: 0, lastAck: 0, kept: [], early: new Map() };
   links.set(to, link);
   return link;
 }
 
 /** Discards the messages that the other end has acknowledged. */
-export function forget<Letter extends Numbered>(link: Link<Letter>, taken: number): void {
+export function dropAcknowledged<Letter extends Numbered>(link: Link<Letter>, taken: number): void {
   const { kept } = link;
   if (kept.length === 0 || kept[0].number >= taken) return;
   let gone = 1;

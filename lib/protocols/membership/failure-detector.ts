@@ -26,7 +26,7 @@ import type { Context, NodeId, Protocol } from "../../simulation/protocol.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { messageRateMeasure, mistakeRateMeasure } from "../measure-shapes.ts";
 import { timeSetting } from "../setting-shapes.ts";
-import { untilAllKnow, whoIsDown } from "./failure-moments.ts";
+import { downNodesFinder, untilAllKnow } from "./failure-moments.ts";
 import { deriveDetector, detectorSettings, hear, newWatch, type Watch } from "./heartbeat-watch.ts";
 
 const parameters = {
@@ -79,7 +79,7 @@ interface DetectorNode {
   readonly from: number;
   readonly peers: readonly Peer[];
   /** Time of the next check for expired peers. */
-  nextLook: number;
+  nextCheck: number;
   /** Number of heartbeats sent, counted once per receiver. */
   sent: number;
   mistakes: number;
@@ -108,13 +108,13 @@ function boot(ctx: Ctx): DetectorNode {
     life: ctx.localTime(),
     from: detector === "nfd-s" ? 0 : clockOf(ctx) + ctx.random.uniform() * interval,
     peers: Array.from({ length: ctx.nodes }, () => newPeer(ctx)),
-    nextLook: Number.POSITIVE_INFINITY,
+    nextCheck: Number.POSITIVE_INFINITY,
     sent: 0,
     mistakes: 0,
     watched: 0,
     mistaken: 0,
   };
-  setBeat(node, ctx);
+  scheduleHeartbeat(node, ctx);
   return node;
 }
 
@@ -126,14 +126,14 @@ const newPeer = (ctx: Ctx): Peer => ({
   countedTo: Number.NaN,
 });
 
-const setBeat = (node: DetectorNode, ctx: Ctx): void =>
+const scheduleHeartbeat = (node: DetectorNode, ctx: Ctx): void =>
   ctx.setTimer(
     "beat",
     Math.max(0, node.from + (lastDue(node, ctx) + 1) * ctx.settings.heartbeatInterval - clockOf(ctx)),
   );
 
 /** Adds the time since the peer's previous heartbeat to the metrics. The peer was alive throughout. */
-function count(node: DetectorNode, peer: Peer, now: number, isTrusted: boolean): void {
+function updateMetrics(node: DetectorNode, peer: Peer, now: number, isTrusted: boolean): void {
   const from = peer.countedTo;
   if (!Number.isNaN(from)) {
     node.watched += now - from;
@@ -173,9 +173,9 @@ function countsOf(
 }
 
 /** Schedules a check for time `at`, unless an earlier one is already scheduled. */
-function setLook(node: DetectorNode, at: number, now: number, ctx: Ctx): void {
-  if (at >= node.nextLook) return;
-  node.nextLook = at;
+function scheduleCheck(node: DetectorNode, at: number, now: number, ctx: Ctx): void {
+  if (at >= node.nextCheck) return;
+  node.nextCheck = at;
   ctx.setTimer("look", Math.max(0, at - now));
 }
 
@@ -189,7 +189,7 @@ const timers: Protocol<
   beat(node, ctx) {
     ctx.broadcast({ kind: "heartbeat", life: node.life, sequence: lastDue(node, ctx) });
     node.sent += ctx.nodes - 1;
-    setBeat(node, ctx);
+    scheduleHeartbeat(node, ctx);
   },
   look(node, ctx) {
     const now = clockOf(ctx);
@@ -202,8 +202,8 @@ const timers: Protocol<
         peer.suspectedAt = now;
       }
     }
-    node.nextLook = Number.POSITIVE_INFINITY;
-    setLook(node, next, now, ctx);
+    node.nextCheck = Number.POSITIVE_INFINITY;
+    scheduleCheck(node, next, now, ctx);
   },
 };
 
@@ -220,18 +220,18 @@ function heartbeat(
   if (!ctx.rules.isNewer(sequence, peer.newest)) return;
   hear(peer, sequence, now, ctx.settings);
   const isTrusted = peer.until > now + ROUNDING;
-  count(node, peer, now, isTrusted);
+  updateMetrics(node, peer, now, isTrusted);
   if (!isTrusted && !peer.isSuspected) peer.suspectedAt = now;
   peer.isSuspected = !isTrusted;
-  if (isTrusted) setLook(node, peer.until, now, ctx);
+  if (isTrusted) scheduleCheck(node, peer.until, now, ctx);
 }
 
-const takesForFailed = ({ peers }: DetectorNode, member: NodeId): boolean => peers[member].isSuspected;
+const isSuspectedBy = ({ peers }: DetectorNode, member: NodeId): boolean => peers[member].isSuspected;
 
 /** Returns the condition that at least one live node suspects every node that is down. */
 function failureDetected(): (nodes: readonly DetectorNode[]) => boolean {
-  const downOf = whoIsDown();
-  return (nodes) => nodes.some((node) => downOf(nodes).every((member) => takesForFailed(node, member)));
+  const downOf = downNodesFinder();
+  return (nodes) => nodes.some((node) => downOf(nodes).every((member) => isSuspectedBy(node, member)));
 }
 
 /** Returns whether all live nodes trust each other. */
@@ -313,7 +313,7 @@ export const failureDetector: Protocol<
   always: {},
   moments: {
     failureDetected,
-    failureKnown: () => untilAllKnow(takesForFailed),
+    failureKnown: () => untilAllKnow(isSuspectedBy),
     trusted: () => allTrust,
   },
   sometimes: {

@@ -11,14 +11,14 @@ interface Member {
  * Returns a function that lists the nodes that are down, given those that are up. It runs after every event,
  * so it caches the result until it gets a different array.
  */
-export function whoIsDown(): (up: readonly Member[]) => readonly NodeId[] {
-  let asked: readonly Member[] = [];
+export function downNodesFinder(): (up: readonly Member[]) => readonly NodeId[] {
+  let cachedUp: readonly Member[] = [];
   let down: readonly NodeId[] = [];
   return (up) => {
-    if (up === asked) return down;
+    if (up === cachedUp) return down;
     const ids = new Set(up.map(({ id }) => id));
     down = Array.from({ length: up[0]?.members ?? 0 }, (_, id) => id).filter((id) => !ids.has(id));
-    asked = up;
+    cachedUp = up;
     return down;
   };
 }
@@ -28,14 +28,14 @@ export function whoIsDown(): (up: readonly Member[]) => readonly NodeId[] {
  * resumes at the first node that did not satisfy it.
  */
 export function untilAllKnow<Node extends Member>(
-  takesForFailed: (node: Node, member: NodeId) => boolean,
+  considersFailed: (node: Node, member: NodeId) => boolean,
 ): (up: readonly Node[]) => boolean {
-  const downOf = whoIsDown();
-  let [asked, at]: [readonly NodeId[], number] = [[], 0];
+  const downOf = downNodesFinder();
+  let [cachedDown, at]: [readonly NodeId[], number] = [[], 0];
   return (up) => {
     const down = downOf(up);
-    if (down !== asked) [asked, at] = [down, 0];
-    while (at < up.length && down.every((member) => takesForFailed(up[at], member))) at++;
+    if (down !== cachedDown) [cachedDown, at] = [down, 0];
+    while (at < up.length && down.every((member) => considersFailed(up[at], member))) at++;
     return at === up.length;
   };
 }

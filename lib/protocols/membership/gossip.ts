@@ -69,12 +69,12 @@ function beginRounds(ctx: Ctx): void {
 /** Returns the current round, at least `sent` for a received message. Returns 0 if rounds are not aligned. */
 const roundOf = (ctx: Ctx, sent = 0): number => (ctx.settings.aligned ? roundOfArrival(sent, ctx) : 0);
 
-const countsIn = (node: GossipNode, round: number): boolean => node.knows === 1 && node.from <= round;
+const canSpreadIn = (node: GossipNode, round: number): boolean => node.knows === 1 && node.from <= round;
 
 /** Sends the rumor if the node may pass it on in this round, or else a pull request. */
 function send(node: GossipNode, to: number, round: number, ctx: Ctx): void {
   node.sent++;
-  const message = countsIn(node, round) ? RUMOUR : ASK;
+  const message = canSpreadIn(node, round) ? RUMOUR : ASK;
   ctx.send(to, round === 0 ? message : { ...message, round });
 }
 
@@ -86,7 +86,7 @@ function learn(node: GossipNode, round: number, ctx: Ctx): void {
 }
 
 /** Contacts `fanout` random peers to push or pull the rumor. */
-function call(node: GossipNode, ctx: Ctx): void {
+function contactPeers(node: GossipNode, ctx: Ctx): void {
   if (ctx.nodes === 1) return;
   const round = roundOf(ctx);
   for (let i = 0; i < ctx.settings.fanout; i++) {
@@ -129,9 +129,9 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
   timers: {
     round(node, ctx) {
       const { mode, aligned, round } = ctx.settings;
-      const counts = countsIn(node, roundOf(ctx));
+      const counts = canSpreadIn(node, roundOf(ctx));
       if (mode === "pull" && counts) return;
-      if (mode !== "push" || counts) call(node, ctx);
+      if (mode !== "push" || counts) contactPeers(node, ctx);
       ctx.setTimer("round", aligned ? untilNextRound(ctx) : round);
     },
   },
@@ -139,7 +139,7 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
     rumour: (node, { round }, _from, ctx) => learn(node, roundOf(ctx, round), ctx),
     ask(node, { round: sent }, from, ctx) {
       const round = roundOf(ctx, sent);
-      if (countsIn(node, round)) send(node, from, round, ctx);
+      if (canSpreadIn(node, round)) send(node, from, round, ctx);
     },
   },
   bytes: (_message, { headerBytes }) => headerBytes,

@@ -87,7 +87,7 @@ function learn(node: RumourNode, round: number, ctx: Ctx): void {
 
 const knewBefore = (node: RumourNode, round: number): boolean => node.knows === 1 && node.heardIn < round;
 
-function tell(node: RumourNode, other: number, round: number, ctx: Ctx): void {
+function sendRumor(node: RumourNode, other: number, round: number, ctx: Ctx): void {
   if (node.tells === 0 || !knewBefore(node, round)) return;
   node.told++;
   node.toldNow++;
@@ -98,13 +98,13 @@ function tell(node: RumourNode, other: number, round: number, ctx: Ctx): void {
 function beginRound(node: RumourNode, round: number, ctx: Ctx): void {
   if (round <= node.round) return;
   node.round = round;
-  if (isTired(node, ctx)) node.tells = 0;
+  if (losesInterest(node, ctx)) node.tells = 0;
 }
 
 /**
  * Updates the loss-of-interest state for the round that just ended. Returns true if the node stops spreading.
  */
-function isTired(node: RumourNode, { settings, random }: Ctx): boolean {
+function losesInterest(node: RumourNode, { settings, random }: Ctx): boolean {
   const { interest, removal, feedback } = settings;
   if (node.toldNow === 0) return false;
   const counts = !feedback || node.refused >= node.toldNow;
@@ -117,14 +117,14 @@ function isTired(node: RumourNode, { settings, random }: Ctx): boolean {
 /**
  * Returns whether the measurement covers the whole epidemic. With clients, it may start late or end early.
  */
-const isWhole = (counts: readonly Counts[]): boolean =>
+const coversEpidemic = (counts: readonly Counts[]): boolean =>
   counts[0]["knows"] > 0 && counts.every(({ tells }) => tells === 0);
 
 /** Wraps a metric so that it is NaN unless the measurement covers the whole epidemic. */
-const ofAll =
+const ifComplete =
   (of: OwnMeasure["of"]): OwnMeasure["of"] =>
   (counts, seconds) =>
-    isWhole(counts) ? of(counts, seconds) : Number.NaN;
+    coversEpidemic(counts) ? of(counts, seconds) : Number.NaN;
 
 /**
  * Rumor mongering, a gossip protocol in which nodes stop spreading a rumor once they lose interest. Some
@@ -178,7 +178,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
       const drawn = ctx.random.integer(ctx.nodes - 1);
       const other = drawn < ctx.self ? drawn : drawn + 1;
       if (pulls) ctx.send(other, { kind: "ask", round });
-      else tell(node, other, round, ctx);
+      else sendRumor(node, other, round, ctx);
       waitForRound(ctx);
     },
   },
@@ -194,7 +194,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     ask(node, message, from, ctx) {
       const round = roundOfArrival(message.round, ctx);
       beginRound(node, round, ctx);
-      tell(node, from, round, ctx);
+      sendRumor(node, from, round, ctx);
     },
   },
   bytes: (_message, { headerBytes }) => headerBytes,
@@ -211,9 +211,9 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
       title: "residue",
       meaning: "share of the nodes that never hear the rumour",
       of: tallied(
-        ofAll((counts, seconds) => 1 - meanOfNodes("knows")(counts, seconds)),
-        (counts) => (isWhole(counts) ? counts.filter(({ knows }) => knows === 0).length : 0),
-        (counts) => (isWhole(counts) ? counts.length : 0),
+        ifComplete((counts, seconds) => 1 - meanOfNodes("knows")(counts, seconds)),
+        (counts) => (coversEpidemic(counts) ? counts.filter(({ knows }) => knows === 0).length : 0),
+        (counts) => (coversEpidemic(counts) ? counts.length : 0),
         { isShare: true },
       ),
     },
@@ -221,19 +221,19 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
       dimension: "one",
       title: "traffic",
       meaning: "times that the rumour is sent, per node",
-      of: ofAll(meanOfNodes("told")),
+      of: ifComplete(meanOfNodes("told")),
     },
     timeToHear: {
       dimension: "time",
       title: "time to hear",
       meaning: "from the beginning until a node hears the rumour, mean of those that do",
-      of: ofAll(perOther("heard", "knows")),
+      of: ifComplete(perOther("heard", "knows")),
     },
     lastToHear: {
       dimension: "time",
       title: "time until the last hears",
       meaning: "from the beginning until the last node that ever does has heard the rumour",
-      of: ofAll((counts) => counts.reduce((last, { heard = 0 }) => Math.max(last, heard), 0)),
+      of: ifComplete((counts) => counts.reduce((last, { heard = 0 }) => Math.max(last, heard), 0)),
     },
     untilQuiet: timeUntil(1, ({ tells }: RumourNode) => tells === 0, {
       title: "time until quiet",

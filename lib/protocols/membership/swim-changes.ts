@@ -18,22 +18,22 @@ import {
 const NONE: readonly Change[] = [];
 
 /** Returns how many times a node transmits each update. */
-const timesToTell = ({ retransmitMultiplier }: Settings, nodes: number): number =>
+const retransmitLimit = ({ retransmitMultiplier }: Settings, nodes: number): number =>
   retransmitMultiplier * Math.ceil(Math.log10(nodes + 1));
 
-const spread = (node: SwimNode, change: Change): void => {
+const enqueueUpdate = (node: SwimNode, change: Change): void => {
   node.rumours[0] ??= [];
   node.rumours[0].push(change);
 };
 
-export const hasRumours = (node: SwimNode): boolean => node.rumours.some(({ length }) => length > 0);
+export const hasUpdates = (node: SwimNode): boolean => node.rumours.some(({ length }) => length > 0);
 
 /** Selects the updates to piggyback on the next message, least transmitted first. Drops superseded ones. */
-export function changesToTell(node: SwimNode, ctx: Ctx): readonly Change[] {
+export function changesToSend(node: SwimNode, ctx: Ctx): readonly Change[] {
   const { rumours } = node;
   if (rumours.length === 0) return NONE;
   const { piggyback } = ctx.settings;
-  const most = timesToTell(ctx.settings, ctx.nodes);
+  const most = retransmitLimit(ctx.settings, ctx.nodes);
   const told: Change[] = [];
   const again: [number, Change][] = [];
   for (let times = 0; times < rumours.length && told.length < piggyback; times++) {
@@ -54,13 +54,13 @@ export function changesToTell(node: SwimNode, ctx: Ctx): readonly Change[] {
 }
 
 /** Returns the minimum suspicion timeout, in seconds. */
-export const leastSuspicion = ({ suspicionMultiplier, period }: Settings, nodes: number): number =>
+export const minSuspicionTimeout = ({ suspicionMultiplier, period }: Settings, nodes: number): number =>
   suspicionMultiplier * Math.max(1, Math.log10(nodes)) * period;
 
 /** Sets a suspicion's deadline, which shrinks as other nodes confirm it (Lifeguard, §IV-B). */
-function setUntil(suspicion: Suspicion, ctx: Ctx): void {
+function setDeadline(suspicion: Suspicion, ctx: Ctx): void {
   const { suspicionMaxMultiplier, confirmations } = ctx.settings;
-  const least = leastSuspicion(ctx.settings, ctx.nodes);
+  const least = minSuspicionTimeout(ctx.settings, ctx.nodes);
   const most = suspicionMaxMultiplier * least;
   const others = suspicion.accusers.length - 1;
   const left = most - ((most - least) * Math.log(others + 1)) / Math.log(confirmations + 1);
@@ -84,9 +84,9 @@ function confirm(node: SwimNode, change: Change, ctx: Ctx): void {
   const { accusers } = suspicion;
   if (accusers.length > confirmations || accusers.includes(change.from)) return;
   accusers.push(change.from);
-  setUntil(suspicion, ctx);
+  setDeadline(suspicion, ctx);
   setSuspicionTimer(node, ctx);
-  spread(node, change);
+  enqueueUpdate(node, change);
 }
 
 function change(node: SwimNode, news: Change, ctx: Ctx): void {
@@ -98,7 +98,7 @@ function change(node: SwimNode, news: Change, ctx: Ctx): void {
   if (at >= 0) node.suspicions.splice(at, 1);
   if (now === SUSPECT) {
     const suspicion = { member, since: ctx.localTime(), accusers: [from], until: 0 };
-    setUntil(suspicion, ctx);
+    setDeadline(suspicion, ctx);
     node.suspicions.push(suspicion);
   }
   if (at >= 0 || now === SUSPECT) setSuspicionTimer(node, ctx);
@@ -115,7 +115,7 @@ function change(node: SwimNode, news: Change, ctx: Ctx): void {
     if (!isBack) node.mistakes++;
   }
   node.failed += Number(now === FAILED) - Number(before === FAILED);
-  spread(node, news);
+  enqueueUpdate(node, news);
 }
 
 /** Announces that this node is alive, with a higher incarnation than the one in the key `doubted`. */
@@ -123,12 +123,12 @@ export function refute(node: SwimNode, doubted: number, isBack: boolean, ctx: Ct
   const key = keyOf(incarnationOf(doubted) + 1, ALIVE);
   node.known ??= new Map();
   node.known.set(node.id, key);
-  spread(node, { member: node.id, key, from: node.id, isBack });
-  if (!isBack) worsen(node, 1, ctx);
+  enqueueUpdate(node, { member: node.id, key, from: node.id, isBack });
+  if (!isBack) adjustHealth(node, 1, ctx);
 }
 
 /** Adjusts Lifeguard's local health score within its bounds (§IV-A). Higher means less healthy. */
-export function worsen(node: SwimNode, by: number, { settings }: Ctx): void {
+export function adjustHealth(node: SwimNode, by: number, { settings }: Ctx): void {
   node.health = Math.max(0, Math.min(settings.localHealthMax - 1, node.health + by));
 }
 

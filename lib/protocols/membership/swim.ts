@@ -22,16 +22,16 @@ import { DomainError } from "../../core/errors.ts";
 import { type Counts, partOf, tallied, total } from "../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { messageRateMeasure, mistakeRateMeasure } from "../measure-shapes.ts";
-import { untilAllKnow, whoIsDown } from "./failure-moments.ts";
+import { downNodesFinder, untilAllKnow } from "./failure-moments.ts";
 import {
-  changesToTell,
+  adjustHealth,
+  changesToSend,
   expire,
-  hasRumours,
+  hasUpdates,
   learn,
   refute,
   setSuspicionTimer,
   suspect,
-  worsen,
 } from "./swim-changes.ts";
 import {
   type Change,
@@ -58,13 +58,13 @@ function send(node: SwimNode, to: NodeId, message: SwimMessage, ctx: Ctx): void 
   ctx.send(to, message);
 }
 
-const greatestDivisor = (a: number, b: number): number => (b === 0 ? a : greatestDivisor(b, a % b));
+const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
 
 /** Starts a round-robin pass at a random member, with a stride that visits each member exactly once. */
 function beginPass(node: SwimNode, { nodes, random }: Ctx): void {
   node.next = random.integer(nodes);
   do node.stride = 1 + random.integer(Math.max(1, nodes - 1));
-  while (greatestDivisor(node.stride, nodes) !== 1);
+  while (gcd(node.stride, nodes) !== 1);
   node.left = nodes;
 }
 
@@ -85,7 +85,7 @@ function nextTarget(node: SwimNode, ctx: Ctx): NodeId {
 
 /** Returns the updates for a probe of `member`. With the buddy system, they include any suspicion of it. */
 function changesFor(node: SwimNode, member: NodeId, ctx: Ctx): readonly Change[] {
-  const changes = changesToTell(node, ctx);
+  const changes = changesToSend(node, ctx);
   const key = keyIn(node, member);
   if (!ctx.settings.buddySystem || stateOf(key) === 0 || changes.some((one) => one.member === member))
     return changes;
@@ -95,10 +95,10 @@ function changesFor(node: SwimNode, member: NodeId, ctx: Ctx): readonly Change[]
 /** Ends the previous probe. Updates local health, and suspects the target if it did not reply. */
 function endProbe(node: SwimNode, ctx: Ctx): void {
   if (node.target < 0) return;
-  if (node.isAnswered) worsen(node, -1, ctx);
+  if (node.isAnswered) adjustHealth(node, -1, ctx);
   else {
     node.unanswered++;
-    worsen(node, ctx.settings.indirectProbes > 0 ? node.silent : 1, ctx);
+    adjustHealth(node, ctx.settings.indirectProbes > 0 ? node.silent : 1, ctx);
     suspect(node, node.target, ctx);
   }
 }
@@ -106,8 +106,8 @@ function endProbe(node: SwimNode, ctx: Ctx): void {
 const timers: Handlers["timers"] = {
   period(node, ctx) {
     endProbe(node, ctx);
-    const patience = node.health + 1;
-    ctx.setTimer("period", ctx.settings.period * patience);
+    const healthMultiplier = node.health + 1;
+    ctx.setTimer("period", ctx.settings.period * healthMultiplier);
     node.target = nextTarget(node, ctx);
     if (node.target < 0) return;
     node.probe++;
@@ -115,7 +115,7 @@ const timers: Handlers["timers"] = {
     node.silent = 0;
     const changes = changesFor(node, node.target, ctx);
     send(node, node.target, { kind: "ping", probe: node.probe, asker: node.id, changes }, ctx);
-    ctx.setTimer("late", ctx.settings.pingTimeout * patience);
+    ctx.setTimer("late", ctx.settings.pingTimeout * healthMultiplier);
   },
   late(node, ctx) {
     const { probe, target, isAnswered, id } = node;
@@ -129,7 +129,7 @@ const timers: Handlers["timers"] = {
     }
     node.silent = ctx.settings.localHealthMax > 1 ? others.size : 0;
     for (const other of others)
-      send(node, other, { kind: "pingRequest", probe, target, changes: changesToTell(node, ctx) }, ctx);
+      send(node, other, { kind: "pingRequest", probe, target, changes: changesToSend(node, ctx) }, ctx);
   },
   suspicion(node, ctx) {
     expire(node, ctx);
@@ -138,10 +138,10 @@ const timers: Handlers["timers"] = {
   gossip(node, ctx) {
     const { gossipInterval, gossipNodes } = ctx.settings;
     ctx.setTimer("gossip", gossipInterval);
-    for (let i = 0; i < gossipNodes && hasRumours(node); i++) {
+    for (let i = 0; i < gossipNodes && hasUpdates(node); i++) {
       const other = ctx.random.integer(ctx.nodes);
       if (other !== node.id && stateOf(keyIn(node, other)) !== FAILED)
-        send(node, other, { kind: "gossip", changes: changesToTell(node, ctx) }, ctx);
+        send(node, other, { kind: "gossip", changes: changesToSend(node, ctx) }, ctx);
     }
   },
 };
@@ -149,18 +149,18 @@ const timers: Handlers["timers"] = {
 const messages: Handlers["messages"] = {
   ping(node, { probe, asker, changes }, from, ctx) {
     learn(node, changes, ctx);
-    send(node, from, { kind: "ack", probe, asker, changes: changesToTell(node, ctx) }, ctx);
+    send(node, from, { kind: "ack", probe, asker, changes: changesToSend(node, ctx) }, ctx);
   },
   ack(node, { probe, asker, changes }, _from, ctx) {
     learn(node, changes, ctx);
     if (asker !== node.id)
-      send(node, asker, { kind: "ack", probe, asker, changes: changesToTell(node, ctx) }, ctx);
+      send(node, asker, { kind: "ack", probe, asker, changes: changesToSend(node, ctx) }, ctx);
     else if (probe === node.probe) node.isAnswered = true;
   },
   pingRequest(node, { probe, target, changes }, from, ctx) {
     learn(node, changes, ctx);
     if (ctx.settings.localHealthMax > 1)
-      send(node, from, { kind: "nack", probe, changes: changesToTell(node, ctx) }, ctx);
+      send(node, from, { kind: "nack", probe, changes: changesToSend(node, ctx) }, ctx);
     send(node, target, { kind: "ping", probe, asker: from, changes: changesFor(node, target, ctx) }, ctx);
   },
   nack(node, { probe, changes }, _from, ctx) {
@@ -183,7 +183,7 @@ function boot(ctx: Ctx): SwimNode {
   return node;
 }
 
-const takesForFailed = (node: SwimNode, member: NodeId): boolean => stateOf(keyIn(node, member)) === FAILED;
+const considersFailed = (node: SwimNode, member: NodeId): boolean => stateOf(keyIn(node, member)) === FAILED;
 
 /** Returns the condition that some node has declared a crashed node failed. */
 function failureDetected(atFault: readonly SwimNode[]): (nodes: readonly SwimNode[]) => boolean {
@@ -193,7 +193,7 @@ function failureDetected(atFault: readonly SwimNode[]): (nodes: readonly SwimNod
     if (node.failed > 0)
       for (const [id, key] of node.known ?? []) if (stateOf(key) === FAILED) witness.push(id);
   }
-  const downOf = whoIsDown();
+  const downOf = downNodesFinder();
   let at = 0;
   return (nodes) => {
     while (at < witness.length && !downOf(nodes).includes(witness[at])) at++;
@@ -249,7 +249,7 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
   messages,
   bytes: ({ changes }, { headerBytes }) => headerBytes + CHANGE_BYTES * changes.length,
   always: {},
-  moments: { failureDetected, failureKnown: () => untilAllKnow(takesForFailed) },
+  moments: { failureDetected, failureKnown: () => untilAllKnow(considersFailed) },
   sometimes: { failed: (nodes) => nodes.some(({ failures }) => failures > 0) },
   describe: ({ failed, suspicions }) => `${failed} failed, ${suspicions.length} suspected`,
   counts({ sent, probe, unanswered, failures, mistakes, failedSince }, at) {

@@ -8,13 +8,13 @@ const ATTEMPTS = 2 ** 20;
 export const nextAttempt = (attempt: number): number => attempt + 1 / ATTEMPTS;
 
 /** Returns the ID of the previous attempt. For a first attempt, the result is an unused ID. */
-export const lastAttempt = (attempt: number): number => attempt - 1 / ATTEMPTS;
+export const previousAttempt = (attempt: number): number => attempt - 1 / ATTEMPTS;
 
 /** Converts an attempt ID to an integer, for use as the slot of a claim. */
 export const slotOf = (attempt: number): number => attempt * ATTEMPTS;
 
 /** An aborted transaction that is waiting to restart. */
-interface Resting {
+interface Restartable {
   attempt: number;
   /** Local time of the restart, in seconds. */
   moved: number;
@@ -26,25 +26,29 @@ type Ctx = Pick<
 >;
 
 /** Schedules an aborted transaction's next attempt on the `restart` timer. Keeps the queue in time order. */
-export function rest<Running extends Resting>(resting: Running[], running: Running, ctx: Ctx): void {
+export function scheduleRestart<Running extends Restartable>(
+  resting: Running[],
+  running: Running,
+  ctx: Ctx,
+): void {
   running.attempt = nextAttempt(running.attempt);
   running.moved = ctx.localTime() + 2 * ctx.settings.restartDelay * ctx.random.uniform();
   resting.push(running);
   resting.sort((a, b) => a.moved - b.moved);
-  if (resting[0] === running) timeRestart(resting, ctx);
+  if (resting[0] === running) setRestartTimer(resting, ctx);
 }
 
-function timeRestart(resting: readonly Resting[], ctx: Ctx): void {
+function setRestartTimer(resting: readonly Restartable[], ctx: Ctx): void {
   if (resting.length > 0) ctx.setTimer("restart", Math.max(0, resting[0].moved - ctx.localTime()));
 }
 
 /** Handles the `restart` timer by restarting the first transaction in the queue. */
-export function beginNext<Running extends Resting>(
+export function restartFirst<Running extends Restartable>(
   resting: Running[],
   begin: (running: Running) => void,
   ctx: Ctx,
 ): void {
   const next = resting.shift();
   if (next !== undefined) begin(next);
-  timeRestart(resting, ctx);
+  setRestartTimer(resting, ctx);
 }

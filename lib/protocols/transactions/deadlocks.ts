@@ -8,9 +8,16 @@
  * - Edge-chasing probes: Chandy, Misra & Haas, "Distributed Deadlock Detection", TOCS 1(2), 1983.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
-import type { Ctx, Said, Settings, StoreNode, Visitor, Waiter } from "./transaction-store/state.ts";
+import type {
+  Ctx,
+  LocalTransaction,
+  MessageOf,
+  Settings,
+  StoreNode,
+  Waiter,
+} from "./transaction-store/state.ts";
 
-export interface Deadlocks {
+export interface DeadlockPolicy {
   /** Whether lock queues are ordered by age instead of by arrival. */
   readonly oldestFirst: boolean;
   /** Returns whether an attempt may wait for the transactions in `before`. If not, it must abort. */
@@ -18,14 +25,14 @@ export interface Deadlocks {
   /** Called when an attempt starts waiting for a lock. */
   waits(node: StoreNode, attempt: number, before: readonly number[], ctx: Ctx): void;
   /** Called periodically while an attempt is still waiting. */
-  again(node: StoreNode, attempt: number, ctx: Ctx): void;
+  onLongWait(node: StoreNode, attempt: number, ctx: Ctx): void;
 }
 
 const nothing = (): void => {};
 
 /** A server that holds locks for transactions coordinated by any node. */
-interface Keeper {
-  readonly visitors: ReadonlyMap<number, { readonly coordinator: NodeId; readonly standing: string }>;
+interface LockServer {
+  readonly txns: ReadonlyMap<number, { readonly coordinator: NodeId; readonly status: string }>;
   deadlocks: number;
 }
 interface Sender {
@@ -34,7 +41,7 @@ interface Sender {
 
 /** Requests that a coordinator abort an attempt. The locks stay held until the coordinator confirms. */
 export function abort(
-  node: Keeper,
+  node: LockServer,
   attempt: number,
   { coordinator }: Pick<Waiter, "coordinator">,
   ctx: Sender,
@@ -44,10 +51,10 @@ export function abort(
 }
 
 /** Wound-wait: aborts the younger transactions that block `attempt`, unless they are already prepared. */
-export function wound(node: Keeper, attempt: number, before: readonly number[], ctx: Sender): void {
+export function wound(node: LockServer, attempt: number, before: readonly number[], ctx: Sender): void {
   for (const other of before) {
-    const visitor = node.visitors.get(other);
-    if (other > attempt && visitor?.standing === "running") abort(node, other, visitor, ctx);
+    const txn = node.txns.get(other);
+    if (other > attempt && txn?.status === "running") abort(node, other, txn, ctx);
   }
 }
 
@@ -55,73 +62,77 @@ export function wound(node: Keeper, attempt: number, before: readonly number[], 
  * Extends a wait-for path by probing each transaction that blocks its last element. A probe goes to the
  * blocker's coordinator, which knows the server where the blocker is itself waiting.
  */
-function follow(node: StoreNode, path: readonly Waiter[], ctx: Ctx): void {
-  for (const attempt of node.locks.blockers(path[path.length - 1].attempt)) {
+function forwardProbe(node: StoreNode, path: readonly Waiter[], ctx: Ctx): void {
+  for (const attempt of node.locks.waitForEdges(path[path.length - 1].attempt)) {
     if (path.some((waiter) => waiter.attempt === attempt)) continue;
-    const { coordinator } = node.visitors.get(attempt) as Visitor;
+    const { coordinator } = node.txns.get(attempt) as LocalTransaction;
     ctx.send(coordinator, { kind: "probe", attempt, path });
   }
 }
 
-const search = (node: StoreNode, attempt: number, ctx: Ctx): void =>
-  follow(node, [{ attempt, coordinator: (node.visitors.get(attempt) as Visitor).coordinator }], ctx);
+const startProbe = (node: StoreNode, attempt: number, ctx: Ctx): void =>
+  forwardProbe(
+    node,
+    [{ attempt, coordinator: (node.txns.get(attempt) as LocalTransaction).coordinator }],
+    ctx,
+  );
 
-const RULES: Readonly<Record<Settings["deadlocks"], Deadlocks>> = {
+const POLICIES: Readonly<Record<Settings["deadlocks"], DeadlockPolicy>> = {
   "wait-die": {
     oldestFirst: false,
     mayWait: (attempt, before) => before.every((other) => other > attempt),
     waits: nothing,
-    again: nothing,
+    onLongWait: nothing,
   },
   "wound-wait": {
     oldestFirst: true,
     mayWait: () => true,
     waits: wound,
-    again: (node, attempt, ctx) => wound(node, attempt, node.locks.blockers(attempt), ctx),
+    onLongWait: (node, attempt, ctx) => wound(node, attempt, node.locks.waitForEdges(attempt), ctx),
   },
   detection: {
     oldestFirst: false,
     mayWait: () => true,
-    waits: (node, attempt, _before, ctx) => search(node, attempt, ctx),
-    again: search,
+    waits: (node, attempt, _before, ctx) => startProbe(node, attempt, ctx),
+    onLongWait: startProbe,
   },
   "lock-timeout": {
     oldestFirst: false,
     mayWait: () => true,
     waits(node, _attempt, _before, ctx) {
-      if (!node.isTiming) ctx.setTimer("lockTimeout", ctx.settings.lockTimeout);
-      node.isTiming = true;
+      if (!node.isLockTimerArmed) ctx.setTimer("lockTimeout", ctx.settings.lockTimeout);
+      node.isLockTimerArmed = true;
     },
-    again: nothing,
+    onLongWait: nothing,
   },
 };
 
-export const deadlocksBy = ({ deadlocks }: Settings): Deadlocks => RULES[deadlocks];
+export const deadlockPolicyOf = ({ deadlocks }: Settings): DeadlockPolicy => POLICIES[deadlocks];
 
 /**
  * Handles a probe at the server where `attempt` waits. If the path closes a cycle, aborts the youngest
  * transaction in it. Otherwise, forwards the probe.
  */
-export function chase(node: StoreNode, { attempt, path }: Said<"chase">, _from: NodeId, ctx: Ctx): void {
-  const visitor = node.visitors.get(attempt);
-  if (visitor === undefined) return;
-  const longer = [...path, { attempt, coordinator: visitor.coordinator }];
-  if (node.locks.blockers(attempt).includes(path[0].attempt)) {
+export function chase(node: StoreNode, { attempt, path }: MessageOf<"chase">, _from: NodeId, ctx: Ctx): void {
+  const txn = node.txns.get(attempt);
+  if (txn === undefined) return;
+  const longer = [...path, { attempt, coordinator: txn.coordinator }];
+  if (node.locks.waitForEdges(attempt).includes(path[0].attempt)) {
     const youngest = longer.reduce((a, b) => (b.attempt > a.attempt ? b : a));
     abort(node, youngest.attempt, youngest, ctx);
-  } else follow(node, longer, ctx);
+  } else forwardProbe(node, longer, ctx);
 }
 
 /** Aborts transactions whose lock wait has timed out, and sets the timer for the next deadline. */
 export function lockTimeout(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();
   let next = Number.POSITIVE_INFINITY;
-  for (const [attempt, visitor] of node.visitors) {
+  for (const [attempt, txn] of node.txns) {
     if (node.locks.waitsFor(attempt) === undefined) continue;
-    const left = visitor.waitsSince + ctx.settings.lockTimeout - now;
-    if (left <= 1e-9) abort(node, attempt, visitor, ctx);
+    const left = txn.waitsSince + ctx.settings.lockTimeout - now;
+    if (left <= 1e-9) abort(node, attempt, txn, ctx);
     else next = Math.min(next, left);
   }
-  node.isTiming = next < Number.POSITIVE_INFINITY;
-  if (node.isTiming) ctx.setTimer("lockTimeout", next);
+  node.isLockTimerArmed = next < Number.POSITIVE_INFINITY;
+  if (node.isLockTimerArmed) ctx.setTimer("lockTimeout", next);
 }

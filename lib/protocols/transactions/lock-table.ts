@@ -5,7 +5,7 @@
  * Transactions are identified by number. A smaller number means an older transaction.
  */
 
-interface Claim {
+interface LockRequest {
   readonly who: number;
   readonly exclusive: boolean;
 }
@@ -15,10 +15,10 @@ interface Lock {
   readonly holders: number[];
   /** Whether the lock is in exclusive mode, and thus has a single holder. */
   exclusive: boolean;
-  queue: Claim[] | null;
+  queue: LockRequest[] | null;
 }
 
-const NOBODY: readonly number[] = [];
+const NONE: readonly number[] = [];
 
 export class LockTable {
   private readonly locks = new Map<number, Lock>();
@@ -48,11 +48,11 @@ export class LockTable {
    */
   before(key: number, who: number, exclusive: boolean, oldestFirst = false): readonly number[] {
     const lock = this.locks.get(key);
-    if (lock === undefined) return NOBODY;
-    const holders = holdersBefore(lock, who, exclusive);
+    if (lock === undefined) return NONE;
+    const holders = conflictingHolders(lock, who, exclusive);
     if (lock.queue === null) return holders;
     const before = holders.slice();
-    const place = placeOf(lock.queue, who, oldestFirst);
+    const place = queuePosition(lock.queue, who, oldestFirst);
     for (let i = 0; i < place; i++) if (exclusive || lock.queue[i].exclusive) before.push(lock.queue[i].who);
     return before;
   }
@@ -61,16 +61,16 @@ export class LockTable {
    * Returns enough wait-for edges from `who` to detect any deadlock. These are the conflicting holders or, if
    * there are none, the nearest conflicting waiter ahead in the queue.
    */
-  blockers(who: number): readonly number[] {
+  waitForEdges(who: number): readonly number[] {
     const lock = this.locks.get(this.waiting.get(who) ?? -1);
-    if (lock === undefined || lock.queue === null) return NOBODY;
+    if (lock === undefined || lock.queue === null) return NONE;
     const at = indexOf(lock.queue, who);
-    if (at < 0) return NOBODY;
+    if (at < 0) return NONE;
     const { exclusive } = lock.queue[at];
-    const holders = holdersBefore(lock, who, exclusive);
+    const holders = conflictingHolders(lock, who, exclusive);
     if (holders.length > 0) return holders;
     for (let i = at - 1; i >= 0; i--) if (exclusive || lock.queue[i].exclusive) return [lock.queue[i].who];
-    return NOBODY;
+    return NONE;
   }
 
   /** Grants a lock. The caller must first check that `before` returns no conflicts. */
@@ -87,7 +87,7 @@ export class LockTable {
   wait(key: number, who: number, exclusive: boolean, oldestFirst = false): void {
     const lock = this.locks.get(key) as Lock;
     lock.queue ??= [];
-    lock.queue.splice(placeOf(lock.queue, who, oldestFirst), 0, { who, exclusive });
+    lock.queue.splice(queuePosition(lock.queue, who, oldestFirst), 0, { who, exclusive });
     this.waiting.set(who, key);
   }
 
@@ -96,13 +96,13 @@ export class LockTable {
    */
   release(key: number, who: number): readonly number[] {
     const lock = this.locks.get(key);
-    if (lock === undefined) return NOBODY;
+    if (lock === undefined) return NONE;
     const { holders, queue } = lock;
     const held = holders.indexOf(who);
     if (held >= 0) holders.splice(held, 1);
     if (queue === null) {
       if (holders.length === 0) this.locks.delete(key);
-      return NOBODY;
+      return NONE;
     }
     if (this.waiting.get(who) === key) {
       this.waiting.delete(who);
@@ -112,11 +112,11 @@ export class LockTable {
   }
 
   /** Grants the lock to the longest compatible prefix of the queue, and returns those transactions. */
-  private grant(key: number, lock: Lock, queue: Claim[]): readonly number[] {
+  private grant(key: number, lock: Lock, queue: LockRequest[]): readonly number[] {
     const { holders } = lock;
     const granted: number[] = [];
-    while (queue.length > 0 && holdersBefore(lock, queue[0].who, queue[0].exclusive).length === 0) {
-      const next = queue.shift() as Claim;
+    while (queue.length > 0 && conflictingHolders(lock, queue[0].who, queue[0].exclusive).length === 0) {
+      const next = queue.shift() as LockRequest;
       this.waiting.delete(next.who);
       // In a lock upgrade, the transaction is already a holder.
       if (!holders.includes(next.who)) holders.push(next.who);
@@ -129,19 +129,23 @@ export class LockTable {
   }
 }
 
-function holdersBefore({ holders, exclusive }: Lock, who: number, asksAlone: boolean): readonly number[] {
-  if (!(exclusive || asksAlone)) return NOBODY;
+function conflictingHolders(
+  { holders, exclusive }: Lock,
+  who: number,
+  wantsExclusive: boolean,
+): readonly number[] {
+  if (!(exclusive || wantsExclusive)) return NONE;
   return holders.length === 1 && holders[0] !== who ? holders.slice() : holders.filter((one) => one !== who);
 }
 
 /** Returns the queue index of `who`, or -1. Uses a plain loop, as overloaded queues hold thousands. */
-function indexOf(queue: readonly Claim[], who: number): number {
+function indexOf(queue: readonly LockRequest[], who: number): number {
   for (let i = 0; i < queue.length; i++) if (queue[i].who === who) return i;
   return -1;
 }
 
 /** Returns the index of a request in the queue, or the index at which to insert it. */
-function placeOf(queue: readonly Claim[], who: number, oldestFirst: boolean): number {
+function queuePosition(queue: readonly LockRequest[], who: number, oldestFirst: boolean): number {
   const there = indexOf(queue, who);
   if (there >= 0) return there;
   const younger = oldestFirst ? queue.findIndex((claim) => claim.who > who) : -1;

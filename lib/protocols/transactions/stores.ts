@@ -19,14 +19,14 @@ export const patienceSetting = timeSetting(
 /** Default workload. It uses many keys, because a single hot key would measure only lock contention. */
 export const TRANSACTION_LOAD = { transactionSize: 4, keys: 1000, readShare: 0.5 } as const;
 
-interface Patient {
+interface Timeouts {
   readonly restartDelay: number;
   readonly transactionTimeout: number;
   readonly patience: number;
 }
 
 /** Resolves timeouts that are set to 0, based on the longest round trip and the disk write time. */
-export function derivePatience(given: Patient, { longestRtt, write }: SystemFacts): Patient {
+export function deriveTimeouts(given: Timeouts, { longestRtt, write }: SystemFacts): Timeouts {
   const patience = given.patience || Math.max(0.1, 5 * longestRtt + 10 * write);
   return {
     restartDelay: given.restartDelay || Math.max(1e-4, 2 * (longestRtt + write)),
@@ -35,15 +35,15 @@ export function derivePatience(given: Patient, { longestRtt, write }: SystemFact
   };
 }
 
-export interface Keepers {
+export interface ServerCount {
   readonly servers: number;
 }
 
-export const serverOf = (key: number, { servers }: Keepers): NodeId => key % servers;
+export const serverOf = (key: number, { servers }: ServerCount): NodeId => key % servers;
 
 export const checkServers =
   (store: string) =>
-  ({ servers }: Keepers, nodes: number): void => {
+  ({ servers }: ServerCount, nodes: number): void => {
     if (servers > nodes) throw new DomainError(`${store}: servers must be <= nodes ${nodes}, got ${servers}`);
   };
 
@@ -54,7 +54,7 @@ export function stepsOf({ id, kind, key, call }: Operation): readonly Step[] {
 }
 
 /** Replies to the client with the values read and the attempt ID, which is the value written. */
-export function answerClient(
+export function replyToClient(
   operation: Operation,
   saw: readonly number[],
   attempt: number,

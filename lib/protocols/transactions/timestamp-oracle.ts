@@ -7,13 +7,19 @@
  * §3). The oracle tracks both flags because it sees every commit.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
-import { lastAttempt } from "./begin-again.ts";
-import { type Ctx, type Known, type PercolatorNode, type Said, WINDOW } from "./percolator/state.ts";
+import { previousAttempt } from "./begin-again.ts";
+import {
+  type ConflictFlags,
+  type Ctx,
+  type MessageOf,
+  type PercolatorNode,
+  WINDOW,
+} from "./percolator/state.ts";
 
 /** Number of timestamps reserved per disk write. */
 const RANGE = 1e5;
 
-function next(node: PercolatorNode, ctx: Ctx): number {
+function nextTimestamp(node: PercolatorNode, ctx: Ctx): number {
   node.clock++;
   if (node.clock > node.log.ceiling) {
     const upTo = node.clock + RANGE;
@@ -25,21 +31,21 @@ function next(node: PercolatorNode, ctx: Ctx): number {
 }
 
 /** Marks a range as durable, so that its timestamps are issued without waiting for the disk. */
-export function reserved(node: PercolatorNode, { upTo }: Said<"reserved">): void {
+export function reserved(node: PercolatorNode, { upTo }: MessageOf<"reserved">): void {
   node.reserved = upTo;
 }
 
-export function begin(node: PercolatorNode, { attempt }: Said<"begin">, from: NodeId, ctx: Ctx): void {
-  const start = ctx.rules.start(next(node, ctx));
-  ctx.send(from, { kind: "begun", attempt, start, oldest: oldestBeside(node, attempt, start) });
+export function begin(node: PercolatorNode, { attempt }: MessageOf<"begin">, from: NodeId, ctx: Ctx): void {
+  const start = ctx.rules.start(nextTimestamp(node, ctx));
+  ctx.send(from, { kind: "begun", attempt, start, oldest: oldestActiveStart(node, attempt, start) });
 }
 
 /**
  * Registers an attempt, and returns the start timestamp of the oldest one that may still be running. An
  * attempt counts as finished once it is retried or is older than `WINDOW`.
  */
-function oldestBeside({ active, clock }: PercolatorNode, attempt: number, start: number): number {
-  active.delete(lastAttempt(attempt));
+function oldestActiveStart({ active, clock }: PercolatorNode, attempt: number, start: number): number {
+  active.delete(previousAttempt(attempt));
   // After a duplicate request, the client may use the first reply, so keep the earlier timestamp.
   if (!active.has(attempt)) active.set(attempt, start);
   for (const [other, began] of active) {
@@ -49,13 +55,13 @@ function oldestBeside({ active, clock }: PercolatorNode, attempt: number, start:
   return start;
 }
 
-function knownAs(node: PercolatorNode, attempt: number): Known {
+function flagsOf(node: PercolatorNode, attempt: number): ConflictFlags {
   const known = node.known.get(attempt) ?? { at: 0, readBefore: false, readOld: false };
   node.known.set(attempt, known);
   return known;
 }
 
-export function order(node: PercolatorNode, m: Said<"order">, from: NodeId, ctx: Ctx): void {
+export function order(node: PercolatorNode, m: MessageOf<"order">, from: NodeId, ctx: Ctx): void {
   const { attempt, start, readers, newer } = m;
   node.active.delete(attempt);
   const before = node.known.get(attempt);
@@ -64,27 +70,29 @@ export function order(node: PercolatorNode, m: Said<"order">, from: NodeId, ctx:
     return;
   }
   if (ctx.settings.isolation === "serializable") {
-    const own = knownAs(node, attempt);
+    const own = flagsOf(node, attempt);
     // Readers that committed before this transaction began are not concurrent with it.
-    const beside = readers.map((other) => knownAs(node, other)).filter(({ at }) => at === 0 || at > start);
-    const after = newer.map((other) => knownAs(node, other));
+    const concurrentReaders = readers
+      .map((other) => flagsOf(node, other))
+      .filter(({ at }) => at === 0 || at > start);
+    const after = newer.map((other) => flagsOf(node, other));
     const marked = {
       ...own,
-      readBefore: own.readBefore || beside.length > 0,
+      readBefore: own.readBefore || concurrentReaders.length > 0,
       readOld: own.readOld || after.length > 0,
     };
-    if (!isRemembered(node, m) || ctx.rules.isDangerous(marked, beside, after)) {
+    if (!hasCompleteConflicts(node, m) || ctx.rules.isDangerous(marked, concurrentReaders, after)) {
       ctx.send(from, { kind: "ordered", attempt, at: 0 });
       return;
     }
-    for (const reader of beside) reader.readOld = true;
+    for (const reader of concurrentReaders) reader.readOld = true;
     for (const writer of after) writer.readBefore = true;
     Object.assign(own, marked);
   }
-  const at = next(node, ctx);
-  const known = knownAs(node, attempt);
+  const at = nextTimestamp(node, ctx);
+  const known = flagsOf(node, attempt);
   known.at = at;
-  forget(node);
+  pruneFlags(node);
   ctx.send(from, { kind: "ordered", attempt, at });
 }
 
@@ -92,7 +100,7 @@ export function order(node: PercolatorNode, m: Said<"order">, from: NodeId, ctx:
  * Returns whether the transaction's conflict information is complete. It is not if the transaction is older
  * than `WINDOW`, or if the oracle or a server that it used has restarted since it began.
  */
-function isRemembered(node: PercolatorNode, { start, lives }: Said<"order">): boolean {
+function hasCompleteConflicts(node: PercolatorNode, { start, lives }: MessageOf<"order">): boolean {
   let remembered = start > node.floor && start > node.clock - WINDOW;
   for (const [server, life] of lives) {
     const known = node.lives.get(server);
@@ -105,7 +113,7 @@ function isRemembered(node: PercolatorNode, { start, lives }: Said<"order">): bo
 }
 
 /** Discards the conflict flags of transactions too old to overlap with any that can still commit. */
-function forget({ known, clock }: PercolatorNode): void {
+function pruneFlags({ known, clock }: PercolatorNode): void {
   for (const [attempt, { at }] of known) {
     if (known.size <= 2 * WINDOW || (at > 0 && at > clock - 2 * WINDOW)) return;
     known.delete(attempt);

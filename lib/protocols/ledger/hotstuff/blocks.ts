@@ -24,10 +24,10 @@ export function prune(blocks: Map<Ref, Block>, done: Ref, kept = 0): void {
 
 /** Creates a block that extends `parent`, with pending transactions that its ancestors do not contain. */
 export function blockOn(node: Replica, parent: Certificate<Ref>, context: Ctx): Block {
-  const underWay = new Set<number>();
+  const inAncestors = new Set<number>();
   for (let block = node.blocks.get(parent.of); block; block = node.blocks.get(block.parent.of))
-    if (block.ref.height > node.done.height) for (const { id } of block.writes) underWay.add(id);
-  const writes = node.ledger.next(context.settings.blockLimit, underWay);
+    if (block.ref.height > node.done.height) for (const { id } of block.writes) inAncestors.add(id);
+  const writes = node.ledger.next(context.settings.blockLimit, inAncestors);
   const height = parent.of.height + 1;
   const id = ++node.made * context.nodes + context.self;
   const full = writes.length > 0 ? height : parent.of.full;

@@ -25,28 +25,28 @@ import { StateMachine } from "../../../semantics/state-machine.ts";
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { type Certificate, Certificates, isSigned, signed, type Vote } from "../../parts/certificates.ts";
-import { amongLiars, byzantineQuorum, Ledger, sign } from "../ledger.ts";
+import { bftDefaults, byzantineQuorum, chargeSignatures, Ledger } from "../ledger.ts";
 import { blockOn, pathTo, prune, store } from "./blocks.ts";
-import { anyOf, deceive } from "./lies.ts";
+import { equivocate, randomCertificate } from "./lies.ts";
 import {
   type Block,
   type Ctx,
   type Disk,
-  FIRST,
+  GENESIS,
   type HotStuffRecord,
   type HotStuffRules,
   hotStuffRules,
-  isProof,
-  type Late,
+  isTimeoutCertificate,
   leaderOf,
   type Message,
   messageBytes,
-  type Proof,
   parameters,
   type Ref,
   type Replica,
   recordBytes,
-  type Stored,
+  type SafetyState,
+  type Timeout,
+  type TimeoutCertificate,
 } from "./state.ts";
 
 // Blocks.
@@ -54,7 +54,7 @@ import {
 /** Commits a block and all its ancestors. */
 function commit(node: Replica, last: Ref, context: Ctx): void {
   const { path, end } = pathTo(node.blocks, last, node.done);
-  if (end !== FIRST.of) context.claim("block", end.height, end.id);
+  if (end !== GENESIS.of) context.claim("block", end.height, end.id);
   for (const { ref } of path) {
     context.claim("block", ref.height, ref.id);
     context.ended?.("blockTime", ref.id);
@@ -73,14 +73,14 @@ function commit(node: Replica, last: Ref, context: Ctx): void {
 }
 
 /** Applies the locking and commit rules to a newly certified block and its ancestors. */
-function settle(node: Replica, last: Ref, from: NodeId, context: Ctx): void {
+function applyChainRules(node: Replica, last: Ref, from: NodeId, context: Ctx): void {
   const { chain } = context.settings;
   const refs = [last];
   while (refs.length < chain) {
     const at = refs[refs.length - 1];
     const block = node.blocks.get(at);
     if (block === undefined) {
-      if (at.height > node.done.height) ask(node, from, [], context);
+      if (at.height > node.done.height) requestSync(node, from, [], context);
       return;
     }
     refs.push(block.parent.of);
@@ -90,21 +90,21 @@ function settle(node: Replica, last: Ref, from: NodeId, context: Ctx): void {
   if (context.rules.commits(first, last, chain)) commit(node, first, context);
 }
 
-function learn(node: Replica, seen: Certificate<Ref>, from: NodeId, context: Ctx): void {
+function handleCertificate(node: Replica, seen: Certificate<Ref>, from: NodeId, context: Ctx): void {
   if (seen.of.view > node.best.of.view) node.best = seen;
-  settle(node, seen.of, from, context);
-  enter(node, seen.of.view + 1, null, context);
+  applyChainRules(node, seen.of, from, context);
+  enterView(node, seen.of.view + 1, null, context);
 }
 
 /** Requests missing blocks or transactions from another node, at most once per view. */
-function ask(node: Replica, from: NodeId, missing: readonly Operation[], context: Ctx): void {
+function requestSync(node: Replica, from: NodeId, missing: readonly Operation[], context: Ctx): void {
   if (node.asked === node.view || from === context.self) return;
   node.asked = node.view;
   context.send(from, { kind: "ask", done: node.done.height, missing });
 }
 
 /** Sends blocks and certificates to a lagging node, plus a snapshot if its height `done` is behind. */
-function help(node: Replica, to: NodeId, done: number, context: Ctx): void {
+function sendSync(node: Replica, to: NodeId, done: number, context: Ctx): void {
   const machine = done < node.done.height ? node.ledger.machine.copy() : null;
   const { best, proof } = node;
   context.send(to, {
@@ -127,34 +127,34 @@ function save(node: Replica, context: Ctx): void {
 }
 
 /** Stores an uncommitted block. `hasPayload` is true if it carries transactions rather than digests. */
-function keep(node: Replica, block: Block, isWhole: boolean, context: Ctx): void {
+function storeBlock(node: Replica, block: Block, hasPayload: boolean, context: Ctx): void {
   if (node.blocks.has(block.ref)) return;
   node.blocks.set(block.ref, block);
   node.unsaved.push(block);
-  if (isWhole) take(node, block.writes, context);
+  if (hasPayload) addToMempool(node, block.writes, context);
 }
 
 // Views.
 
-function watch(node: Replica, context: Ctx): void {
+function resetViewTimer(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout, "adaptive");
 }
 
 /** Adds transactions to the mempool, and starts the view timer if the mempool was empty. */
-function take(node: Replica, operations: readonly Operation[], context: Ctx): void {
+function addToMempool(node: Replica, operations: readonly Operation[], context: Ctx): void {
   const wasIdle = node.ledger.waiting.size === 0;
-  for (const operation of operations) node.ledger.hear(operation);
-  if (wasIdle) watch(node, context);
+  for (const operation of operations) node.ledger.addFromPeer(operation);
+  if (wasIdle) resetViewTimer(node, context);
 }
 
-function enter(node: Replica, view: number, proof: Proof | null, context: Ctx): void {
+function enterView(node: Replica, view: number, proof: TimeoutCertificate | null, context: Ctx): void {
   if (view <= node.view) return;
   node.counts.views++;
   if (proof !== null) node.counts.lost++;
   node.view = view;
   node.proof = proof;
-  for (const old of node.lates.keys()) if (old < view - 1) node.lates.delete(old);
-  watch(node, context);
+  for (const old of node.timeouts.keys()) if (old < view - 1) node.timeouts.delete(old);
+  resetViewTimer(node, context);
   if (leaderOf(view, context.nodes) !== context.self) return;
   const { blockInterval } = context.settings;
   node.isReady = blockInterval === 0;
@@ -171,10 +171,10 @@ function propose(node: Replica, context: Ctx): void {
   if (block.writes.length === 0 && block.ref.height > block.ref.full + context.settings.chain) return;
   node.proposed = view;
   if (context.lies) {
-    deceive(node, context);
+    equivocate(node, context);
     return;
   }
-  sign(context, 1);
+  chargeSignatures(context, 1);
   // Do not time empty blocks. The last ones stay uncommitted until new transactions arrive.
   if (block.writes.length > 0) context.began?.("blockTime", block.ref.id);
   context.broadcast({ kind: "propose", block });
@@ -188,12 +188,12 @@ function vote(node: Replica, context: Ctx): void {
   const { block, from } = held;
   const { ref, parent, writes } = block;
   if (parent.of !== node.done && parent.of.height > node.done.height && !node.blocks.has(parent.of)) {
-    ask(node, from, [], context);
+    requestSync(node, from, [], context);
     return;
   }
   const missing = context.settings.spread === "leader" ? [] : node.ledger.missing(writes);
   if (missing.length > 0) {
-    ask(node, from, missing, context);
+    requestSync(node, from, missing, context);
     return;
   }
   node.held = null;
@@ -201,7 +201,7 @@ function vote(node: Replica, context: Ctx): void {
     return;
   node.voted = Math.max(node.voted, ref.view);
   save(node, context);
-  sign(context, 1);
+  chargeSignatures(context, 1);
   const next = leaderOf(ref.view + 1, context.nodes);
   context.send(next, { kind: "vote", vote: node.certificates.sign(ref, context) });
 }
@@ -209,13 +209,13 @@ function vote(node: Replica, context: Ctx): void {
 /** Returns whether a block is well formed and carries a QC or TC for the previous view. */
 function isValid({ ref, parent, proof }: Block, node: Replica, context: Ctx): boolean {
   if (ref.height !== parent.of.height + 1 || ref.view <= parent.of.view) return false;
-  if (parent.of !== FIRST.of && !node.certificates.holds(parent)) return false;
-  return parent.of.view === ref.view - 1 || isProof(proof, ref.view - 1, context.nodes);
+  if (parent.of !== GENESIS.of && !node.certificates.holds(parent)) return false;
+  return parent.of.view === ref.view - 1 || isTimeoutCertificate(proof, ref.view - 1, context.nodes);
 }
 
-function check(node: Replica, from: NodeId, signatures: number, context: Ctx): void {
+function verifySignatures(node: Replica, from: NodeId, signatures: number, context: Ctx): void {
   if (from === context.self) return;
-  sign(context, 0, signatures);
+  chargeSignatures(context, 0, signatures);
   node.counts.checked += signatures;
 }
 
@@ -223,45 +223,45 @@ function onPropose(node: Replica, block: Block, from: NodeId, context: Ctx): voi
   const { ref, parent, proof } = block;
   if (from !== leaderOf(ref.view, context.nodes) || !isValid(block, node, context)) return;
   const checked = 1 + parent.votes.length + (proof?.length ?? 0);
-  check(node, from, checked, context);
-  keep(node, block, context.settings.spread === "leader", context);
-  learn(node, parent, from, context);
-  enter(node, ref.view, proof, context);
-  if (node.best.of === ref) settle(node, ref, from, context);
+  verifySignatures(node, from, checked, context);
+  storeBlock(node, block, context.settings.spread === "leader", context);
+  handleCertificate(node, parent, from, context);
+  enterView(node, ref.view, proof, context);
+  if (node.best.of === ref) applyChainRules(node, ref, from, context);
   if (node.held === null || node.held.block.ref.view < ref.view || context.lies) node.held = { block, from };
   vote(node, context);
   propose(node, context);
 }
 
-function onLate(
+function onTimeoutMessage(
   node: Replica,
   { vote: seen, proof, done, pending }: Extract<Message, { kind: "late" }>,
   from: NodeId,
   context: Ctx,
 ): void {
   const { view, best } = seen.of;
-  if (!isSigned(seen) || (best.of !== FIRST.of && !node.certificates.holds(best))) return;
-  sign(context, 0, 1 + (best.of.view > node.best.of.view ? best.votes.length : 0));
-  learn(node, best, from, context);
-  if (isProof(proof, view - 1, context.nodes)) enter(node, view, proof, context);
-  if (view < node.view && !context.lies) help(node, from, done, context);
+  if (!isSigned(seen) || (best.of !== GENESIS.of && !node.certificates.holds(best))) return;
+  chargeSignatures(context, 0, 1 + (best.of.view > node.best.of.view ? best.votes.length : 0));
+  handleCertificate(node, best, from, context);
+  if (isTimeoutCertificate(proof, view - 1, context.nodes)) enterView(node, view, proof, context);
+  if (view < node.view && !context.lies) sendSync(node, from, done, context);
   if (view >= node.view - 1) {
-    const late = node.lates.get(view) ?? new Map<NodeId, Vote<Late>>();
-    node.lates.set(view, late.set(seen.by, seen));
-    if (late.size >= byzantineQuorum(context.nodes)) enter(node, view + 1, [...late.values()], context);
+    const late = node.timeouts.get(view) ?? new Map<NodeId, Vote<Timeout>>();
+    node.timeouts.set(view, late.set(seen.by, seen));
+    if (late.size >= byzantineQuorum(context.nodes)) enterView(node, view + 1, [...late.values()], context);
   }
   const missing = node.ledger.missing(pending);
   if (missing.length > 0) context.send(from, { kind: "ask", done: node.done.height, missing });
-  hear(node, [], context);
+  onTransactions(node, [], context);
 }
 
-function giveUp(node: Replica, context: Ctx): void {
+function onViewTimeout(node: Replica, context: Ctx): void {
   const { view, ledger } = node;
   if (ledger.waiting.size === 0) return;
   node.voted = Math.max(node.voted, view);
   save(node, context);
-  sign(context, 1);
-  const of: Late = { view, best: context.lies ? anyOf(node, context) : node.best };
+  chargeSignatures(context, 1);
+  const of: Timeout = { view, best: context.lies ? randomCertificate(node, context) : node.best };
   const late = {
     kind: "late",
     vote: signed(of, context),
@@ -272,28 +272,35 @@ function giveUp(node: Replica, context: Ctx): void {
   } as const;
   context.broadcast(late);
   context.send(context.self, late);
-  watch(node, context);
+  resetViewTimer(node, context);
 }
 
-function hear(node: Replica, operations: readonly Operation[], context: Ctx): void {
-  take(node, operations, context);
+function onTransactions(node: Replica, operations: readonly Operation[], context: Ctx): void {
+  addToMempool(node, operations, context);
   vote(node, context);
   propose(node, context);
 }
 
 /** Broadcasts the transactions that local clients have submitted. */
-function passOn(node: Replica, context: Ctx): void {
+function broadcastTransactions(node: Replica, context: Ctx): void {
   if (node.unsent.length === 0) return;
   context.broadcast({ kind: "transactions", operations: node.unsent });
   node.unsent = [];
 }
 
-const BEGIN: Stored = { view: 1, voted: 0, locked: 0, best: FIRST, proof: null, done: FIRST.of };
+const INITIAL_STATE: SafetyState = {
+  view: 1,
+  voted: 0,
+  locked: 0,
+  best: GENESIS,
+  proof: null,
+  done: GENESIS.of,
+};
 
 function boot({ nodes, rules }: Ctx, disk: Disk | null): Replica {
   const ledger = new Ledger();
   if (disk !== null) ledger.machine = disk.machine.copy();
-  const { view, voted, locked, best, proof } = disk?.last ?? BEGIN;
+  const { view, voted, locked, best, proof } = disk?.last ?? INITIAL_STATE;
   return {
     ledger,
     view,
@@ -301,10 +308,10 @@ function boot({ nodes, rules }: Ctx, disk: Disk | null): Replica {
     locked,
     best,
     blocks: new Map(disk?.blocks),
-    lates: new Map(),
+    timeouts: new Map(),
     proof,
     certificates: new Certificates<Ref>(byzantineQuorum(nodes), rules.voterOf),
-    done: disk?.done ?? FIRST.of,
+    done: disk?.done ?? GENESIS.of,
     proposed: disk === null ? 0 : view,
     asked: 0,
     isReady: true,
@@ -317,7 +324,8 @@ function boot({ nodes, rules }: Ctx, disk: Disk | null): Replica {
   };
 }
 
-const greatest = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ done }) => done.height));
+const maxCommittedHeight = (nodes: readonly Replica[]): number =>
+  Math.max(0, ...nodes.map(({ done }) => done.height));
 
 /**
  * Chained HotStuff, a Byzantine fault-tolerant (BFT) consensus protocol with rotating leaders. It tolerates f
@@ -334,7 +342,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   leavesOut:
     "threshold signatures, changes of the group, clients that compare answers, size of a copied state",
   parameters,
-  ...amongLiars,
+  ...bftDefaults,
   rules: hotStuffRules,
   derive: (settings, { longestRtt }) => ({
     ...settings,
@@ -342,10 +350,10 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   }),
   durable: {
     empty: () => ({
-      last: BEGIN,
+      last: INITIAL_STATE,
       machine: new StateMachine(),
       blocks: new Map(),
-      done: FIRST.of,
+      done: GENESIS.of,
     }),
     store: (disk, record) => store(disk, record as HotStuffRecord),
   },
@@ -354,37 +362,37 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
     const wasIdle = node.ledger.waiting.size === 0;
     if (!node.ledger.ask(operation, context)) return;
     node.unsent.push(operation);
-    if (context.settings.batchDelay === 0) passOn(node, context);
+    if (context.settings.batchDelay === 0) broadcastTransactions(node, context);
     else if (node.unsent.length === 1) context.setTimer("passOn", context.settings.batchDelay);
-    if (wasIdle) watch(node, context);
+    if (wasIdle) resetViewTimer(node, context);
     propose(node, context);
   },
   timers: {
-    view: giveUp,
-    passOn,
+    view: onViewTimeout,
+    passOn: broadcastTransactions,
     propose(node, context) {
       node.isReady = true;
       propose(node, context);
     },
   },
   messages: {
-    transactions: (node, { operations }, _from, context) => hear(node, operations, context),
+    transactions: (node, { operations }, _from, context) => onTransactions(node, operations, context),
     propose: (node, { block }, from, context) => onPropose(node, block, from, context),
     vote(node, { vote }, from, context) {
       if (node.certificates.has(vote.of)) return;
-      check(node, from, 1, context);
+      verifySignatures(node, from, 1, context);
       const certificate = node.certificates.add(vote);
       if (certificate === null) return;
-      learn(node, certificate, from, context);
+      handleCertificate(node, certificate, from, context);
       // A Byzantine leader proposes again on every branch that gets certified.
       if (context.lies) node.proposed = 0;
       propose(node, context);
     },
-    late: onLate,
+    late: onTimeoutMessage,
     ask(node, { done, missing }, from, context) {
       if (context.lies) return;
       if (missing.length > 0) context.send(from, { kind: "transactions", operations: missing });
-      else help(node, from, done, context);
+      else sendSync(node, from, done, context);
     },
     state(node, { done, machine, blocks, best, proof }, from, context) {
       if (machine !== null && done.height > node.done.height) {
@@ -394,11 +402,12 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
         node.ledger.adopt(machine, context);
         prune(node.blocks, done);
       }
-      for (const block of blocks) keep(node, block, true, context);
-      if (best.of === FIRST.of || node.certificates.holds(best)) learn(node, best, from, context);
+      for (const block of blocks) storeBlock(node, block, true, context);
+      if (best.of === GENESIS.of || node.certificates.holds(best))
+        handleCertificate(node, best, from, context);
       const view = proof?.[0]?.of.view ?? 0;
-      if (isProof(proof, view, context.nodes)) enter(node, view + 1, proof, context);
-      settle(node, node.best.of, from, context);
+      if (isTimeoutCertificate(proof, view, context.nodes)) enterView(node, view + 1, proof, context);
+      applyChainRules(node, node.best.of, from, context);
       vote(node, context);
       propose(node, context);
     },
@@ -414,8 +423,8 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   },
   moments: {
     blocksGoOn: (atFault) => {
-      const before = greatest(atFault);
-      return (nodes) => greatest(nodes) > before + 3;
+      const before = maxCommittedHeight(atFault);
+      return (nodes) => maxCommittedHeight(nodes) > before + 3;
     },
   },
   describe: ({ view, voted, locked, done }) =>

@@ -6,28 +6,30 @@ import { blockOn } from "./blocks.ts";
 import type { Ctx, Ref, Replica } from "./state.ts";
 
 /** Returns the node's four most recent certificates, newest first. */
-function known(node: Replica): Certificate<Ref>[] {
+function recentCertificates(node: Replica): Certificate<Ref>[] {
   const known = new Map(node.certificates.complete().map((one) => [one.of, one]));
   for (const { parent } of node.blocks.values()) known.set(parent.of, parent);
   return [...known.values()].sort((a, b) => b.of.view - a.of.view).slice(0, 4);
 }
 
 /** Returns a random recent certificate to present instead of the highest one. */
-export const anyOf = (node: Replica, { random }: Ctx): Certificate<Ref> =>
-  known(node)[random.integer(4)] ?? node.best;
+export const randomCertificate = (node: Replica, { random }: Ctx): Certificate<Ref> =>
+  recentCertificates(node)[random.integer(4)] ?? node.best;
 
 /**
  * Acts as a Byzantine leader. It either stays silent or proposes three blocks, on different branches if
  * possible, in a random order for each node.
  */
-export function deceive(node: Replica, context: Ctx): void {
+export function equivocate(node: Replica, context: Ctx): void {
   const { random } = context;
-  const late = node.lates.get(node.view - 1);
+  const late = node.timeouts.get(node.view - 1);
   if (late !== undefined) node.proof = [...late.values()];
   if (random.integer(4) === 0) return;
   const { best } = node;
-  const rival = known(node).find(({ of }) => of !== best.of && of.view === best.of.view);
-  const blocks = [best, rival ?? best, anyOf(node, context)].map((parent) => blockOn(node, parent, context));
+  const rival = recentCertificates(node).find(({ of }) => of !== best.of && of.view === best.of.view);
+  const blocks = [best, rival ?? best, randomCertificate(node, context)].map((parent) =>
+    blockOn(node, parent, context),
+  );
   for (let to = 0; to < context.nodes; to++) {
     const first = random.integer(blocks.length);
     for (const block of [...blocks.slice(first), ...blocks.slice(0, first)])

@@ -3,7 +3,14 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
-import { byzantineQuorum, DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "../ledger.ts";
+import {
+  byzantineQuorum,
+  DIGEST_BYTES,
+  type Ledger,
+  SIGNED_BYTES,
+  signatureSettings,
+  sizeOf,
+} from "../ledger.ts";
 
 const YIN = "Yin et al., HotStuff, PODC 2019";
 
@@ -72,21 +79,21 @@ export interface Ref {
 }
 
 /** The content of a timeout message: the abandoned view and the sender's highest certificate. */
-export interface Late {
+export interface Timeout {
   readonly view: number;
   readonly best: Certificate<Ref>;
 }
 /** A timeout certificate (TC): a quorum of timeouts, which lets the next view start without a QC. */
-export type Proof = readonly Vote<Late>[];
+export type TimeoutCertificate = readonly Vote<Timeout>[];
 
 export interface Block {
   readonly ref: Ref;
   readonly parent: Certificate<Ref>;
-  readonly proof: Proof | null;
+  readonly proof: TimeoutCertificate | null;
   readonly writes: readonly Operation[];
 }
 
-export const FIRST: Certificate<Ref> = { of: { view: 0, height: 0, id: 0, full: 0 }, votes: [] };
+export const GENESIS: Certificate<Ref> = { of: { view: 0, height: 0, id: 0, full: 0 }, votes: [] };
 
 export type Message =
   | { readonly kind: "transactions"; readonly operations: readonly Operation[] }
@@ -94,8 +101,8 @@ export type Message =
   | { readonly kind: "vote"; readonly vote: Vote<Ref> }
   | {
       readonly kind: "late";
-      readonly vote: Vote<Late>;
-      readonly proof: Proof | null;
+      readonly vote: Vote<Timeout>;
+      readonly proof: TimeoutCertificate | null;
       /** The sender's committed height. */
       readonly done: number;
       /** Digests of the transactions that the sender's clients are waiting for. */
@@ -110,26 +117,26 @@ export type Message =
       readonly blocks: readonly Block[];
       /** The highest QC and the TC, if any, which justify the sender's view. */
       readonly best: Certificate<Ref>;
-      readonly proof: Proof | null;
+      readonly proof: TimeoutCertificate | null;
     };
 
 /** The safety state that must survive a crash. */
-export interface Stored {
+export interface SafetyState {
   readonly view: number;
   readonly voted: number;
   readonly locked: number;
   readonly best: Certificate<Ref>;
   /** The TC that started the current view, if any. Lagging nodes need it to catch up. */
-  readonly proof: Proof | null;
+  readonly proof: TimeoutCertificate | null;
   readonly done: Ref;
 }
 /** A log record: the safety state, the blocks added since the last record, and any installed snapshot. */
-export interface HotStuffRecord extends Stored {
+export interface HotStuffRecord extends SafetyState {
   readonly blocks: readonly Block[];
   readonly adopted: { readonly done: Ref; readonly machine: StateMachine } | null;
 }
 export interface Disk {
-  last: Stored;
+  last: SafetyState;
   machine: StateMachine;
   readonly blocks: Map<Ref, Block>;
   /** The last block that `machine` has executed. */
@@ -142,10 +149,10 @@ export interface Replica {
   readonly blocks: Map<Ref, Block>;
   readonly certificates: Certificates<Ref>;
   /** Timeout messages received, by view and sender. */
-  readonly lates: Map<number, Map<NodeId, Vote<Late>>>;
+  readonly timeouts: Map<number, Map<NodeId, Vote<Timeout>>>;
   /** The certificate with the highest view (highQC). */
   best: Certificate<Ref>;
-  proof: Proof | null;
+  proof: TimeoutCertificate | null;
   view: number;
   voted: number;
   locked: number;
@@ -194,39 +201,39 @@ export type Ctx = Context<Settings, Message, HotStuffRules>;
 export const leaderOf = (view: number, nodes: number): NodeId => view % nodes;
 
 /** Returns whether `proof` holds timeouts for `view` from a quorum of distinct nodes. */
-export function isProof(proof: Proof | null, view: number, nodes: number): boolean {
+export function isTimeoutCertificate(proof: TimeoutCertificate | null, view: number, nodes: number): boolean {
   if (proof === null || proof.some(({ of }) => of.view !== view)) return false;
   return new Set(proof.map(({ by }) => by)).size >= byzantineQuorum(nodes);
 }
 
 export function messageBytes(message: Message, { spread }: Settings): number {
   const bytesOf = ({ parent, proof, writes }: Block): number =>
-    SIGNED * (2 + parent.votes.length + (proof?.length ?? 0)) +
-    (spread === "leader" ? sizeOf(writes) : DIGEST * writes.length);
+    SIGNED_BYTES * (2 + parent.votes.length + (proof?.length ?? 0)) +
+    (spread === "leader" ? sizeOf(writes) : DIGEST_BYTES * writes.length);
   switch (message.kind) {
     case "transactions":
-      return SIGNED + sizeOf(message.operations);
+      return SIGNED_BYTES + sizeOf(message.operations);
     case "propose":
       return bytesOf(message.block);
     case "late":
       return (
-        SIGNED * (1 + message.vote.of.best.votes.length + (message.proof?.length ?? 0)) +
-        DIGEST * message.pending.length
+        SIGNED_BYTES * (1 + message.vote.of.best.votes.length + (message.proof?.length ?? 0)) +
+        DIGEST_BYTES * message.pending.length
       );
     case "ask":
-      return SIGNED + DIGEST * message.missing.length;
+      return SIGNED_BYTES + DIGEST_BYTES * message.missing.length;
     case "state":
       return message.blocks.reduce(
         (sum, block) => sum + bytesOf(block),
-        SIGNED * (1 + message.best.votes.length + (message.proof?.length ?? 0)),
+        SIGNED_BYTES * (1 + message.best.votes.length + (message.proof?.length ?? 0)),
       );
     default:
-      return SIGNED;
+      return SIGNED_BYTES;
   }
 }
 
 export const recordBytes = ({ blocks, proof }: HotStuffRecord): number =>
   blocks.reduce(
-    (sum, { parent, writes }) => sum + SIGNED * (1 + parent.votes.length) + sizeOf(writes),
-    64 + SIGNED * (proof?.length ?? 0),
+    (sum, { parent, writes }) => sum + SIGNED_BYTES * (1 + parent.votes.length) + sizeOf(writes),
+    64 + SIGNED_BYTES * (proof?.length ?? 0),
   );

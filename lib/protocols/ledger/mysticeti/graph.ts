@@ -46,7 +46,7 @@ export const mysticetiRules: MysticetiRules = {
 };
 
 /** Configuration shared by all nodes. */
-export interface Group {
+export interface Committee {
   readonly nodes: number;
   readonly leaders: number;
   readonly depth: number;
@@ -86,7 +86,7 @@ const inOrder = ({ ref: a }: Block, { ref: b }: Block): number =>
   a.round - b.round || a.author - b.author || a.id - b.id;
 
 export class Graph {
-  readonly group: Group;
+  readonly group: Committee;
   /** Rounds up to and including this one have been garbage-collected. */
   floor = 0;
   /** Highest round with blocks from a quorum. */
@@ -98,7 +98,7 @@ export class Graph {
   /** Each author's highest-round block. */
   private latest: (Ref | undefined)[];
 
-  constructor(group: Group) {
+  constructor(group: Committee) {
     this.group = group;
     this.next = group.leaders;
     this.latest = new Array<undefined>(group.nodes).fill(undefined);

@@ -29,7 +29,7 @@ function blockBy(
 }
 
 /** Sends conflicting blocks instead of just `honest`. Some nodes may receive none. */
-export function deceive(graph: Graph, honest: Block, context: Ctx): void {
+export function equivocate(graph: Graph, honest: Block, context: Ctx): void {
   const { random, nodes, self } = context;
   const plan = lotsOf(context, Math.floor(graph.top / PLAN_ROUNDS));
   const halves = plan.integer(2) === 0 ? Array.from({ length: nodes }, () => plan.integer(2)) : null;

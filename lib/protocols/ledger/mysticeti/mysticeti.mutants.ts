@@ -1,7 +1,7 @@
 /** Mysticeti mutants, each of which breaks one rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
-import { faultsBorne } from "../ledger.ts";
+import { maxFaulty } from "../ledger.ts";
 import { type MysticetiRules, mysticetiRules } from "./graph.ts";
 import { mysticeti } from "./mysticeti.ts";
 
@@ -17,7 +17,7 @@ const mutant = (id: string, name: string, rule: string, patch: Partial<Mysticeti
 export const mysticetiMutants: readonly Mutant[] = [
   mutant("MY1", "one-certificate-commits", "2f + 1 certificates commit a leader", { commits: () => true }),
   mutant("MY2", "skips-too-soon", "2f + 1 blocks without a vote skip a leader", {
-    skips: (against, nodes) => against >= faultsBorne(nodes),
+    skips: (against, nodes) => against >= maxFaulty(nodes),
   }),
   mutant("MY3", "anchor-too-near", "an open slot is decided by a leader after its round of certificates", {
     anchorDistance: 2,

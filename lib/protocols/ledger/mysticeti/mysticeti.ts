@@ -21,9 +21,9 @@ import { DomainError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
-import { amongLiars, Ledger, sign } from "../ledger.ts";
+import { bftDefaults, chargeSignatures, Ledger } from "../ledger.ts";
 import { type Block, type MysticetiRules, mysticetiRules, type Ref } from "./graph.ts";
-import { deceive } from "./lies.ts";
+import { equivocate } from "./lies.ts";
 import {
   type Ctx,
   type Disk,
@@ -45,7 +45,7 @@ import {
 function awaitsLeader(node: Replica, context: Ctx): boolean {
   const { graph } = node;
   const { top } = graph;
-  if (top <= node.givenUp) return false;
+  if (top <= node.timedOutRound) return false;
   for (let slot = 0; slot < graph.group.leaders; slot++) {
     const leader = graph.leaderOf(top, slot);
     if (leader === context.self || graph.hasBlockOf(top, leader) || node.closed.has(leader)) continue;
@@ -57,7 +57,7 @@ function awaitsLeader(node: Replica, context: Ctx): boolean {
 }
 
 /** Requeues the transactions of this node's blocks that were garbage-collected without being ordered. */
-function reclaim({ own, graph, ledger, unsent }: Replica): void {
+function requeueDropped({ own, graph, ledger, unsent }: Replica): void {
   while (own.length > 0 && own[0].ref.round <= graph.floor)
     for (const operation of (own.shift() as Block).operations)
       if (ledger.waiting.has(operation.id)) unsent.push(operation);
@@ -68,7 +68,7 @@ function reclaim({ own, graph, ledger, unsent }: Replica): void {
  * outlast them. Otherwise, a block would be garbage-collected before it arrives, and its transactions would
  * be resent forever.
  */
-function paceOf(context: Ctx): number {
+function minBlockInterval(context: Ctx): number {
   const { roundDelay, depth } = context.settings;
   if (roundDelay === 0) return 0;
   const kept = depth * roundDelay;
@@ -81,23 +81,23 @@ function paceOf(context: Ctx): number {
 function propose(node: Replica, context: Ctx): void {
   const { graph, last } = node;
   if (last !== null && (graph.top < last.ref.round || graph.lacks(last.ref))) return;
-  if (awaitsLeader(node, context) || !node.isRested) return;
+  if (awaitsLeader(node, context) || !node.roundDelayElapsed) return;
   const { blockLimit } = context.settings;
-  const roundDelay = paceOf(context);
-  reclaim(node);
+  const roundDelay = minBlockInterval(context);
+  requeueDropped(node);
   const block = newBlock(graph, graph.parents(), node.unsent.splice(0, blockLimit), context);
   node.last = block;
-  node.isRested = roundDelay === 0;
-  if (!node.isRested) context.setTimer("round", roundDelay);
+  node.roundDelayElapsed = roundDelay === 0;
+  if (!node.roundDelayElapsed) context.setTimer("round", roundDelay);
   if (block.operations.length > 0) {
     node.own.push(block);
     context.began?.("blockTime", block.ref.id);
   }
-  sign(context, 1);
+  chargeSignatures(context, 1);
   const record: MysticetiRecord = { adopted: node.adopted, blocks: node.unsaved, own: block };
   context.persist(record);
   [node.adopted, node.unsaved] = [null, []];
-  if (context.lies) deceive(graph, block, context);
+  if (context.lies) equivocate(graph, block, context);
   else {
     context.broadcast({ kind: "block", block });
     context.send(context.self, { kind: "block", block });
@@ -120,7 +120,7 @@ function commit(node: Replica, context: Ctx): void {
   }
 }
 
-function ask({ graph }: Replica, missing: readonly Ref[], to: NodeId, context: Ctx): void {
+function requestBlocks({ graph }: Replica, missing: readonly Ref[], to: NodeId, context: Ctx): void {
   if (missing.length > 0) context.send(to, { kind: "ask", missing, top: graph.top, next: graph.next });
 }
 
@@ -146,7 +146,7 @@ function accept(node: Replica, blocks: Block[], from: NodeId, context: Ctx): voi
       if (from === context.self || mayBeInTransit(context)) continue;
       const missing = parents.filter((one) => graph.lacks(one) && !asked.has(one));
       for (const one of missing) asked.add(one);
-      ask(node, missing, from, context);
+      requestBlocks(node, missing, from, context);
       continue;
     }
     node.unsaved.push(block);
@@ -165,7 +165,7 @@ function receive(node: Replica, blocks: readonly Block[], from: NodeId, context:
   if (node.closed.size > 0) node.closed.delete(from);
   const fresh = blocks.filter(({ ref }) => node.graph.lacks(ref));
   if (from !== context.self) {
-    sign(context, 0, fresh.length);
+    chargeSignatures(context, 0, fresh.length);
     node.counts.checked += fresh.length;
   }
   accept(node, fresh, from, context);
@@ -174,7 +174,7 @@ function receive(node: Replica, blocks: readonly Block[], from: NodeId, context:
 // Catching up.
 
 /** Sends the requested blocks, or a snapshot if some of them have been garbage-collected. */
-function help(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeId, context: Ctx): void {
+function sendBlocks(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeId, context: Ctx): void {
   const { graph, ledger } = node;
   const { missing, top, next } = asked;
   if (context.lies) return;
@@ -189,7 +189,7 @@ function help(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeI
 }
 
 /** Installs a snapshot from a node that is ahead, and then re-adds the blocks that only this node has. */
-function adopt(node: Replica, snapshot: Snapshot, context: Ctx): void {
+function installSnapshot(node: Replica, snapshot: Snapshot, context: Ctx): void {
   if (snapshot.graph.next <= node.graph.next) return;
   const known = [...node.graph.after(0), ...[...node.waiting.values()].flatMap((blocks) => [...blocks])];
   node.graph = snapshot.graph.copy();
@@ -205,7 +205,8 @@ function resend(node: Replica, context: Ctx): void {
   context.setTimer("resend", settings.resendDelay, "adaptive");
   const missing = [...node.waiting.keys()];
   const overdue = missing.filter((ref) => node.asked.has(ref));
-  if (overdue.length > 0) ask(node, overdue, (self + 1 + random.integer(nodes - 1)) % nodes, context);
+  if (overdue.length > 0)
+    requestBlocks(node, overdue, (self + 1 + random.integer(nodes - 1)) % nodes, context);
   node.asked.clear();
   for (const ref of missing) node.asked.add(ref);
   const { last, graph } = node;
@@ -238,14 +239,15 @@ function boot(context: Ctx, disk: Disk | null): Replica {
     waiting: new Map(),
     asked: new Set(),
     closed: new Set(),
-    isRested: false,
+    roundDelayElapsed: false,
     awaited: 0,
-    givenUp: 0,
+    timedOutRound: 0,
     counts: { blocks: 0, leaders: 0, skipped: 0, checked: 0 },
   };
 }
 
-const decided = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ graph }) => graph.next));
+const maxNextSlot = (nodes: readonly Replica[]): number =>
+  Math.max(0, ...nodes.map(({ graph }) => graph.next));
 
 /**
  * Mysticeti, a Byzantine fault-tolerant (BFT) consensus protocol on an uncertified DAG. Every node proposes
@@ -262,7 +264,7 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   leavesOut:
     "the fast path, choosing leaders by their past, changes of the group, clients that compare answers, size of a copied state",
   parameters,
-  ...amongLiars,
+  ...bftDefaults,
   walkLength: 1000,
   rules: mysticetiRules,
   check({ leaders }, nodes) {
@@ -281,11 +283,11 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   },
   timers: {
     round(node, context) {
-      node.isRested = true;
+      node.roundDelayElapsed = true;
       propose(node, context);
     },
     leader(node, context) {
-      node.givenUp = node.awaited;
+      node.timedOutRound = node.awaited;
       propose(node, context);
     },
     resend,
@@ -295,10 +297,10 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
     blocks: (node, { blocks }, from, context) => receive(node, blocks, from, context),
     latest(node, { ref }, from, context) {
       node.closed.delete(from);
-      if (node.graph.lacks(ref) && !isWaiting(node, ref)) ask(node, [ref], from, context);
+      if (node.graph.lacks(ref) && !isWaiting(node, ref)) requestBlocks(node, [ref], from, context);
     },
-    ask: help,
-    state: (node, { snapshot }, _from, context) => adopt(node, snapshot, context),
+    ask: sendBlocks,
+    state: (node, { snapshot }, _from, context) => installSnapshot(node, snapshot, context),
     closed(node, _message, from, context) {
       node.closed.add(from);
       propose(node, context);
@@ -315,8 +317,8 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   },
   moments: {
     ordersOn: (atFault) => {
-      const later = decided(atFault) + 3 * (atFault[0]?.graph.group.leaders ?? 1);
-      return (nodes) => decided(nodes) > later;
+      const later = maxNextSlot(atFault) + 3 * (atFault[0]?.graph.group.leaders ?? 1);
+      return (nodes) => maxNextSlot(nodes) > later;
     },
   },
   describe: ({ graph, last }) =>

@@ -2,7 +2,7 @@
 import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import { DIGEST, execute, type Ledger, SIGNED, signatureSettings } from "../ledger.ts";
+import { DIGEST_BYTES, execute, type Ledger, SIGNED_BYTES, signatureSettings } from "../ledger.ts";
 import { type Block, Graph, type MysticetiRules, type Ref } from "./graph.ts";
 
 const SUI = "MystenLabs/sui@006d704, consensus/config/src/parameters.rs";
@@ -106,10 +106,10 @@ export interface Replica {
   /** Nodes whose connections are closed. This node does not wait for their leader blocks. */
   readonly closed: Set<NodeId>;
   /** Whether `roundDelay` has passed since this node's latest block. */
-  isRested: boolean;
+  roundDelayElapsed: boolean;
   /** The round that the leader timer is running for. The next field is the last round that timed out. */
   awaited: number;
-  givenUp: number;
+  timedOutRound: number;
   /** The value of `last` at the previous progress check. */
   before: Block | null;
   adopted: Snapshot | null;
@@ -157,10 +157,10 @@ export function store(disk: Disk, { adopted, blocks, own }: MysticetiRecord): vo
 }
 
 /** Size of a block reference (digest, author, and round), in bytes. */
-const REF = DIGEST + 16;
+const REF_BYTES = DIGEST_BYTES + 16;
 
 const blockBytes = ({ parents, operations }: Block): number =>
-  operations.reduce((sum, { bytes }) => sum + bytes, SIGNED + REF * parents.length);
+  operations.reduce((sum, { bytes }) => sum + bytes, SIGNED_BYTES + REF_BYTES * parents.length);
 const sumOf = (blocks: readonly Block[]): number => blocks.reduce((sum, one) => sum + blockBytes(one), 0);
 
 export function messageBytes(message: Message): number {
@@ -170,11 +170,11 @@ export function messageBytes(message: Message): number {
     case "blocks":
       return sumOf(message.blocks);
     case "state":
-      return SIGNED + sumOf(message.snapshot.graph.after(0));
+      return SIGNED_BYTES + sumOf(message.snapshot.graph.after(0));
     case "ask":
-      return SIGNED + REF * message.missing.length;
+      return SIGNED_BYTES + REF_BYTES * message.missing.length;
     default:
-      return SIGNED;
+      return SIGNED_BYTES;
   }
 }
 

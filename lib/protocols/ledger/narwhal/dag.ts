@@ -52,7 +52,7 @@ export interface Header {
 }
 
 /** A node's state for one round. */
-export interface Level {
+export interface RoundState {
   readonly certificates: (Certificate<Header> | undefined)[];
   /** Authors whose certificates are present, along with all their ancestors. */
   readonly here: Bits;
@@ -71,7 +71,7 @@ export interface Level {
   asked: Bits;
 }
 
-export const newLevel = (nodes: number): Level => ({
+export const newRoundState = (nodes: number): RoundState => ({
   certificates: new Array<undefined>(nodes).fill(undefined),
   here: noBits(nodes),
   count: 0,
@@ -87,22 +87,22 @@ export const newLevel = (nodes: number): Level => ({
 export class Dag {
   readonly nodes: number;
   floor = 0;
-  private readonly levels = new Map<number, Level>();
+  private readonly levels = new Map<number, RoundState>();
 
   constructor(nodes: number) {
     this.nodes = nodes;
   }
 
   /** Returns a round's state, or undefined if there is none. */
-  get(round: number): Level | undefined {
+  get(round: number): RoundState | undefined {
     return this.levels.get(round);
   }
 
   /** Returns a round's state, creating it if necessary. The round must be above `floor`. */
-  at(round: number): Level {
+  at(round: number): RoundState {
     let level = this.levels.get(round);
     if (level === undefined) {
-      level = newLevel(this.nodes);
+      level = newRoundState(this.nodes);
       this.levels.set(round, level);
     }
     return level;
@@ -120,7 +120,7 @@ export class Dag {
   }
 
   /** Adds a certificate whose ancestors are present. The next round can start once there are `quorum`. */
-  add(certificate: Certificate<Header>, quorum: number): Level {
+  add(certificate: Certificate<Header>, quorum: number): RoundState {
     const { round, author } = certificate.of;
     const level = this.at(round);
     if (level.certificates[author] !== undefined) return level;
@@ -146,7 +146,7 @@ export class Dag {
   private descend(
     last: Header,
     end: number,
-    visit: (level: Level, round: number, reached: Bits) => void,
+    visit: (level: RoundState, round: number, reached: Bits) => void,
   ): void {
     let reached = noBits(this.nodes);
     addBit(reached, last.author);
@@ -224,14 +224,14 @@ export class Dag {
   }
 
   /** Returns the headers, certified or not, with missing dependencies, and allows requesting those again. */
-  lacking(): Header[] {
-    const lacking: Header[] = [];
+  incompleteHeaders(): Header[] {
+    const incompleteHeaders: Header[] = [];
     for (const { asked, waiting, headers } of this.levels.values()) {
       asked.fill(0);
-      for (const { of } of waiting) lacking.push(of);
-      lacking.push(...headers);
+      for (const { of } of waiting) incompleteHeaders.push(of);
+      incompleteHeaders.push(...headers);
     }
-    return lacking;
+    return incompleteHeaders;
   }
 
   /** Returns all certificates above a round, oldest first. */
@@ -246,7 +246,7 @@ export class Dag {
     copy.floor = this.floor;
     for (const [round, level] of this.levels)
       copy.levels.set(round, {
-        ...newLevel(this.nodes),
+        ...newRoundState(this.nodes),
         certificates: level.certificates.slice(),
         here: level.here.slice(),
         count: level.count,
@@ -262,7 +262,7 @@ export class Dag {
     this.cut(other.floor);
     for (const [round, level] of this.levels) {
       const { voted, headers, waiting } = level;
-      this.levels.set(round, { ...newLevel(this.nodes), voted, headers, waiting });
+      this.levels.set(round, { ...newRoundState(this.nodes), voted, headers, waiting });
     }
     for (const [round, { certificates, here, count, first, ordered }] of other.levels) {
       const own = this.at(round);

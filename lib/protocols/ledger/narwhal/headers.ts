@@ -1,16 +1,16 @@
 /** Narwhal's rounds. Each node proposes a header, collects votes for it, and broadcasts the certificate. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Certificate, Vote } from "../../parts/certificates.ts";
-import { byzantineQuorum, DIGEST, sign } from "../ledger.ts";
+import { byzantineQuorum, chargeSignatures, DIGEST_BYTES } from "../ledger.ts";
 import { type Bits, countBits, type Header, hasBit, noBits } from "./dag.ts";
-import { deceive, someNodes } from "./lies.ts";
-import { decide, isSettled, lacks, note, save, want } from "./order.ts";
-import { type Ctx, headerOn, leaderOf, markOf, type Replica } from "./state.ts";
+import { equivocate, randomPeers } from "./lies.ts";
+import { addToRecord, decide, isSettled, lacks, requestBatch, save } from "./order.ts";
+import { batchTimingId, type Ctx, headerOn, leaderOf, type Replica } from "./state.ts";
 
 /** Spends the CPU time to verify another node's signature, plus a certificate's `votes` signatures. */
-function check(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
+function verifySignatures(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
   if (from === context.self) return;
-  sign(context, 0, 1);
+  chargeSignatures(context, 0, 1);
   context.compute?.(votes * context.settings.certificateTime);
   node.counts.checked += 1 + votes;
 }
@@ -43,14 +43,14 @@ function parents({ dag, round }: Replica, { nodes, settings }: Ctx): Bits | null
 /** Proposes a header once it is full or `headerDelay` has elapsed, provided that the round can advance. */
 export function propose(node: Replica, context: Ctx): void {
   const { headerSize, headerDelay } = context.settings;
-  const isFull = DIGEST * node.ready.length >= headerSize;
-  if (!node.isLate && !isFull) return;
+  const isFull = DIGEST_BYTES * node.ready.length >= headerSize;
+  if (!node.headerDelayElapsed && !isFull) return;
   const links = parents(node, context);
-  if (links === null || !(node.isLate || mayAdvance(node, context))) return;
-  node.isLate = false;
+  if (links === null || !(node.headerDelayElapsed || mayAdvance(node, context))) return;
+  node.headerDelayElapsed = false;
   context.setTimer("header", headerDelay);
   if (context.lies) {
-    deceive(node, links, context);
+    equivocate(node, links, context);
     return;
   }
   const header = headerOn(node, links, node.ready, context);
@@ -60,11 +60,11 @@ export function propose(node: Replica, context: Ctx): void {
   node.round = header.round;
   node.counts.rounds++;
   node.own.set(header.round, header);
-  for (let i = 0; i < header.batches.length; i++) context.began?.("orderTime", markOf(header, i));
+  for (let i = 0; i < header.batches.length; i++) context.began?.("orderTime", batchTimingId(header, i));
   context.began?.("certificateTime", header.id);
   node.dag.at(header.round).voted[context.self] = header;
-  note(node, "votes", header);
-  sign(context, 1);
+  addToRecord(node, "votes", header);
+  chargeSignatures(context, 1);
   save(node, context);
   context.broadcast({ kind: "header", header });
   context.send(context.self, { kind: "vote", vote: node.votes.sign(header, context) });
@@ -73,7 +73,7 @@ export function propose(node: Replica, context: Ctx): void {
 // Voting.
 
 /** Requests a header's missing parent certificates. */
-export function askParents(node: Replica, { round, links }: Header, from: NodeId, context: Ctx): void {
+export function requestParents(node: Replica, { round, links }: Header, from: NodeId, context: Ctx): void {
   const { here, asked } = node.dag.at(round - 1);
   const missing = links.map((word, i) => word & ~here[i] & ~asked[i]);
   if (from === context.self || countBits(missing) === 0) return;
@@ -82,7 +82,7 @@ export function askParents(node: Replica, { round, links }: Header, from: NodeId
 }
 
 /** Votes for a header if its parents and batches are present. Otherwise, buffers it and requests them. */
-export function consider(node: Replica, header: Header, from: NodeId, context: Ctx): void {
+export function tryVote(node: Replica, header: Header, from: NodeId, context: Ctx): void {
   const { dag } = node;
   const { round, author, batches } = header;
   if (round <= dag.floor || (round > 1 && header.parents < byzantineQuorum(context.nodes))) return;
@@ -90,8 +90,8 @@ export function consider(node: Replica, header: Header, from: NodeId, context: C
   if (!context.lies) {
     const isLinked = dag.hasParents(header);
     const missing = batches.filter((batch) => lacks(node, batch));
-    if (!isLinked) askParents(node, header, from, context);
-    for (const batch of missing) want(node, batch, from, context);
+    if (!isLinked) requestParents(node, header, from, context);
+    for (const batch of missing) requestBatch(node, batch, from, context);
     if (!isLinked || missing.length > 0) {
       if (!level.headers.includes(header)) level.headers.push(header);
       return;
@@ -99,37 +99,37 @@ export function consider(node: Replica, header: Header, from: NodeId, context: C
     if (!context.rules.mayVote(level.voted[author], header)) return;
   }
   level.voted[author] = header;
-  note(node, "votes", header);
-  sign(context, 1);
+  addToRecord(node, "votes", header);
+  chargeSignatures(context, 1);
   save(node, context);
   context.send(author, { kind: "vote", vote: node.votes.sign(header, context) });
 }
 
 export function onHeader(node: Replica, header: Header, from: NodeId, context: Ctx): void {
   if (from !== header.author) return;
-  check(node, from, context);
-  consider(node, header, from, context);
+  verifySignatures(node, from, context);
+  tryVote(node, header, from, context);
 }
 
 /** Retries the buffered headers of a round. */
-export function reconsider(node: Replica, round: number, context: Ctx): void {
+export function retryHeaders(node: Replica, round: number, context: Ctx): void {
   const level = node.dag.get(round);
   if (level === undefined || level.headers.length === 0) return;
   const { headers } = level;
   level.headers = [];
-  for (const header of headers) consider(node, header, header.author, context);
+  for (const header of headers) tryVote(node, header, header.author, context);
 }
 
 export function onVote(node: Replica, vote: Vote<Header>, from: NodeId, context: Ctx): void {
   const { of } = vote;
   if (of.author !== context.self || of.round <= node.dag.floor || node.votes.has(of)) return;
-  check(node, from, context);
+  verifySignatures(node, from, context);
   const certificate = node.votes.add(vote);
   if (certificate === null) return;
   context.ended?.("certificateTime", of.id);
   // A Byzantine node sends its certificate to only some nodes.
   if (context.lies)
-    for (const to of someNodes(context)) context.send(to, { kind: "certificate", certificate });
+    for (const to of randomPeers(context)) context.send(to, { kind: "certificate", certificate });
   else context.broadcast({ kind: "certificate", certificate });
   context.send(context.self, { kind: "certificate", certificate });
 }
@@ -144,11 +144,11 @@ function accept(node: Replica, certificate: Certificate<Header>, from: NodeId, c
   if (!dag.hasParents(certificate.of)) {
     const { waiting } = dag.at(round);
     if (!waiting.includes(certificate)) waiting.push(certificate);
-    askParents(node, certificate.of, from, context);
+    requestParents(node, certificate.of, from, context);
     return;
   }
   const level = dag.add(certificate, byzantineQuorum(context.nodes));
-  note(node, "certificates", certificate);
+  addToRecord(node, "certificates", certificate);
   if (level.first !== null && round > node.round) {
     node.round = round;
     node.sawLeader = false;
@@ -161,7 +161,7 @@ function accept(node: Replica, certificate: Certificate<Header>, from: NodeId, c
     next.waiting = [];
     for (const one of waiting) accept(node, one, one.of.author, context);
   }
-  reconsider(node, round + 1, context);
+  retryHeaders(node, round + 1, context);
 }
 
 /**
@@ -176,7 +176,7 @@ export function onCertificate(
 ): void {
   const { round, author } = certificate.of;
   if (round <= node.dag.floor || node.dag.header(round, author) !== undefined) return;
-  check(node, from, context, certificate.votes.length);
+  verifySignatures(node, from, context, certificate.votes.length);
   if (!node.votes.holds(certificate)) return;
   accept(node, certificate, from, context);
   propose(node, context);

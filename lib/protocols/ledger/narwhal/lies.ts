@@ -5,7 +5,7 @@ import { addBit, type Bits, hasBit, noBits } from "./dag.ts";
 import { type Ctx, headerOn, leaderOf, type Replica } from "./state.ts";
 
 /** Returns a random subset of the other nodes, each included with probability 1/2. */
-export const someNodes = ({ self, nodes, random }: Ctx): NodeId[] =>
+export const randomPeers = ({ self, nodes, random }: Ctx): NodeId[] =>
   Array.from({ length: nodes }, (_, node) => node).filter((node) => node !== self && random.integer(2) === 0);
 
 /** Returns `links` without the leader's certificate, unless that would leave less than a quorum. */
@@ -23,7 +23,7 @@ function withoutLeader(replica: Replica, links: Bits, context: Ctx): Bits {
 }
 
 /** Stays silent or proposes two headers. Each node receives a random one first, and possibly the other. */
-export function deceive(node: Replica, links: Bits, context: Ctx): void {
+export function equivocate(node: Replica, links: Bits, context: Ctx): void {
   const { random, nodes, self } = context;
   if (random.integer(4) === 0) return;
   const headers = [

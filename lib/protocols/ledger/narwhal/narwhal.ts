@@ -17,11 +17,21 @@
  */
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { Operation, Protocol } from "../../../simulation/protocol.ts";
-import { amongLiars, byzantineQuorum, DIGEST } from "../ledger.ts";
+import { bftDefaults, byzantineQuorum, DIGEST_BYTES } from "../ledger.ts";
 import type { Batch } from "./dag.ts";
 import { onCertificate, onHeader, onVote, propose } from "./headers.ts";
-import { execute, note, save } from "./order.ts";
-import { adopt, boot, emptyDisk, help, helpOut, onBatch, onOffer, resend, store } from "./recovery.ts";
+import { addToRecord, execute, save } from "./order.ts";
+import {
+  boot,
+  emptyDisk,
+  installSnapshot,
+  onBatch,
+  onBatchRequest,
+  onCertificateRequest,
+  onOffer,
+  resend,
+  store,
+} from "./recovery.ts";
 import {
   type Ctx,
   type Disk,
@@ -36,7 +46,7 @@ import {
 } from "./state.ts";
 
 /** Seals the pending client transactions into a batch and broadcasts it. */
-function spread(node: Replica, context: Ctx): void {
+function sealBatch(node: Replica, context: Ctx): void {
   context.clearTimer("batch");
   const { unsent: operations, unsentBytes: bytes } = node;
   if (operations.length === 0) return;
@@ -45,19 +55,19 @@ function spread(node: Replica, context: Ctx): void {
   node.unsentBytes = 0;
   node.spreading.set(batch, { by: new Set(), isOld: false });
   node.batches.add(batch);
-  note(node, "batches", batch);
+  addToRecord(node, "batches", batch);
   context.broadcast({ kind: "batch", batch });
   // This node's copy counts toward the quorum only once it is durable.
   save(node, context);
   context.send(context.self, { kind: "stored", batch });
 }
 
-function gather(node: Replica, operation: Operation, context: Ctx): void {
+function addToBatch(node: Replica, operation: Operation, context: Ctx): void {
   const isKnown = node.ledger.has(operation);
   if (!node.ledger.ask(operation, context) || isKnown) return;
   node.unsent.push(operation);
-  node.unsentBytes += DIGEST + operation.bytes;
-  if (node.unsentBytes >= context.settings.batchSize) spread(node, context);
+  node.unsentBytes += DIGEST_BYTES + operation.bytes;
+  if (node.unsentBytes >= context.settings.batchSize) sealBatch(node, context);
   else if (node.unsent.length === 1) context.setTimer("batch", context.settings.batchDelay);
 }
 
@@ -77,7 +87,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
   assumes: "signatures cannot be forged; messages lost, repeated, reordered",
   leavesOut: "the common coin, changes of the group, clients that compare answers, size of a copied state",
   parameters,
-  ...amongLiars,
+  ...bftDefaults,
   walkLength: 1000,
   rules: narwhalRules,
   derive: (settings, { longestRtt }) => ({
@@ -89,11 +99,11 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     store: (disk, record) => store(disk, record as NarwhalRecord),
   },
   boot,
-  request: gather,
+  request: addToBatch,
   timers: {
-    batch: spread,
+    batch: sealBatch,
     header(node, context) {
-      node.isLate = true;
+      node.headerDelayElapsed = true;
       propose(node, context);
     },
     resend,
@@ -120,9 +130,9 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     certificates(node, { certificates }, from, context) {
       for (const certificate of certificates) onCertificate(node, certificate, from, context);
     },
-    ask: (node, message, from, context) => help(node, message, from, context),
-    askBatch: (node, message, from, context) => helpOut(node, message, from, context),
-    state: (node, message, _from, context) => adopt(node, message, context),
+    ask: (node, message, from, context) => onCertificateRequest(node, message, from, context),
+    askBatch: (node, message, from, context) => onBatchRequest(node, message, from, context),
+    state: (node, message, _from, context) => installSnapshot(node, message, context),
   },
   stay: ({ batchDelay, headerDelay }) => batchDelay + 5 * headerDelay,
   bytes: messageBytes,

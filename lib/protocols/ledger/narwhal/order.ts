@@ -2,13 +2,13 @@
 import { byzantineQuorum } from "../ledger.ts";
 import type { Batch, Header } from "./dag.ts";
 import {
-  type Adopted,
+  batchTimingId,
   type Commit,
   type Ctx,
   leaderOf,
-  markOf,
   type NarwhalRecord,
   type Replica,
+  type Snapshot,
 } from "./state.ts";
 
 /** Persists the pending record, if any. Later sends wait until it is durable. */
@@ -18,22 +18,26 @@ export function save(node: Replica, context: Ctx): void {
   node.unsaved = null;
 }
 
-const NOTHING: NarwhalRecord = { votes: [], batches: [], certificates: [], commits: [], adopted: null };
+const EMPTY_RECORD: NarwhalRecord = { votes: [], batches: [], certificates: [], commits: [], adopted: null };
 
 type Lists = Pick<NarwhalRecord, "votes" | "batches" | "certificates" | "commits">;
 
 /** Adds an entry to the pending record. */
-export function note<Kind extends keyof Lists>(node: Replica, kind: Kind, entry: Lists[Kind][number]): void {
-  node.unsaved ??= { ...NOTHING };
+export function addToRecord<Kind extends keyof Lists>(
+  node: Replica,
+  kind: Kind,
+  entry: Lists[Kind][number],
+): void {
+  node.unsaved ??= { ...EMPTY_RECORD };
   // Allocate lists lazily. There is about one record per message, and most have a single entry.
   const list = node.unsaved[kind] as Lists[Kind][number][];
-  if (list === NOTHING[kind]) (node.unsaved as Record<Kind, unknown>)[kind] = [entry];
+  if (list === EMPTY_RECORD[kind]) (node.unsaved as Record<Kind, unknown>)[kind] = [entry];
   else list.push(entry);
 }
 
 /** Adds an installed snapshot to the pending record. */
-export function noteState(node: Replica, adopted: Adopted): void {
-  node.unsaved = { ...(node.unsaved ?? NOTHING), adopted };
+export function addSnapshotToRecord(node: Replica, adopted: Snapshot): void {
+  node.unsaved = { ...(node.unsaved ?? EMPTY_RECORD), adopted };
 }
 
 /** Returns whether a batch was already executed. It can appear in a second header after being discarded. */
@@ -51,7 +55,7 @@ export function proposeAgain(node: Replica, batches: readonly Batch[], context: 
 }
 
 /** Requests a missing batch from another node, unless it has already been requested. */
-export function want(node: Replica, batch: Batch, from: number, context: Ctx): void {
+export function requestBatch(node: Replica, batch: Batch, from: number, context: Ctx): void {
   if (node.wanted.has(batch) || from === context.self) return;
   node.wanted.add(batch);
   context.send(from, { kind: "askBatch", batch, done: node.done.round });
@@ -60,7 +64,7 @@ export function want(node: Replica, batch: Batch, from: number, context: Ctx): v
 /**
  * Records an executed commit. Its batches are kept for lagging nodes until its round is garbage-collected.
  */
-export function keepFor(stored: Pick<Replica, "batches" | "executed">, last: Commit): void {
+export function retainCommit(stored: Pick<Replica, "batches" | "executed">, last: Commit): void {
   const { batches, executed } = stored;
   executed.push(last);
   while (executed[0].leader.round <= last.floor)
@@ -80,7 +84,7 @@ function withEarlier(node: Replica, last: Header, context: Ctx): Header[] {
 }
 
 /** Requeues the batches of this node's headers that can no longer be ordered. */
-function reclaim(node: Replica, headers: readonly Header[], context: Ctx): void {
+function requeueDropped(node: Replica, headers: readonly Header[], context: Ctx): void {
   let settled = node.dag.floor;
   for (const { author, round } of headers)
     if (author === context.self) {
@@ -101,7 +105,7 @@ function commit(node: Replica, leader: Header, context: Ctx): void {
   node.queue.push({ leader, headers, first: node.ordered, floor });
   for (const header of headers) {
     context.claim("order", node.ordered++, header.id);
-    for (let i = 0; i < header.batches.length; i++) context.ended?.("orderTime", markOf(header, i));
+    for (let i = 0; i < header.batches.length; i++) context.ended?.("orderTime", batchTimingId(header, i));
   }
   counts.headers += headers.length;
   counts.leaders += (leader.round - node.leader) / 2;
@@ -109,7 +113,7 @@ function commit(node: Replica, leader: Header, context: Ctx): void {
   node.leader = leader.round;
   dag.cut(floor);
   node.votes.forget(({ round }) => round <= dag.floor);
-  reclaim(node, headers, context);
+  requeueDropped(node, headers, context);
 }
 
 /** Applies the commit rule after a certificate for `round` arrives. */
@@ -123,26 +127,30 @@ export function decide(node: Replica, round: number, context: Ctx): void {
 }
 
 /** Returns whether all of a commit's batches are present, and requests any that are not. */
-function isWhole(node: Replica, { headers }: Commit, context: Ctx): boolean {
+function hasAllBatches(node: Replica, { headers }: Commit, context: Ctx): boolean {
   let isWhole = true;
   for (const { author, batches } of headers)
     for (const batch of batches)
       if (lacks(node, batch)) {
         isWhole = false;
-        want(node, batch, author, context);
+        requestBatch(node, batch, author, context);
       }
   return isWhole;
 }
 
 /** Executes queued commits in order, stopping at the first with a missing batch. */
 export function execute(node: Replica, context: Ctx): void {
-  for (let next = node.queue[0]; next !== undefined && isWhole(node, next, context); next = node.queue[0]) {
+  for (
+    let next = node.queue[0];
+    next !== undefined && hasAllBatches(node, next, context);
+    next = node.queue[0]
+  ) {
     node.queue.shift();
     for (const { batches } of next.headers)
       for (const { operations } of batches) node.ledger.execute(operations, context);
     node.done = { round: next.leader.round, ordered: next.first + next.headers.length };
-    note(node, "commits", next);
-    keepFor(node, next);
+    addToRecord(node, "commits", next);
+    retainCommit(node, next);
   }
 }
 

@@ -4,19 +4,19 @@ import type { NodeId } from "../../../simulation/protocol.ts";
 import { Certificates } from "../../parts/certificates.ts";
 import { byzantineQuorum, execute, Ledger } from "../ledger.ts";
 import { addBit, type Batch, Dag, type Header, hasBit } from "./dag.ts";
-import { askParents, onCertificate, reconsider } from "./headers.ts";
-import { keepFor, note, noteState, proposeAgain, save } from "./order.ts";
+import { onCertificate, requestParents, retryHeaders } from "./headers.ts";
+import { addSnapshotToRecord, addToRecord, proposeAgain, retainCommit, save } from "./order.ts";
 import {
-  type Adopted,
   type Ctx,
   type Disk,
   leaderOrder,
   type Message,
   type NarwhalRecord,
   type Replica,
+  type Snapshot,
 } from "./state.ts";
 
-type Asked = Extract<Message, { kind: "ask" }>;
+type CertificateRequest = Extract<Message, { kind: "ask" }>;
 
 /** Sends a snapshot, unless this node is itself missing batches for a commit. */
 function sendState({ dag, queue, done, ledger }: Replica, to: NodeId, context: Ctx): void {
@@ -25,7 +25,7 @@ function sendState({ dag, queue, done, ledger }: Replica, to: NodeId, context: C
 }
 
 /** Replies to a batch request with the batch or, if it is gone, with a snapshot. */
-export function helpOut(
+export function onBatchRequest(
   node: Replica,
   { batch, done }: Extract<Message, { kind: "askBatch" }>,
   to: NodeId,
@@ -37,7 +37,12 @@ export function helpOut(
 }
 
 /** Replies to a certificate request with the certificates or, if they are gone, with a snapshot. */
-export function help(node: Replica, { round, links, top }: Asked, to: NodeId, context: Ctx): void {
+export function onCertificateRequest(
+  node: Replica,
+  { round, links, top }: CertificateRequest,
+  to: NodeId,
+  context: Ctx,
+): void {
   const { dag } = node;
   if (context.lies) return;
   if (round <= dag.floor || top < dag.floor) {
@@ -51,7 +56,7 @@ export function help(node: Replica, { round, links, top }: Asked, to: NodeId, co
 }
 
 /** Installs a snapshot from a node that is ahead. */
-export function adopt(node: Replica, adopted: Adopted, context: Ctx): void {
+export function installSnapshot(node: Replica, adopted: Snapshot, context: Ctx): void {
   const { done, machine, dag } = adopted;
   if (done.round <= node.done.round) return;
   const known = node.dag.after(dag.floor);
@@ -62,7 +67,7 @@ export function adopt(node: Replica, adopted: Adopted, context: Ctx): void {
   node.leader = done.round;
   node.ordered = done.ordered;
   node.round = Math.max(node.round, dag.top);
-  noteState(node, adopted);
+  addSnapshotToRecord(node, adopted);
   for (const [round, { batches }] of node.own)
     if (round <= dag.floor) {
       node.own.delete(round);
@@ -74,17 +79,17 @@ export function adopt(node: Replica, adopted: Adopted, context: Ctx): void {
 }
 
 /** Requests each missing batch and parent certificate from a random node. */
-function askAgain(node: Replica, context: Ctx): void {
+function retryRequests(node: Replica, context: Ctx): void {
   const { random, nodes, self } = context;
   const other = (): NodeId => (self + 1 + random.integer(nodes - 1)) % nodes;
   for (const batch of node.wanted) context.send(other(), { kind: "askBatch", batch, done: node.done.round });
-  for (const lacking of node.dag.lacking()) askParents(node, lacking, other(), context);
+  for (const lacking of node.dag.incompleteHeaders()) requestParents(node, lacking, other(), context);
 }
 
 /** Offers the batches that a quorum has not confirmed, and resends the latest certificates if no round has begun. */
 export function resend(node: Replica, context: Ctx): void {
   context.setTimer("resend", context.settings.resendDelay, "adaptive");
-  askAgain(node, context);
+  retryRequests(node, context);
   for (const [batch, stored] of node.spreading) {
     if (stored.isOld)
       for (let to = 0; to < context.nodes; to++)
@@ -112,11 +117,11 @@ export function onOffer(node: Replica, batch: Batch, context: Ctx): void {
 
 export function onBatch(node: Replica, batch: Batch, context: Ctx): void {
   node.batches.add(batch);
-  note(node, "batches", batch);
+  addToRecord(node, "batches", batch);
   save(node, context);
   context.send(batch.by, { kind: "stored", batch });
   if (!node.wanted.delete(batch)) return;
-  for (const round of node.dag.rounds()) reconsider(node, round, context);
+  for (const round of node.dag.rounds()) retryHeaders(node, round, context);
 }
 
 // Durable state.
@@ -151,12 +156,12 @@ export function store(disk: Disk, record: NarwhalRecord): void {
     }
     disk.done = { round: leader.round, ordered: first + headers.length };
     dag.cut(floor);
-    keepFor(disk, commit);
+    retainCommit(disk, commit);
   }
 }
 
 /** Returns this node's unordered headers, by round. */
-function ownOf(dag: Dag, self: NodeId): Map<number, Header> {
+function ownHeaders(dag: Dag, self: NodeId): Map<number, Header> {
   const own = new Map<number, Header>();
   for (const round of dag.rounds()) {
     const header = dag.get(round)?.voted[self];
@@ -170,7 +175,7 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
   const ledger = new Ledger();
   if (disk !== null) ledger.machine = disk.machine.copy();
   const dag = disk?.dag.copy() ?? new Dag(nodes);
-  const own = ownOf(dag, self);
+  const own = ownHeaders(dag, self);
   const done = disk?.done ?? { round: 0, ordered: 0 };
   context.setTimer("header", settings.headerDelay);
   context.setTimer("resend", settings.resendDelay, "adaptive");
@@ -185,7 +190,7 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
     votes: new Certificates<Header>(byzantineQuorum(nodes), rules.voterOf),
     leaders: leaderOrder(context),
     round: Math.max(dag.top, ...own.keys()),
-    isLate: false,
+    headerDelayElapsed: false,
     sawLeader: false,
     before: -1,
     ready: [],

@@ -4,7 +4,7 @@ import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { lotsOf } from "../../lots.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
-import { DIGEST, faultsBorne, type Ledger, SIGNED, signatureSettings } from "../ledger.ts";
+import { DIGEST_BYTES, type Ledger, maxFaulty, SIGNED_BYTES, signatureSettings } from "../ledger.ts";
 import { type Batch, type Bits, countBits, type Dag, type Header } from "./dag.ts";
 
 const MEASURED = "facebookresearch/narwhal@727530c, benchmark/data/paper-data, the runs of Tusk";
@@ -99,7 +99,7 @@ export interface Commit {
 }
 
 /** Execution progress: the round of the last executed leader, and the total number of headers executed. */
-export interface Done {
+export interface Progress {
   readonly round: number;
   readonly ordered: number;
 }
@@ -126,7 +126,7 @@ export type Message =
   | { readonly kind: "askBatch"; readonly batch: Batch; readonly done: number }
   | {
       readonly kind: "state";
-      readonly done: Done;
+      readonly done: Progress;
       readonly machine: StateMachine;
       readonly dag: Dag;
     };
@@ -138,15 +138,15 @@ export interface NarwhalRecord {
   readonly certificates: readonly Certificate<Header>[];
   /** Commits executed since the previous record. */
   readonly commits: readonly Commit[];
-  readonly adopted: Adopted | null;
+  readonly adopted: Snapshot | null;
 }
-export interface Adopted {
-  readonly done: Done;
+export interface Snapshot {
+  readonly done: Progress;
   readonly machine: StateMachine;
   readonly dag: Dag;
 }
 export interface Disk {
-  done: Done;
+  done: Progress;
   machine: StateMachine;
   dag: Dag;
   readonly batches: Set<Batch>;
@@ -162,7 +162,7 @@ export interface Replica {
   /** The round of the next header's parents. It is at least the last round in which this node proposed. */
   round: number;
   /** Whether `headerDelay` has elapsed. `sawLeader` is true if the latest header referenced a leader. */
-  isLate: boolean;
+  headerDelayElapsed: boolean;
   sawLeader: boolean;
   /** This node's unordered headers, by round. */
   readonly own: Map<number, Header>;
@@ -184,7 +184,7 @@ export interface Replica {
   leader: number;
   ordered: number;
   readonly queue: Commit[];
-  done: Done;
+  done: Progress;
   /** The value of `round` at the previous progress check. */
   before: number;
   unsaved: NarwhalRecord | null;
@@ -210,7 +210,7 @@ export interface NarwhalRules {
 
 export const narwhalRules: NarwhalRules = {
   mayVote: (before, header) => before === undefined || before === header,
-  commits: (support, nodes) => support > faultsBorne(nodes),
+  commits: (support, nodes) => support > maxFaulty(nodes),
   comesFirst: (isLinked) => isLinked,
   voterOf: ({ by }) => by,
 };
@@ -234,7 +234,7 @@ export const leaderOf = (round: number, { leaders }: Replica): NodeId =>
   leaders[(round / 2) % leaders.length];
 
 /** Returns the ID under which `orderTime` is measured for a header's batch. */
-export const markOf = ({ id }: Header, batch: number): number => 1024 * id + batch;
+export const batchTimingId = ({ id }: Header, batch: number): number => 1024 * id + batch;
 
 /** Creates this node's header for the next round. */
 export const headerOn = (
@@ -259,28 +259,28 @@ export const headerOn = (
 const [KEY, SIGNATURE, COUNT] = [52, 64, 8];
 const VOTE = KEY + SIGNATURE;
 const headerBytes = ({ batches, parents }: Header): number =>
-  VOTE + DIGEST + 3 * COUNT + 4 + (DIGEST + 4) * batches.length + DIGEST * parents;
+  VOTE + DIGEST_BYTES + 3 * COUNT + 4 + (DIGEST_BYTES + 4) * batches.length + DIGEST_BYTES * parents;
 const certificateBytes = ({ of, votes }: Certificate<Header>): number =>
   headerBytes(of) + COUNT + VOTE * votes.length;
 const sumOf = (certificates: readonly Certificate<Header>[]): number =>
-  certificates.reduce((sum, one) => sum + certificateBytes(one), SIGNED);
+  certificates.reduce((sum, one) => sum + certificateBytes(one), SIGNED_BYTES);
 
 export function messageBytes(message: Message): number {
   switch (message.kind) {
     case "batch":
-      return SIGNED + message.batch.bytes;
+      return SIGNED_BYTES + message.batch.bytes;
     case "header":
       return headerBytes(message.header);
     case "certificate":
       return certificateBytes(message.certificate);
     case "vote":
-      return VOTE + KEY + DIGEST + COUNT + 4;
+      return VOTE + KEY + DIGEST_BYTES + COUNT + 4;
     case "certificates":
       return sumOf(message.certificates);
     case "state":
       return sumOf(message.dag.after(0));
     default:
-      return SIGNED;
+      return SIGNED_BYTES;
   }
 }
 

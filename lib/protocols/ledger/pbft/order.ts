@@ -1,7 +1,7 @@
 /** PBFT's normal case: pre-prepare, prepare, commit, execution, and checkpoints. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { type Certificate, signed } from "../../parts/certificates.ts";
-import { sign } from "../ledger.ts";
+import { chargeSignatures } from "../ledger.ts";
 import {
   type Batch,
   type Ctx,
@@ -21,16 +21,16 @@ export function save(node: Replica, context: Ctx): void {
   node.unsaved = { accepted: [], prepared: [], executed: null };
 }
 
-export function watch(node: Replica, context: Ctx): void {
+export function resetViewTimer(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size > 0) context.setTimer("view", context.settings.viewTimeout, "adaptive");
   else context.clearTimer("view");
 }
 
 /** Adds requests to the mempool, and starts the view timer if the mempool was empty. */
-export function take(node: Replica, operations: readonly Operation[], context: Ctx): void {
+export function addToMempool(node: Replica, operations: readonly Operation[], context: Ctx): void {
   const wasIdle = node.ledger.waiting.size === 0;
-  for (const operation of operations) node.ledger.hear(operation);
-  if (wasIdle) watch(node, context);
+  for (const operation of operations) node.ledger.addFromPeer(operation);
+  if (wasIdle) resetViewTimer(node, context);
 }
 
 /** Fetches any of another node's pending requests that this node lacks. */
@@ -43,7 +43,7 @@ export function propose(node: Replica, context: Ctx): void {
   const { inFlight, checkpointEvery, batchLimit } = context.settings;
   const ends = Math.min(slotOf(node.last) + inFlight, slotOf(node.stable?.of) + 2 * checkpointEvery);
   while (isPrimary(node) && !node.isChanging && node.next <= ends) {
-    const writes = node.ledger.next(batchLimit, node.underWay);
+    const writes = node.ledger.next(batchLimit, node.proposedIds);
     if (writes.length === 0) return;
     const slot = node.next++;
     const batches = Array.from({ length: context.lies ? 2 : 1 }, (): Batch => {
@@ -52,12 +52,12 @@ export function propose(node: Replica, context: Ctx): void {
     });
     const prepared = batches.map((batch) => prePrepare(node.view, batch, context));
     if (context.lies) {
-      deceive(node, prepared, context);
+      equivocate(node, prepared, context);
       continue;
     }
     context.began?.("batchTime", batches[0].id);
     accept(node, prepared[0], context);
-    sign(context, 1);
+    chargeSignatures(context, 1);
     context.broadcast({ kind: "prePrepare", ...prepared[0] });
   }
 }
@@ -68,7 +68,7 @@ export function prePrepare(view: number, batch: Batch, context: Ctx): PrePrepare
 }
 
 /** Acts as a Byzantine primary. Each node receives one of the conflicting batches, both, or neither. */
-function deceive(node: Replica, prepared: readonly PrePrepare[], context: Ctx): void {
+function equivocate(node: Replica, prepared: readonly PrePrepare[], context: Ctx): void {
   for (const one of prepared) {
     accept(node, one, context);
     for (let to = 0; to < context.nodes; to++)
@@ -82,22 +82,22 @@ export function accept(node: Replica, { proposal, vote }: PrePrepare, context: C
   const { batch } = proposal;
   node.accepted.set(batch.slot, proposal);
   node.unsaved.accepted.push(proposal);
-  take(node, batch.writes, context);
-  if (batch.slot > slotOf(node.last)) for (const { id } of batch.writes) node.underWay.add(id);
+  addToMempool(node, batch.writes, context);
+  if (batch.slot > slotOf(node.last)) for (const { id } of batch.writes) node.proposedIds.add(id);
   node.prepares.add(vote);
   save(node, context);
   if (vote.by !== context.self) {
-    sign(context, 1, 1);
+    chargeSignatures(context, 1, 1);
     const own = node.prepares.sign(proposal, context);
     node.prepares.add(own);
     context.broadcast({ kind: "prepare", vote: own });
   }
-  if (context.lies) confirm(node, proposal, context);
+  if (context.lies) sendCommit(node, proposal, context);
   advance(node, proposal, context);
 }
 
-function confirm(node: Replica, proposal: Proposal, context: Ctx): void {
-  sign(context, 1);
+function sendCommit(node: Replica, proposal: Proposal, context: Ctx): void {
+  chargeSignatures(context, 1);
   const vote = node.commits.sign(proposal.commit, context);
   context.broadcast({ kind: "commit", proposal, vote });
   // This node's commit vote counts only once its prepared certificate is durable.
@@ -116,7 +116,7 @@ export function advance(node: Replica, proposal: Proposal, context: Ctx): void {
     node.prepared.set(batch.slot, certificate);
     node.unsaved.prepared.push(certificate);
     save(node, context);
-    confirm(node, proposal, context);
+    sendCommit(node, proposal, context);
   }
   if (!node.commits.has(commit)) return;
   context.claim("batch", batch.slot, batch.id);
@@ -130,7 +130,7 @@ export function execute(node: Replica, context: Ctx): void {
   for (let batch = node.committed.get(slotOf(node.last) + 1); batch; ) {
     node.committed.delete(batch.slot);
     node.ledger.execute(batch.writes, context);
-    for (const { id } of batch.writes) node.underWay.delete(id);
+    for (const { id } of batch.writes) node.proposedIds.delete(id);
     node.last = batch;
     node.counts.batches++;
     context.ended?.("batchTime", batch.id);
@@ -138,22 +138,27 @@ export function execute(node: Replica, context: Ctx): void {
     batch = node.committed.get(batch.slot + 1);
   }
   if (node.last === before) return;
-  node.hasAsked = false;
-  watch(node, context);
+  node.hasRequestedSync = false;
+  resetViewTimer(node, context);
   propose(node, context);
 }
 
 export function checkpoint(node: Replica, last: Batch, context: Ctx): void {
   node.unsaved.executed = { last, machine: node.ledger.machine.copy() };
   save(node, context);
-  sign(context, 1);
+  chargeSignatures(context, 1);
   const vote = node.checkpoints.sign(last, context);
   context.broadcast({ kind: "checkpoint", vote });
   context.send(context.self, { kind: "checkpoint", vote });
 }
 
 /** Adopts a newer stable checkpoint and discards the log up to it. Requests the state if this node lags. */
-export function settle(node: Replica, stable: Certificate<Batch> | null, from: NodeId, context: Ctx): void {
+export function adoptStableCheckpoint(
+  node: Replica,
+  stable: Certificate<Batch> | null,
+  from: NodeId,
+  context: Ctx,
+): void {
   if (stable === null || stable.of.slot <= slotOf(node.stable?.of)) return;
   node.stable = stable;
   const { slot } = stable.of;
@@ -170,7 +175,7 @@ export function settle(node: Replica, stable: Certificate<Batch> | null, from: N
 }
 
 /** Sends a lagging node a snapshot, the latest new-view message, or both. */
-export function help(node: Replica, to: NodeId, done: number, view: number, context: Ctx): void {
+export function sendSync(node: Replica, to: NodeId, done: number, view: number, context: Ctx): void {
   const { last, ledger, begun } = node;
   const executed = last !== null && last.slot > done ? { last, machine: ledger.machine.copy() } : null;
   const isLater = begun !== null && begun.view > view;
@@ -178,7 +183,7 @@ export function help(node: Replica, to: NodeId, done: number, view: number, cont
   context.send(to, { kind: "state", executed, begun: isLater ? begun : null });
 }
 
-export function check(node: Replica, signatures: number, context: Ctx): void {
-  sign(context, 0, signatures);
+export function verifySignatures(node: Replica, signatures: number, context: Ctx): void {
+  chargeSignatures(context, 0, signatures);
   node.counts.checked += signatures;
 }

@@ -18,18 +18,18 @@
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { Certificates, isSigned } from "../../parts/certificates.ts";
-import { amongLiars, byzantineQuorum, Ledger } from "../ledger.ts";
+import { bftDefaults, byzantineQuorum, Ledger } from "../ledger.ts";
 import {
   accept,
+  addToMempool,
+  adoptStableCheckpoint,
   advance,
-  check,
   execute,
   fetchMissing,
-  help,
   propose,
-  settle,
-  take,
-  watch,
+  resetViewTimer,
+  sendSync,
+  verifySignatures,
 } from "./order.ts";
 import {
   type Ctx,
@@ -48,7 +48,7 @@ import {
   slotOf,
 } from "./state.ts";
 
-import { onChange, onNewView, onTimer } from "./views.ts";
+import { onNewView, onTimer, onViewChange } from "./views.ts";
 
 function store(disk: Disk, { accepted, prepared, ...last }: PbftRecord): void {
   disk.last = { ...last, executed: last.executed ?? disk.last.executed };
@@ -83,11 +83,11 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
     checkpoints: new Certificates(quorum),
     changes: new Map(),
     last: executed?.last ?? null,
-    underWay: new Set(open.flatMap(({ batch }) => batch.writes.map(({ id }) => id))),
+    proposedIds: new Set(open.flatMap(({ batch }) => batch.writes.map(({ id }) => id))),
     next: Math.max(slotOf(executed?.last), slotOf(last.stable?.of), ...accepted.keys()) + 1,
     // Keeps batch IDs unique across restarts.
     made: disk === null ? 0 : 2 ** 20 * (last.view + 1) + accepted.size,
-    hasAsked: false,
+    hasRequestedSync: false,
     unsaved: { accepted: [], prepared: [], executed: null },
     counts: { batches: 0, views: 0, checked: 0 },
   };
@@ -109,7 +109,7 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
   leavesOut:
     "reads in one round trip, answers before the commit, clients that compare answers, size of a copied state",
   parameters,
-  ...amongLiars,
+  ...bftDefaults,
   rules: pbftRules,
   derive: (settings, { longestRtt }) => ({
     ...settings,
@@ -127,14 +127,14 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
   request(node, operation, context) {
     const wasIdle = node.ledger.waiting.size === 0;
     if (!node.ledger.ask(operation, context)) return;
-    if (wasIdle) watch(node, context);
+    if (wasIdle) resetViewTimer(node, context);
     if (isPrimary(node)) propose(node, context);
     else context.send(primaryOf(node.view, context.nodes), { kind: "request", operations: [operation] });
   },
   timers: { view: onTimer },
   messages: {
     request(node, { operations }, _from, context) {
-      take(node, operations, context);
+      addToMempool(node, operations, context);
       propose(node, context);
     },
     prePrepare(node, { proposal, vote }, from, context) {
@@ -144,36 +144,36 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
       const { checkpointEvery } = context.settings;
       const base = slotOf(node.stable?.of);
       if (batch.slot <= base || batch.slot > base + 2 * checkpointEvery) return;
-      check(node, 1, context);
+      verifySignatures(node, 1, context);
       if (context.lies || context.rules.mayAccept(node.accepted.get(batch.slot), proposal))
         accept(node, { proposal, vote }, context);
     },
     prepare(node, { vote }, _from, context) {
       if (vote.of.batch.slot <= slotOf(node.stable?.of) || node.prepares.has(vote.of)) return;
-      check(node, 1, context);
+      verifySignatures(node, 1, context);
       node.prepares.add(vote);
       advance(node, vote.of, context);
     },
     commit(node, { proposal, vote }, from, context) {
       if (proposal.batch.slot <= slotOf(node.stable?.of) || node.commits.has(proposal.commit)) return;
-      if (from !== context.self) check(node, 1, context);
+      if (from !== context.self) verifySignatures(node, 1, context);
       if (vote.of === proposal.commit) node.commits.add(vote);
       advance(node, proposal, context);
     },
     checkpoint(node, { vote }, from, context) {
       if (vote.of.slot <= slotOf(node.stable?.of)) return;
-      if (from !== context.self) check(node, 1, context);
-      settle(node, node.checkpoints.add(vote), from, context);
+      if (from !== context.self) verifySignatures(node, 1, context);
+      adoptStableCheckpoint(node, node.checkpoints.add(vote), from, context);
       propose(node, context);
     },
     fetch: (_node, { missing }, from, context) =>
       context.send(from, { kind: "request", operations: missing }),
     ask(node, { done, view, pending }, from, context) {
       fetchMissing(node, pending, from, context);
-      help(node, from, done, view, context);
+      sendSync(node, from, done, view, context);
       propose(node, context);
     },
-    change: onChange,
+    change: onViewChange,
     newView: onNewView,
     state(node, { executed, begun }, from, context) {
       if (executed !== null && executed.last.slot > slotOf(node.last)) {
@@ -182,8 +182,8 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
         for (const slot of node.committed.keys()) if (slot <= executed.last.slot) node.committed.delete(slot);
         node.unsaved.executed = executed;
         node.next = Math.max(node.next, executed.last.slot + 1);
-        node.hasAsked = false;
-        watch(node, context);
+        node.hasRequestedSync = false;
+        resetViewTimer(node, context);
       }
       if (begun !== null) onNewView(node, begun, from, context);
       execute(node, context);

@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
-import { DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "../ledger.ts";
+import { DIGEST_BYTES, type Ledger, SIGNED_BYTES, signatureSettings, sizeOf } from "../ledger.ts";
 
 export const parameters = {
   viewTimeout: {
@@ -58,7 +58,7 @@ export interface Proposal {
 }
 
 /** The content of a view-change message, with which a node abandons all views before `view`. */
-export interface Change {
+export interface ViewChange {
   readonly view: number;
   readonly stable: Certificate<Batch> | null;
   readonly prepared: readonly Certificate<Proposal>[];
@@ -73,7 +73,7 @@ export interface PrePrepare {
 export interface NewView {
   readonly kind: "newView";
   readonly view: number;
-  readonly changes: readonly Vote<Change>[];
+  readonly changes: readonly Vote<ViewChange>[];
   readonly proposals: readonly PrePrepare[];
 }
 
@@ -94,7 +94,7 @@ export type Message =
     }
   | {
       readonly kind: "change";
-      readonly vote: Vote<Change>;
+      readonly vote: Vote<ViewChange>;
       readonly done: number;
       readonly pending: readonly Operation[];
     }
@@ -103,12 +103,12 @@ export type Message =
   | {
       readonly kind: "state";
       /** The sender's last executed batch and resulting state, or null if the receiver is not behind. */
-      readonly executed: Executed | null;
+      readonly executed: Snapshot | null;
       /** The new-view message of the sender's view, or null if the receiver does not need it. */
       readonly begun: NewView | null;
     };
 
-export interface Executed {
+export interface Snapshot {
   readonly last: Batch;
   readonly machine: StateMachine;
 }
@@ -121,7 +121,7 @@ export interface PbftRecord {
   readonly stable: Certificate<Batch> | null;
   readonly accepted: readonly Proposal[];
   readonly prepared: readonly Certificate<Proposal>[];
-  readonly executed: Executed | null;
+  readonly executed: Snapshot | null;
 }
 
 export interface Disk {
@@ -147,15 +147,15 @@ export interface Replica {
   readonly commits: Certificates<object>;
   readonly checkpoints: Certificates<Batch>;
   stable: Certificate<Batch> | null;
-  readonly changes: Map<NodeId, Vote<Change>>;
+  readonly changes: Map<NodeId, Vote<ViewChange>>;
   /** The last executed batch, or null if there is none. */
   last: Batch | null;
   /** Slot for the next batch. The next field has the IDs of operations that are proposed but not executed. */
   next: number;
-  readonly underWay: Set<number>;
+  readonly proposedIds: Set<number>;
   made: number;
-  hasAsked: boolean;
-  unsaved: { accepted: Proposal[]; prepared: Certificate<Proposal>[]; executed: Executed | null };
+  hasRequestedSync: boolean;
+  unsaved: { accepted: Proposal[]; prepared: Certificate<Proposal>[]; executed: Snapshot | null };
   readonly counts: { batches: number; views: number; checked: number };
 }
 
@@ -189,8 +189,8 @@ export const slotOf = (batch: Batch | null | undefined): number => batch?.slot ?
  * Returns the starting state of a new view: the latest stable checkpoint and the prepared batches after it,
  * with no-ops in any gaps.
  */
-export function takenOver(
-  changes: readonly Vote<Change>[],
+export function newViewState(
+  changes: readonly Vote<ViewChange>[],
   rules: PbftRules,
 ): { stable: Certificate<Batch> | null; batches: Batch[] } {
   let stable: Certificate<Batch> | null = null;
@@ -210,33 +210,33 @@ export function takenOver(
   return { stable, batches };
 }
 
-const votesIn = (change: Change): number =>
+const votesIn = (change: ViewChange): number =>
   (change.stable?.votes.length ?? 0) + change.prepared.reduce((sum, { votes }) => sum + votes.length, 0);
 
 const newViewBytes = ({ changes, proposals }: NewView): number =>
-  SIGNED * (1 + proposals.length + changes.reduce((sum, { of }) => sum + 1 + votesIn(of), 0));
+  SIGNED_BYTES * (1 + proposals.length + changes.reduce((sum, { of }) => sum + 1 + votesIn(of), 0));
 
 export function messageBytes(message: Message): number {
   switch (message.kind) {
     case "request":
-      return SIGNED + sizeOf(message.operations);
+      return SIGNED_BYTES + sizeOf(message.operations);
     case "prePrepare":
-      return SIGNED + sizeOf(message.proposal.batch.writes);
+      return SIGNED_BYTES + sizeOf(message.proposal.batch.writes);
     case "ask":
-      return SIGNED + DIGEST * message.pending.length;
+      return SIGNED_BYTES + DIGEST_BYTES * message.pending.length;
     case "fetch":
-      return SIGNED + DIGEST * message.missing.length;
+      return SIGNED_BYTES + DIGEST_BYTES * message.missing.length;
     case "change":
-      return SIGNED * (1 + votesIn(message.vote.of)) + DIGEST * message.pending.length;
+      return SIGNED_BYTES * (1 + votesIn(message.vote.of)) + DIGEST_BYTES * message.pending.length;
     case "newView":
       return newViewBytes(message);
     case "state":
-      return SIGNED + (message.begun === null ? 0 : newViewBytes(message.begun));
+      return SIGNED_BYTES + (message.begun === null ? 0 : newViewBytes(message.begun));
     default:
-      return SIGNED;
+      return SIGNED_BYTES;
   }
 }
 
 export const recordBytes = ({ accepted, prepared }: PbftRecord): number =>
-  accepted.reduce((sum, { batch }) => sum + SIGNED + sizeOf(batch.writes), 64) +
-  prepared.reduce((sum, { votes }) => sum + SIGNED * votes.length, 0);
+  accepted.reduce((sum, { batch }) => sum + SIGNED_BYTES + sizeOf(batch.writes), 64) +
+  prepared.reduce((sum, { votes }) => sum + SIGNED_BYTES * votes.length, 0);

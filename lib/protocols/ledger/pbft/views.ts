@@ -1,29 +1,29 @@
 /** PBFT's view change protocol. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
-import { byzantineQuorum, faultsBorne, sign } from "../ledger.ts";
+import { byzantineQuorum, chargeSignatures, maxFaulty } from "../ledger.ts";
 import {
   accept,
-  check,
+  adoptStableCheckpoint,
   checkpoint,
   fetchMissing,
-  help,
   prePrepare,
   propose,
+  resetViewTimer,
   save,
-  settle,
-  watch,
+  sendSync,
+  verifySignatures,
 } from "./order.ts";
 import {
-  type Change,
   type Ctx,
   isPrimary,
   type Message,
   type NewView,
+  newViewState,
   primaryOf,
   type Replica,
   slotOf,
-  takenOver,
+  type ViewChange,
 } from "./state.ts";
 
 /** Handles the view timer. The first timeout requests a catch-up, and the next starts a view change. */
@@ -32,35 +32,35 @@ export function onTimer(node: Replica, context: Ctx): void {
   // Repeat the checkpoint in case its votes were lost. Without a stable checkpoint, the window cannot
   // advance.
   if (node.last !== null && node.last.slot > slotOf(node.stable?.of)) checkpoint(node, node.last, context);
-  if (!node.hasAsked && !node.isChanging) {
-    node.hasAsked = true;
+  if (!node.hasRequestedSync && !node.isChanging) {
+    node.hasRequestedSync = true;
     const done = slotOf(node.last);
     context.broadcast({ kind: "ask", done, view: node.view, pending: node.ledger.own });
-    watch(node, context);
+    resetViewTimer(node, context);
     return;
   }
   // Repeat the view change for this view until a quorum has joined it.
   const wanted = [...node.changes.values()].filter(({ of }) => of.view === node.view).length;
   const isOver = !node.isChanging || wanted >= byzantineQuorum(context.nodes);
-  giveUp(node, isOver ? node.view + 1 : node.view, context);
+  startViewChange(node, isOver ? node.view + 1 : node.view, context);
 }
 
 /** Moves to `view` and broadcasts a view-change message with this node's prepared certificates. */
-function giveUp(node: Replica, view: number, context: Ctx): void {
+function startViewChange(node: Replica, view: number, context: Ctx): void {
   node.view = view;
   node.isChanging = true;
   save(node, context);
-  sign(context, 1);
+  chargeSignatures(context, 1);
   const hides = context.lies && context.random.integer(2) === 0;
   const prepared = hides ? [] : context.rules.carried([...node.prepared.values()]);
-  const vote = signed<Change>({ view, stable: node.stable, prepared }, context);
+  const vote = signed<ViewChange>({ view, stable: node.stable, prepared }, context);
   context.broadcast({ kind: "change", vote, done: slotOf(node.last), pending: node.ledger.own });
   node.changes.set(context.self, vote);
-  watch(node, context);
-  lead(node, context);
+  resetViewTimer(node, context);
+  trySendNewView(node, context);
 }
 
-function isValid(node: Replica, vote: Vote<Change>): boolean {
+function isValid(node: Replica, vote: Vote<ViewChange>): boolean {
   const { view, stable, prepared } = vote.of;
   return (
     isSigned(vote) &&
@@ -69,47 +69,47 @@ function isValid(node: Replica, vote: Vote<Change>): boolean {
   );
 }
 
-export function onChange(
+export function onViewChange(
   node: Replica,
   { vote, done, pending }: Extract<Message, { kind: "change" }>,
   from: NodeId,
   context: Ctx,
 ): void {
-  check(node, 1 + vote.of.prepared.length, context);
+  verifySignatures(node, 1 + vote.of.prepared.length, context);
   fetchMissing(node, pending, from, context);
   if (!isValid(node, vote)) return;
   if (vote.of.view >= (node.changes.get(vote.by)?.of.view ?? 0)) node.changes.set(vote.by, vote);
-  help(node, from, done, vote.of.view - 1, context);
+  sendSync(node, from, done, vote.of.view - 1, context);
   const later = [...node.changes.values()].map(({ of }) => of.view).filter((view) => view > node.view);
   // Join once f + 1 nodes are in a later view, because at least one of them is correct.
-  if (later.length > faultsBorne(context.nodes)) giveUp(node, Math.min(...later), context);
-  else lead(node, context);
+  if (later.length > maxFaulty(context.nodes)) startViewChange(node, Math.min(...later), context);
+  else trySendNewView(node, context);
 }
 
 /** At the new primary, starts the view once a quorum of view-change messages has arrived. */
-function lead(node: Replica, context: Ctx): void {
+function trySendNewView(node: Replica, context: Ctx): void {
   const { view, isChanging } = node;
   if (!isChanging || !isPrimary(node)) return;
   const changes = [...node.changes.values()].filter(({ of }) => of.view === view);
   if (changes.length < byzantineQuorum(context.nodes)) return;
-  const proposals = takenOver(changes, context.rules).batches.map((batch) =>
+  const proposals = newViewState(changes, context.rules).batches.map((batch) =>
     prePrepare(view, batch, context),
   );
-  sign(context, 1 + proposals.length);
+  chargeSignatures(context, 1 + proposals.length);
   const message: NewView = { kind: "newView", view, changes, proposals };
   context.broadcast(message);
-  begin(node, message, context.self, context);
+  enterView(node, message, context.self, context);
 }
 
 export function onNewView(node: Replica, message: NewView, from: NodeId, context: Ctx): void {
   const { view, changes, proposals } = message;
   if (view < node.view || (view === node.view && !node.isChanging)) return;
-  check(node, changes.length + proposals.length, context);
+  verifySignatures(node, changes.length + proposals.length, context);
   const voters = new Set(
     changes.filter((vote) => vote.of.view === view && isValid(node, vote)).map(({ by }) => by),
   );
   if (voters.size < Math.max(changes.length, byzantineQuorum(context.nodes))) return;
-  const { batches } = takenOver(changes, context.rules);
+  const { batches } = newViewState(changes, context.rules);
   const isRight = proposals.every(
     ({ proposal, vote }, i) =>
       (proposal.batch === batches[i] || (proposal.batch.id === 0 && batches[i]?.id === 0)) &&
@@ -118,21 +118,21 @@ export function onNewView(node: Replica, message: NewView, from: NodeId, context
       vote.of === proposal &&
       vote.by === primaryOf(view, context.nodes),
   );
-  if (isRight && proposals.length === batches.length) begin(node, message, from, context);
+  if (isRight && proposals.length === batches.length) enterView(node, message, from, context);
 }
 
-function begin(node: Replica, message: NewView, from: NodeId, context: Ctx): void {
+function enterView(node: Replica, message: NewView, from: NodeId, context: Ctx): void {
   const { view, changes, proposals } = message;
   node.counts.views++;
   node.view = view;
   node.isChanging = false;
   node.begun = message;
-  node.hasAsked = false;
-  node.underWay.clear();
-  const { stable } = takenOver(changes, context.rules);
-  settle(node, stable, from, context);
+  node.hasRequestedSync = false;
+  node.proposedIds.clear();
+  const { stable } = newViewState(changes, context.rules);
+  adoptStableCheckpoint(node, stable, from, context);
   node.next = Math.max(slotOf(stable?.of) + proposals.length, slotOf(node.last)) + 1;
   for (const one of proposals) accept(node, one, context);
-  watch(node, context);
+  resetViewTimer(node, context);
   propose(node, context);
 }

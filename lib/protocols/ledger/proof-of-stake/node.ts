@@ -43,13 +43,13 @@ export const stakeRules = {
 
 export type StakeContext = Context<StakeSettings, StakeMessage, typeof stakeRules>;
 
-export const FIRST: SlotBlock = { id: 0, slot: 0, parent: null, proposer: -1 };
-const START: Checkpoint = { epoch: 0, block: FIRST, source: null };
+export const GENESIS: SlotBlock = { id: 0, slot: 0, parent: null, proposer: -1 };
+const GENESIS_CHECKPOINT: Checkpoint = { epoch: 0, block: GENESIS, source: null };
 
-export const isAncestor = (old: SlotBlock, young: SlotBlock): boolean => {
-  let one: SlotBlock | null = young;
-  while (one !== null && one.slot > old.slot) one = one.parent;
-  return one === old;
+export const isAncestor = (ancestor: SlotBlock, descendant: SlotBlock): boolean => {
+  let one: SlotBlock | null = descendant;
+  while (one !== null && one.slot > ancestor.slot) one = one.parent;
+  return one === ancestor;
 };
 
 interface Tally {
@@ -61,8 +61,8 @@ interface Tally {
 
 export class StakeNode {
   slot = 0;
-  justified = START;
-  final = START;
+  justified = GENESIS_CHECKPOINT;
+  final = GENESIS_CHECKPOINT;
   /** Incremented whenever a checkpoint is justified or finalized. */
   changes = 0;
   /** Known blocks from slots after the last finalized block. */
@@ -103,7 +103,7 @@ export class StakeNode {
     let target = head;
     while (target.slot > epoch * slotsPerEpoch) target = target.parent as SlotBlock;
     const vote = { validator: context.self, epoch, source: this.justified, target, head };
-    this.hear(vote, context);
+    this.handleVote(vote, context);
     context.broadcast({ kind: "vote", vote });
   }
 
@@ -139,7 +139,7 @@ export class StakeNode {
     return tip;
   }
 
-  hear(vote: Vote, context: StakeContext): void {
+  handleVote(vote: Vote, context: StakeContext): void {
     const { validator, epoch, source, target, head } = vote;
     this.learn(head);
     // A vote is assumed to carry the proof that its source is justified.
@@ -170,14 +170,14 @@ export class StakeNode {
     let one = checkpoint;
     while (one.source !== null && one.source.epoch > this.final.epoch) {
       if (one.epoch === one.source.epoch + 1) {
-        this.finish(one.source, context);
+        this.finalize(one.source, context);
         return;
       }
       one = one.source;
     }
   }
 
-  private finish(checkpoint: Checkpoint, context: StakeContext): void {
+  private finalize(checkpoint: Checkpoint, context: StakeContext): void {
     const last = this.final.block;
     this.final = checkpoint;
     let one: SlotBlock | null = checkpoint.block;

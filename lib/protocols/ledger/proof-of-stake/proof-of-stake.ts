@@ -62,7 +62,7 @@ export const proofOfStake: Protocol<
   },
   messages: {
     block: (node, { block }) => node.learn(block),
-    vote: (node, { vote }, _from, context) => node.hear(vote, context),
+    vote: (node, { vote }, _from, context) => node.handleVote(vote, context),
   },
   bytes: ({ kind }, { blockBytes, voteBytes }: StakeSettings) => (kind === "block" ? blockBytes : voteBytes),
   always: {

@@ -3,13 +3,13 @@ import type { ChainNode } from "./node.ts";
 import type { Block } from "./tree.ts";
 
 /** Skip the checks above this many known blocks. The limit covers random walks and a run's first hours. */
-const LOOKED_AT = 40;
+const MAX_CHECKED_BLOCKS = 40;
 
 /**
  * Returns whether the tip is the highest known block. Unless `tieSwitch` is set, ties go to the first seen.
  */
 export function longestIsFollowed({ tree, settings, attack }: ChainNode): boolean {
-  if (tree.known.size > LOOKED_AT || attack !== null) return true;
+  if (tree.known.size > MAX_CHECKED_BLOCKS || attack !== null) return true;
   const highest = Math.max(...[...tree.known].map(({ height }) => height));
   const first = [...tree.known].find(({ height }) => height === highest);
   return settings.tieSwitch > 0 ? tree.best.height === highest : tree.best === first;
@@ -17,7 +17,7 @@ export function longestIsFollowed({ tree, settings, attack }: ChainNode): boolea
 
 /** Returns whether the chain follows the heaviest subtree at every fork, and ends at a leaf. */
 export function heaviestIsFollowed({ tree, attack }: ChainNode): boolean {
-  if (tree.known.size > LOOKED_AT || attack !== null) return true;
+  if (tree.known.size > MAX_CHECKED_BLOCKS || attack !== null) return true;
   const blocks = [...tree.known];
   const follows = (block: Block, ancestor: Block): boolean => {
     let one: Block | null = block;

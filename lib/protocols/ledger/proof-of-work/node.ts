@@ -20,7 +20,7 @@ export const chainRules = {
   work: (tree: BlockTree, root: Block, tip: Block, rule: ChainSettings["rule"]): number =>
     rule === "longest" ? tip.height - root.height + 1 : tree.weight(root),
   /** Returns whether a node switches to a chain with equal work. */
-  changesOnTie: (chance: number, draw: () => number): boolean => chance > 0 && draw() < chance,
+  changesOnTie: (probability: number, draw: () => number): boolean => probability > 0 && draw() < probability,
   /** Returns whether a payment is final after `blocks` blocks, including the one that contains it. */
   isFinal: (blocks: number, confirmations: number): boolean => blocks >= confirmations,
 };
@@ -145,7 +145,7 @@ export class ChainNode {
     tree.add(block);
     this.changes++;
     if (block.parent === tree.best) {
-      this.follow(block, tree.best, context);
+      this.switchTip(block, tree.best, context);
       return;
     }
     const { common, roots } = forkOf(tree.best, block);
@@ -153,11 +153,11 @@ export class ChainNode {
     const lead =
       rules.work(tree, other, block, settings.rule) - rules.work(tree, own, tree.best, settings.rule);
     if (lead < 0 || (lead === 0 && !rules.changesOnTie(settings.tieSwitch, () => random.uniform()))) return;
-    this.follow(settings.rule === "longest" ? block : tree.heaviestTip(other), common, context);
+    this.switchTip(settings.rule === "longest" ? block : tree.heaviestTip(other), common, context);
   }
 
   /** Switches the best chain to `tip`. `common` is the last block that both chains share. */
-  private follow(tip: Block, common: Block, context: ChainContext): void {
+  private switchTip(tip: Block, common: Block, context: ChainContext): void {
     const { best } = this.tree;
     const dropped = best.height - common.height;
     if (dropped > 0) {
@@ -170,7 +170,7 @@ export class ChainNode {
     this.reversed += Math.max(0, finalBefore - common.height);
     this.final += Math.max(0, finalNow - Math.min(common.height, finalBefore));
     this.tree.best = tip;
-    this.settle(context);
+    this.confirmPayments(context);
   }
 
   /** Updates `inChain` for a switch from tip `from` to tip `to`. */
@@ -185,7 +185,7 @@ export class ChainNode {
     this.payments.push({ height: this.tree.best.height, id: operation.id, operation });
   }
 
-  private settle(context: ChainContext): void {
+  private confirmPayments(context: ChainContext): void {
     const { height } = this.tree.best;
     const { rules, settings } = context;
     const waiting: Payment[] = [];

@@ -2,14 +2,14 @@ import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { cases } from "../../../cases.fixture.ts";
 import { erased } from "../../../simulation/protocol.ts";
-import { HUNTED, proofOfWorkMutants } from "./proof-of-work.mutants.ts";
+import { proofOfWorkMutants, WALK_SETTINGS } from "./proof-of-work.mutants.ts";
 import { proofOfWork } from "./proof-of-work.ts";
 
 const counts = { walks: cases(200_000), schedules: cases(2000) };
 
 for (const rule of ["longest", "heaviest"])
   test(`by the ${rule} rule, nodes follow the chain with most work, and payments become final`, () =>
-    assertSafe(erased(proofOfWork), { ...counts, nodes: 4, settings: { ...HUNTED, rule } }));
+    assertSafe(erased(proofOfWork), { ...counts, nodes: 4, settings: { ...WALK_SETTINGS, rule } }));
 
 for (const mutant of proofOfWorkMutants)
   test(`${mutant.id} ${mutant.name} is caught`, () => assertCaught(mutant, counts));

@@ -5,8 +5,8 @@ import { chainRules } from "./node.ts";
 import { proofOfWork } from "./proof-of-work.ts";
 
 /** A block interval close to the network delay, so that forks are frequent. */
-export const HUNTED = { interval: 0.05, confirmations: 2 } as const;
-const HUNTED_NODES = 4;
+export const WALK_SETTINGS = { interval: 0.05, confirmations: 2 } as const;
+const WALK_NODES = 4;
 
 function mutant(
   id: string,
@@ -21,8 +21,8 @@ function mutant(
     name,
     source,
     kind: "safety",
-    nodes: HUNTED_NODES,
-    settings: { ...HUNTED, ...settings },
+    nodes: WALK_NODES,
+    settings: { ...WALK_SETTINGS, ...settings },
     protocol,
   };
 }

@@ -22,17 +22,17 @@ import {
   type ChainSettings,
   chainParameters,
   firstMiner,
+  hashPowerOf,
   minersOf,
-  powerOf,
-  withoutIdle,
+  normalizeUnused,
 } from "./settings.ts";
 
 /**
  * Sizes in bytes of an announcement or request (message header, count, and one hash) and of a block header.
  */
-const [ASK_BYTES, HEADER_BYTES] = [61, 80];
+const [INVENTORY_BYTES, HEADER_BYTES] = [61, 80];
 /** Sizes in bytes of a transaction and of its ID in a compact block (Gervais et al., bitcoin-node.cc). */
-const [TRANSACTION_BYTES, NUMBER_BYTES] = [522.4, 2];
+const [TRANSACTION_BYTES, SHORT_ID_BYTES] = [522.4, 2];
 
 /** Chooses the peers that a node opens connections to. */
 function drawPeers(context: ChainContext): number[] {
@@ -53,8 +53,8 @@ function drawPeers(context: ChainContext): number[] {
 }
 
 /** Schedules a miner's next block after an exponentially distributed delay. */
-function search(context: ChainContext): void {
-  const power = powerOf(context.self, context.settings, context.nodes);
+function scheduleNextBlock(context: ChainContext): void {
+  const power = hashPowerOf(context.self, context.settings, context.nodes);
   if (power > 0)
     context.setTimer("found", (-Math.log1p(-context.random.uniform()) * context.settings.interval) / power);
 }
@@ -87,7 +87,7 @@ export const proofOfWork: Protocol<
   entry: "any",
   answers: "none",
   latencyTitle: "time to final",
-  derive: withoutIdle,
+  derive: normalizeUnused,
   check(settings: ChainSettings, nodes: number) {
     const least = Math.max(minersOf(settings, nodes), firstMiner(settings) + 1);
     if (nodes < least)
@@ -96,7 +96,7 @@ export const proofOfWork: Protocol<
   boot(context) {
     const peers = drawPeers(context);
     for (const peer of peers) context.send(peer, { kind: "connect" });
-    search(context);
+    scheduleNextBlock(context);
     const node = new ChainNode(context.self, peers, context.settings);
     if (context.self < firstMiner(context.settings))
       node.attack = context.settings.attack === "selfish" ? new SelfishMining() : new DoubleSpending();
@@ -112,7 +112,7 @@ export const proofOfWork: Protocol<
     found(node, context) {
       if (node.attack === null) node.find(context);
       else node.attack.find(node, context);
-      search(context);
+      scheduleNextBlock(context);
     },
     checked: (node, context) => node.endCheck(context),
   },
@@ -130,8 +130,8 @@ export const proofOfWork: Protocol<
     block: (node, { block }, from, context) => node.check(block, from, context),
   },
   bytes(message, { blockBytes }) {
-    if (message.kind !== "block") return ASK_BYTES;
-    return HEADER_BYTES + (message.isShort ? NUMBER_BYTES / TRANSACTION_BYTES : 1) * blockBytes;
+    if (message.kind !== "block") return INVENTORY_BYTES;
+    return HEADER_BYTES + (message.isShort ? SHORT_ID_BYTES / TRANSACTION_BYTES : 1) * blockBytes;
   },
   role: (node, settings) =>
     node < firstMiner(settings)

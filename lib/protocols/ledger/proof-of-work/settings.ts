@@ -90,7 +90,7 @@ export const minersOf = (settings: ChainSettings, nodes: number): number =>
   settings.miners.length === 0 ? nodes : firstMiner(settings) + settings.miners.length;
 
 /** Returns a node's fraction of the total hash power. */
-export function powerOf(node: number, settings: ChainSettings, nodes: number): number {
+export function hashPowerOf(node: number, settings: ChainSettings, nodes: number): number {
   const { attackerShare, miners } = settings;
   const first = firstMiner(settings);
   if (node < first) return attackerShare;
@@ -101,7 +101,7 @@ export function powerOf(node: number, settings: ChainSettings, nodes: number): n
 }
 
 /** Normalizes settings that have no effect in this configuration. */
-export function withoutIdle(settings: ChainSettings): ChainSettings {
+export function normalizeUnused(settings: ChainSettings): ChainSettings {
   const { attackerShare, attack, miners, betweenMiners } = settings;
   const { attack: anyAttack, giveUp } = chainParameters;
   return {

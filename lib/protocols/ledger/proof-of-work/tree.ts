@@ -16,7 +16,7 @@ export interface Block {
 export const GENESIS: Block = { id: 0, height: 0, parent: null, miner: -1 };
 
 /** Depth below the tip within which a node keeps stale blocks. */
-const REMEMBERED = 100;
+const RETAINED_DEPTH = 100;
 
 /**
  * The last common block of two chains, and each chain's next block, which is null if the chain ends there.
@@ -54,8 +54,8 @@ export class BlockTree {
   /** Adds a block whose parent is known. */
   add(block: Block): void {
     this.known.add(block);
-    if (this.known.size <= 3 * REMEMBERED) return;
-    this.floor = Math.max(this.floor, this.best.height - REMEMBERED);
+    if (this.known.size <= 3 * RETAINED_DEPTH) return;
+    this.floor = Math.max(this.floor, this.best.height - RETAINED_DEPTH);
     for (const old of this.known) if (old.height <= this.floor) this.known.delete(old);
   }
 

@@ -4,9 +4,9 @@ import { Certificates } from "../../parts/certificates.ts";
 import { byzantineQuorum, execute, Ledger } from "../ledger.ts";
 import type { Ctx, Disk, Progress, Proposal, Replica, TendermintRecord } from "./state.ts";
 
-const BEGIN: Progress = { height: 1, round: 0, step: "new", locked: null, valid: null, said: [] };
+const INITIAL_PROGRESS: Progress = { height: 1, round: 0, step: "new", locked: null, valid: null, said: [] };
 
-export const emptyDisk = (): Disk => ({ last: BEGIN, machine: new StateMachine() });
+export const emptyDisk = (): Disk => ({ last: INITIAL_PROGRESS, machine: new StateMachine() });
 
 export function store(disk: Disk, { blocks, adopted, ...last }: TendermintRecord): void {
   if (adopted !== null) disk.machine = adopted.machine.copy();
@@ -18,8 +18,8 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
   const { self, nodes, rules, settings } = context;
   const ledger = new Ledger();
   if (disk !== null) ledger.machine = disk.machine.copy();
-  const last = disk?.last ?? BEGIN;
-  const progress = rules.remembers ? last : { ...BEGIN, height: last.height };
+  const last = disk?.last ?? INITIAL_PROGRESS;
+  const progress = rules.remembers ? last : { ...INITIAL_PROGRESS, height: last.height };
   if (progress.step !== "new") {
     context.setTimer(progress.step === "wait" ? "commit" : "propose", settings.commitWait);
     context.setTimer("gossip", settings.gossipInterval);
@@ -37,7 +37,7 @@ export function boot(context: Ctx, disk: Disk | null): Replica {
     precommits: new Certificates<object>(byzantineQuorum(nodes), rules.voterOf),
     early: [],
     decided: null,
-    isWatching: progress.step !== "new",
+    isTimerArmed: progress.step !== "new",
     seen: "",
     stalls: 0,
     // Keeps block IDs unique across restarts.

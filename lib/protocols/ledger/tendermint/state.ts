@@ -3,7 +3,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
-import { DIGEST, type Ledger, SIGNED, signatureSettings, sizeOf } from "../ledger.ts";
+import { DIGEST_BYTES, type Ledger, SIGNED_BYTES, signatureSettings, sizeOf } from "../ledger.ts";
 
 const CONFIG = "CometBFT 0.38, config/config.go, DefaultConsensusConfig";
 
@@ -102,13 +102,13 @@ interface Proposed {
 }
 
 /** A snapshot of the state after all blocks below `height`. */
-export interface Executed {
+export interface Snapshot {
   readonly height: number;
   readonly machine: StateMachine;
 }
 
 /** A retransmission from a node that is making no progress. Blocks and transactions are sent as digests. */
-export interface Again {
+export interface Retransmission {
   readonly kind: "again";
   readonly height: number;
   /** The sender's votes and proposals from the current and previous rounds. */
@@ -121,13 +121,13 @@ export type Message =
   | { readonly kind: "transactions"; readonly operations: readonly Operation[] }
   | Proposed
   | Ballot
-  | Again
+  | Retransmission
   | {
       readonly kind: "fetch";
       readonly operations: readonly Operation[];
       readonly proposals: readonly Proposal[];
     }
-  | ({ readonly kind: "state" } & Executed);
+  | ({ readonly kind: "state" } & Snapshot);
 
 /** A node's step in a round. In `wait`, it waits out `commitWait`. In `new`, it waits for transactions. */
 export type Step = "wait" | "new" | "propose" | "prevote" | "precommit";
@@ -144,7 +144,7 @@ export interface Progress {
 export interface TendermintRecord extends Progress {
   /** Blocks decided since the previous record. */
   readonly blocks: readonly Block[];
-  readonly adopted: Executed | null;
+  readonly adopted: Snapshot | null;
 }
 export interface Disk {
   last: Progress;
@@ -178,12 +178,12 @@ export interface Replica {
   /** Local time of the last decision, in seconds. */
   decided: number | null;
   /** Whether the progress timer is running. `seen` summarizes the state at the previous check. */
-  isWatching: boolean;
+  isTimerArmed: boolean;
   seen: string;
   /** Number of checks without progress since the last retransmission. */
   stalls: number;
   made: number;
-  unsaved: { blocks: Block[]; adopted: Executed | null };
+  unsaved: { blocks: Block[]; adopted: Snapshot | null };
   readonly counts: { blocks: number; rounds: number; lost: number; checked: number };
 }
 
@@ -210,19 +210,20 @@ export const proposerOf = (height: number, round: number, nodes: number): NodeId
 export function messageBytes(message: Message): number {
   switch (message.kind) {
     case "transactions":
-      return SIGNED + sizeOf(message.operations);
+      return SIGNED_BYTES + sizeOf(message.operations);
     case "propose":
       return (
-        SIGNED * (1 + (message.proposal.polka?.votes.length ?? 0)) + sizeOf(message.proposal.block.writes)
+        SIGNED_BYTES * (1 + (message.proposal.polka?.votes.length ?? 0)) +
+        sizeOf(message.proposal.block.writes)
       );
     case "again":
-      return SIGNED * (1 + message.said.length) + DIGEST * message.pending.length;
+      return SIGNED_BYTES * (1 + message.said.length) + DIGEST_BYTES * message.pending.length;
     case "fetch":
-      return SIGNED + DIGEST * (message.operations.length + message.proposals.length);
+      return SIGNED_BYTES + DIGEST_BYTES * (message.operations.length + message.proposals.length);
     default:
-      return SIGNED;
+      return SIGNED_BYTES;
   }
 }
 
 export const recordBytes = ({ blocks, said }: TendermintRecord): number =>
-  blocks.reduce((sum, { writes }) => sum + SIGNED + sizeOf(writes), 64 + SIGNED * said.length);
+  blocks.reduce((sum, { writes }) => sum + SIGNED_BYTES + sizeOf(writes), 64 + SIGNED_BYTES * said.length);

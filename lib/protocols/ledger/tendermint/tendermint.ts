@@ -18,10 +18,9 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
-import { amongLiars, byzantineQuorum, faultsBorne, sign } from "../ledger.ts";
+import { bftDefaults, byzantineQuorum, chargeSignatures, maxFaulty } from "../ledger.ts";
 import { boot, emptyDisk, store } from "./disk.ts";
 import {
-  type Again,
   type Ballot,
   type Block,
   type Ctx,
@@ -33,6 +32,7 @@ import {
   parameters,
   proposerOf,
   type Replica,
+  type Retransmission,
   recordBytes,
   type TendermintRecord,
   type TendermintRules,
@@ -40,7 +40,7 @@ import {
   type Voters,
 } from "./state.ts";
 
-type Said = Replica["said"][number];
+type ConsensusMessage = Replica["said"][number];
 
 function save(node: Replica, context: Ctx): void {
   const { height, round, step, locked, valid, said, unsaved } = node;
@@ -52,30 +52,30 @@ function save(node: Replica, context: Ctx): void {
 /**
  * Persists a vote or proposal, and then sends it to all nodes, including this one. Keeps it for resending.
  */
-function say(node: Replica, message: Said, context: Ctx): void {
+function persistAndBroadcast(node: Replica, message: ConsensusMessage, context: Ctx): void {
   node.said.push(message);
   save(node, context);
-  sign(context, 1);
+  chargeSignatures(context, 1);
   context.broadcast(message);
   context.send(context.self, message);
 }
 
 /** Starts the current height if the node is idle and has pending transactions. */
-function wake(node: Replica, context: Ctx): void {
+function startIfIdle(node: Replica, context: Ctx): void {
   if (node.ledger.waiting.size === 0) return;
-  watch(node, context);
+  armProgressTimer(node, context);
   if (node.step === "new") startRound(node, 0, context);
 }
 
-function watch(node: Replica, context: Ctx): void {
-  if (node.isWatching) return;
-  node.isWatching = true;
+function armProgressTimer(node: Replica, context: Ctx): void {
+  if (node.isTimerArmed) return;
+  node.isTimerArmed = true;
   context.setTimer("gossip", context.settings.gossipInterval);
 }
 
 // Rounds.
 
-const roundOf = (said: Said): number => (said.kind === "vote" ? said.round : said.proposal.round);
+const roundOf = (said: ConsensusMessage): number => (said.kind === "vote" ? said.round : said.proposal.round);
 
 function startRound(node: Replica, round: number, context: Ctx): void {
   const { proposeTimeout, timeoutStep } = context.settings;
@@ -87,7 +87,7 @@ function startRound(node: Replica, round: number, context: Ctx): void {
   node.waits.clear();
   for (const phase of ["prevote", "precommit"]) context.clearTimer(phase);
   context.setTimer("propose", proposeTimeout + round * timeoutStep, "adaptive");
-  watch(node, context);
+  armProgressTimer(node, context);
   if (proposerOf(node.height, round, context.nodes) === context.self) propose(node, context);
   advance(node, context);
 }
@@ -95,16 +95,20 @@ function startRound(node: Replica, round: number, context: Ctx): void {
 function propose(node: Replica, context: Ctx): void {
   const { height, round, valid } = node;
   if (context.lies) {
-    deceive(node, context);
+    equivocate(node, context);
     return;
   }
   const block = valid?.of.block ?? newBlock(node, context);
   context.began?.("blockTime", block.id);
-  say(node, { kind: "propose", proposal: { height, round, block, polka: valid, commit: {} } }, context);
+  persistAndBroadcast(
+    node,
+    { kind: "propose", proposal: { height, round, block, polka: valid, commit: {} } },
+    context,
+  );
 }
 
 /** Acts as a Byzantine proposer. Each node receives one of two blocks, both, or neither. */
-function deceive(node: Replica, context: Ctx): void {
+function equivocate(node: Replica, context: Ctx): void {
   const { height, round } = node;
   for (let i = 0; i < 2; i++) {
     const proposal = { height, round, block: newBlock(node, context), polka: null, commit: {} };
@@ -125,7 +129,11 @@ function vote(node: Replica, phase: Phase, proposal: Proposal | null, context: C
   const { height } = node;
   const round = proposal?.round ?? node.round;
   const of = proposal === null ? { height, round } : phase === "prevote" ? proposal : proposal.commit;
-  say(node, { kind: "vote", phase, height, round, proposal, vote: signed(of, context) }, context);
+  persistAndBroadcast(
+    node,
+    { kind: "vote", phase, height, round, proposal, vote: signed(of, context) },
+    context,
+  );
 }
 
 function votersOf(node: Replica, round: number): Voters {
@@ -134,7 +142,7 @@ function votersOf(node: Replica, round: number): Voters {
   return voters;
 }
 
-const wantsNone = (votes: ReadonlyMap<NodeId, Proposal | null>, quorum: number): boolean =>
+const hasNilQuorum = (votes: ReadonlyMap<NodeId, Proposal | null>, quorum: number): boolean =>
   [...votes.values()].filter((proposal) => proposal === null).length >= quorum;
 
 /** Applies the rules of Algorithm 1 to the proposals and votes received so far. */
@@ -152,17 +160,17 @@ function advance(node: Replica, context: Ctx): void {
   }
   const polka = proposals.find((proposal) => node.prevotes.has(proposal)) ?? null;
   if (polka !== null) node.valid = node.prevotes.get(polka);
-  if (node.step === "prevote" && (polka !== null || wantsNone(prevote, quorum))) {
+  if (node.step === "prevote" && (polka !== null || hasNilQuorum(prevote, quorum))) {
     node.locked = polka ?? node.locked;
     node.step = "precommit";
     vote(node, "precommit", polka, context);
   }
-  if (node.step === "prevote" && prevote.size >= quorum) expect(node, "prevote", context);
-  if (precommit.size >= quorum) expect(node, "precommit", context);
+  if (node.step === "prevote" && prevote.size >= quorum) startVoteTimeout(node, "prevote", context);
+  if (precommit.size >= quorum) startVoteTimeout(node, "precommit", context);
 }
 
 /** Starts the timeout for the remaining votes after a quorum has voted without agreeing on a block. */
-function expect(node: Replica, phase: Phase, context: Ctx): void {
+function startVoteTimeout(node: Replica, phase: Phase, context: Ctx): void {
   if (node.waits.has(phase)) return;
   node.waits.add(phase);
   context.setTimer(
@@ -197,11 +205,11 @@ function nextHeight(node: Replica, height: number, context: Ctx): void {
 
 // Messages.
 
-function onSaid(node: Replica, message: Said, from: NodeId, context: Ctx): void {
+function onConsensusMessage(node: Replica, message: ConsensusMessage, from: NodeId, context: Ctx): void {
   const { height } = message.kind === "vote" ? message : message.proposal;
   const isEarly = height === node.height + 1 || (height === node.height && node.step === "wait");
   if (isEarly) node.early.push([message, from]);
-  if (height > node.height) watch(node, context);
+  if (height > node.height) armProgressTimer(node, context);
   if (height !== node.height || isEarly) return;
   if (node.step === "new") startRound(node, 0, context);
   if (message.kind === "vote") onVote(node, message, from, context);
@@ -210,7 +218,7 @@ function onSaid(node: Replica, message: Said, from: NodeId, context: Ctx): void 
   const { prevote, precommit } = votersOf(node, round);
   // Skip to a later round once f + 1 nodes have voted in it, because at least one of them is correct.
   const isLate =
-    round > node.round && new Set([...prevote.keys(), ...precommit.keys()]).size > faultsBorne(context.nodes);
+    round > node.round && new Set([...prevote.keys(), ...precommit.keys()]).size > maxFaulty(context.nodes);
   if (isLate) startRound(node, round, context);
   else advance(node, context);
 }
@@ -219,13 +227,13 @@ function onPropose(node: Replica, proposal: Proposal, from: NodeId, context: Ctx
   const { height, round, block, polka } = proposal;
   if (from !== proposerOf(height, round, context.nodes) || block.height !== height) return;
   if (node.proposals.includes(proposal)) return;
-  check(node, from, 1 + (polka?.votes.length ?? 0), context);
+  verifySignatures(node, from, 1 + (polka?.votes.length ?? 0), context);
   const isProven =
     polka === null || (polka.of.block === block && polka.of.round < round && node.prevotes.holds(polka));
   if (!isProven) return;
   context.compute?.(block.writes.length * context.settings.checkTime);
   node.proposals.push(proposal);
-  for (const operation of block.writes) node.ledger.hear(operation);
+  for (const operation of block.writes) node.ledger.addFromPeer(operation);
   if (context.lies)
     for (const phase of ["prevote", "precommit"] as const) vote(node, phase, proposal, context);
 }
@@ -238,7 +246,7 @@ function onVote(
 ): void {
   const { [phase]: votes } = votersOf(node, round);
   if (votes.has(seen.by) && votes.get(seen.by) === proposal) return;
-  check(node, from, 1, context);
+  verifySignatures(node, from, 1, context);
   const of = proposal === null ? seen.of : phase === "prevote" ? proposal : proposal.commit;
   if (!isSigned(seen) || seen.of !== of || (proposal !== null && proposal.round !== round)) return;
   votes.set(seen.by, proposal);
@@ -247,16 +255,16 @@ function onVote(
   else node.precommits.add(seen);
 }
 
-function check(node: Replica, from: NodeId, signatures: number, context: Ctx): void {
+function verifySignatures(node: Replica, from: NodeId, signatures: number, context: Ctx): void {
   if (from === context.self) return;
-  sign(context, 0, signatures);
+  chargeSignatures(context, 0, signatures);
   node.counts.checked += signatures;
 }
 
 /** Resends this node's votes, and the digests of its proposals and pending transactions, if it has made no progress. */
 function gossip(node: Replica, context: Ctx): void {
   const { height, round, step, ledger, said } = node;
-  node.isWatching = false;
+  node.isTimerArmed = false;
   if (ledger.waiting.size === 0 && (step === "wait" || step === "new")) return;
   const now = `${height}/${round}/${step}`;
   const { gossipInterval, resendDelay } = context.settings;
@@ -269,17 +277,22 @@ function gossip(node: Replica, context: Ctx): void {
     context.send(context.self, again);
   }
   node.seen = now;
-  watch(node, context);
+  armProgressTimer(node, context);
 }
 
 /** Counts a stalled node's votes, and fetches any of its proposals and transactions that this node lacks. */
-function onAgain(node: Replica, { height, said, pending }: Again, from: NodeId, context: Ctx): void {
-  wake(node, context);
+function onRetransmission(
+  node: Replica,
+  { height, said, pending }: Retransmission,
+  from: NodeId,
+  context: Ctx,
+): void {
+  startIfIdle(node, context);
   if (height < node.height && !context.lies)
     context.send(from, { kind: "state", height: node.height, machine: node.ledger.machine.copy() });
   const proposals: Proposal[] = [];
   for (const message of said) {
-    if (message.kind === "vote" || from === context.self) onSaid(node, message, from, context);
+    if (message.kind === "vote" || from === context.self) onConsensusMessage(node, message, from, context);
     else if (height === node.height && !node.proposals.includes(message.proposal))
       proposals.push(message.proposal);
   }
@@ -287,7 +300,7 @@ function onAgain(node: Replica, { height, said, pending }: Again, from: NodeId, 
   if (operations.length + proposals.length > 0) context.send(from, { kind: "fetch", operations, proposals });
 }
 
-const greatest = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ height }) => height));
+const maxHeight = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.map(({ height }) => height));
 
 /**
  * Tendermint (CometBFT), a Byzantine fault-tolerant (BFT) consensus protocol that decides one block at a time
@@ -304,7 +317,7 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   leavesOut:
     "gossip over several hops, changes of the group, punishment, empty blocks, size of a copied state",
   parameters,
-  ...amongLiars,
+  ...bftDefaults,
   rules: tendermintRules,
   derive: (settings, { longestRtt, write }) => ({
     ...settings,
@@ -319,15 +332,15 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   request(node, operation, context) {
     if (!node.ledger.ask(operation, context)) return;
     context.broadcast({ kind: "transactions", operations: [operation] });
-    wake(node, context);
+    startIfIdle(node, context);
   },
   timers: {
     gossip,
     commit(node, context) {
       node.step = "new";
-      wake(node, context);
+      startIfIdle(node, context);
       const early = node.early.splice(0);
-      for (const [message, from] of early) onSaid(node, message, from, context);
+      for (const [message, from] of early) onConsensusMessage(node, message, from, context);
     },
     propose(node, context) {
       if (node.step !== "propose") return;
@@ -345,12 +358,12 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   },
   messages: {
     transactions(node, { operations }, _from, context) {
-      for (const operation of operations) node.ledger.hear(operation);
-      wake(node, context);
+      for (const operation of operations) node.ledger.addFromPeer(operation);
+      startIfIdle(node, context);
     },
-    propose: onSaid,
-    vote: onSaid,
-    again: onAgain,
+    propose: onConsensusMessage,
+    vote: onConsensusMessage,
+    again: onRetransmission,
     fetch(_node, { operations, proposals }, from, context) {
       if (operations.length > 0) context.send(from, { kind: "transactions", operations });
       for (const proposal of proposals) context.send(from, { kind: "propose", proposal });
@@ -372,8 +385,8 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   },
   moments: {
     blocksGoOn: (atFault) => {
-      const before = greatest(atFault);
-      return (nodes) => greatest(nodes) > before + 1;
+      const before = maxHeight(atFault);
+      return (nodes) => maxHeight(nodes) > before + 1;
     },
   },
   describe: ({ height, round, step, locked }) =>

@@ -5,13 +5,13 @@ import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { nextAwaited } from "../waiting-clients.ts";
 import {
   type Ctx,
+  IDS_PER_VISIT,
   type LockNode,
+  type MessageOf,
   MOST_RENEWALS,
   RENEWALS_PER_LEASE,
-  type Said,
-  STEPS,
   type Step,
-  trusted,
+  safeLeaseDuration,
   type Visit,
 } from "./state.ts";
 
@@ -19,10 +19,10 @@ import {
  * Returns the log operation ID for a step of a visit. A retry reuses the ID, so the step applies only once.
  */
 const idOf = ({ operation, renewals }: Visit, step: Step): number =>
-  operation.id * STEPS + STEP_NUMBERS[step] + (step === "renew" ? renewals : 0);
+  operation.id * IDS_PER_VISIT + STEP_NUMBERS[step] + (step === "renew" ? renewals : 0);
 const STEP_NUMBERS: Readonly<Record<Step, number>> = { enter: 0, leave: 1, look: 2, renew: 3 };
 
-function ask(node: LockNode, visit: Visit, step: Step, ctx: Ctx): void {
+function sendLockRequest(node: LockNode, visit: Visit, step: Step, ctx: Ctx): void {
   if (step === "renew") visit.renewals++;
   if (visit.asked !== null) node.calls.answered(visit.asked.id);
   const { owner, renewals, operation } = visit;
@@ -39,12 +39,12 @@ export function begin(node: LockNode, ctx: Ctx): void {
   const owner = operation.id * ctx.nodes + ctx.self;
   const leasedFrom = Number.NEGATIVE_INFINITY;
   node.visit = { operation, owner, phase: "waiting", token: 0, renewals: 0, asked: null, leasedFrom };
-  ask(node, node.visit, "enter", ctx);
+  sendLockRequest(node, node.visit, "enter", ctx);
   ctx.setTimer("renew", ctx.settings.lease / RENEWALS_PER_LEASE);
 }
 
 const isLeased = ({ leasedFrom }: Visit, ctx: Ctx): boolean =>
-  ctx.localTime() < leasedFrom + trusted(ctx.settings);
+  ctx.localTime() < leasedFrom + safeLeaseDuration(ctx.settings);
 
 /**
  * Handles the renewal timer. A holder renews its lease, and a waiter polls in case it missed the grant.
@@ -56,17 +56,22 @@ export function renew(node: LockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit === null || visit.phase === "done" || visit.renewals === MOST_RENEWALS) return;
   ctx.setTimer("renew", ctx.settings.lease / RENEWALS_PER_LEASE);
-  if (visit.asked === null) ask(node, visit, visit.phase === "waiting" ? "look" : "renew", ctx);
+  if (visit.asked === null) sendLockRequest(node, visit, visit.phase === "waiting" ? "look" : "renew", ctx);
 }
 
 /** Polls the lock after it changes hands. If a request is pending, its reply will show the change instead. */
-export function lockPassed(node: LockNode, { owner }: Said<"lockPassed">, _from: NodeId, ctx: Ctx): void {
+export function lockPassed(
+  node: LockNode,
+  { owner }: MessageOf<"lockPassed">,
+  _from: NodeId,
+  ctx: Ctx,
+): void {
   const { visit } = node;
   if (visit?.owner === owner && visit.phase === "waiting" && visit.asked === null)
-    ask(node, visit, "look", ctx);
+    sendLockRequest(node, visit, "look", ctx);
 }
 
-export function lockState(node: LockNode, m: Said<"lockState">, _from: NodeId, ctx: Ctx): void {
+export function lockState(node: LockNode, m: MessageOf<"lockState">, _from: NodeId, ctx: Ctx): void {
   const { visit } = node;
   if (visit === null || visit.owner !== m.owner) return;
   const { asked } = visit;
@@ -93,11 +98,11 @@ export function lockState(node: LockNode, m: Said<"lockState">, _from: NodeId, c
     visit.phase = "working";
     ctx.setWorkTimer?.("work", ctx.settings.hold);
   } else if (visit.renewals === MOST_RENEWALS) abandon(node, visit, ctx);
-  else if (visit.asked === null || visit.asked.step === "look") ask(node, visit, "renew", ctx);
+  else if (visit.asked === null || visit.asked.step === "look") sendLockRequest(node, visit, "renew", ctx);
 }
 
 /** Handles the end of the work. The client proceeds to its write only if its lease is still valid. */
-export function work(node: LockNode, ctx: Ctx): void {
+export function finishWork(node: LockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "working") return;
   if (isLeased(visit, ctx)) {
@@ -122,7 +127,7 @@ export function write(node: LockNode, ctx: Ctx): void {
   node.calls.ask(id, node.toResource, { kind: "use", id, key: operation.key, owner, token }, ctx);
 }
 
-export function used(node: LockNode, { id, accepted }: Said<"used">, _from: NodeId, ctx: Ctx): void {
+export function used(node: LockNode, { id, accepted }: MessageOf<"used">, _from: NodeId, ctx: Ctx): void {
   const { visit } = node;
   if (node.calls.answered(id) !== undefined && visit?.phase === "writing") end(node, visit, accepted, ctx);
 }
@@ -130,7 +135,7 @@ export function used(node: LockNode, { id, accepted }: Said<"used">, _from: Node
 function end(node: LockNode, visit: Visit, done: boolean, ctx: Ctx): void {
   const operation = node.operations.shift() as Operation;
   visit.phase = "done";
-  ask(node, visit, "leave", ctx);
+  sendLockRequest(node, visit, "leave", ctx);
   if (done) ctx.reply(operation, operation.id);
   else ctx.refuse(operation, null);
 }

@@ -34,8 +34,8 @@ import { LOGS, logOf } from "../../parts/logs.ts";
 import type { Part } from "../../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../../parts/with-parts.ts";
 import { lockDemand } from "../lock-use.ts";
-import { begin, lockPassed, lockState, renew, used, work, write } from "./lock-client.ts";
-import { askLock, expire, replied, turnedAway } from "./lock-server.ts";
+import { begin, finishWork, lockPassed, lockState, renew, used, write } from "./lock-client.ts";
+import { expire, handleLockRequest, replied, turnedAway } from "./lock-server.ts";
 import {
   type Ctx,
   check,
@@ -45,8 +45,8 @@ import {
   type LockNode,
   type LockRules,
   lockRules,
+  type MessageOf,
   parameters,
-  type Said,
 } from "./state.ts";
 
 type Fences = Map<number, number>;
@@ -72,7 +72,7 @@ function boot({ settings, nodes }: Ctx, disk: Fences | null, parts: readonly Par
 }
 
 /** Handles a write at the resource. Records the token, and detects a write that follows a later holder's. */
-function use(node: LockNode, { id, key, owner, token }: Said<"use">, from: number, ctx: Ctx): void {
+function use(node: LockNode, { id, key, owner, token }: MessageOf<"use">, from: number, ctx: Ctx): void {
   const greatest = node.fences.get(key) ?? 0;
   const accepted = ctx.rules.accepts(token, greatest, ctx.settings);
   const isLate = token < greatest;
@@ -125,11 +125,11 @@ const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
     node.operations.push(operation);
     begin(node, ctx);
   },
-  timers: { unanswered: (node, ctx) => node.calls.look(ctx), renew, work, write, expire },
+  timers: { unanswered: (node, ctx) => node.calls.look(ctx), renew, work: finishWork, write, expire },
   messages: {
     replied,
     turnedAway,
-    askLock,
+    askLock: handleLockRequest,
     lockState,
     lockPassed,
     use,

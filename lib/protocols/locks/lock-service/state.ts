@@ -76,24 +76,24 @@ export type Queue = {
   readonly renewals: number;
 };
 /** The renewal count used to expire a client that is still waiting for the lock. */
-export const WAITS = -1;
+export const STILL_WAITING = -1;
 
 type Change = readonly [state: Queue, answer: Queue];
 
-const answered = (state: Queue): Change => [state, state];
+const withResult = (state: Queue): Change => [state, state];
 const answerFrom = (state: Queue): Queue => state;
 
 export const joined = (state: Queue, owner: number): Change => {
   const { waiting, token, renewals } = state;
-  return answered({ waiting: waiting.length === 0 ? [owner] : [...waiting, owner], token, renewals });
+  return withResult({ waiting: waiting.length === 0 ? [owner] : [...waiting, owner], token, renewals });
 };
 
 /** Removes a client from the queue. If it held the lock, the next client gets the lock with a new token. */
 const without = (state: Queue, owner: number): Change => {
   const { waiting, token, renewals } = state;
-  if (waiting[0] === owner) return answered({ waiting: waiting.slice(1), token: token + 1, renewals: 0 });
+  if (waiting[0] === owner) return withResult({ waiting: waiting.slice(1), token: token + 1, renewals: 0 });
   const others = waiting.filter((other) => other !== owner);
-  return answered(others.length === waiting.length ? state : { waiting: others, token, renewals });
+  return withResult(others.length === waiting.length ? state : { waiting: others, token, renewals });
 };
 
 /**
@@ -111,17 +111,17 @@ export const lockQueue: SemanticsDefinition<Queue> = {
     renew: {
       answerFrom,
       apply: (state, owner: number, renewals: number) =>
-        answered(state.waiting[0] === owner ? { ...state, renewals } : state),
+        withResult(state.waiting[0] === owner ? { ...state, renewals } : state),
     },
     expire: {
       answerFrom,
       apply: (state, owner: number, renewals: number) =>
-        (state.waiting[0] === owner ? state.renewals : WAITS) === renewals
+        (state.waiting[0] === owner ? state.renewals : STILL_WAITING) === renewals
           ? without(state, owner)
-          : answered(state),
+          : withResult(state),
     },
     leave: { apply: without, answerFrom },
-    look: { reads: true, apply: answered },
+    look: { reads: true, apply: withResult },
   },
 };
 
@@ -158,7 +158,7 @@ export type LockMessage =
   | (OfLock & { readonly kind: "use"; readonly id: number; readonly token: number })
   | { readonly kind: "used"; readonly id: number; readonly accepted: boolean };
 
-export type Said<Kind extends LockMessage["kind"]> = Extract<LockMessage, { kind: Kind }>;
+export type MessageOf<Kind extends LockMessage["kind"]> = Extract<LockMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, LockMessage, LockRules>;
 
 /** One client operation: acquire the lock, work, write to the resource, and release the lock. */
@@ -175,7 +175,7 @@ export interface Visit {
 }
 
 /** A server's lease timers for one lock, covering the holder and all waiters. */
-export interface Watch {
+export interface LeaseTimers {
   /** The queue from the most recent log reply. */
   waiting: readonly number[];
   renewals: number;
@@ -197,7 +197,7 @@ export interface LockNode extends Holder {
   readonly operations: Operation[];
   visit: Visit | null;
   // Server state: lease timers by key.
-  readonly watched: Map<number, Watch>;
+  readonly watched: Map<number, LeaseTimers>;
   // Resource state, by key: the highest token seen, and the token of the most recent late write.
   readonly fences: Map<number, number>;
   readonly latecomers: Map<number, number>;
@@ -226,8 +226,8 @@ export const lockRules: LockRules = {
 };
 
 /** Log operation IDs reserved per visit. Half are for the client's steps, and half for expirations. */
-export const STEPS = 256;
-export const MOST_RENEWALS = (STEPS - 4) / 2;
+export const IDS_PER_VISIT = 256;
+export const MOST_RENEWALS = (IDS_PER_VISIT - 4) / 2;
 /** Number of renewals per lease duration. */
 export const RENEWALS_PER_LEASE = 3;
 
@@ -235,7 +235,7 @@ export const RENEWALS_PER_LEASE = 3;
  * Returns how long a holder may trust its lease by its own clock, which may run slow while the server's runs
  * fast (Gray & Cheriton, SOSP 1989, §2).
  */
-export const trusted = ({ lease, drift }: Settings): number => (lease * (1 - drift)) / (1 + drift);
+export const safeLeaseDuration = ({ lease, drift }: Settings): number => (lease * (1 - drift)) / (1 + drift);
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {
   const replicas = settings.replicas || (facts.nodes < 4 ? 1 : 3);

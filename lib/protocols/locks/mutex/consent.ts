@@ -2,7 +2,7 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { post, postAll } from "./letters.ts";
 import { quorumOf } from "./quorums.ts";
-import { type Algorithm, type Ctx, enter, type Letter, type MutexNode, type Request } from "./state.ts";
+import { type Algorithm, type Ctx, enter, type MutexMessage, type MutexNode, type Request } from "./state.ts";
 
 /** Removes and returns the earliest queued request, or undefined if the queue is empty. */
 function takeFirst({ requests }: MutexNode, { rules }: Ctx): Request | undefined {
@@ -18,12 +18,12 @@ function newStamp(node: MutexNode): void {
   node.grants.clear();
 }
 
-function hear(node: MutexNode, { stamp }: Letter): void {
+function updateClock(node: MutexNode, { stamp }: MutexMessage): void {
   if (stamp > node.clock) node.clock = stamp;
 }
 
 /** Records a grant for the current request. Ignores grants for earlier requests. */
-function count(node: MutexNode, { stamp }: Letter, from: NodeId): void {
+function recordGrant(node: MutexNode, { stamp }: MutexMessage, from: NodeId): void {
   if (node.phase === "waiting" && stamp === node.stamp) node.grants.add(from);
 }
 
@@ -80,12 +80,12 @@ export const lamport: Algorithm = {
   },
   on: {
     request(node, letter, from, ctx) {
-      hear(node, letter);
+      updateClock(node, letter);
       node.requests.push({ node: from, stamp: letter.stamp });
       post(node, from, "grant", letter.stamp, ctx);
     },
     grant(node, letter, from, ctx) {
-      count(node, letter, from);
+      recordGrant(node, letter, from);
       enterIfFirst(node, ctx);
     },
     release(node, _letter, from, ctx) {
@@ -116,13 +116,13 @@ export const ricartAgrawala: Algorithm = {
   },
   on: {
     request(node, letter, from, ctx) {
-      hear(node, letter);
+      updateClock(node, letter);
       const request = { node: from, stamp: letter.stamp };
       if (ctx.rules.mustDefer(node, request, ctx.rules)) node.requests.push(request);
       else post(node, from, "grant", letter.stamp, ctx);
     },
     grant(node, letter, from, ctx) {
-      count(node, letter, from);
+      recordGrant(node, letter, from);
       enterIfAllAgree(node, ctx);
     },
   },
@@ -143,7 +143,7 @@ function grantFirst(node: MutexNode, ctx: Ctx): void {
 /**
  * Sends `failed` once to a queued requester, so that it can give up its grants (Sanders, TOCS 5(3), 1987).
  */
-function tellToWait(node: MutexNode, request: Request, ctx: Ctx): void {
+function sendFailed(node: MutexNode, request: Request, ctx: Ctx): void {
   if (node.told.has(request.node)) return;
   node.told.add(request.node);
   post(node, request.node, "failed", request.stamp, ctx);
@@ -172,7 +172,7 @@ export const maekawa: Algorithm = {
   },
   on: {
     request(node, letter, from, ctx) {
-      hear(node, letter);
+      updateClock(node, letter);
       const { rules } = ctx;
       const request = { node: from, stamp: letter.stamp };
       const { requests, granted } = node;
@@ -184,13 +184,13 @@ export const maekawa: Algorithm = {
       const isFirst =
         rules.comesBefore(request, granted) &&
         requests.every((other) => other === request || rules.comesBefore(request, other));
-      for (const other of isFirst ? requests.slice(0, -1) : [request]) tellToWait(node, other, ctx);
+      for (const other of isFirst ? requests.slice(0, -1) : [request]) sendFailed(node, other, ctx);
       if (!isFirst || node.inquired) return;
       node.inquired = true;
       post(node, granted.node, "inquire", granted.stamp, ctx);
     },
     grant(node, letter, from, ctx) {
-      count(node, letter, from);
+      recordGrant(node, letter, from);
       node.failedBy.delete(from);
       if (node.grants.size === quorumOf(node.self, ctx.nodes).length) enter(node, ctx);
     },

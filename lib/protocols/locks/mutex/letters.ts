@@ -1,19 +1,19 @@
 /** Reliable FIFO messaging for mutual exclusion. Lost messages are resent when a node has waited too long. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isBusy, isDue } from "../../consensus/patience.ts";
-import { forget, linkTo } from "../ordered-links.ts";
-import type { Algorithm, Ctx, Letter, MutexNode, Token } from "./state.ts";
+import { dropAcknowledged, linkTo } from "../ordered-links.ts";
+import type { Algorithm, Ctx, MutexMessage, MutexNode, Token } from "./state.ts";
 
 /**
  * Messages received before an explicit acknowledgment is sent, if there is no reverse traffic to carry it.
  */
-const TELL_AFTER = 1024;
+const ACK_INTERVAL = 1024;
 
 /** Sends an algorithm's message reliably. A message to the node itself is free and is never lost. */
 export function post(
   node: MutexNode,
   to: NodeId,
-  kind: Letter["kind"],
+  kind: MutexMessage["kind"],
   stamp: number,
   ctx: Ctx,
   token: Token | null = null,
@@ -23,43 +23,55 @@ export function post(
     return;
   }
   const link = linkTo(node.links, to);
-  const letter: Letter = { kind, number: link.sent++, taken: link.taken, stamp, token };
-  link.told = link.taken;
+  const letter: MutexMessage = { kind, number: link.sent++, taken: link.taken, stamp, token };
+  link.lastAck = link.taken;
   link.kept.push(letter);
   node.letters++;
   ctx.send(to, letter);
 }
 
 /** Sends a message reliably to all other nodes. */
-export function postAll(node: MutexNode, kind: Letter["kind"], stamp: number, ctx: Ctx): void {
+export function postAll(node: MutexNode, kind: MutexMessage["kind"], stamp: number, ctx: Ctx): void {
   for (let to = 0; to < ctx.nodes; to++) if (to !== node.self) post(node, to, kind, stamp, ctx);
 }
 
 /** Delivers a message in FIFO order, followed by any buffered messages that it unblocks. */
-export function take(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx, algorithm: Algorithm): void {
+export function deliver(
+  node: MutexNode,
+  letter: MutexMessage,
+  from: NodeId,
+  ctx: Ctx,
+  algorithm: Algorithm,
+): void {
   if (from === node.self) {
     algorithm.on[letter.kind]?.(node, letter, from, ctx);
     return;
   }
   const link = linkTo(node.links, from);
-  forget(link, letter.taken);
+  dropAcknowledged(link, letter.taken);
   if (letter.number < link.taken) return; // Duplicate.
   if (!ctx.rules.isInOrder(letter.number - link.taken)) {
     link.early.set(letter.number, letter);
     return;
   }
-  for (let next: Letter | undefined = letter; next !== undefined; next = link.early.get(link.taken)) {
+  for (let next: MutexMessage | undefined = letter; next !== undefined; next = link.early.get(link.taken)) {
     if (link.early.size > 0) link.early.delete(next.number);
     link.taken++;
     algorithm.on[next.kind]?.(node, next, from, ctx);
   }
-  if (link.taken - link.told >= TELL_AFTER) tell(node, from, "taken", ctx);
+  if (link.taken - link.lastAck >= ACK_INTERVAL) sendLinkStatus(node, from, "taken", ctx);
 }
 
 /** Sends a link's sequence numbers to the other end, as an acknowledgment or a retransmission request. */
-function tell({ links }: MutexNode, to: NodeId, kind: "missing" | "taken", ctx: Ctx, alarm = 0): void {
+function sendLinkStatus(
+  { links }: MutexNode,
+  to: NodeId,
+  kind: "missing" | "taken",
+  ctx: Ctx,
+  alarm = 0,
+): void {
   const link = linkTo(links, to);
-  link.told = link.taken;
+  link.lastAck = link.taken;
   ctx.send(to, { kind, number: link.sent, taken: link.taken, stamp: alarm, token: null });
 }
 
@@ -67,28 +79,29 @@ function tell({ links }: MutexNode, to: NodeId, kind: "missing" | "taken", ctx: 
  * Floods an alarm, which requests retransmission on every link, because the lost message could be between any
  * two nodes. Each node forwards an alarm once. The alarm ID modulo the node count is its originator.
  */
-function spread(node: MutexNode, alarm: number, ctx: Ctx): void {
+function floodAlarm(node: MutexNode, alarm: number, ctx: Ctx): void {
   const raisedBy = alarm % ctx.nodes;
   if ((node.heard.get(raisedBy) ?? -1) >= alarm) return;
   node.heard.set(raisedBy, alarm);
-  for (let to = 0; to < ctx.nodes; to++) if (to !== node.self) tell(node, to, "missing", ctx, alarm);
+  for (let to = 0; to < ctx.nodes; to++)
+    if (to !== node.self) sendLinkStatus(node, to, "missing", ctx, alarm);
 }
 
 /** Handles an alarm: resends the unacknowledged messages to its sender, and forwards the alarm. */
-export function missing(node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx): void {
+export function missing(node: MutexNode, letter: MutexMessage, from: NodeId, ctx: Ctx): void {
   const { kept } = linkTo(node.links, from);
-  forget(linkTo(node.links, from), letter.taken);
+  dropAcknowledged(linkTo(node.links, from), letter.taken);
   for (const lost of kept) ctx.send(from, lost);
-  spread(node, letter.stamp, ctx);
+  floodAlarm(node, letter.stamp, ctx);
 }
 
 /** Raises an alarm, with backoff, if this node has been waiting too long to enter. */
-export function look(node: MutexNode, ctx: Ctx): void {
+export function checkTimeout(node: MutexNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
   if (node.phase !== "waiting") return;
   ctx.setTimer("look", patience);
-  if (isBusy(ctx.backlog(), patience) || !isDue(++node.looks, 1)) return;
+  if (isBusy(ctx.backlog(), patience) || !isDue(++node.checks, 1)) return;
   node.alarms++;
   node.token ??= ctx.rules.replaceToken(ctx.nodes);
-  spread(node, node.alarms * ctx.nodes + node.self, ctx);
+  floodAlarm(node, node.alarms * ctx.nodes + node.self, ctx);
 }

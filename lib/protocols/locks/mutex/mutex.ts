@@ -17,15 +17,15 @@ import { counted } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { overdue } from "../../overdue.ts";
 import { lockDemand } from "../lock-use.ts";
-import { forget, linkTo } from "../ordered-links.ts";
+import { dropAcknowledged, linkTo } from "../ordered-links.ts";
 import { nextAwaited } from "../waiting-clients.ts";
 import { central, lamport, maekawa, ricartAgrawala } from "./consent.ts";
-import { look, missing, take } from "./letters.ts";
+import { checkTimeout, deliver, missing } from "./letters.ts";
 import {
   type Algorithm,
   type Ctx,
   derive,
-  type Letter,
+  type MutexMessage,
   type MutexNode,
   type MutexRules,
   mutexRules,
@@ -44,7 +44,7 @@ const algorithms: Readonly<Record<Settings["algorithm"], Algorithm>> = {
   "token-ring": tokenRing,
 };
 
-const withToken: readonly Settings["algorithm"][] = ["suzuki-kasami", "raymond", "token-ring"];
+const TOKEN_ALGORITHMS: readonly Settings["algorithm"][] = ["suzuki-kasami", "raymond", "token-ring"];
 
 function boot(ctx: Ctx): MutexNode {
   const { self, settings } = ctx;
@@ -64,11 +64,14 @@ function boot(ctx: Ctx): MutexNode {
     inquiredBy: new Set(),
     told: new Set(),
     inquired: false,
-    token: self === 0 && withToken.includes(settings.algorithm) ? { granted: perNode(), waiting: [] } : null,
+    token:
+      self === 0 && TOKEN_ALGORITHMS.includes(settings.algorithm)
+        ? { granted: perNode(), waiting: [] }
+        : null,
     asked: perNode(),
     towards: parentOf(self, settings.branches),
     hasAsked: false,
-    looks: 0,
+    checks: 0,
     alarms: 0,
     heard: new Map(),
     revision: 0,
@@ -88,7 +91,7 @@ function begin(node: MutexNode, ctx: Ctx): void {
   if (node.phase !== "outside" || nextAwaited(node.operations, ctx) === undefined) return;
   node.phase = "waiting";
   node.since = ctx.localTime();
-  node.looks = 0;
+  node.checks = 0;
   algorithms[ctx.settings.algorithm].ask(node, ctx);
   if (node.phase === "waiting") ctx.setTimer("look", ctx.settings.patience);
 }
@@ -103,8 +106,8 @@ function leave(node: MutexNode, ctx: Ctx): void {
   begin(node, ctx);
 }
 
-const arrived = (node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx): void =>
-  take(node, letter, from, ctx, algorithms[ctx.settings.algorithm]);
+const onMessage = (node: MutexNode, letter: MutexMessage, from: NodeId, ctx: Ctx): void =>
+  deliver(node, letter, from, ctx, algorithms[ctx.settings.algorithm]);
 
 const isInside = ({ phase }: MutexNode): boolean => phase === "inside";
 
@@ -114,7 +117,7 @@ const isInside = ({ phase }: MutexNode): boolean => phase === "inside";
  *
  * @example mutex({ network: network.lan({ nodes: 13, rtt: ms(1) }), algorithm: "maekawa" }).settings.hold; // => 0.01
  */
-export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, MutexRules> = {
+export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object, MutexRules> = {
   name: "mutex",
   title: "Mutual exclusion: seven algorithms",
   source:
@@ -138,17 +141,17 @@ export const mutex: Protocol<typeof parameters, MutexNode, Letter, object, Mutex
     node.operations.push(operation);
     begin(node, ctx);
   },
-  timers: { leave, look },
+  timers: { leave, look: checkTimeout },
   messages: {
-    request: arrived,
-    grant: arrived,
-    release: arrived,
-    token: arrived,
-    inquire: arrived,
-    relinquish: arrived,
-    failed: arrived,
+    request: onMessage,
+    grant: onMessage,
+    release: onMessage,
+    token: onMessage,
+    inquire: onMessage,
+    relinquish: onMessage,
+    failed: onMessage,
     missing,
-    taken: (node, letter, from) => forget(linkTo(node.links, from), letter.taken),
+    taken: (node, letter, from) => dropAcknowledged(linkTo(node.links, from), letter.taken),
   },
   // A Suzuki-Kasami token carries 8 bytes for each node that it has been granted to, and 8 for each waiter.
   bytes: ({ token }, { headerBytes }) =>

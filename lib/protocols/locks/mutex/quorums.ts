@@ -12,26 +12,26 @@ import type { NodeId } from "../../../simulation/protocol.ts";
  * Largest node count for which a minimal difference cover is searched for. Beyond it, quorums have about 2√N
  * members.
  */
-const SEARCHED = 31;
+const MAX_SEARCHED_NODES = 31;
 
 /** Returns whether `set` is a difference cover, which makes any two quorums intersect. */
-function meets(set: readonly number[], nodes: number): boolean {
+function isDifferenceCover(set: readonly number[], nodes: number): boolean {
   const differences = new Set(set.flatMap((a) => set.map((b) => (a - b + nodes) % nodes)));
   return differences.size === nodes;
 }
 
 /** Extends `prefix` to a difference cover with `size` members. Returns null if that is impossible. */
-function complete(begun: number[], size: number, nodes: number): number[] | null {
-  if (begun.length === size) return meets(begun, nodes) ? begun : null;
-  for (let next = begun[begun.length - 1] + 1; next < nodes; next++) {
-    const found = complete([...begun, next], size, nodes);
+function extendCover(prefix: number[], size: number, nodes: number): number[] | null {
+  if (prefix.length === size) return isDifferenceCover(prefix, nodes) ? prefix : null;
+  for (let next = prefix[prefix.length - 1] + 1; next < nodes; next++) {
+    const found = extendCover([...prefix, next], size, nodes);
     if (found !== null) return found;
   }
   return null;
 }
 
 /** Returns a difference cover of about 2√N members: the numbers below √N and the multiples of √N. */
-function wide(nodes: number): number[] {
+function gridCover(nodes: number): number[] {
   const step = Math.ceil(Math.sqrt(nodes));
   const set = new Set(Array.from({ length: step }, (_, i) => i));
   for (let multiple = step; multiple < nodes; multiple += step) set.add(multiple);
@@ -39,25 +39,25 @@ function wide(nodes: number): number[] {
 }
 
 function differenceSet(nodes: number): number[] {
-  if (nodes > SEARCHED) return wide(nodes);
+  if (nodes > MAX_SEARCHED_NODES) return gridCover(nodes);
   if (nodes <= 2) return Array.from({ length: nodes }, (_, i) => i);
   // A set of size K has at most K(K − 1) + 1 distinct differences, so start at the first K that reaches N.
   for (let size = Math.ceil((1 + Math.sqrt(4 * nodes - 3)) / 2); ; size++) {
-    const found = complete([0, 1], size, nodes);
+    const found = extendCover([0, 1], size, nodes);
     if (found !== null) return found;
   }
 }
 
 /** Cache of all nodes' quorums, by node count. */
-const known = new Map<number, readonly (readonly NodeId[])[]>();
+const quorumCache = new Map<number, readonly (readonly NodeId[])[]>();
 
 /** Returns a node's quorum, which includes the node itself. */
 export function quorumOf(node: NodeId, nodes: number): readonly NodeId[] {
-  let quorums = known.get(nodes);
+  let quorums = quorumCache.get(nodes);
   if (quorums === undefined) {
     const set = differenceSet(nodes);
     quorums = Array.from({ length: nodes }, (_, i) => set.map((d) => (i + d) % nodes));
-    known.set(nodes, quorums);
+    quorumCache.set(nodes, quorums);
   }
   return quorums[node];
 }

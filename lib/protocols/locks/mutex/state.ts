@@ -61,7 +61,7 @@ type Kind =
   | "taken";
 
 /** A message. All kinds have the same fields, which keeps this hot path fast. */
-export type Letter = {
+export type MutexMessage = {
   [K in Kind]: Numbered & { readonly kind: K; readonly stamp: number; readonly token: Token | null };
 }[Kind];
 
@@ -75,7 +75,7 @@ export type Phase = "outside" | "waiting" | "inside";
 
 export interface MutexNode {
   readonly self: NodeId;
-  readonly links: Map<NodeId, Link<Letter>>;
+  readonly links: Map<NodeId, Link<MutexMessage>>;
   /** Queued client operations. The node's current request is for the first one. */
   readonly operations: Operation[];
   phase: Phase;
@@ -103,7 +103,7 @@ export interface MutexNode {
   towards: NodeId;
   hasAsked: boolean;
   // Loss detection: timeout checks during the current wait, and alarms raised in total.
-  looks: number;
+  checks: number;
   alarms: number;
   /** The latest alarm seen from each originator. */
   readonly heard: Map<NodeId, number>;
@@ -117,7 +117,7 @@ export interface MutexNode {
   secondsInside: number;
 }
 
-export type Ctx = Context<Settings, Letter, MutexRules>;
+export type Ctx = Context<Settings, MutexMessage, MutexRules>;
 
 /** The decisions that mutual exclusion depends on. Mutants override them one at a time. */
 export interface MutexRules {
@@ -162,7 +162,9 @@ export interface Algorithm {
   ask(node: MutexNode, ctx: Ctx): void;
   /** Called after the node leaves the critical section. */
   leave(node: MutexNode, ctx: Ctx): void;
-  readonly on: { readonly [K in Kind]?: (node: MutexNode, letter: Letter, from: NodeId, ctx: Ctx) => void };
+  readonly on: {
+    readonly [K in Kind]?: (node: MutexNode, letter: MutexMessage, from: NodeId, ctx: Ctx) => void;
+  };
 }
 
 /** Enters the critical section and schedules the exit. A process pause delays the exit. */

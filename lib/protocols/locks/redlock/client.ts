@@ -1,10 +1,10 @@
 /** A Redlock client. It locks a majority of the masters and then does a read-modify-write on the resource. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { nextAwaited } from "../waiting-clients.ts";
-import type { Ctx, RedlockNode, Said, Visit } from "./state.ts";
+import type { Ctx, MessageOf, RedlockNode, Visit } from "./state.ts";
 
 /** Exclusive upper bound on the random value that identifies a lock attempt. */
-const VALUES = 2 ** 52;
+const VALUE_RANGE = 2 ** 52;
 
 /** Starts the next queued visit, unless one is in progress. */
 export function begin(node: RedlockNode, ctx: Ctx): void {
@@ -22,17 +22,17 @@ export function begin(node: RedlockNode, ctx: Ctx): void {
     grants: new Set(),
     refusals: new Set(),
   };
-  tryAgain(node, node.visit, ctx);
+  startAttempt(node, node.visit, ctx);
 }
 
 const toMasters = (kind: "acquire" | "release", { value, operation: { key } }: Visit, ctx: Ctx): void => {
   for (let master = 0; master < ctx.settings.masters; master++) ctx.send(master, { kind, key, value });
 };
 
-function tryAgain(node: RedlockNode, visit: Visit, ctx: Ctx): void {
+function startAttempt(node: RedlockNode, visit: Visit, ctx: Ctx): void {
   node.tries++;
   visit.phase = "asking";
-  visit.value = Math.floor(ctx.random.uniform() * VALUES);
+  visit.value = Math.floor(ctx.random.uniform() * VALUE_RANGE);
   visit.askedAt = ctx.localTime();
   visit.grants.clear();
   visit.refusals.clear();
@@ -43,7 +43,7 @@ function tryAgain(node: RedlockNode, visit: Visit, ctx: Ctx): void {
 /**
  * Releases a failed attempt's locks, and retries after a random delay so that clients do not collide again.
  */
-function rest(visit: Visit, ctx: Ctx): void {
+function backOff(visit: Visit, ctx: Ctx): void {
   visit.phase = "resting";
   toMasters("release", visit, ctx);
   ctx.setTimer("attempt", 2 * ctx.settings.retryDelay * ctx.random.uniform());
@@ -52,25 +52,25 @@ function rest(visit: Visit, ctx: Ctx): void {
 /** Handles the end of an attempt's timeout or of the backoff between attempts. */
 export function attempt(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
-  if (visit?.phase === "asking") rest(visit, ctx);
+  if (visit?.phase === "asking") backOff(visit, ctx);
   else if (visit?.phase === "resting") {
     if (ctx.isAwaited?.(visit.operation) === false) end(node, visit, false, ctx);
-    else tryAgain(node, visit, ctx);
+    else startAttempt(node, visit, ctx);
   }
 }
 
-export function acquired(node: RedlockNode, m: Said<"acquired">, from: NodeId, ctx: Ctx): void {
+export function acquired(node: RedlockNode, m: MessageOf<"acquired">, from: NodeId, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "asking" || visit.value !== m.value) return;
   const { settings, rules } = ctx;
   const needed = rules.quorum(settings.masters);
   (m.isGranted ? visit.grants : visit.refusals).add(from);
-  if (visit.refusals.size > settings.masters - needed) rest(visit, ctx);
+  if (visit.refusals.size > settings.masters - needed) backOff(visit, ctx);
   if (visit.grants.size < needed || visit.phase !== "asking") return;
   const now = ctx.localTime();
   visit.validUntil = now + rules.validity(now - visit.askedAt, settings);
   if (visit.validUntil <= now) {
-    rest(visit, ctx);
+    backOff(visit, ctx);
     return;
   }
   visit.phase = "reading";
@@ -78,7 +78,7 @@ export function acquired(node: RedlockNode, m: Said<"acquired">, from: NodeId, c
   node.calls.ask(id, node.toResource, { kind: "read", id, key, value: visit.value }, ctx);
 }
 
-export function seen(node: RedlockNode, { id, last }: Said<"seen">, _from: NodeId, ctx: Ctx): void {
+export function seen(node: RedlockNode, { id, last }: MessageOf<"seen">, _from: NodeId, ctx: Ctx): void {
   const { visit } = node;
   if (node.calls.answered(id) === undefined || visit?.phase !== "reading") return;
   visit.last = last;
@@ -87,7 +87,7 @@ export function seen(node: RedlockNode, { id, last }: Said<"seen">, _from: NodeI
 }
 
 /** Handles the end of the work. The client proceeds to its write only if its lock is still valid. */
-export function work(node: RedlockNode, ctx: Ctx): void {
+export function finishWork(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase !== "working") return;
   if (ctx.localTime() < visit.validUntil) {
@@ -108,7 +108,7 @@ export function write(node: RedlockNode, ctx: Ctx): void {
   node.calls.ask(id, node.toResource, { kind: "use", id, key: operation.key, value, last }, ctx);
 }
 
-export function used(node: RedlockNode, { id, accepted }: Said<"used">, _from: NodeId, ctx: Ctx): void {
+export function used(node: RedlockNode, { id, accepted }: MessageOf<"used">, _from: NodeId, ctx: Ctx): void {
   const { visit } = node;
   if (node.calls.answered(id) !== undefined && visit?.phase === "writing") end(node, visit, accepted, ctx);
 }

@@ -25,18 +25,18 @@ import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { lockMeasures } from "../../measure-shapes.ts";
 import { Calls, Group } from "../../parts/calls.ts";
 import { lockDemand } from "../lock-use.ts";
-import { acquired, attempt, begin, seen, used, work, write } from "./client.ts";
+import { acquired, attempt, begin, finishWork, seen, used, write } from "./client.ts";
 import {
   type Ctx,
   check,
   derive,
-  NOBODY,
+  type MessageOf,
   parameters,
   type RedlockMessage,
   type RedlockNode,
   type RedlockRules,
   redlockRules,
-  type Said,
+  UNWRITTEN,
   type Write,
 } from "./state.ts";
 
@@ -64,7 +64,7 @@ function boot(ctx: Ctx, disk: Writes | null): RedlockNode {
 }
 
 /** Implements `SET key value NX PX ttl`. */
-function acquire(node: RedlockNode, { key, value }: Said<"acquire">, from: NodeId, ctx: Ctx): void {
+function acquire(node: RedlockNode, { key, value }: MessageOf<"acquire">, from: NodeId, ctx: Ctx): void {
   if (ctx.localTime() < node.servesFrom) return;
   const now = ctx.rules.clock(ctx);
   const lock = node.locks.get(key);
@@ -73,18 +73,18 @@ function acquire(node: RedlockNode, { key, value }: Said<"acquire">, from: NodeI
   ctx.send(from, { kind: "acquired", key, value, isGranted });
 }
 
-function release(node: RedlockNode, { key, value }: Said<"release">, _from: NodeId, ctx: Ctx): void {
+function release(node: RedlockNode, { key, value }: MessageOf<"release">, _from: NodeId, ctx: Ctx): void {
   const lock = node.locks.get(key);
   if (lock !== undefined && ctx.rules.mayRelease(lock, value)) node.locks.delete(key);
 }
 
-function read(node: RedlockNode, { id, key }: Said<"read">, from: NodeId, ctx: Ctx): void {
-  ctx.send(from, { kind: "seen", id, last: node.writes.get(key) ?? NOBODY });
+function read(node: RedlockNode, { id, key }: MessageOf<"read">, from: NodeId, ctx: Ctx): void {
+  ctx.send(from, { kind: "seen", id, last: node.writes.get(key) ?? UNWRITTEN });
 }
 
 /** Handles a write at the resource. A retry of the most recent write does not count as late. */
-function use(node: RedlockNode, { id, key, value, last }: Said<"use">, from: NodeId, ctx: Ctx): void {
-  const now = node.writes.get(key) ?? NOBODY;
+function use(node: RedlockNode, { id, key, value, last }: MessageOf<"use">, from: NodeId, ctx: Ctx): void {
+  const now = node.writes.get(key) ?? UNWRITTEN;
   const isLate = now !== last && now !== value;
   const accepted = ctx.rules.accepts(isLate, ctx.settings);
   if (accepted) {
@@ -141,7 +141,7 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
     node.operations.push(operation);
     begin(node, ctx);
   },
-  timers: { unanswered: (node, ctx) => node.calls.look(ctx), attempt, work, write },
+  timers: { unanswered: (node, ctx) => node.calls.look(ctx), attempt, work: finishWork, write },
   messages: { acquire, acquired, release, read, seen, use, used },
   bytes: (_message, { headerBytes }) => headerBytes,
   recordBytes: (_record, { headerBytes }) => headerBytes,

@@ -74,7 +74,7 @@ export type RedlockMessage =
   | (OfLock & { readonly kind: "use"; readonly id: number; readonly last: number })
   | { readonly kind: "used"; readonly id: number; readonly accepted: boolean };
 
-export type Said<Kind extends RedlockMessage["kind"]> = Extract<RedlockMessage, { kind: Kind }>;
+export type MessageOf<Kind extends RedlockMessage["kind"]> = Extract<RedlockMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, RedlockMessage, RedlockRules>;
 
 /** One client operation: acquire the lock, read, work, write, and release the lock. */
@@ -104,7 +104,7 @@ export interface Write {
 }
 
 /** Placeholder value for a key that has never been written. */
-export const NOBODY = -1;
+export const UNWRITTEN = -1;
 
 export interface RedlockNode {
   readonly calls: Calls<RedlockMessage>;
@@ -147,21 +147,21 @@ export interface RedlockRules {
 }
 
 /** Safety margin for the precision of Redis key expiry, in seconds. */
-const PRECISION = 0.002;
+const EXPIRY_MARGIN = 0.002;
 
 export const redlockRules: RedlockRules = {
   quorum: (masters) => Math.floor(masters / 2) + 1,
-  validity: (elapsed, { ttl, clockDrift }) => ttl - elapsed - clockDrift * ttl - PRECISION,
+  validity: (elapsed, { ttl, clockDrift }) => ttl - elapsed - clockDrift * ttl - EXPIRY_MARGIN,
   restartDelay: ({ ttl }) => ttl,
   clock: (ctx) => ctx.localTime(),
   mayRelease: (lock, value) => lock.value === value,
   accepts: (isLate, { fencing }) => !isLate || fencing !== "on",
 };
 
-const MOST_MASTERS = 5;
+const DEFAULT_MASTERS = 5;
 
 export function derive(settings: Settings, { nodes, longestRtt, write }: SystemFacts): Settings {
-  const most = Math.min(MOST_MASTERS, nodes - 1);
+  const most = Math.min(DEFAULT_MASTERS, nodes - 1);
   return {
     ...settings,
     masters: settings.masters || most - ((most + 1) % 2),

@@ -8,30 +8,39 @@
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSettled, settle } from "./outcome.ts";
-import { type Ballot, type CommitNode, type Count, type Ctx, type Said, type Vote, write } from "./state.ts";
+import {
+  type Ballot,
+  type BallotTally,
+  type CommitNode,
+  type Ctx,
+  type MessageOf,
+  type Vote,
+  write,
+} from "./state.ts";
 
-const NONE: Ballot = { promised: 0, accepted: 0, outcome: null, votes: new Map() };
+const EMPTY_BALLOT: Ballot = { promised: 0, accepted: 0, outcome: null, votes: new Map() };
 
-const ballotOf = ({ log }: CommitNode, transaction: number): Ballot => log.ballots.get(transaction) ?? NONE;
+const ballotOf = ({ log }: CommitNode, transaction: number): Ballot =>
+  log.ballots.get(transaction) ?? EMPTY_BALLOT;
 
 /** Handles a prepared participant's request to commit. This acceptor becomes the transaction's leader. */
-export function beginBallot(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx): void {
+export function beginBallot(node: CommitNode, m: MessageOf<"begin">, from: NodeId, ctx: Ctx): void {
   const { transaction, operation } = m;
   if (!node.seen.addNew(transaction)) return;
   node.leads = true;
   for (let to = 0; to < ctx.settings.participants; to++)
     if (to !== from) ctx.send(to, { kind: "prepare", transaction, operation, leader: ctx.self });
-  takeVote(node, transaction, from, "yes", ctx.self, ctx);
+  recordVote(node, transaction, from, "yes", ctx.self, ctx);
 }
 
 /** Returns the node's shared ballot 0 state for transactions in which every participant voted yes. */
 function allYesOf(node: CommitNode, votes: Ballot["votes"]): Ballot {
-  node.allYes ??= { ...NONE, votes };
+  node.allYes ??= { ...EMPTY_BALLOT, votes };
   return node.allYes;
 }
 
 /** Records one participant's vote (phase 2a of ballot 0). Accepts the votes once all have arrived. */
-export function takeVote(
+export function recordVote(
   node: CommitNode,
   transaction: number,
   participant: NodeId,
@@ -42,7 +51,7 @@ export function takeVote(
   const { variant, participants } = ctx.settings;
   let ballot = node.log.ballots.get(transaction);
   if (ballot === undefined) {
-    ballot = { ...NONE, votes: new Map() };
+    ballot = { ...EMPTY_BALLOT, votes: new Map() };
     node.log.ballots.set(transaction, ballot);
   }
   const { votes } = ballot;
@@ -62,15 +71,18 @@ export function takeVote(
 }
 
 /** Shared empty collections for ballot 0, which has no phase 1 and no inquirers. */
-const [NO_PROMISES, NOBODY]: [Count["promises"], Count["askers"]] = [new Map(), new Set()];
+const [NO_PROMISES, NO_INQUIRERS]: [BallotTally["promises"], BallotTally["inquirers"]] = [
+  new Map(),
+  new Set(),
+];
 
-export function phase2b(node: CommitNode, m: Said<"phase2b">, from: NodeId, ctx: Ctx): void {
+export function phase2b(node: CommitNode, m: MessageOf<"phase2b">, from: NodeId, ctx: Ctx): void {
   const { transaction, ballot, commits } = m;
   let count = node.counts.get(transaction);
   if (count === undefined) {
     // The ballot predates a crash, or the outcome is already known.
     if (ballot > 0 || node.outcomes.has(transaction)) return;
-    count = { ballot: 0, promises: NO_PROMISES, accepted: new Set(), askers: NOBODY };
+    count = { ballot: 0, promises: NO_PROMISES, accepted: new Set(), inquirers: NO_INQUIRERS };
     node.counts.set(transaction, count);
   }
   if (count.ballot !== ballot) return;
@@ -89,21 +101,21 @@ export function phase2b(node: CommitNode, m: Said<"phase2b">, from: NodeId, ctx:
 }
 
 /** Handles an inquiry from an in-doubt participant. Sends the outcome if known, or else starts a ballot. */
-export function lead(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
+export function resolveInquiry(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
   const outcome = node.outcomes.get(transaction);
   if (outcome !== undefined) {
     ctx.send(from, { kind: "decision", transaction, commits: outcome });
     return;
   }
   const running = node.counts.get(transaction);
-  if (running !== undefined && running.ballot > 0 && !running.askers.has(from)) {
-    running.askers.add(from);
+  if (running !== undefined && running.ballot > 0 && !running.inquirers.has(from)) {
+    running.inquirers.add(from);
     return;
   }
   const { members } = node.coordinators;
   const { promised } = ballotOf(node, transaction);
   const ballot = (Math.floor(promised / members.length) + 1) * members.length + members.indexOf(ctx.self);
-  const count: Count = { ballot, promises: new Map(), accepted: new Set(), askers: new Set([from]) };
+  const count: BallotTally = { ballot, promises: new Map(), accepted: new Set(), inquirers: new Set([from]) };
   node.counts.set(transaction, count);
   node.seen.add(transaction);
   node.terminated++;
@@ -123,13 +135,13 @@ function promise(node: CommitNode, transaction: number, ballot: number, to: Node
   ctx.send(to, { kind: "phase1b", transaction, ballot, found });
 }
 
-export function phase1a(node: CommitNode, m: Said<"phase1a">, from: NodeId, ctx: Ctx): void {
+export function phase1a(node: CommitNode, m: MessageOf<"phase1a">, from: NodeId, ctx: Ctx): void {
   const { transaction, ballot } = m;
   if (ctx.rules.mayPromise(ballot, ballotOf(node, transaction).promised))
     promise(node, transaction, ballot, from, ctx);
 }
 
-export function phase1b(node: CommitNode, m: Said<"phase1b">, from: NodeId, ctx: Ctx): void {
+export function phase1b(node: CommitNode, m: MessageOf<"phase1b">, from: NodeId, ctx: Ctx): void {
   const { transaction, ballot, found } = m;
   const count = node.counts.get(transaction);
   const quorum = ctx.rules.quorum(ctx.settings.toleratedFaults);
@@ -140,7 +152,7 @@ export function phase1b(node: CommitNode, m: Said<"phase1b">, from: NodeId, ctx:
   for (const to of node.coordinators.members) ctx.send(to, { kind: "phase2a", transaction, ballot, commits });
 }
 
-export function phase2a(node: CommitNode, m: Said<"phase2a">, from: NodeId, ctx: Ctx): void {
+export function phase2a(node: CommitNode, m: MessageOf<"phase2a">, from: NodeId, ctx: Ctx): void {
   const { transaction, ballot, commits } = m;
   const known = ballotOf(node, transaction);
   if (!ctx.rules.mayAccept(ballot, known.promised)) return;

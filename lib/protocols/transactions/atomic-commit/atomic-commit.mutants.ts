@@ -42,16 +42,16 @@ export const atomicCommitMutants: readonly Mutant[] = [
   mutant("A1", "vote-without-prepare-record", FORCED, lazy("prepared")),
   mutant("A2", "decision-not-logged-before-send", FORCED, lazy("committing")),
   mutant("A3", "timeout-counted-as-yes", FORCED, {
-    decide: (votes, participants, givenUp) =>
-      votes.length < participants && !givenUp ? null : !votes.includes("no"),
+    decide: (votes, participants, timedOut) =>
+      votes.length < participants && !timedOut ? null : !votes.includes("no"),
   }),
   mutant(
     "A4",
     "commit-by-majority",
     FORCED,
     {
-      decide: (votes, participants, givenUp) =>
-        votes.length < participants && !givenUp
+      decide: (votes, participants, timedOut) =>
+        votes.length < participants && !timedOut
           ? null
           : votes.filter((vote) => vote !== "no").length > participants / 2,
     },

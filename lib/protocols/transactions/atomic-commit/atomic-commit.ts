@@ -25,13 +25,13 @@ import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
 import { blockingMeasures } from "../../measure-shapes.ts";
 import { Group } from "../../parts/calls.ts";
-import { beginBallot, lead, phase1a, phase1b, phase2a, phase2b, takeVote } from "./acceptor.ts";
+import { beginBallot, phase1a, phase1b, phase2a, phase2b, recordVote, resolveInquiry } from "./acceptor.ts";
 import * as coordinator from "./coordinator.ts";
 import { countsOf, settledAlone } from "./outcome.ts";
 import {
-  answerDoubt,
+  checkDoubts,
   decision,
-  lookAtDoubts,
+  handlePeerInquiry,
   prepare,
   recoverDoubts,
   recovered,
@@ -39,6 +39,8 @@ import {
 } from "./participant.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
 import {
+  applyRecord,
+  armTimeoutCheck,
   type CommitMessage,
   type CommitNode,
   type Ctx,
@@ -46,14 +48,12 @@ import {
   coordinatorsOf,
   derive,
   emptyLog,
-  enter,
-  type Forced,
+  type ForcedWrite,
   isBySite,
   isPaxos,
   type Log,
+  type MessageOf,
   parameters,
-  type Said,
-  watch,
 } from "./state.ts";
 import { askState, preCommit, state } from "./termination.ts";
 
@@ -66,7 +66,7 @@ function boot(ctx: Ctx, disk: Log | null): CommitNode {
   const node: CommitNode = {
     log: copyOf(disk ?? emptyLog()),
     tail: [],
-    isWatching: false,
+    isTimerArmed: false,
     coordinators: new Group(coordinators),
     // Participants assume the first incarnation. A single coordinator starts at 0 and adopts its incarnation
     // number once that is durable.
@@ -112,20 +112,20 @@ function copyOf({ incarnation, inDoubt, committed, aborted, open, decided, ballo
   };
 }
 
-function look(node: CommitNode, ctx: Ctx): void {
-  node.isWatching = false;
+function checkTimeouts(node: CommitNode, ctx: Ctx): void {
+  node.isTimerArmed = false;
   if (!isBusy(ctx.backlog(), ctx.settings.patience)) {
-    lookAtDoubts(node, ctx);
-    coordinator.lookAtRounds(node, ctx);
+    checkDoubts(node, ctx);
+    coordinator.checkRounds(node, ctx);
   }
-  if (node.doubts.size + node.rounds.size > 0) watch(node, ctx);
+  if (node.doubts.size + node.rounds.size > 0) armTimeoutCheck(node, ctx);
 }
 
-function inquire(node: CommitNode, m: Said<"inquire">, from: NodeId, ctx: Ctx): void {
+function inquire(node: CommitNode, m: MessageOf<"inquire">, from: NodeId, ctx: Ctx): void {
   const { transaction, leader } = m;
-  if (isPaxos(ctx.settings)) lead(node, transaction, from, ctx);
-  else if (leader === ctx.self) coordinator.answerInquiry(node, transaction, from, ctx);
-  else answerDoubt(node, transaction, from, ctx);
+  if (isPaxos(ctx.settings)) resolveInquiry(node, transaction, from, ctx);
+  else if (leader === ctx.self) coordinator.handleInquiry(node, transaction, from, ctx);
+  else handlePeerInquiry(node, transaction, from, ctx);
 }
 
 /**
@@ -176,19 +176,19 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
   durable: {
     empty: emptyLog,
     store(log, record) {
-      for (const one of (record as Forced).records) enter(log, one);
+      for (const one of (record as ForcedWrite).records) applyRecord(log, one);
     },
   },
   boot,
   ready: (nodes) => nodes.every(({ incarnation }) => incarnation > 0),
   request,
-  timers: { unanswered: look },
+  timers: { unanswered: checkTimeouts },
   messages: {
     begin: (node, m, from, ctx) =>
       (isPaxos(ctx.settings) ? beginBallot : coordinator.begin)(node, m, from, ctx),
     vote: (node, m, from, ctx) =>
       isPaxos(ctx.settings)
-        ? takeVote(node, m.transaction, from, m.vote, m.leader, ctx)
+        ? recordVote(node, m.transaction, from, m.vote, m.leader, ctx)
         : coordinator.vote(node, m, from, ctx),
     prepare,
     decision,
@@ -206,7 +206,7 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
     phase2b,
   },
   bytes: (message, { headerBytes }) => headerBytes + ("operation" in message ? message.operation.bytes : 0),
-  recordBytes: (record, { headerBytes }) => headerBytes * (record as Forced).records.length,
+  recordBytes: (record, { headerBytes }) => headerBytes * (record as ForcedWrite).records.length,
   leads: ({ leads }) => leads,
   always: {
     preparedBeforeCommit: (nodes, changed) =>
@@ -220,7 +220,7 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
   describe: ({ log, doubts, rounds, counts, leads }) =>
     [
       ...(leads || rounds.size + counts.size > 0 ? [`coordinates ${rounds.size + counts.size}`] : []),
-      ...[...doubts].map(([transaction, { standing }]) => `${standing} ${transaction}`),
+      ...[...doubts].map(([transaction, { status }]) => `${status} ${transaction}`),
       ...(log.inDoubt.size + doubts.size === 0 ? ["nothing in doubt"] : []),
     ].join(", "),
 };

@@ -2,19 +2,19 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isDue } from "../../consensus/patience.ts";
 import {
+  armTimeoutCheck,
   type CommitNode,
   type Ctx,
-  isApart,
+  isSeparateSite,
+  type MessageOf,
   participantsOf,
   type Round,
-  type Said,
   type Vote,
-  watch,
   write,
 } from "./state.ts";
 
 /** Timeout checks before the first resend. At the second deadline, missing votes count as timed out. */
-const LEAST = 2;
+const MIN_CHECKS = 2;
 
 /**
  * Starts the single coordinator under a new incarnation number.
@@ -33,14 +33,14 @@ export function start(node: CommitNode, ctx: Ctx): void {
 export function resume(node: CommitNode, incarnation: number, ctx: Ctx): void {
   ctx.broadcast({ kind: "recovered", incarnation });
   for (const [transaction, { commits, to }] of node.log.open) {
-    const round = { operation: null, phase: "telling", votes: new Map(), looks: 0 } as const;
+    const round = { operation: null, phase: "telling", votes: new Map(), checks: 0 } as const;
     node.rounds.set(transaction, { waiting: new Set(to), ...round, commits });
     for (const participant of to) ctx.send(participant, { kind: "decision", transaction, commits });
   }
-  if (node.rounds.size > 0) watch(node, ctx);
+  if (node.rounds.size > 0) armTimeoutCheck(node, ctx);
 }
 
-export function begin(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx): void {
+export function begin(node: CommitNode, m: MessageOf<"begin">, from: NodeId, ctx: Ctx): void {
   const { transaction, operation, prepared, incarnation } = m;
   if (incarnation !== node.incarnation) {
     // The request is from an earlier incarnation, which may already have begun and aborted this transaction.
@@ -55,11 +55,11 @@ export function begin(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx
     votes: new Map(),
     waiting: new Set(),
     commits: false,
-    looks: 0,
+    checks: 0,
   };
   node.rounds.set(transaction, round);
   node.leads = true;
-  watch(node, ctx);
+  armTimeoutCheck(node, ctx);
   const all = participantsOf(ctx.self, ctx);
   const { variant } = ctx.settings;
   if (variant === "presumed-commit")
@@ -69,10 +69,10 @@ export function begin(node: CommitNode, m: Said<"begin">, from: NodeId, ctx: Ctx
   if (prepared) countVote(node, transaction, round, from, "yes", ctx);
 }
 
-export function vote(node: CommitNode, m: Said<"vote">, from: NodeId, ctx: Ctx): void {
+export function vote(node: CommitNode, m: MessageOf<"vote">, from: NodeId, ctx: Ctx): void {
   const round = node.rounds.get(m.transaction);
   if (round?.phase === "voting") countVote(node, m.transaction, round, from, m.vote, ctx);
-  else if (m.vote === "yes") answerInquiry(node, m.transaction, from, ctx);
+  else if (m.vote === "yes") handleInquiry(node, m.transaction, from, ctx);
 }
 
 function countVote(
@@ -82,10 +82,10 @@ function countVote(
   from: NodeId,
   vote: Vote,
   ctx: Ctx,
-  givenUp = false,
+  timedOut = false,
 ): void {
-  if (!givenUp) round.votes.set(from, vote);
-  const commits = ctx.rules.decide([...round.votes.values()], ctx.settings.participants, givenUp);
+  if (!timedOut) round.votes.set(from, vote);
+  const commits = ctx.rules.decide([...round.votes.values()], ctx.settings.participants, timedOut);
   if (commits === null) return;
   if (commits && ctx.settings.variant === "three-phase") prepareToCommit(transaction, round, ctx);
   else conclude(node, transaction, round, commits, ctx);
@@ -93,14 +93,14 @@ function countVote(
 
 function prepareToCommit(transaction: number, round: Round, ctx: Ctx): void {
   round.phase = "preparing to commit";
-  round.looks = 0;
+  round.checks = 0;
   for (const to of participantsOf(ctx.self, ctx)) {
     round.waiting.add(to);
     ctx.send(to, { kind: "preCommit", transaction });
   }
 }
 
-export function preCommitted(node: CommitNode, m: Said<"preCommitted">, from: NodeId, ctx: Ctx): void {
+export function preCommitted(node: CommitNode, m: MessageOf<"preCommitted">, from: NodeId, ctx: Ctx): void {
   const round = node.rounds.get(m.transaction);
   if (round?.phase !== "preparing to commit") return;
   round.waiting.delete(from);
@@ -117,18 +117,18 @@ function conclude(node: CommitNode, transaction: number, round: Round, commits: 
   if (commits || variant === "two-phase")
     write(node, { what, transaction, to: isAcknowledged ? to : [] }, ctx.rules.isForced(variant, what), ctx);
   // Reply to the client once the decision is durable.
-  if (isApart(ctx.settings)) ctx.send(ctx.self, { kind: "settledAlone", transaction, commits });
+  if (isSeparateSite(ctx.settings)) ctx.send(ctx.self, { kind: "settledAlone", transaction, commits });
   for (const participant of to) ctx.send(participant, { kind: "decision", transaction, commits });
   if (!isAcknowledged) {
     node.rounds.delete(transaction);
     return;
   }
-  Object.assign(round, { phase: "telling", commits, looks: 0 });
+  Object.assign(round, { phase: "telling", commits, checks: 0 });
   round.waiting.clear();
   for (const participant of to) round.waiting.add(participant);
 }
 
-export function ack(node: CommitNode, { transaction }: Said<"ack">, from: NodeId, ctx: Ctx): void {
+export function ack(node: CommitNode, { transaction }: MessageOf<"ack">, from: NodeId, ctx: Ctx): void {
   const round = node.rounds.get(transaction);
   if (round?.phase !== "telling") return;
   round.waiting.delete(from);
@@ -138,7 +138,7 @@ export function ack(node: CommitNode, { transaction }: Said<"ack">, from: NodeId
 }
 
 /** Sends the decision to an in-doubt participant, or the presumed outcome if the transaction is unknown. */
-export function answerInquiry(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
+export function handleInquiry(node: CommitNode, transaction: number, from: NodeId, ctx: Ctx): void {
   const round = node.rounds.get(transaction);
   if (round === undefined) node.seen.add(transaction); // A delayed `begin` must not contradict this reply.
   // 3PC has no presumption. Its coordinator reports only the commits in its log.
@@ -152,14 +152,14 @@ export function answerInquiry(node: CommitNode, transaction: number, from: NodeI
 }
 
 /** Resends messages that got no reply, and times out participants that still do not respond. */
-export function lookAtRounds(node: CommitNode, ctx: Ctx): void {
+export function checkRounds(node: CommitNode, ctx: Ctx): void {
   for (const [transaction, round] of node.rounds) {
-    if (!isDue(++round.looks, LEAST)) continue;
+    if (!isDue(++round.checks, MIN_CHECKS)) continue;
     const { phase, operation, votes, waiting, commits } = round;
     ctx.barrier();
     if (phase === "telling")
       for (const to of waiting) ctx.send(to, { kind: "decision", transaction, commits });
-    else if (round.looks > LEAST) {
+    else if (round.checks > MIN_CHECKS) {
       // Assume that silent participants have crashed. Abort during voting. Commit during 3PC's precommit
       // phase, since they will commit when they recover.
       if (phase === "voting") countVote(node, transaction, round, ctx.self, "no", ctx, true);

@@ -2,7 +2,7 @@
 import type { CountedAt, Counts } from "../../../simulation/own-measures.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { waitsSince } from "../../overdue.ts";
-import { type CommitNode, type Ctx, type Doubt, type Said, write } from "./state.ts";
+import { type CommitNode, type Ctx, type Doubt, type MessageOf, write } from "./state.ts";
 
 export const isSettled = ({ log }: CommitNode, transaction: number): boolean =>
   log.committed.mayHave(transaction) || log.aborted.mayHave(transaction);
@@ -11,7 +11,7 @@ export const isSettled = ({ log }: CommitNode, transaction: number): boolean =>
 export function settle(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   ctx.claim("outcome", transaction, commits ? 1 : 0);
   endDoubt(node, transaction, commits, ctx);
-  answerClient(node, transaction, commits, ctx);
+  replyToClient(node, transaction, commits, ctx);
   const what = commits ? "committed" : "aborted";
   write(node, { what, transaction }, ctx.rules.isForced(ctx.settings.variant, what), ctx);
 }
@@ -24,15 +24,15 @@ export function settleAlone(node: CommitNode, transaction: number, commits: bool
   ctx.send(ctx.self, { kind: "settledAlone", transaction, commits });
 }
 
-export function settledAlone(node: CommitNode, m: Said<"settledAlone">, _from: NodeId, ctx: Ctx): void {
+export function settledAlone(node: CommitNode, m: MessageOf<"settledAlone">, _from: NodeId, ctx: Ctx): void {
   ctx.claim("outcome", m.transaction, m.commits ? 1 : 0);
-  answerClient(node, m.transaction, m.commits, ctx);
+  replyToClient(node, m.transaction, m.commits, ctx);
 }
 
 function endDoubt(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   const doubt = node.doubts.get(transaction);
   node.doubts.delete(transaction);
-  if (doubt === undefined || doubt.standing === "begun") {
+  if (doubt === undefined || doubt.status === "begun") {
     if (commits) node.unprepared++;
     return;
   }
@@ -45,7 +45,7 @@ function endDoubt(node: CommitNode, transaction: number, commits: boolean, ctx: 
 }
 
 /** Returns whether a participant that voted yes has inquired about the outcome at least twice. */
-const isBlocked = ({ standing, asked }: Doubt): boolean => standing !== "begun" && asked >= 2;
+const isBlocked = ({ status, asked }: Doubt): boolean => status !== "begun" && asked >= 2;
 
 /** Returns the node's counters, including the waits of transactions that are still blocked. */
 export function countsOf(node: CommitNode, at?: CountedAt<unknown>): Counts {
@@ -65,7 +65,7 @@ export function countsOf(node: CommitNode, at?: CountedAt<unknown>): Counts {
 }
 
 /** Replies to the transaction's client, if the client sent its request to this node. */
-function answerClient(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
+function replyToClient(node: CommitNode, transaction: number, commits: boolean, ctx: Ctx): void {
   const operation = node.clients.get(transaction);
   if (operation === undefined) return;
   node.clients.delete(transaction);

@@ -1,12 +1,12 @@
 /** The decisions that atomicity depends on. Mutants override them one at a time. */
-import type { Ballot, LogRecord, Settings, Standing, Variant, Vote } from "./state.ts";
+import type { Ballot, LogRecord, ParticipantState, Settings, Variant, Vote } from "./state.ts";
 
 export interface CommitRules {
   /**
    * Returns true to commit, false to abort, or null to keep waiting. `votes` holds only the votes received,
    * even after a timeout.
    */
-  decide(votes: readonly Vote[], participants: number, givenUp: boolean): boolean | null;
+  decide(votes: readonly Vote[], participants: number, timedOut: boolean): boolean | null;
   /**
    * Returns whether a record must be durable before later messages are sent. `alone` is a participant's
    * unilateral decision.
@@ -36,7 +36,7 @@ export interface CommitRules {
   /** Returns the outcome that a new ballot must propose, given a quorum's phase 1b replies. */
   proposed(found: readonly Ballot[], participants: number): boolean;
   /** Returns the action of a 3PC backup coordinator, given the states of the participants that replied. */
-  terminate(standings: readonly Standing[]): "commit" | "abort" | "preCommit";
+  terminate(statuses: readonly ParticipantState[]): "commit" | "abort" | "preCommit";
 }
 
 /** Records that each variant need not force to disk (Mohan, Lindsay and Obermarck 1986, §2 to §4). */
@@ -51,8 +51,8 @@ const LAZY: Readonly<Record<Variant, readonly string[]>> = {
 };
 
 export const commitRules: CommitRules = {
-  decide(votes, participants, givenUp) {
-    if (votes.length < participants) return givenUp ? false : null;
+  decide(votes, participants, timedOut) {
+    if (votes.length < participants) return timedOut ? false : null;
     return !votes.includes("no");
   },
   isForced: (variant, what) => what !== "end" && !LAZY[variant].includes(what),
@@ -74,11 +74,11 @@ export const commitRules: CommitRules = {
     );
     return yes.size === participants;
   },
-  terminate(standings) {
-    if (standings.includes("committed")) return "commit";
-    if (standings.includes("aborted")) return "abort";
-    if (!standings.includes("preCommitted")) return "abort";
+  terminate(statuses) {
+    if (statuses.includes("committed")) return "commit";
+    if (statuses.includes("aborted")) return "abort";
+    if (!statuses.includes("preCommitted")) return "abort";
     // Commit only once all are precommitted. Otherwise, the next backup coordinator could still abort.
-    return standings.every((standing) => standing === "preCommitted") ? "commit" : "preCommit";
+    return statuses.every((status) => status === "preCommitted") ? "commit" : "preCommit";
   },
 };

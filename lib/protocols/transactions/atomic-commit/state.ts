@@ -8,7 +8,8 @@ import type { Group } from "../../parts/calls.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 import type { CommitRules } from "./rules.ts";
 
-const share = (meaning: string) => ({ dimension: "one", min: 0, max: 1, default: 0, meaning }) as const;
+const probabilitySetting = (meaning: string) =>
+  ({ dimension: "one", min: 0, max: 1, default: 0, meaning }) as const;
 
 export const parameters = {
   variant: {
@@ -42,9 +43,11 @@ export const parameters = {
       "whether the coordinator, or the acceptors, are participants as well: the site where it began, or else the first nodes",
   },
   noVotes: {
-    ...share("probability that a participant cannot commit its part of a transaction, and votes no"),
+    ...probabilitySetting(
+      "probability that a participant cannot commit its part of a transaction, and votes no",
+    ),
   },
-  readOnly: share(
+  readOnly: probabilitySetting(
     "probability that a participant, except the contacted node, has only read: it says so in its vote, writes nothing and gets no further messages",
   ),
   cooperative: {
@@ -105,7 +108,11 @@ export type CommitMessage =
   | (OfTransaction & { readonly kind: "preCommit" })
   | (OfTransaction & { readonly kind: "preCommitted" })
   | (OfTransaction & { readonly kind: "askState" })
-  | (OfTransaction & { readonly kind: "state"; readonly state: Standing; readonly recovered: boolean })
+  | (OfTransaction & {
+      readonly kind: "state";
+      readonly state: ParticipantState;
+      readonly recovered: boolean;
+    })
   // Paxos Commit.
   | (OfTransaction & { readonly kind: "phase1a"; readonly ballot: number })
   | (OfTransaction & { readonly kind: "phase1b"; readonly ballot: number; readonly found: Ballot })
@@ -113,12 +120,12 @@ export type CommitMessage =
   | (OfTransaction & { readonly kind: "phase2b"; readonly ballot: number; readonly commits: boolean });
 
 /** The message type with the given `kind`. */
-export type Said<Kind extends CommitMessage["kind"]> = Extract<CommitMessage, { kind: Kind }>;
+export type MessageOf<Kind extends CommitMessage["kind"]> = Extract<CommitMessage, { kind: Kind }>;
 
 export type Ctx = Context<Settings, CommitMessage, CommitRules>;
 
 /** A transaction's state at a participant. */
-export type Standing = "begun" | "prepared" | "preCommitted" | "committed" | "aborted";
+export type ParticipantState = "begun" | "prepared" | "preCommitted" | "committed" | "aborted";
 
 /** A log record. In a coordinator's records, `to` lists the participants that must learn the outcome. */
 export type LogRecord = OfTransaction &
@@ -132,13 +139,13 @@ export type LogRecord = OfTransaction &
   );
 
 /** One disk write: a forced record, preceded by any buffered records. */
-export interface Forced {
+export interface ForcedWrite {
   readonly records: readonly LogRecord[];
 }
 
 /** The logged state of a transaction with a yes vote and no outcome yet. */
-export interface Promised {
-  readonly standing: "prepared" | "preCommitted";
+export interface PreparedEntry {
+  readonly status: "prepared" | "preCommitted";
   /** The transaction's coordinator. */
   readonly leader: NodeId;
 }
@@ -146,7 +153,7 @@ export interface Promised {
 /** The state obtained by replaying a node's log. */
 export interface Log {
   incarnation: number;
-  readonly inDoubt: Map<number, Promised>;
+  readonly inDoubt: Map<number, PreparedEntry>;
   readonly committed: IdSet;
   readonly aborted: IdSet;
   /** Transactions that this node coordinates and that have no end record yet. */
@@ -167,7 +174,7 @@ export const emptyLog = (): Log => ({
 });
 
 /** Applies a record to a log, either the in-memory copy or the one on disk. */
-export function enter(log: Log, record: LogRecord): void {
+export function applyRecord(log: Log, record: LogRecord): void {
   const { transaction } = record;
   if ("ballot" in record) log.ballots.set(transaction, record.ballot);
   else if ("to" in record) {
@@ -179,23 +186,22 @@ export function enter(log: Log, record: LogRecord): void {
   else if (record.what === "committed" || record.what === "aborted") {
     log.inDoubt.delete(transaction);
     log[record.what].add(transaction);
-  } else if ("leader" in record)
-    log.inDoubt.set(transaction, { standing: record.what, leader: record.leader });
+  } else if ("leader" in record) log.inDoubt.set(transaction, { status: record.what, leader: record.leader });
 }
 
 /** A transaction whose outcome this participant does not know yet. */
 export interface Doubt {
-  standing: "begun" | "prepared" | "preCommitted";
+  status: "begun" | "prepared" | "preCommitted";
   readonly leader: NodeId;
   /** Local time of the vote, in seconds. */
   since: number;
   /** Timeout checks since the vote. The next field counts the inquiries sent. */
-  looks: number;
+  checks: number;
   asked: number;
   /** True if the transaction was restored from the log after a crash. */
   readonly recovered: boolean;
   /** States reported by peers during 3PC termination. Null if no query is in progress. */
-  states: Map<NodeId, Said<"state">> | null;
+  states: Map<NodeId, MessageOf<"state">> | null;
 }
 
 /** The coordinator's state for an unfinished transaction. */
@@ -206,16 +212,16 @@ export interface Round {
   /** Participants that have not yet acknowledged the precommit or the decision. */
   readonly waiting: Set<NodeId>;
   commits: boolean;
-  looks: number;
+  checks: number;
 }
 
 /** The replies to a ballot that this node started, or to ballot 0. */
-export interface Count {
+export interface BallotTally {
   ballot: number;
   readonly promises: Map<NodeId, Ballot>;
   readonly accepted: Set<NodeId>;
   /** Participants that have inquired during this ballot. A repeat inquiry starts a new ballot. */
-  readonly askers: Set<NodeId>;
+  readonly inquirers: Set<NodeId>;
 }
 
 /** A node's state. A node can be a participant, a coordinator or acceptor, or both. */
@@ -223,7 +229,7 @@ export interface CommitNode {
   readonly log: Log;
   /** Records that are buffered until the next forced write. A crash loses them. */
   tail: LogRecord[];
-  isWatching: boolean;
+  isTimerArmed: boolean;
   // Participant state.
   readonly coordinators: Group;
   incarnation: number;
@@ -237,7 +243,7 @@ export interface CommitNode {
   readonly rounds: Map<number, Round>;
   leads: boolean;
   // Acceptor state.
-  readonly counts: Map<number, Count>;
+  readonly counts: Map<number, BallotTally>;
   readonly outcomes: Map<number, boolean>;
   /** Ballot state shared by all transactions in which every participant voted yes. */
   allYes: Ballot | null;
@@ -261,7 +267,7 @@ export const isPaxos = ({ variant }: Pick<Settings, "variant">): boolean =>
 export const isBySite = ({ coordinator }: Pick<Settings, "coordinator">): boolean => coordinator === "site";
 
 /** Returns whether the node that receives a transaction coordinates it without being a participant. */
-export const isApart = (settings: Settings): boolean => isBySite(settings) && !settings.colocated;
+export const isSeparateSite = (settings: Settings): boolean => isBySite(settings) && !settings.colocated;
 
 /** Returns the participants of a transaction that `leader` coordinates. */
 export function participantsOf(
@@ -282,21 +288,21 @@ export function coordinatorsOf({ participants, toleratedFaults, colocated }: Set
  * Appends a record to the log. If `forced`, later sends wait until it and all earlier records are durable.
  */
 export function write(node: CommitNode, record: LogRecord, forced: boolean, ctx: Ctx): void {
-  enter(node.log, record);
+  applyRecord(node.log, record);
   node.tail.push(record);
   if (!forced) {
     node.lazyWrites++;
     return;
   }
   if (record.what !== "incarnation") node.forcedWrites++;
-  ctx.persist({ records: node.tail } satisfies Forced);
+  ctx.persist({ records: node.tail } satisfies ForcedWrite);
   node.tail = [];
 }
 
 /** Starts the timeout timer unless it is already running. */
-export function watch(node: CommitNode, ctx: Ctx): void {
-  if (node.isWatching) return;
-  node.isWatching = true;
+export function armTimeoutCheck(node: CommitNode, ctx: Ctx): void {
+  if (node.isTimerArmed) return;
+  node.isTimerArmed = true;
   ctx.setTimer("unanswered", ctx.settings.patience, "adaptive");
 }
 

@@ -7,63 +7,70 @@
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSettled, settle, settleAlone } from "./outcome.ts";
-import type { CommitNode, Ctx, Doubt, Said, Standing } from "./state.ts";
-import { isApart, participantsOf, write } from "./state.ts";
+import type { CommitNode, Ctx, Doubt, MessageOf, ParticipantState } from "./state.ts";
+import { isSeparateSite, participantsOf, write } from "./state.ts";
 
 const others = ({ leader }: Doubt, ctx: Ctx): NodeId[] =>
   participantsOf(leader, ctx).filter((node) => node !== ctx.self);
 
-export function askStates(transaction: number, doubt: Doubt, ctx: Ctx): void {
+export function queryStates(transaction: number, doubt: Doubt, ctx: Ctx): void {
   doubt.states = new Map();
   for (const other of others(doubt, ctx)) ctx.send(other, { kind: "askState", transaction });
 }
 
 /** Reports this participant's state. If it has not voted, it aborts first, which rules out a commit. */
-export function askState(node: CommitNode, { transaction }: Said<"askState">, from: NodeId, ctx: Ctx): void {
+export function askState(
+  node: CommitNode,
+  { transaction }: MessageOf<"askState">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const doubt = node.doubts.get(transaction);
   if (doubt === undefined && !isSettled(node, transaction)) settleAlone(node, transaction, false, ctx);
-  const settled: Standing = node.log.committed.has(transaction) ? "committed" : "aborted";
+  const settled: ParticipantState = node.log.committed.has(transaction) ? "committed" : "aborted";
   ctx.barrier();
-  const [state, recovered] = [doubt?.standing ?? settled, doubt?.recovered ?? false];
+  const [state, recovered] = [doubt?.status ?? settled, doubt?.recovered ?? false];
   ctx.send(from, { kind: "state", transaction, state, recovered });
 }
 
-export function state(node: CommitNode, m: Said<"state">, from: NodeId, _ctx: Ctx): void {
+export function state(node: CommitNode, m: MessageOf<"state">, from: NodeId, _ctx: Ctx): void {
   node.doubts.get(m.transaction)?.states?.set(from, m);
 }
 
-export function preCommit(node: CommitNode, m: Said<"preCommit">, from: NodeId, ctx: Ctx): void {
+export function preCommit(node: CommitNode, m: MessageOf<"preCommit">, from: NodeId, ctx: Ctx): void {
   const { transaction } = m;
   const doubt = node.doubts.get(transaction);
-  if (doubt?.standing === "prepared") becomePreCommitted(node, transaction, doubt, ctx);
+  if (doubt?.status === "prepared") becomePreCommitted(node, transaction, doubt, ctx);
   else ctx.barrier();
   ctx.send(from, { kind: "preCommitted", transaction });
 }
 
 function becomePreCommitted(node: CommitNode, transaction: number, doubt: Doubt, ctx: Ctx): void {
-  doubt.standing = "preCommitted";
+  doubt.status = "preCommitted";
   const forced = ctx.rules.isForced(ctx.settings.variant, "preCommitted");
   write(node, { what: "preCommitted", transaction, leader: doubt.leader }, forced, ctx);
 }
 
 /** Applies the termination rule to the states that peers reported before the timeout. */
 export function terminate(node: CommitNode, transaction: number, doubt: Doubt, ctx: Ctx): void {
-  const { states, standing } = doubt;
+  const { states, status } = doubt;
   doubt.states = null;
   if (states === null || states.has(doubt.leader)) return; // The coordinator is alive and will decide.
   // A recovered node may have missed a decision while it was down. Trust its state only if all participants
   // replied and no separate coordinator could have replied to the client.
-  const isWhole = states.size === ctx.settings.participants - 1 && !isApart(ctx.settings);
-  const told = [...states].filter(([, { state, recovered }]) => isWhole || !recovered || isOutcome(state));
-  const known = told.find(([, { state }]) => isOutcome(state));
+  const allReplied = states.size === ctx.settings.participants - 1 && !isSeparateSite(ctx.settings);
+  const reports = [...states].filter(
+    ([, { state, recovered }]) => allReplied || !recovered || isOutcome(state),
+  );
+  const known = reports.find(([, { state }]) => isOutcome(state));
   if (known === undefined) {
-    if (doubt.recovered && !isWhole) return;
-    if (told.some(([other]) => other < ctx.self)) return; // A lower-numbered node is the backup coordinator.
+    if (doubt.recovered && !allReplied) return;
+    if (reports.some(([other]) => other < ctx.self)) return; // A lower-numbered node is the backup coordinator.
   }
-  const action = ctx.rules.terminate([standing, ...told.map(([, { state }]) => state)]);
+  const action = ctx.rules.terminate([status, ...reports.map(([, { state }]) => state)]);
   if (action === "preCommit") {
-    if (standing === "prepared") becomePreCommitted(node, transaction, doubt, ctx);
-    for (const [other] of told) ctx.send(other, { kind: "preCommit", transaction });
+    if (status === "prepared") becomePreCommitted(node, transaction, doubt, ctx);
+    for (const [other] of reports) ctx.send(other, { kind: "preCommit", transaction });
     return; // Commit after the next round of state queries.
   }
   node.terminated++;
@@ -72,4 +79,4 @@ export function terminate(node: CommitNode, transaction: number, doubt: Doubt, c
     ctx.send(other, { kind: "decision", transaction, commits: action === "commit", secondHand: true });
 }
 
-const isOutcome = (state: Standing): boolean => state === "committed" || state === "aborted";
+const isOutcome = (state: ParticipantState): boolean => state === "committed" || state === "aborted";

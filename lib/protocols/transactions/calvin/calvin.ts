@@ -25,6 +25,8 @@ import { type CalvinRules, calvinRules } from "./rules.ts";
 import * as scheduler from "./scheduler.ts";
 import * as sequencer from "./sequencer.ts";
 import {
+  applyEpoch,
+  applyExecuted,
   type CalvinLog,
   type CalvinMessage,
   type CalvinNode,
@@ -34,8 +36,6 @@ import {
   derive,
   type EpochRecord,
   emptyLog,
-  enterEpoch,
-  enterExecuted,
   type Inputs,
   parameters,
 } from "./state.ts";
@@ -44,7 +44,7 @@ function boot(ctx: Ctx, disk: CalvinLog | null): CalvinNode {
   const log = copyOf(disk ?? emptyLog());
   ctx.setTimer("endEpoch", ctx.settings.epoch);
   const inputs = Array.from({ length: ctx.nodes }, (): Inputs => {
-    return { epoch: log.done, transactions: [], done: 0, askedAt: Number.NEGATIVE_INFINITY };
+    return { epoch: log.done, transactions: [], done: 0, resendRequestedAt: Number.NEGATIVE_INFINITY };
   });
   return {
     log,
@@ -56,7 +56,7 @@ function boot(ctx: Ctx, disk: CalvinLog | null): CalvinNode {
     active: new Map(),
     early: new Map(),
     executed: [],
-    looked: ctx.localTime(),
+    checkedAt: ctx.localTime(),
     committed: 0,
     lockings: 0,
     waits: 0,
@@ -93,8 +93,8 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
     empty: emptyLog,
     store(log, record) {
       const { executed, ...epoch } = record as EpochRecord;
-      for (const one of executed) enterExecuted(log, one);
-      enterEpoch(log, epoch);
+      for (const one of executed) applyExecuted(log, one);
+      applyEpoch(log, epoch);
     },
   },
   boot,
@@ -105,10 +105,10 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
     batch: sequencer.batch,
     resend: sequencer.resend,
     reads(node, message, _from, ctx) {
-      scheduler.share(node, message, ctx);
+      scheduler.handleReads(node, message, ctx);
       sequencer.collect(node, message, ctx);
     },
-    ask: scheduler.ask,
+    ask: scheduler.resendReads,
   },
   bytes: (message, { headerBytes }) =>
     headerBytes + (message.kind === "batch" ? bytesOf(message.transactions) : 0),

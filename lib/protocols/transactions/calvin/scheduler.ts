@@ -3,13 +3,13 @@ import type { NodeId } from "../../../simulation/protocol.ts";
 import { serverOf } from "../stores.ts";
 import {
   type Active,
+  applyExecuted,
   type CalvinNode,
   type Ctx,
-  enterExecuted,
   epochOf,
-  isWhole,
-  join,
-  type Said,
+  hasAllReads,
+  type MessageOf,
+  mergeReads,
   sequencerOf,
   type Transaction,
   UNREAD,
@@ -78,7 +78,7 @@ function read(node: CalvinNode, active: Active, ctx: Ctx): void {
   const reads = steps.map(([, key]) =>
     serverOf(key, settings) === self ? node.log.values.get(key) : UNREAD,
   );
-  join(active.reads, reads);
+  mergeReads(active.reads, reads);
   active.since = ctx.localTime();
   if (writers.length === 0) ctx.send(sequencerOf(place, ctx.nodes), { kind: "reads", place, reads });
   for (const other of writers) if (other !== self) ctx.send(other, { kind: "reads", place, reads });
@@ -91,12 +91,12 @@ function read(node: CalvinNode, active: Active, ctx: Ctx): void {
 function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
   const { place, steps, writers, reads } = active;
   const isWriter = writers.includes(ctx.self);
-  if (isWriter && !isWhole(reads)) return [];
+  if (isWriter && !hasAllReads(reads)) return [];
   const own = steps.filter(([, key]) => serverOf(key, ctx.settings) === ctx.self);
   const writes: [number, number][] = [];
   for (const [kind, key, value] of own) if (kind === "w") writes.push([key, value as number]);
   const executed = { place, reads, writes };
-  enterExecuted(node.log, executed);
+  applyExecuted(node.log, executed);
   node.executed.push(executed);
   node.active.delete(place);
   const client = sequencerOf(place, ctx.nodes);
@@ -115,17 +115,17 @@ function execute(node: CalvinNode, active: Active, ctx: Ctx): Active[] {
 }
 
 /** Merges values read by another server, and executes the transaction if it is ready. */
-export function share(node: CalvinNode, { place, reads }: Said<"reads">, ctx: Ctx): void {
+export function handleReads(node: CalvinNode, { place, reads }: MessageOf<"reads">, ctx: Ctx): void {
   const active = node.active.get(place);
   if (active === undefined && epochOf(place, ctx.nodes) <= node.scheduled) return;
   const known = active?.reads ?? node.early.get(place) ?? reads.map(() => UNREAD);
-  join(known, reads);
+  mergeReads(known, reads);
   if (active === undefined) node.early.set(place, known);
   else if (active.locksLeft === 0) proceed(node, execute(node, active, ctx), ctx);
 }
 
 /** Resends a transaction's reads, if this server has performed them. */
-export function ask(node: CalvinNode, { place }: Said<"ask">, from: NodeId, ctx: Ctx): void {
+export function resendReads(node: CalvinNode, { place }: MessageOf<"ask">, from: NodeId, ctx: Ctx): void {
   const active = node.active.get(place);
   const reads = active?.locksLeft === 0 ? active.reads.slice() : node.log.executed.get(place);
   if (reads !== undefined) ctx.send(from, { kind: "reads", place, reads });

@@ -5,16 +5,16 @@ import { isBusy } from "../../consensus/patience.ts";
 import { serverOf, stepsOf } from "../stores.ts";
 import { schedule } from "./scheduler.ts";
 import {
+  applyEpoch,
   type CalvinNode,
   type Collector,
   type Ctx,
   type EpochRecord,
-  enterEpoch,
   epochOf,
-  isWhole,
-  join,
-  placeOf,
-  type Said,
+  hasAllReads,
+  type MessageOf,
+  mergeReads,
+  positionOf,
   type Transaction,
   UNREAD,
   writersOf,
@@ -25,36 +25,36 @@ export function request(node: CalvinNode, operation: Operation): void {
 }
 
 export function endEpoch(node: CalvinNode, ctx: Ctx): void {
-  close(node, node.log.epoch + 1, ctx);
+  closeEpoch(node, node.log.epoch + 1, ctx);
 }
 
 /** Ends an epoch: orders the pending requests, logs them, and sends each node a batch, even an empty one. */
-function close(node: CalvinNode, epoch: number, ctx: Ctx): void {
+function closeEpoch(node: CalvinNode, epoch: number, ctx: Ctx): void {
   const { log, executed, inputs } = node;
   const after = log.epoch;
   const record: EpochRecord = {
     nodes: ctx.nodes,
     epoch,
-    transactions: place(node, epoch, ctx),
+    transactions: assignPositions(node, epoch, ctx),
     executed,
     done: lastBefore(node.active, node.scheduled, ctx),
     settled: ctx.rules.settled(inputs.map(({ done }) => done)),
   };
   node.executed = [];
-  enterEpoch(log, record);
+  applyEpoch(log, record);
   if (ctx.rules.isForced()) ctx.persist(record);
-  for (let to = 0; to < ctx.nodes; to++) tell(node, to, after, record.transactions, ctx);
+  for (let to = 0; to < ctx.nodes; to++) sendBatch(node, to, after, record.transactions, ctx);
   if (!ctx.rules.isForced()) ctx.persist(record);
-  askAgain(node, ctx);
+  retryOverdueReads(node, ctx);
   ctx.setTimer("endEpoch", ctx.settings.epoch);
 }
 
-function place(node: CalvinNode, epoch: number, ctx: Ctx): Transaction[] {
+function assignPositions(node: CalvinNode, epoch: number, ctx: Ctx): Transaction[] {
   const since = ctx.localTime();
   const { patience } = ctx.settings;
   const transactions = node.gathering.map((operation, i): Transaction => {
     const steps = stepsOf(operation);
-    const place = placeOf(epoch, ctx.self, i, ctx.nodes);
+    const place = positionOf(epoch, ctx.self, i, ctx.nodes);
     node.asked.set(place, { operation, steps, reads: steps.map(() => UNREAD), since, patience });
     const bytes = operation.bytes * steps.filter(([kind]) => kind === "w").length;
     return { place, steps, writers: writersOf(steps, ctx.settings), bytes };
@@ -69,7 +69,7 @@ function lastBefore(left: ReadonlyMap<number, unknown>, otherwise: number, { nod
   return first === undefined ? otherwise : Math.min(otherwise, epochOf(first, nodes) - 1);
 }
 
-function tell(
+function sendBatch(
   node: CalvinNode,
   to: NodeId,
   after: number,
@@ -88,28 +88,28 @@ function tell(
 }
 
 /** Handles a batch from any sequencer, including this node's. Requests a resend if there is a gap. */
-export function batch(node: CalvinNode, m: Said<"batch">, from: NodeId, ctx: Ctx): void {
+export function batch(node: CalvinNode, m: MessageOf<"batch">, from: NodeId, ctx: Ctx): void {
   const inputs = node.inputs[from];
   inputs.done = Math.max(inputs.done, m.done);
   if (m.after > inputs.epoch) {
     const now = ctx.localTime();
-    if (now - inputs.askedAt < adaptiveTimeout(ctx.settings.patience, ctx)) return;
-    inputs.askedAt = now;
+    if (now - inputs.resendRequestedAt < adaptiveTimeout(ctx.settings.patience, ctx)) return;
+    inputs.resendRequestedAt = now;
     ctx.send(from, { kind: "resend", after: inputs.epoch });
   } else if (m.epoch > inputs.epoch) {
     const before = inputs.epoch;
     inputs.transactions.push(...m.transactions.filter(({ place }) => epochOf(place, ctx.nodes) > before));
     inputs.epoch = m.epoch;
-    inputs.askedAt = Number.NEGATIVE_INFINITY;
+    inputs.resendRequestedAt = Number.NEGATIVE_INFINITY;
     schedule(node, ctx);
   }
   // An epoch cannot execute until all nodes have ended it, so a slow node catches up with the fastest.
-  if (m.epoch > node.log.epoch) close(node, m.epoch, ctx);
+  if (m.epoch > node.log.epoch) closeEpoch(node, m.epoch, ctx);
 }
 
-export function resend(node: CalvinNode, { after }: Said<"resend">, from: NodeId, ctx: Ctx): void {
+export function resend(node: CalvinNode, { after }: MessageOf<"resend">, from: NodeId, ctx: Ctx): void {
   ctx.barrier();
-  tell(
+  sendBatch(
     node,
     from,
     after,
@@ -119,16 +119,17 @@ export function resend(node: CalvinNode, { after }: Said<"resend">, from: NodeId
 }
 
 /** Requests overdue reads again, with exponential backoff. */
-function askAgain(node: CalvinNode, ctx: Ctx): void {
+function retryOverdueReads(node: CalvinNode, ctx: Ctx): void {
   const now = ctx.localTime();
   const { patience } = ctx.settings;
-  if (now - node.looked < patience || isBusy(ctx.backlog(), patience)) return;
-  node.looked = now;
-  for (const [place, active] of node.active) if (active.locksLeft === 0) ask(place, active, now, ctx);
-  for (const [place, asked] of node.asked) ask(place, asked, now, ctx);
+  if (now - node.checkedAt < patience || isBusy(ctx.backlog(), patience)) return;
+  node.checkedAt = now;
+  for (const [place, active] of node.active)
+    if (active.locksLeft === 0) requestMissingReads(place, active, now, ctx);
+  for (const [place, asked] of node.asked) requestMissingReads(place, asked, now, ctx);
 }
 
-function ask(place: number, waiting: Collector, now: number, ctx: Ctx): void {
+function requestMissingReads(place: number, waiting: Collector, now: number, ctx: Ctx): void {
   if (now - waiting.since < adaptiveTimeout(waiting.patience, ctx)) return;
   waiting.since = now;
   waiting.patience *= 2;
@@ -138,12 +139,12 @@ function ask(place: number, waiting: Collector, now: number, ctx: Ctx): void {
 }
 
 /** Merges reads for a local client's transaction, and replies once all have arrived. */
-export function collect(node: CalvinNode, { place, reads }: Said<"reads">, ctx: Ctx): void {
+export function collect(node: CalvinNode, { place, reads }: MessageOf<"reads">, ctx: Ctx): void {
   const asked = node.asked.get(place);
   if (asked === undefined) return;
   const { operation, reads: saw } = asked;
-  join(saw, reads);
-  if (!isWhole(saw)) return;
+  mergeReads(saw, reads);
+  if (!hasAllReads(saw)) return;
   node.asked.delete(place);
   node.committed++;
   if (operation.call !== undefined) ctx.reply(operation, operation.id, 0, { saw });

@@ -28,13 +28,13 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 
 /** Maximum number of transactions per node and epoch. */
-const MOST = 2 ** 20;
+const MAX_BATCH = 2 ** 20;
 
 /** Returns a transaction's position in the global order: by epoch, then sequencer, then arrival order. */
-export const placeOf = (epoch: number, sequencer: NodeId, i: number, nodes: number): number =>
-  (epoch * nodes + sequencer) * MOST + i;
-export const epochOf = (place: number, nodes: number): number => Math.floor(place / (nodes * MOST));
-export const sequencerOf = (place: number, nodes: number): NodeId => Math.floor(place / MOST) % nodes;
+export const positionOf = (epoch: number, sequencer: NodeId, i: number, nodes: number): number =>
+  (epoch * nodes + sequencer) * MAX_BATCH + i;
+export const epochOf = (place: number, nodes: number): number => Math.floor(place / (nodes * MAX_BATCH));
+export const sequencerOf = (place: number, nodes: number): NodeId => Math.floor(place / MAX_BATCH) % nodes;
 
 /** A sequenced transaction, with everything that a server needs to execute it. */
 export interface Transaction {
@@ -66,7 +66,7 @@ export type CalvinMessage =
   /** Requests the missing reads of a transaction. */
   | { readonly kind: "ask"; readonly place: number };
 
-export type Said<Kind extends CalvinMessage["kind"]> = Extract<CalvinMessage, { kind: Kind }>;
+export type MessageOf<Kind extends CalvinMessage["kind"]> = Extract<CalvinMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, CalvinMessage, CalvinRules>;
 
 /** The reads and local writes of an executed transaction. */
@@ -113,13 +113,13 @@ export const copyOf = ({ values, executed, ...log }: CalvinLog): CalvinLog => ({
   executed: new Map(executed),
 });
 
-export function enterExecuted({ values, executed }: CalvinLog, { place, reads, writes }: Executed): void {
+export function applyExecuted({ values, executed }: CalvinLog, { place, reads, writes }: Executed): void {
   executed.set(place, reads);
   for (const [key, value] of writes) values.set(key, value);
 }
 
 /** Applies an epoch record to the log, and garbage-collects the epochs that all nodes have finished. */
-export function enterEpoch(log: CalvinLog, record: Omit<EpochRecord, "executed">): void {
+export function applyEpoch(log: CalvinLog, record: Omit<EpochRecord, "executed">): void {
   const { nodes, epoch, transactions, done, settled } = record;
   log.epoch = epoch;
   log.done = done;
@@ -138,11 +138,11 @@ export interface Collector {
 }
 
 /** Copies the known values of `others` into `reads`. */
-export function join(reads: number[], others: Reads): void {
+export function mergeReads(reads: number[], others: Reads): void {
   for (let step = 0; step < others.length; step++) if (others[step] !== UNREAD) reads[step] = others[step];
 }
 
-export const isWhole = (reads: Reads): boolean => !reads.includes(UNREAD);
+export const hasAllReads = (reads: Reads): boolean => !reads.includes(UNREAD);
 
 /** A scheduled transaction that this server has not finished. */
 export interface Active extends Collector {
@@ -159,7 +159,7 @@ export interface Inputs {
   /** Transactions whose epoch still lacks a batch from another sequencer. */
   transactions: Transaction[];
   done: number;
-  askedAt: number;
+  resendRequestedAt: number;
 }
 
 export interface CalvinNode {
@@ -178,7 +178,7 @@ export interface CalvinNode {
   readonly early: Map<number, number[]>;
   /** Executed transactions to include in the next epoch record. */
   executed: Executed[];
-  looked: number;
+  checkedAt: number;
   committed: number;
   lockings: number;
   waits: number;

@@ -5,16 +5,16 @@
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
-import { beginNext, rest } from "../begin-again.ts";
-import { adaptiveTimeouts, answerClient, serverOf, stepsOf } from "../stores.ts";
+import { restartFirst, scheduleRestart } from "../begin-again.ts";
+import { adaptiveTimeouts, replyToClient, serverOf, stepsOf } from "../stores.ts";
 import {
+  armTimeoutCheck,
   type Ctx,
+  type MessageOf,
   ORACLE,
   type PercolatorMessage,
   type PercolatorNode,
   type Running,
-  type Said,
-  watch,
 } from "./state.ts";
 
 const NONE: readonly number[] = [];
@@ -54,7 +54,7 @@ export function request(node: PercolatorNode, operation: Operation, ctx: Ctx): v
 
 function begin(node: PercolatorNode, running: Running, ctx: Ctx): void {
   node.running.set(running.attempt, running);
-  watch(node, ctx);
+  armTimeoutCheck(node, ctx);
   enterPhase(running, "starting", [ORACLE], ctx);
 }
 
@@ -63,10 +63,10 @@ function enterPhase(running: Running, phase: Running["phase"], nodes: readonly N
   running.phase = phase;
   running.awaiting = nodes;
   running.moved = ctx.localTime();
-  for (const node of nodes) ctx.send(node, questionTo(running, node, ctx));
+  for (const node of nodes) ctx.send(node, requestFor(running, node, ctx));
 }
 
-function questionTo(running: Running, to: NodeId, ctx: Ctx): PercolatorMessage {
+function requestFor(running: Running, to: NodeId, ctx: Ctx): PercolatorMessage {
   const { attempt, start, steps, saw, phase, at, readers, newer, lives } = running;
   switch (phase) {
     case "starting":
@@ -106,13 +106,18 @@ function prewrite(running: Running, ctx: Ctx): void {
 }
 
 /** Returns the transaction that is waiting for this reply, or null if the reply is stale. */
-function asked(node: PercolatorNode, attempt: number, phase: Running["phase"], from: NodeId): Running | null {
+function awaitingReply(
+  node: PercolatorNode,
+  attempt: number,
+  phase: Running["phase"],
+  from: NodeId,
+): Running | null {
   const running = node.running.get(attempt);
   return running?.phase === phase && running.awaiting.includes(from) ? running : null;
 }
 
-export function begun(node: PercolatorNode, m: Said<"begun">, from: NodeId, ctx: Ctx): void {
-  const running = asked(node, m.attempt, "starting", from);
+export function begun(node: PercolatorNode, m: MessageOf<"begun">, from: NodeId, ctx: Ctx): void {
+  const running = awaitingReply(node, m.attempt, "starting", from);
   if (running === null) return;
   running.start = m.start;
   running.oldest = m.oldest;
@@ -123,8 +128,8 @@ function read(running: Running, ctx: Ctx): void {
   enterPhase(running, "reading", [serverOf(running.steps[running.saw.length][1], ctx.settings)], ctx);
 }
 
-export function got(node: PercolatorNode, m: Said<"got">, from: NodeId, ctx: Ctx): void {
-  const running = asked(node, m.attempt, "reading", from);
+export function got(node: PercolatorNode, m: MessageOf<"got">, from: NodeId, ctx: Ctx): void {
+  const running = awaitingReply(node, m.attempt, "reading", from);
   if (running === null || running.steps[running.saw.length][1] !== m.key) return;
   const { saw, steps } = running;
   saw.push(m.value);
@@ -135,11 +140,11 @@ export function got(node: PercolatorNode, m: Said<"got">, from: NodeId, ctx: Ctx
   if (saw.length < steps.length) read(running, ctx);
   else if (running.writes.length > 0) prewrite(running, ctx);
   else if (ctx.settings.isolation === "serializable") enterPhase(running, "ordering", [ORACLE], ctx);
-  else answer(node, running, ctx);
+  else finish(node, running, ctx);
 }
 
-export function prewritten(node: PercolatorNode, m: Said<"prewritten">, from: NodeId, ctx: Ctx): void {
-  const running = asked(node, m.attempt, "prewriting", from);
+export function prewritten(node: PercolatorNode, m: MessageOf<"prewritten">, from: NodeId, ctx: Ctx): void {
+  const running = awaitingReply(node, m.attempt, "prewriting", from);
   const isSequential = ctx.settings.prewrites === "sequential";
   if (running === null || (isSequential && m.key !== running.writes[running.locked])) return;
   if (!m.yes) {
@@ -157,43 +162,43 @@ export function prewritten(node: PercolatorNode, m: Said<"prewritten">, from: No
 
 export function ordered(
   node: PercolatorNode,
-  { attempt, at }: Said<"ordered">,
+  { attempt, at }: MessageOf<"ordered">,
   from: NodeId,
   ctx: Ctx,
 ): void {
-  const running = asked(node, attempt, "ordering", from);
+  const running = awaitingReply(node, attempt, "ordering", from);
   if (running === null) return;
   running.at = at;
   if (at === 0) restart(node, running, ctx);
-  else if (running.writes.length === 0) answer(node, running, ctx);
+  else if (running.writes.length === 0) finish(node, running, ctx);
   else enterPhase(running, "committing", running.written.slice(0, 1), ctx);
 }
 
-export function committed(node: PercolatorNode, m: Said<"committed">, from: NodeId, ctx: Ctx): void {
+export function committed(node: PercolatorNode, m: MessageOf<"committed">, from: NodeId, ctx: Ctx): void {
   const { attempt } = m;
-  const running = asked(node, attempt, "committing", from);
+  const running = awaitingReply(node, attempt, "committing", from);
   if (running === null) return;
   if (!m.yes) {
     restart(node, running, ctx);
     return;
   }
-  answer(node, running, ctx);
+  finish(node, running, ctx);
   for (const server of running.written.slice(1))
     ctx.send(server, { kind: "commit", attempt, at: running.at });
 }
 
-function answer(node: PercolatorNode, { attempt, operation, saw }: Running, ctx: Ctx): void {
+function finish(node: PercolatorNode, { attempt, operation, saw }: Running, ctx: Ctx): void {
   node.running.delete(attempt);
   node.committed++;
-  answerClient(operation, saw, attempt, ctx);
+  replyToClient(operation, saw, attempt, ctx);
 }
 
-export function tooOld(node: PercolatorNode, { attempt }: Said<"tooOld">, from: NodeId, ctx: Ctx): void {
-  const running = asked(node, attempt, "reading", from);
+export function tooOld(node: PercolatorNode, { attempt }: MessageOf<"tooOld">, from: NodeId, ctx: Ctx): void {
+  const running = awaitingReply(node, attempt, "reading", from);
   if (running !== null) restart(node, running, ctx);
 }
 
-function end(node: PercolatorNode, running: Running, ctx: Ctx): void {
+function abortAttempt(node: PercolatorNode, running: Running, ctx: Ctx): void {
   const { attempt, phase, start } = running;
   node.running.delete(attempt);
   if (phase === "starting" || phase === "reading") return;
@@ -203,31 +208,31 @@ function end(node: PercolatorNode, running: Running, ctx: Ctx): void {
 /** Rolls back the attempt and schedules a retry with a new snapshot. */
 function restart(node: PercolatorNode, running: Running, ctx: Ctx): void {
   node.restarts++;
-  end(node, running, ctx);
+  abortAttempt(node, running, ctx);
   running.saw = [];
   running.locked = 0;
   running.newer = NONE;
   running.readers = NONE;
   running.lives = [];
   running.phase = "resting";
-  rest(node.resting, running, ctx);
+  scheduleRestart(node.resting, running, ctx);
 }
 
 export const restartNext = (node: PercolatorNode, ctx: Ctx): void =>
-  beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
+  restartFirst(node.resting, (next) => begin(node, next, ctx), ctx);
 
 /**
  * Resends overdue requests and fails transactions that have timed out. A committing transaction never times
  * out, because only the primary knows whether it committed.
  */
-export function lookAtRunning(node: PercolatorNode, ctx: Ctx): void {
+export function checkTransactions(node: PercolatorNode, ctx: Ctx): void {
   const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   if (isBusy(ctx.backlog(), patience)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
     const isLate = now - running.began >= transactionTimeout;
     if (isLate && running.phase !== "committing") {
-      end(node, running, ctx);
+      abortAttempt(node, running, ctx);
       ctx.refuse(running.operation, null);
       continue;
     }

@@ -10,7 +10,7 @@ import { percolator } from "./percolator.ts";
 import { type PercolatorRules, percolatorRules } from "./rules.ts";
 
 const FIGURE = "Peng & Dabek, OSDI 2010, figure 6";
-const MARKS = "Cahill, Röhm & Fekete, SIGMOD 2008, §3";
+const SSI = "Cahill, Röhm & Fekete, SIGMOD 2008, §3";
 
 function mutant(
   id: string,
@@ -31,11 +31,11 @@ export const percolatorMutants: readonly Mutant[] = [
   mutant("L3", "write-passes-locks", FIGURE, { mayWrite: (_isLocked, newest, start) => newest < start }),
   mutant("L4", "rollback-not-remembered", FIGURE, { remembersRollback: () => false }),
   mutant("L5", "commit-without-lock", FIGURE, { needsLock: () => false }),
-  mutant("L6", "write-skew", MARKS, { isDangerous: () => false }, SERIALIZABLE),
+  mutant("L6", "write-skew", SSI, { isDangerous: () => false }, SERIALIZABLE),
   mutant(
     "L7",
     "committed-pivot-overlooked",
-    MARKS,
+    SSI,
     { isDangerous: (own) => own.readBefore && own.readOld },
     SERIALIZABLE,
   ),

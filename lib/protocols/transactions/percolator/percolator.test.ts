@@ -11,8 +11,8 @@ import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
 import { percolator } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import {
+  applyRecord,
   emptyLog,
-  enter,
   type PercolatorLog,
   type PercolatorNode,
   type PercolatorRecord,
@@ -95,7 +95,7 @@ test("outcomes are forgotten, by nodes and disks, though messages are lost", () 
       empty: emptyLog,
       store(log: object, record: object) {
         logs.add(log as PercolatorLog);
-        enter(log as PercolatorLog, record as PercolatorRecord);
+        applyRecord(log as PercolatorLog, record as PercolatorRecord);
       },
     },
   };
@@ -119,8 +119,8 @@ test("a server that was down does not deny what was committed so long ago that i
     [1, 5],
     [2, 6 + WINDOW],
   ]) {
-    enter(disk, { what: "prewritten", attempt, start: at - 1, keys: [0], primary: 0 });
-    enter(disk, { what: "committed", attempt, at, outcome: { at, left: [] }, heard: [] });
+    applyRecord(disk, { what: "prewritten", attempt, start: at - 1, keys: [0], primary: 0 });
+    applyRecord(disk, { what: "committed", attempt, at, outcome: { at, left: [] }, heard: [] });
   }
   const told: object[] = [];
   const system = percolator({ network: networks.lan({ nodes: 3, oneWay: ms(5) }) });

@@ -24,19 +24,19 @@ import * as client from "./client.ts";
 import { type PercolatorRules, percolatorRules } from "./rules.ts";
 import * as server from "./server.ts";
 import {
+  applyRecord,
+  armTimeoutCheck,
   type Ctx,
   check,
   copyOf,
   derive,
   emptyLog,
-  enter,
   newestIn,
   type PercolatorLog,
   type PercolatorMessage,
   type PercolatorNode,
   type PercolatorRecord,
   parameters,
-  watch,
 } from "./state.ts";
 
 function boot(ctx: Ctx, disk: PercolatorLog | null): PercolatorNode {
@@ -52,10 +52,10 @@ function boot(ctx: Ctx, disk: PercolatorLog | null): PercolatorNode {
     storing: new Map(),
     heard: [],
     latest: newestIn(log),
-    looked: 0,
+    latestAtLastCheck: 0,
     running: new Map(),
     resting: [],
-    isWatching: false,
+    isTimerArmed: false,
     clock: log.ceiling,
     reserved: log.ceiling,
     floor: log.ceiling,
@@ -67,17 +67,17 @@ function boot(ctx: Ctx, disk: PercolatorLog | null): PercolatorNode {
     reads: 0,
     waits: 0,
   };
-  for (const [attempt, prewrite] of log.prewrites) server.hold(node, attempt, prewrite, ctx);
-  if (log.outcomes.size > 0) watch(node, ctx);
+  for (const [attempt, prewrite] of log.prewrites) server.acquireLocks(node, attempt, prewrite, ctx);
+  if (log.outcomes.size > 0) armTimeoutCheck(node, ctx);
   return node;
 }
 
-function look(node: PercolatorNode, ctx: Ctx): void {
-  node.isWatching = false;
-  server.lookAtLocks(node, ctx);
-  client.lookAtRunning(node, ctx);
-  const isAwaited = server.tellAgain(node, ctx);
-  if (isAwaited || node.since.size + node.running.size > 0) watch(node, ctx);
+function checkTimeouts(node: PercolatorNode, ctx: Ctx): void {
+  node.isTimerArmed = false;
+  server.checkLocks(node, ctx);
+  client.checkTransactions(node, ctx);
+  const isAwaited = server.resendCommits(node, ctx);
+  if (isAwaited || node.since.size + node.running.size > 0) armTimeoutCheck(node, ctx);
 }
 
 /**
@@ -111,11 +111,11 @@ export const percolator: Protocol<
   asksOnce: true,
   derive,
   check,
-  durable: { empty: emptyLog, store: (log, record) => enter(log, record as PercolatorRecord) },
+  durable: { empty: emptyLog, store: (log, record) => applyRecord(log, record as PercolatorRecord) },
   boot,
   ready: () => true,
   request: client.request,
-  timers: { look, restart: client.restartNext },
+  timers: { look: checkTimeouts, restart: client.restartNext },
   messages: {
     begin,
     order,

@@ -1,5 +1,5 @@
 /** The decisions that isolation depends on. Mutants override them one at a time. */
-import type { Known, Prewrite } from "./state.ts";
+import type { ConflictFlags, Prewrite } from "./state.ts";
 
 export interface PercolatorRules {
   /** Returns the start timestamp, given the oracle's newest timestamp. It must cover all commits so far. */
@@ -16,7 +16,11 @@ export interface PercolatorRules {
    * SSI: returns whether the transaction must abort because it, or a committed transaction, would be a pivot
    * with both an incoming and an outgoing rw-antidependency.
    */
-  isDangerous(own: Known, readBefore: readonly Known[], readOld: readonly Known[]): boolean;
+  isDangerous(
+    own: ConflictFlags,
+    readBefore: readonly ConflictFlags[],
+    readOld: readonly ConflictFlags[],
+  ): boolean;
 }
 
 export const percolatorRules: PercolatorRules = {

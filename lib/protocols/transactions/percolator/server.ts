@@ -3,27 +3,27 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { adaptiveTimeouts } from "../stores.ts";
 import {
+  applyRecord,
+  armTimeoutCheck,
   type Ctx,
-  enter,
+  type MessageOf,
   type Outcome,
   type PercolatorNode,
   type PercolatorRecord,
   type Prewrite,
-  placeAt,
-  type Said,
   type Version,
+  visibleIndex,
   WINDOW,
-  watch,
 } from "./state.ts";
 
 function write(node: PercolatorNode, record: PercolatorRecord, ctx: Ctx): void {
-  enter(node.log, record);
+  applyRecord(node.log, record);
   ctx.persist(record);
 }
 
 const newestOf = (versions: readonly Version[] = []): number => versions.at(-1)?.at ?? 0;
 
-export function get(node: PercolatorNode, m: Said<"get">, from: NodeId, ctx: Ctx): void {
+export function get(node: PercolatorNode, m: MessageOf<"get">, from: NodeId, ctx: Ctx): void {
   const { attempt, key, start } = m;
   node.latest = Math.max(node.latest, start);
   if (start < node.latest - WINDOW) {
@@ -42,15 +42,15 @@ export function get(node: PercolatorNode, m: Said<"get">, from: NodeId, ctx: Ctx
   }
   node.reads++;
   const versions = node.log.versions.get(key) ?? [];
-  const value = versions[placeAt(versions, start)]?.value ?? -1;
-  const newer = ctx.settings.isolation === "serializable" ? readBy(node, m, versions, holder) : [];
+  const value = versions[visibleIndex(versions, start)]?.value ?? -1;
+  const newer = ctx.settings.isolation === "serializable" ? trackRead(node, m, versions, holder) : [];
   ctx.send(from, { kind: "got", attempt, key, value, newer, life: node.life });
 }
 
 /** SSI: records the read, and returns the transactions that have overwritten or locked the version read. */
-function readBy(
+function trackRead(
   node: PercolatorNode,
-  { key, attempt, start }: Said<"get">,
+  { key, attempt, start }: MessageOf<"get">,
   versions: readonly Version[],
   holder: number | undefined,
 ): number[] {
@@ -67,19 +67,19 @@ function readBy(
   return holder === undefined || holder === attempt ? written : [...written, holder];
 }
 
-export function prewrite(node: PercolatorNode, m: Said<"prewrite">, from: NodeId, ctx: Ctx): void {
+export function prewrite(node: PercolatorNode, m: MessageOf<"prewrite">, from: NodeId, ctx: Ctx): void {
   const { attempt, start, keys, primary } = m;
   const { log, locks, life } = node;
   const known = log.prewrites.get(attempt)?.keys ?? [];
-  const isThere = keys.every((key) => known.includes(key));
+  const alreadyLocked = keys.every((key) => known.includes(key));
   const yes =
-    isThere ||
+    alreadyLocked ||
     (!log.rolledBack.has(attempt) &&
       start > node.latest - WINDOW &&
       keys.every((key) => ctx.rules.mayWrite(locks.has(key), newestOf(log.versions.get(key)), start)));
-  if (yes && !isThere) {
+  if (yes && !alreadyLocked) {
     write(node, { what: "prewritten", attempt, start, keys, primary }, ctx);
-    hold(node, attempt, { start, keys, primary }, ctx);
+    acquireLocks(node, attempt, { start, keys, primary }, ctx);
   } else if (yes) node.since.set(attempt, ctx.localTime()); // A repeated prewrite renews the lock.
   const readers = keys.flatMap((key) =>
     (node.readers.get(key) ?? []).flatMap((reader) =>
@@ -91,10 +91,10 @@ export function prewrite(node: PercolatorNode, m: Said<"prewrite">, from: NodeId
 }
 
 /** Locks the keys of a prewrite. Also called during crash recovery. */
-export function hold(node: PercolatorNode, attempt: number, { keys }: Prewrite, ctx: Ctx): void {
+export function acquireLocks(node: PercolatorNode, attempt: number, { keys }: Prewrite, ctx: Ctx): void {
   for (const key of keys) node.locks.set(key, attempt);
   node.since.set(attempt, ctx.localTime());
-  watch(node, ctx);
+  armTimeoutCheck(node, ctx);
 }
 
 /** Releases an attempt's locks and retries the reads that were waiting for them. */
@@ -107,7 +107,12 @@ function unlock(node: PercolatorNode, attempt: number, keys: readonly number[], 
 }
 
 /** The commit point: replaces the primary lock with a version. Fails if the lock was already cleaned up. */
-export function commitPrimary(node: PercolatorNode, m: Said<"commitPrimary">, from: NodeId, ctx: Ctx): void {
+export function commitPrimary(
+  node: PercolatorNode,
+  m: MessageOf<"commitPrimary">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const { attempt, at, secondaries } = m;
   if (node.storing.has(attempt)) return;
   if (node.log.outcomes.has(attempt)) {
@@ -140,7 +145,12 @@ function persistCommit(
 }
 
 /** Makes the write visible once the primary's commit record is durable. */
-export function stored(node: PercolatorNode, { attempt }: Said<"stored">, _from: NodeId, ctx: Ctx): void {
+export function stored(
+  node: PercolatorNode,
+  { attempt }: MessageOf<"stored">,
+  _from: NodeId,
+  ctx: Ctx,
+): void {
   const { at, left, from } = node.storing.get(attempt) as Outcome & { from: NodeId };
   node.storing.delete(attempt);
   settle(node, attempt, at, { at, left }, ctx);
@@ -150,12 +160,17 @@ export function stored(node: PercolatorNode, { attempt }: Said<"stored">, _from:
 function settle(node: PercolatorNode, attempt: number, at: number, outcome: Outcome | null, ctx: Ctx): void {
   const keys = node.log.prewrites.get(attempt)?.keys ?? [];
   node.latest = Math.max(node.latest, at);
-  enter(node.log, { what: "committed", attempt, at, outcome, heard: [] });
+  applyRecord(node.log, { what: "committed", attempt, at, outcome, heard: [] });
   unlock(node, attempt, keys, ctx);
 }
 
 /** Commits at a secondary and acknowledges to the primary. A duplicate is acknowledged again. */
-export function commit(node: PercolatorNode, { attempt, at }: Said<"commit">, from: NodeId, ctx: Ctx): void {
+export function commit(
+  node: PercolatorNode,
+  { attempt, at }: MessageOf<"commit">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const prewrite = node.log.prewrites.get(attempt);
   if (prewrite === undefined) ctx.barrier();
   else persistCommit(node, attempt, at, null, ctx);
@@ -163,7 +178,7 @@ export function commit(node: PercolatorNode, { attempt, at }: Said<"commit">, fr
   if (prewrite !== undefined) settle(node, attempt, at, null, ctx);
 }
 
-export function settled(node: PercolatorNode, { attempt }: Said<"settled">, from: NodeId): void {
+export function settled(node: PercolatorNode, { attempt }: MessageOf<"settled">, from: NodeId): void {
   const { outcomes } = node.log;
   const outcome = outcomes.get(attempt);
   if (outcome === undefined || !outcome.left.includes(from)) return;
@@ -173,20 +188,21 @@ export function settled(node: PercolatorNode, { attempt }: Said<"settled">, from
 }
 
 /** Resends commits that secondaries have had time to acknowledge. Returns whether any are unacknowledged. */
-export function tellAgain(node: PercolatorNode, ctx: Ctx): boolean {
+export function resendCommits(node: PercolatorNode, ctx: Ctx): boolean {
   let isAwaited = false;
   for (const [attempt, { at, left }] of node.log.outcomes) {
     if (left.length === 0) continue;
     isAwaited = true;
-    if (at <= node.looked) for (const server of left) ctx.send(server, { kind: "commit", attempt, at });
+    if (at <= node.latestAtLastCheck)
+      for (const server of left) ctx.send(server, { kind: "commit", attempt, at });
   }
-  node.looked = node.latest;
+  node.latestAtLastCheck = node.latest;
   return isAwaited;
 }
 
 export function rollback(
   node: PercolatorNode,
-  { attempt, start }: Said<"rollback">,
+  { attempt, start }: MessageOf<"rollback">,
   _from: NodeId,
   ctx: Ctx,
 ): void {
@@ -200,7 +216,7 @@ export function rollback(
 /** Handles a lock inquiry at the primary. Reports a commit, or rolls back if the primary lock has expired. */
 export function inquire(
   node: PercolatorNode,
-  { attempt, start }: Said<"inquire">,
+  { attempt, start }: MessageOf<"inquire">,
   from: NodeId,
   ctx: Ctx,
 ): void {
@@ -222,7 +238,7 @@ export function inquire(
 }
 
 /** Queries the primary about each lock that has outlived `lockLife`. */
-export function lookAtLocks(node: PercolatorNode, ctx: Ctx): void {
+export function checkLocks(node: PercolatorNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [attempt, since] of [...node.since]) {
     if (now - since < ctx.settings.lockLife * adaptiveTimeouts(ctx).factor) continue;

@@ -6,7 +6,7 @@ import { headerBytesSetting } from "../../consensus/settings.ts";
 import { timeSetting } from "../../setting-shapes.ts";
 import {
   checkServers,
-  derivePatience,
+  deriveTimeouts,
   patienceSetting,
   restartDelaySetting,
   serversSetting,
@@ -60,7 +60,7 @@ interface OfAttempt {
 /**
  * The incarnation of each server that an attempt used. A server that restarts forgets the attempt's reads.
  */
-export type Lives = readonly (readonly [server: NodeId, life: number])[];
+export type Incarnations = readonly (readonly [server: NodeId, life: number])[];
 
 export type PercolatorMessage =
   | (OfAttempt & { readonly kind: "begin" })
@@ -97,7 +97,7 @@ export type PercolatorMessage =
       readonly start: number;
       readonly readers: readonly number[];
       readonly newer: readonly number[];
-      readonly lives: Lives;
+      readonly lives: Incarnations;
     })
   /** `at` is the commit timestamp, or 0 if the transaction must abort. */
   | (OfAttempt & { readonly kind: "ordered"; readonly at: number })
@@ -119,7 +119,7 @@ export type PercolatorMessage =
   /** Rejects a read whose snapshot is older than `WINDOW`. */
   | (OfAttempt & { readonly kind: "tooOld" });
 
-export type Said<Kind extends PercolatorMessage["kind"]> = Extract<PercolatorMessage, { kind: Kind }>;
+export type MessageOf<Kind extends PercolatorMessage["kind"]> = Extract<PercolatorMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, PercolatorMessage, PercolatorRules>;
 
 export interface Version {
@@ -128,7 +128,7 @@ export interface Version {
 }
 
 /** Returns the index of the newest version visible at timestamp `start`, or -1 if there is none. */
-export function placeAt(versions: readonly Version[], start: number): number {
+export function visibleIndex(versions: readonly Version[], start: number): number {
   let place = versions.length - 1;
   while (place >= 0 && versions[place].at > start) place--;
   return place;
@@ -195,13 +195,13 @@ export const copyOf = (log: PercolatorLog): PercolatorLog => ({
 });
 
 /** Applies a record to a log. */
-export function enter(log: PercolatorLog, record: PercolatorRecord): void {
+export function applyRecord(log: PercolatorLog, record: PercolatorRecord): void {
   if (record.what === "ceiling") log.ceiling = record.upTo;
   else if (record.what === "prewritten") {
     const { attempt, start, primary } = record;
     const keys = [...(log.prewrites.get(attempt)?.keys ?? []), ...record.keys];
     log.prewrites.set(attempt, { start, keys, primary });
-  } else if (record.what === "committed") commitIn(log, record);
+  } else if (record.what === "committed") applyCommit(log, record);
   else {
     log.prewrites.delete(record.attempt);
     log.rolledBack.set(record.attempt, record.start);
@@ -225,7 +225,7 @@ function keepOutcome({ outcomes }: PercolatorLog, attempt: number, outcome: Outc
   }
 }
 
-function commitIn(log: PercolatorLog, record: PercolatorRecord & { what: "committed" }): void {
+function applyCommit(log: PercolatorLog, record: PercolatorRecord & { what: "committed" }): void {
   const { attempt, at, outcome, heard } = record;
   for (const one of heard) {
     const known = log.outcomes.get(one);
@@ -238,7 +238,7 @@ function commitIn(log: PercolatorLog, record: PercolatorRecord & { what: "commit
   for (const key of prewrite.keys) {
     const before = log.versions.get(key) ?? [];
     // Drop versions that no snapshot within `WINDOW` can read.
-    const old = Math.max(0, placeAt(before, at - WINDOW));
+    const old = Math.max(0, visibleIndex(before, at - WINDOW));
     const versions = before.slice(old);
     versions.push({ at, value: attempt });
     log.versions.set(key, versions);
@@ -263,7 +263,7 @@ export interface Running {
   /** SSI: transactions that overwrote this one's reads. `readers` read the versions that it overwrites. */
   newer: readonly number[];
   readers: readonly number[];
-  lives: Lives;
+  lives: Incarnations;
   phase: "starting" | "reading" | "prewriting" | "ordering" | "committing" | "resting";
   awaiting: readonly NodeId[];
   moved: number;
@@ -273,7 +273,7 @@ export interface Running {
  * The oracle's SSI state for a transaction. `readBefore` flags an incoming rw-antidependency (another
  * transaction read a version that it overwrote), and `readOld` flags an outgoing one.
  */
-export interface Known {
+export interface ConflictFlags {
   at: number;
   readBefore: boolean;
   readOld: boolean;
@@ -286,7 +286,7 @@ export interface PercolatorNode {
   readonly locks: Map<number, number>;
   /** Local time at which each attempt's locks were last renewed. `waiting` has the reads that it blocks. */
   readonly since: Map<number, number>;
-  readonly waiting: Map<number, { readonly question: Said<"get">; readonly from: NodeId }[]>;
+  readonly waiting: Map<number, { readonly question: MessageOf<"get">; readonly from: NodeId }[]>;
   /** The readers of each key, roughly in order of start timestamp. */
   readonly readers: Map<number, { readonly attempt: number; readonly start: number }[]>;
   /** Primary commits whose record is not durable yet. */
@@ -295,16 +295,16 @@ export interface PercolatorNode {
   heard: number[];
   /** Highest timestamp seen. The next field is its value at the previous timeout check. */
   latest: number;
-  looked: number;
+  latestAtLastCheck: number;
   readonly running: Map<number, Running>;
   readonly resting: Running[];
-  isWatching: boolean;
+  isTimerArmed: boolean;
   // Timestamp oracle state.
   clock: number;
   /** Upper end of the durably reserved timestamp range. */
   reserved: number;
   readonly floor: number;
-  readonly known: Map<number, Known>;
+  readonly known: Map<number, ConflictFlags>;
   /** Start timestamps of transactions that may still be running, in ascending order. */
   readonly active: Map<number, number>;
   readonly lives: Map<NodeId, { readonly life: number; readonly since: number }>;
@@ -316,14 +316,14 @@ export interface PercolatorNode {
 }
 
 /** Starts the timeout timer unless it is already running. */
-export function watch(node: PercolatorNode, ctx: Ctx): void {
-  if (node.isWatching) return;
-  node.isWatching = true;
+export function armTimeoutCheck(node: PercolatorNode, ctx: Ctx): void {
+  if (node.isTimerArmed) return;
+  node.isTimerArmed = true;
   ctx.setTimer("look", ctx.settings.patience, "adaptive");
 }
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {
-  const times = derivePatience(settings, facts);
+  const times = deriveTimeouts(settings, facts);
   const lockLife = settings.lockLife || 2 * times.patience;
   return { ...settings, ...times, servers: settings.servers || facts.nodes, lockLife };
 }

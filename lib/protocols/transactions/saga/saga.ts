@@ -19,12 +19,14 @@ import { isBusy } from "../../consensus/patience.ts";
 import { waitsSince } from "../../overdue.ts";
 import { act, finish } from "./service.ts";
 import {
+  applyRecord,
   type Ctx,
   check,
   copyOf,
   derive,
   emptyLog,
-  enter,
+  isApplied,
+  type MessageOf,
   parameters,
   type Running,
   type SagaLog,
@@ -32,9 +34,7 @@ import {
   type SagaNode,
   type SagaRecord,
   type SagaRules,
-  type Said,
   sagaRules,
-  stands,
   write,
 } from "./state.ts";
 
@@ -45,7 +45,7 @@ function boot(ctx: Ctx, disk: SagaLog | null): SagaNode {
     running: new Map(),
     working: [],
     outcomes: [],
-    isWatching: false,
+    isTimerArmed: false,
     ended: 0,
     committed: 0,
     compensated: 0,
@@ -68,17 +68,17 @@ function begin(node: SagaNode, saga: number, operation: Operation | null, ctx: C
   const at = undoes ? ctx.settings.services - 1 : 0;
   const running: Running = { operation, undoes, at, began: now, firstDone: now, moved: now };
   node.running.set(saga, running);
-  ask(node, saga, running, ctx);
+  sendStep(node, saga, running, ctx);
 }
 
-function ask(node: SagaNode, saga: number, running: Running, ctx: Ctx): void {
+function sendStep(node: SagaNode, saga: number, running: Running, ctx: Ctx): void {
   running.moved = ctx.localTime();
   ctx.send(running.at, { kind: "act", saga, undoes: running.undoes });
-  if (!node.isWatching) ctx.setTimer("look", ctx.settings.patience);
-  node.isWatching = true;
+  if (!node.isTimerArmed) ctx.setTimer("look", ctx.settings.patience);
+  node.isTimerArmed = true;
 }
 
-function acted(node: SagaNode, m: Said<"acted">, from: NodeId, ctx: Ctx): void {
+function acted(node: SagaNode, m: MessageOf<"acted">, from: NodeId, ctx: Ctx): void {
   const { saga, undoes } = m;
   const running = node.running.get(saga);
   if (running === undefined || !ctx.rules.isAwaited(running, from, undoes)) return;
@@ -91,7 +91,7 @@ function acted(node: SagaNode, m: Said<"acted">, from: NodeId, ctx: Ctx): void {
     running.at = ctx.rules.lastToUndo(running.at);
   }
   if (running.at < 0) compensated(node, saga, running, ctx);
-  else if (running.at < ctx.settings.services) ask(node, saga, running, ctx);
+  else if (running.at < ctx.settings.services) sendStep(node, saga, running, ctx);
   else commit(node, saga, ctx);
 }
 
@@ -100,7 +100,7 @@ function commit(node: SagaNode, saga: number, ctx: Ctx): void {
   ctx.send(ctx.self, { kind: "committed", saga });
 }
 
-function committed(node: SagaNode, { saga }: Said<"committed">, _from: NodeId, ctx: Ctx): void {
+function committed(node: SagaNode, { saga }: MessageOf<"committed">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(saga);
   if (running === undefined) return;
   end(node, saga, running, true, ctx);
@@ -115,13 +115,13 @@ function compensated(node: SagaNode, saga: number, running: Running, ctx: Ctx): 
 }
 
 /** Number of recent outcomes that each coordinator keeps for the invariant. */
-const LAST = 4;
+const RECENT_OUTCOMES = 4;
 
 function end(node: SagaNode, saga: number, running: Running, isCommitted: boolean, ctx: Ctx): void {
   node.running.delete(saga);
   ctx.claim("outcome", saga, isCommitted ? 1 : 0);
   node.outcomes.push({ saga, committed: isCommitted });
-  if (node.outcomes.length > LAST) node.outcomes.shift();
+  if (node.outcomes.length > RECENT_OUTCOMES) node.outcomes.shift();
   if (running.operation === null) return;
   const now = ctx.localTime();
   node.ended++;
@@ -131,24 +131,25 @@ function end(node: SagaNode, saga: number, running: Running, isCommitted: boolea
   if (running.firstDone > running.began) node.secondsHalfDone += now - running.firstDone;
 }
 
-function look(node: SagaNode, ctx: Ctx): void {
-  node.isWatching = false;
+function checkTimeouts(node: SagaNode, ctx: Ctx): void {
+  node.isTimerArmed = false;
   const { patience, services } = ctx.settings;
   const now = ctx.localTime();
   const isWaiting = isBusy(ctx.backlog(), patience);
   for (const [saga, running] of node.running)
-    if (!isWaiting && running.at < services && now - running.moved >= patience) ask(node, saga, running, ctx);
-  if (node.running.size > 0 && !node.isWatching) {
-    node.isWatching = true;
+    if (!isWaiting && running.at < services && now - running.moved >= patience)
+      sendStep(node, saga, running, ctx);
+  if (node.running.size > 0 && !node.isTimerArmed) {
+    node.isTimerArmed = true;
     ctx.setTimer("look", patience);
   }
 }
 
 /** Returns whether every running service agrees with the recent outcomes at the coordinators. */
-const areWhole = (nodes: readonly SagaNode[]): boolean =>
+const areAllOrNothing = (nodes: readonly SagaNode[]): boolean =>
   nodes.every(({ outcomes }) =>
     outcomes.every(({ saga, committed }) =>
-      nodes.every(({ isService, log }) => !isService || stands(log, saga) === committed),
+      nodes.every(({ isService, log }) => !isService || isApplied(log, saga) === committed),
     ),
   );
 
@@ -175,15 +176,15 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
   asksOnce: true,
   derive,
   check,
-  durable: { empty: emptyLog, store: (log, record) => enter(log, record as SagaRecord) },
+  durable: { empty: emptyLog, store: (log, record) => applyRecord(log, record as SagaRecord) },
   boot,
   ready: () => true,
   request,
-  timers: { look, finish },
+  timers: { look: checkTimeouts, finish },
   messages: { act, acted, committed },
   bytes: (_message, { headerBytes }) => headerBytes,
   recordBytes: (_record, { headerBytes }) => headerBytes,
-  always: { allOrNothing: areWhole },
+  always: { allOrNothing: areAllOrNothing },
   sometimes: {
     committed: (nodes) => nodes.some(({ committed }) => committed > 0),
     compensated: (nodes) => nodes.some(({ compensated }) => compensated > 0),

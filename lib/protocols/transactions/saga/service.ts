@@ -1,23 +1,23 @@
 /** A service in a saga. It runs or compensates its step, and handles duplicate requests idempotently. */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { type Ctx, type SagaNode, type Said, stands, type Work, write } from "./state.ts";
+import { type Ctx, isApplied, type MessageOf, type SagaNode, type Work, write } from "./state.ts";
 
-export function act(node: SagaNode, { saga, undoes }: Said<"act">, from: NodeId, ctx: Ctx): void {
+export function act(node: SagaNode, { saga, undoes }: MessageOf<"act">, from: NodeId, ctx: Ctx): void {
   const { log, working } = node;
-  const under = working.findIndex((work) => work.saga === saga);
-  if (log.undone.has(saga) || (log.done.has(saga) && !undoes)) answer(node, saga, undoes, from, ctx);
+  const inProgress = working.findIndex((work) => work.saga === saga);
+  if (log.undone.has(saga) || (log.done.has(saga) && !undoes)) sendReply(node, saga, undoes, from, ctx);
   else if (undoes && !log.done.has(saga)) {
     // The step itself may still be in flight or in progress. Cancel it, and log that it must not run later.
-    if (under >= 0) working.splice(under, 1);
-    timeNext(node, ctx);
+    if (inProgress >= 0) working.splice(inProgress, 1);
+    setFinishTimer(node, ctx);
     if (ctx.rules.remembersUndone()) write(node, { what: "undone", saga }, ctx);
-    answer(node, saga, undoes, from, ctx);
-  } else if (under < 0) begin(node, saga, undoes, from, ctx);
+    sendReply(node, saga, undoes, from, ctx);
+  } else if (inProgress < 0) begin(node, saga, undoes, from, ctx);
 }
 
-function answer(node: SagaNode, saga: number, undoes: boolean, to: NodeId, ctx: Ctx): void {
+function sendReply(node: SagaNode, saga: number, undoes: boolean, to: NodeId, ctx: Ctx): void {
   ctx.barrier();
-  ctx.send(to, { kind: "acted", saga, undoes, stands: stands(node.log, saga) });
+  ctx.send(to, { kind: "acted", saga, undoes, stands: isApplied(node.log, saga) });
 }
 
 function begin(node: SagaNode, saga: number, undoes: boolean, coordinator: NodeId, ctx: Ctx): void {
@@ -26,13 +26,13 @@ function begin(node: SagaNode, saga: number, undoes: boolean, coordinator: NodeI
   const work: Work = { saga, undoes, coordinator, until };
   const later = node.working.findIndex(({ until }) => until > work.until);
   node.working.splice(later < 0 ? node.working.length : later, 0, work);
-  if (node.working[0] === work) timeNext(node, ctx);
+  if (node.working[0] === work) setFinishTimer(node, ctx);
 }
 
 /** Returns the time that the process has spent running, so that a pause delays the work. */
 const runTime = (ctx: Ctx): number => ctx.runTime?.() ?? ctx.localTime();
 
-function timeNext({ working }: SagaNode, ctx: Ctx): void {
+function setFinishTimer({ working }: SagaNode, ctx: Ctx): void {
   if (working.length === 0) ctx.clearTimer("finish");
   else ctx.setWorkTimer?.("finish", Math.max(0, working[0].until - runTime(ctx)));
 }
@@ -40,10 +40,10 @@ function timeNext({ working }: SagaNode, ctx: Ctx): void {
 /** Completes the work with the earliest deadline. A step that fails needs no compensation. */
 export function finish(node: SagaNode, ctx: Ctx): void {
   const work = node.working.shift();
-  timeNext(node, ctx);
+  setFinishTimer(node, ctx);
   if (work === undefined) return;
   const { saga, undoes, coordinator } = work;
   const fails = !undoes && ctx.random.uniform() < ctx.settings.failureShare;
   write(node, { what: undoes || fails ? "undone" : "done", saga }, ctx);
-  answer(node, saga, undoes, coordinator, ctx);
+  sendReply(node, saga, undoes, coordinator, ctx);
 }

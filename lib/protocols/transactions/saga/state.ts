@@ -57,7 +57,7 @@ export type SagaMessage =
   /** Sent by the coordinator to itself, and delivered once the saga's end record is durable. */
   | (OfSaga & { readonly kind: "committed" });
 
-export type Said<Kind extends SagaMessage["kind"]> = Extract<SagaMessage, { kind: Kind }>;
+export type MessageOf<Kind extends SagaMessage["kind"]> = Extract<SagaMessage, { kind: Kind }>;
 export type Ctx = Context<Settings, SagaMessage, SagaRules>;
 
 /** A log record. Coordinators write `begun` and `ended`, and services write `done` and `undone`. */
@@ -77,13 +77,13 @@ export const copyOf = ({ open, done, undone }: SagaLog): SagaLog => ({
   undone: undone.copy(),
 });
 
-export function enter({ open, done, undone }: SagaLog, { what, saga }: SagaRecord): void {
+export function applyRecord({ open, done, undone }: SagaLog, { what, saga }: SagaRecord): void {
   if (what === "begun") open.add(saga);
   else if (what === "ended") open.delete(saga);
   else (what === "done" ? done : undone).add(saga);
 }
 
-export const stands = ({ done, undone }: SagaLog, saga: number): boolean =>
+export const isApplied = ({ done, undone }: SagaLog, saga: number): boolean =>
   done.has(saga) && !undone.has(saga);
 
 /** The coordinator's state for one saga. */
@@ -114,7 +114,7 @@ export interface SagaNode {
   readonly working: Work[];
   /** Outcomes of this coordinator's most recent sagas. The invariant compares them with the services. */
   readonly outcomes: { readonly saga: number; readonly committed: boolean }[];
-  isWatching: boolean;
+  isTimerArmed: boolean;
   ended: number;
   committed: number;
   compensated: number;
@@ -123,7 +123,7 @@ export interface SagaNode {
 }
 
 export function write(node: SagaNode, record: SagaRecord, ctx: Ctx): void {
-  enter(node.log, record);
+  applyRecord(node.log, record);
   ctx.persist(record);
 }
 

@@ -4,19 +4,19 @@
  */
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { beginNext, rest } from "../begin-again.ts";
-import { adaptiveTimeouts, answerClient, stepsOf } from "../stores.ts";
+import { restartFirst, scheduleRestart } from "../begin-again.ts";
+import { adaptiveTimeouts, replyToClient, stepsOf } from "../stores.ts";
 import {
-  askGroup,
+  armTimeoutCheck,
   type Ctx,
+  callLeader,
   groupOf,
+  type MessageOf,
   nextSerial,
   type Running,
-  type Said,
   type SpannerNode,
   timeAt,
   UNLOCKED,
-  watch,
 } from "./state.ts";
 
 export function request(node: SpannerNode, operation: Operation, ctx: Ctx): void {
@@ -37,8 +37,8 @@ export function request(node: SpannerNode, operation: Operation, ctx: Ctx): void
 function begin(node: SpannerNode, running: Running, ctx: Ctx): void {
   running.phase = "reading";
   node.running.set(running.attempt, running);
-  watch(node, ctx);
-  if (running.steps.every(([kind]) => kind === "r")) lookAll(node, running, ctx);
+  armTimeoutCheck(node, ctx);
+  if (running.steps.every(([kind]) => kind === "r")) readSnapshot(node, running, ctx);
   else if (running.operation.call === undefined) commit(node, running, ctx);
   else readNext(node, running, ctx);
 }
@@ -59,7 +59,7 @@ function groupsOf(
 }
 
 /** Runs a read-only transaction, which reads all keys at one timestamp without locks (§4.2.2). */
-function lookAll(node: SpannerNode, running: Running, ctx: Ctx): void {
+function readSnapshot(node: SpannerNode, running: Running, ctx: Ctx): void {
   const time = timeAt(node, ctx);
   if (time === null) {
     node.running.delete(running.attempt);
@@ -72,19 +72,19 @@ function lookAll(node: SpannerNode, running: Running, ctx: Ctx): void {
   for (const group of groupsOf(running, ctx)) {
     const keys = steps.flatMap(([, key]) => (groupOf(key, ctx.settings) === group ? [key] : []));
     const call = nextSerial(node, ctx);
-    running.calls.add(askGroup(node, { kind: "readAt", attempt, group, keys, at, call }, ctx));
+    running.calls.add(callLeader(node, { kind: "readAt", attempt, group, keys, at, call }, ctx));
   }
 }
 
 /** Marks a call as complete. Returns the transaction that was waiting for it, or null. */
-function answered(node: SpannerNode, attempt: number, call: number): Running | null {
+function completeCall(node: SpannerNode, attempt: number, call: number): Running | null {
   node.calls.answered(call);
   const running = node.running.get(attempt);
   return running?.calls.delete(call) ? running : null;
 }
 
-export function wasAt(node: SpannerNode, m: Said<"wasAt">, _from: NodeId, ctx: Ctx): void {
-  const running = answered(node, m.attempt, m.call);
+export function wasAt(node: SpannerNode, m: MessageOf<"wasAt">, _from: NodeId, ctx: Ctx): void {
+  const running = completeCall(node, m.attempt, m.call);
   if (running === null) return;
   const { values } = m;
   if (values === null) {
@@ -92,10 +92,10 @@ export function wasAt(node: SpannerNode, m: Said<"wasAt">, _from: NodeId, ctx: C
     return;
   }
   running.steps.forEach(([, key], step) => {
-    const place = m.keys.indexOf(key);
-    if (place >= 0) running.saw[step] = values[place];
+    const index = m.keys.indexOf(key);
+    if (index >= 0) running.saw[step] = values[index];
   });
-  if (running.calls.size === 0) answer(node, running, ctx);
+  if (running.calls.size === 0) finish(node, running, ctx);
 }
 
 function readNext(node: SpannerNode, running: Running, ctx: Ctx): void {
@@ -105,11 +105,11 @@ function readNext(node: SpannerNode, running: Running, ctx: Ctx): void {
   const call = nextSerial(node, ctx);
   const writes = kind === "w" && ctx.settings.writeLocks === "read";
   const m = { kind: "access", attempt, group, key, writes, call } as const;
-  running.calls.add(askGroup(node, m, ctx));
+  running.calls.add(callLeader(node, m, ctx));
 }
 
-export function accessed(node: SpannerNode, m: Said<"accessed">, _from: NodeId, ctx: Ctx): void {
-  const running = answered(node, m.attempt, m.call);
+export function accessed(node: SpannerNode, m: MessageOf<"accessed">, _from: NodeId, ctx: Ctx): void {
+  const running = completeCall(node, m.attempt, m.call);
   if (running === null) return;
   const { steps, saw, tickets } = running;
   const group = groupOf(steps[saw.length][1], ctx.settings);
@@ -145,12 +145,17 @@ function commit(node: SpannerNode, running: Running, ctx: Ctx): void {
       bytes,
       call,
     } as const;
-    running.calls.add(askGroup(node, m, ctx));
+    running.calls.add(callLeader(node, m, ctx));
   }
 }
 
 /** Handles the coordinator group's decision. */
-export function ended(node: SpannerNode, { attempt, commits }: Said<"ended">, _from: NodeId, ctx: Ctx): void {
+export function ended(
+  node: SpannerNode,
+  { attempt, commits }: MessageOf<"ended">,
+  _from: NodeId,
+  ctx: Ctx,
+): void {
   const running = node.running.get(attempt);
   if (running?.phase !== "committing") return;
   if (!commits) {
@@ -159,14 +164,14 @@ export function ended(node: SpannerNode, { attempt, commits }: Said<"ended">, _f
   }
   node.commits++;
   node.secondsCommitting += ctx.localTime() - running.moved;
-  answer(node, running, ctx);
+  finish(node, running, ctx);
 }
 
-function answer(node: SpannerNode, running: Running, ctx: Ctx): void {
+function finish(node: SpannerNode, running: Running, ctx: Ctx): void {
   const { attempt, operation, saw } = running;
   close(node, running);
   node.committed++;
-  answerClient(operation, saw, attempt, ctx);
+  replyToClient(operation, saw, attempt, ctx);
 }
 
 function close(node: SpannerNode, running: Running): void {
@@ -176,7 +181,7 @@ function close(node: SpannerNode, running: Running): void {
 }
 
 /** Abandons an uncommitted attempt and releases its locks in all groups. */
-function end(node: SpannerNode, running: Running, ctx: Ctx): void {
+function abortAttempt(node: SpannerNode, running: Running, ctx: Ctx): void {
   const { attempt, phase } = running;
   close(node, running);
   if (phase === "looking") return;
@@ -186,21 +191,21 @@ function end(node: SpannerNode, running: Running, ctx: Ctx): void {
 
 function restart(node: SpannerNode, running: Running, ctx: Ctx): void {
   node.restarts++;
-  end(node, running, ctx);
+  abortAttempt(node, running, ctx);
   running.saw = [];
   running.tickets = new Map();
   running.phase = "resting";
-  rest(node.resting, running, ctx);
+  scheduleRestart(node.resting, running, ctx);
 }
 
 export const restartNext = (node: SpannerNode, ctx: Ctx): void =>
-  beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
+  restartFirst(node.resting, (next) => begin(node, next, ctx), ctx);
 
 /**
  * Handles a wound from an older transaction. A transaction that is already committing aborts only if it is
  * still waiting for a lock in some group.
  */
-export function abort(node: SpannerNode, { attempt }: Said<"abort">, _from: NodeId, ctx: Ctx): void {
+export function abort(node: SpannerNode, { attempt }: MessageOf<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase === "reading") restart(node, running, ctx);
   else if (running?.phase === "committing")
@@ -209,13 +214,13 @@ export function abort(node: SpannerNode, { attempt }: Said<"abort">, _from: Node
 }
 
 /** Replies to a leader that is checking whether an idle transaction is still running. */
-export function inquire(node: SpannerNode, m: Said<"inquire">, from: NodeId, ctx: Ctx): void {
+export function inquire(node: SpannerNode, m: MessageOf<"inquire">, from: NodeId, ctx: Ctx): void {
   const { attempt, group } = m;
   ctx.send(from, { kind: node.running.has(attempt) ? "alive" : "forget", attempt, group });
 }
 
 /** Times out transactions. One that is committing gets no reply, because its outcome is unknown. */
-export function lookAtRunning(node: SpannerNode, ctx: Ctx): void {
+export function checkTransactions(node: SpannerNode, ctx: Ctx): void {
   const now = ctx.localTime();
   const { transactionTimeout } = adaptiveTimeouts(ctx);
   const { leaderLease } = ctx.settings;
@@ -227,7 +232,7 @@ export function lookAtRunning(node: SpannerNode, ctx: Ctx): void {
       node.secondsCommitting += now - running.moved;
       close(node, running);
     } else if (now - running.began >= transactionTimeout) {
-      end(node, running, ctx);
+      abortAttempt(node, running, ctx);
       ctx.refuse(running.operation, null);
     }
   }

@@ -7,90 +7,96 @@
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { LockTable } from "../lock-table.ts";
-import { type Deed, type Entry, type GroupState, groupLog } from "./log.ts";
-import type { Asked, Ctx, Question, Said, SpannerNode, Tenure } from "./state.ts";
-import { timeAt, watch } from "./state.ts";
+import { type Command, type Entry, type GroupState, groupLog } from "./log.ts";
+import type { Ctx, LeaderRequest, LeaderState, MessageOf, ReceivedRequest, SpannerNode } from "./state.ts";
+import { armTimeoutCheck, timeAt } from "./state.ts";
 
 /** A leader's callbacks for handling a request, recovering after a takeover, and applying a log entry. */
-export interface Duties {
-  take(node: SpannerNode, tenure: Tenure, asked: Asked, ctx: Ctx): void;
-  recover(node: SpannerNode, tenure: Tenure, ctx: Ctx): void;
+export interface LeaderCallbacks {
+  take(node: SpannerNode, tenure: LeaderState, asked: ReceivedRequest, ctx: Ctx): void;
+  recover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void;
   /** Called once an entry is committed. Returns false if it had no effect, and the leader then steps down. */
-  logged(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx): boolean;
+  logged(node: SpannerNode, tenure: LeaderState, command: Command, ctx: Ctx): boolean;
 }
 
 export interface Leadership {
-  question(node: SpannerNode, m: Question, from: NodeId, ctx: Ctx): void;
-  replied(node: SpannerNode, m: Said<"replied">, from: NodeId, ctx: Ctx): void;
-  turnedAway(node: SpannerNode, m: Said<"turnedAway">, from: NodeId, ctx: Ctx): void;
+  question(node: SpannerNode, m: LeaderRequest, from: NodeId, ctx: Ctx): void;
+  replied(node: SpannerNode, m: MessageOf<"replied">, from: NodeId, ctx: Ctx): void;
+  turnedAway(node: SpannerNode, m: MessageOf<"turnedAway">, from: NodeId, ctx: Ctx): void;
 }
 
 /** Returns the next ID for a log operation. IDs are unique across the group's replicas. */
-function nextId(tenure: Tenure): number {
+function nextId(tenure: LeaderState): number {
   const { nodes, self } = tenure.part;
   tenure.last = (Math.floor(tenure.last / nodes) + 1) * nodes + self;
   return tenure.last;
 }
 
-function ask(
+function submitToLog(
   node: SpannerNode,
-  tenure: Tenure,
+  tenure: LeaderState,
   id: number,
   entry: Entry | null,
   bytes: number,
   ctx: Ctx,
 ): void {
   if (tenure.unanswered++ === 0) tenure.moved = ctx.localTime();
-  watch(node, ctx);
+  armTimeoutCheck(node, ctx);
   const call = entry === null ? groupLog.call("state") : groupLog.call("enter", entry);
   const kind = entry === null ? "read" : "write";
   tenure.part.request({ id, kind, key: 0, bytes, client: 0, handle: -1, call }, ctx);
 }
 
 /** Appends an entry to the group's log, which also extends the lease. `logged` is called once it commits. */
-export function enter(node: SpannerNode, tenure: Tenure, deed: Deed, ctx: Ctx, bytes = 0): void {
+export function appendEntry(
+  node: SpannerNode,
+  tenure: LeaderState,
+  command: Command,
+  ctx: Ctx,
+  bytes = 0,
+): void {
   const id = nextId(tenure);
   const latest = timeAt(node, ctx)?.latest ?? Number.NEGATIVE_INFINITY;
   const until = Math.max(latest + ctx.settings.leaderLease, tenure.floor);
-  const entry: Entry = { deed, id, token: tenure.token, until, finished: tenure.finished };
+  const entry: Entry = { command, id, token: tenure.token, until, finished: tenure.finished };
   tenure.finished = [];
-  ask(node, tenure, id, entry, bytes, ctx);
+  submitToLog(node, tenure, id, entry, bytes, ctx);
 }
 
-const isLeading = ({ part }: Tenure): boolean => part.protocol.leads?.(part.state) ?? false;
+const isLeading = ({ part }: LeaderState): boolean => part.protocol.leads?.(part.state) ?? false;
 
 /**
  * Discards all leader state when leadership is lost or uncertain. Waiting clients retry, and the next leader
  * recovers from the log.
  */
-export function stepDown(node: SpannerNode, tenure: Tenure): void {
+export function stepDown(node: SpannerNode, tenure: LeaderState): void {
   tenure.phase = "idle";
   // Cancel pending calls. The next leader resolves the prepared transactions.
-  for (const { call } of tenure.visitors.values()) node.calls.answered(call);
-  tenure.visitors.clear();
+  for (const { call } of tenure.txns.values()) node.calls.answered(call);
+  tenure.txns.clear();
   tenure.locks = new LockTable();
-  for (const map of [tenure.untold, tenure.waiting, tenure.reads]) map.clear();
-  Object.assign(tenure, { finished: [], unanswered: 0, extends: false });
+  for (const map of [tenure.unacknowledged, tenure.waiting, tenure.reads]) map.clear();
+  Object.assign(tenure, { finished: [], unanswered: 0, isRenewing: false });
 }
 
 /**
  * Starts a takeover by reading the log. If this replica is not the leader, the rejection names the leader.
  */
-function begin(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
+function startTakeover(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
   tenure.phase = "reading";
-  ask(node, tenure, nextId(tenure), null, 0, ctx);
+  submitToLog(node, tenure, nextId(tenure), null, 0, ctx);
 }
 
-export function leadershipBy(duties: Duties): Leadership {
-  const takeState = (node: SpannerNode, tenure: Tenure, state: GroupState, ctx: Ctx): void => {
+export function createLeadership(duties: LeaderCallbacks): Leadership {
+  const handleLogState = (node: SpannerNode, tenure: LeaderState, state: GroupState, ctx: Ctx): void => {
     tenure.state = state;
     tenure.last = Math.max(tenure.last, state.last);
     if (tenure.phase !== "reading") return;
     tenure.phase = "beginning";
-    enter(node, tenure, { what: "reign" }, ctx);
+    appendEntry(node, tenure, { what: "reign" }, ctx);
   };
 
-  const reign = (node: SpannerNode, tenure: Tenure, state: GroupState, ctx: Ctx): void => {
+  const becomeLeader = (node: SpannerNode, tenure: LeaderState, state: GroupState, ctx: Ctx): void => {
     Object.assign(tenure, { phase: "reigning", token: state.token, state, floor: state.floor });
     node.reigns++;
     duties.recover(node, tenure, ctx);
@@ -101,38 +107,38 @@ export function leadershipBy(duties: Duties): Leadership {
 
   return {
     question(node, m, from, ctx) {
-      const tenure = node.tenures.get(m.group);
+      const tenure = node.leaderStates.get(m.group);
       if (tenure === undefined) return;
       if (tenure.phase === "reigning" && !isLeading(tenure)) stepDown(node, tenure);
       if (tenure.phase === "reigning") duties.take(node, tenure, { m, from }, ctx);
       else {
         tenure.waiting.set(m.call, { m, from });
-        if (tenure.phase === "idle") begin(node, tenure, ctx);
+        if (tenure.phase === "idle") startTakeover(node, tenure, ctx);
       }
     },
     replied(node, { group, operation, answer }, _from, ctx) {
-      const tenure = node.tenures.get(group);
+      const tenure = node.leaderStates.get(group);
       if (tenure === undefined || tenure.phase === "idle") return;
       const state = answer as unknown as GroupState;
       const entry = operation.call?.given[0] as Entry | undefined;
       if (entry === undefined) {
         if (tenure.phase === "reading") tenure.unanswered = 0;
-        takeState(node, tenure, state, ctx);
+        handleLogState(node, tenure, state, ctx);
         return;
       }
-      const begins = entry.deed.what === "reign";
+      const begins = entry.command.what === "reign";
       if (begins ? tenure.phase !== "beginning" : entry.token !== tenure.token) return;
       tenure.unanswered--;
       tenure.moved = ctx.localTime();
-      if (begins && state.token === entry.id) reign(node, tenure, state, ctx);
+      if (begins && state.token === entry.id) becomeLeader(node, tenure, state, ctx);
       else if (state.token !== tenure.token || begins) stepDown(node, tenure);
       else {
         tenure.state = state;
-        if (!duties.logged(node, tenure, entry.deed, ctx)) stepDown(node, tenure);
+        if (!duties.logged(node, tenure, entry.command, ctx)) stepDown(node, tenure);
       }
     },
     turnedAway(node, { group, leader }, _from, ctx) {
-      const tenure = node.tenures.get(group);
+      const tenure = node.leaderStates.get(group);
       if (tenure === undefined) return;
       for (const { m, from } of tenure.waiting.values())
         ctx.send(from, { kind: "elsewhere", call: m.call, leader });

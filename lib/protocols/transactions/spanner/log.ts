@@ -18,20 +18,20 @@ export interface Version {
 }
 
 /** A key that a transaction has locked. */
-export interface Touched {
+export interface LockedKey {
   readonly key: number;
   readonly writes: boolean;
 }
 
 /** A participant's prepare record, with its prepare timestamp (`at`) and the coordinator group. */
-export interface Promised {
+export interface PrepareRecord {
   readonly at: number;
-  readonly touched: readonly Touched[];
+  readonly touched: readonly LockedKey[];
   readonly coordinator: number;
 }
 
 /** A commit that some participant groups may not have logged yet. */
-export interface Open {
+export interface OpenCommit {
   readonly at: number;
   readonly to: readonly number[];
 }
@@ -45,15 +45,15 @@ export interface GroupState {
   readonly floor: number;
   readonly until: number;
   readonly versions: SharedArray<readonly Version[]>;
-  readonly promised: ReadonlyMap<number, Promised>;
-  readonly open: ReadonlyMap<number, Open>;
+  readonly promised: ReadonlyMap<number, PrepareRecord>;
+  readonly open: ReadonlyMap<number, OpenCommit>;
 }
 
 /** A command in a group's log. */
-export type Deed =
+export type Command =
   | { readonly what: "reign" }
   | { readonly what: "lease" }
-  | ({ readonly what: "promise"; readonly attempt: number } & Promised)
+  | ({ readonly what: "promise"; readonly attempt: number } & PrepareRecord)
   | {
       readonly what: "commit";
       readonly attempt: number;
@@ -72,7 +72,7 @@ export type Deed =
     };
 
 export interface Entry {
-  readonly deed: Deed;
+  readonly command: Command;
   readonly id: number;
   readonly token: number;
   /** End of the leader's lease, as a timestamp. */
@@ -93,7 +93,7 @@ export const EMPTY: GroupState = {
 };
 
 /** Number of versions kept per key. A read that needs an older version restarts its transaction. */
-const VERSIONS = 1 << 5;
+const MAX_VERSIONS = 1 << 5;
 
 /**
  * Looks up an attempt's commit timestamp in the versions of a key that it writes. `since` is a lower bound on
@@ -115,11 +115,11 @@ export function committedAt(
 /** Returns the version of a key visible at a timestamp, or null if it has been discarded. */
 export function versionAt({ versions }: GroupState, key: number, at: number): Version | null {
   const kept = versions.get(key);
-  for (let place = kept.length - 1; place >= 0; place--) if (kept[place].at <= at) return kept[place];
+  for (let index = kept.length - 1; index >= 0; index--) if (kept[index].at <= at) return kept[index];
   return null;
 }
 
-function written(
+function withWrites(
   versions: GroupState["versions"],
   keys: readonly number[],
   at: number,
@@ -128,7 +128,7 @@ function written(
   const version = { at, value };
   return keys.reduce((all, key) => {
     const kept = all.get(key);
-    const next = kept.slice(kept.length < VERSIONS ? 0 : 1);
+    const next = kept.slice(kept.length < MAX_VERSIONS ? 0 : 1);
     next.push(version);
     return all.with(key, next);
   }, versions);
@@ -142,26 +142,26 @@ function without<T>(map: ReadonlyMap<number, T>, keys: readonly number[]): Reado
 }
 
 /** Returns the state after applying an entry. */
-function after(state: GroupState, { deed, id, token, until: given, finished }: Entry): GroupState {
+function applyEntry(state: GroupState, { command, id, token, until: given, finished }: Entry): GroupState {
   const last = Math.max(state.last, id);
-  if (deed.what === "reign") return { ...state, last, token: id, floor: state.until };
+  if (command.what === "reign") return { ...state, last, token: id, floor: state.until };
   if (token !== state.token) return { ...state, last };
   let { versions, promised } = state;
   let open = without(state.open, finished);
   let until = Math.max(state.until, given);
-  if (deed.what === "promise") promised = new Map(promised).set(deed.attempt, deed);
-  else if (deed.what === "commit") {
-    const { attempt, at, writes, to } = deed;
-    if (to.length > 0) open = new Map(open).set(attempt, deed);
-    versions = written(versions, writes, at, attempt);
+  if (command.what === "promise") promised = new Map(promised).set(command.attempt, command);
+  else if (command.what === "commit") {
+    const { attempt, at, writes, to } = command;
+    if (to.length > 0) open = new Map(open).set(attempt, command);
+    versions = withWrites(versions, writes, at, attempt);
     until = Math.max(until, at);
-  } else if (deed.what === "settle") {
-    const { attempt, at } = deed;
+  } else if (command.what === "settle") {
+    const { attempt, at } = command;
     const touched = promised.get(attempt)?.touched ?? [];
     promised = without(promised, [attempt]);
     if (at > 0) {
       const keys = touched.flatMap(({ key, writes }) => (writes ? [key] : []));
-      versions = written(versions, keys, at, attempt);
+      versions = withWrites(versions, keys, at, attempt);
       until = Math.max(until, at);
     }
   }
@@ -180,7 +180,7 @@ export const groupLog = new Semantics(
       state: { reads: true, apply: (state) => [state, asPlain(state as GroupState)] },
       enter: {
         answerFrom: (state) => asPlain(state as GroupState),
-        apply: (state, entry: Entry) => [after(state as GroupState, entry), null],
+        apply: (state, entry: Entry) => [applyEntry(state as GroupState, entry), null],
       },
     },
   },

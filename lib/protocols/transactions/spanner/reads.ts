@@ -1,44 +1,53 @@
 /** Lock-free snapshot reads at a group's leader (Corbett et al., OSDI 2012, §4.1.3 and §4.2.2). */
 import type { TimeInterval } from "../../../simulation/protocol.ts";
-import { enter } from "./leader.ts";
+import { appendEntry } from "./leader.ts";
 import { type Version, versionAt } from "./log.ts";
 import {
-  type Asked,
   type Ctx,
   hasPassed,
-  type Said,
+  type LeaderState,
+  type MessageOf,
+  type ReceivedRequest,
   type SpannerNode,
-  type Tenure,
   timeAt,
 } from "./state.ts";
 
 /** Minimum timer delay, in seconds, so that the clock advances between checks. */
-const SHORTEST = 1e-9;
+const MIN_DELAY = 1e-9;
 
 /** Sets a timer for when `stamp` should be definitely in the past. */
-export function lookAfter(stamp: number, time: TimeInterval, ctx: Ctx): void {
-  ctx.setTimer("passed", Math.max(stamp - time.earliest, SHORTEST));
+export function wakeAfter(stamp: number, time: TimeInterval, ctx: Ctx): void {
+  ctx.setTimer("passed", Math.max(stamp - time.earliest, MIN_DELAY));
 }
 
 /** Returns whether a prepared transaction may still write one of the keys at or before the read timestamp. */
-const isAwaited = ({ visitors }: Tenure, { m }: Asked<Said<"readAt">>, ctx: Ctx): boolean =>
-  [...visitors.values()].some(
-    ({ standing, low, keys }) =>
-      standing !== "running" && ctx.rules.mustWait(low, m.at) && m.keys.some((key) => keys.get(key)),
+const hasPendingWriter = (
+  { txns }: LeaderState,
+  { m }: ReceivedRequest<MessageOf<"readAt">>,
+  ctx: Ctx,
+): boolean =>
+  [...txns.values()].some(
+    ({ status, low, keys }) =>
+      status !== "running" && ctx.rules.mustWait(low, m.at) && m.keys.some((key) => keys.get(key)),
   );
 
-export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"readAt">>, ctx: Ctx): void {
+export function readAt(
+  node: SpannerNode,
+  tenure: LeaderState,
+  asked: ReceivedRequest<MessageOf<"readAt">>,
+  ctx: Ctx,
+): void {
   const { m, from } = asked;
   const { state } = tenure;
   // Later commits must get a higher timestamp than this read.
   tenure.floor = Math.max(tenure.floor, m.at);
   const time = timeAt(node, ctx);
   const isLeased = ctx.rules.isLeased(m.at, state.until);
-  if (time === null || !isLeased || isAwaited(tenure, asked, ctx)) {
+  if (time === null || !isLeased || hasPendingWriter(tenure, asked, ctx)) {
     tenure.reads.set(m.call, asked);
-    if (isLeased || tenure.extends) return;
-    tenure.extends = true;
-    enter(node, tenure, { what: "lease" }, ctx);
+    if (isLeased || tenure.isRenewing) return;
+    tenure.isRenewing = true;
+    appendEntry(node, tenure, { what: "lease" }, ctx);
     return;
   }
   const versions = m.keys.map((key) => versionAt(state, key, m.at));
@@ -47,7 +56,7 @@ export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"rea
   if (!hasPassed(newest, time, ctx)) {
     // The version is still in commit wait. If it were returned now, a later read could miss it.
     tenure.reads.set(m.call, asked);
-    lookAfter(newest, time, ctx);
+    wakeAfter(newest, time, ctx);
     return;
   }
   const values = known.length < versions.length ? null : known.map(({ value }) => value);
@@ -55,7 +64,7 @@ export function readAt(node: SpannerNode, tenure: Tenure, asked: Asked<Said<"rea
 }
 
 /** Retries all blocked reads. */
-export function readAgain(node: SpannerNode, tenure: Tenure, ctx: Ctx): void {
+export function retryReads(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
   const { reads } = tenure;
   if (reads.size === 0) return;
   const waiting = [...reads.values()];

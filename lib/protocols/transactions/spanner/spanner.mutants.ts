@@ -30,22 +30,28 @@ const mutant = (
 });
 
 /** Widely spread timestamps and no commit wait. With commit wait, the bug needs a read that outlasts it. */
-const APART = { settings: { replicas: 1, wait: false, maxDrift: 0.5 } } as const;
+const SPREAD_TIMESTAMPS = { settings: { replicas: 1, wait: false, maxDrift: 0.5 } } as const;
 
 /** A short lease and a long timeout, so that an isolated leader outlives its lease without noticing. */
-const ALONE = {
+const ISOLATED_LEADER = {
   nodes: 4,
   settings: { groups: 1, leaderLease: 0.05, patience: 3, maxDrift: 200e-6 },
 } as const;
 
 export const spannerMutants: readonly Mutant[] = [
   mutant("SP1", "no-commit-wait", "§4.1.2", { hasPassed: () => true }),
-  mutant("SP2", "timestamp-before-an-earlier-read", "§4.1.3", { stamp: ({ latest }) => latest }, APART),
+  mutant(
+    "SP2",
+    "timestamp-before-an-earlier-read",
+    "§4.1.3",
+    { stamp: ({ latest }) => latest },
+    SPREAD_TIMESTAMPS,
+  ),
   mutant("SP3", "read-at-the-earliest-time", "§4.2.2", { readAt: ({ earliest }) => earliest }),
   mutant("SP4", "read-passes-promises", "§4.1.3", { mustWait: () => false }),
   mutant("SP5", "promise-without-locks", "§4.2.1", { mayPromise: () => true }),
-  mutant("SP6", "commit-before-a-promise", "§4.2.1", { commitAt: (low) => low }, APART),
-  mutant("SP7", "timestamps-of-another-lease", "§4.1.1", { isLeased: () => true }, ALONE),
+  mutant("SP6", "commit-before-a-promise", "§4.2.1", { commitAt: (low) => low }, SPREAD_TIMESTAMPS),
+  mutant("SP7", "timestamps-of-another-lease", "§4.1.1", { isLeased: () => true }, ISOLATED_LEADER),
   // A single replica re-elects itself right after a crash, so leader changes are frequent.
   mutant(
     "SP8",

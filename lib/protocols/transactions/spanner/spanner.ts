@@ -36,27 +36,27 @@ import { EMPTY } from "./log.ts";
 import { type SpannerRules, spannerRules } from "./rules.ts";
 import * as server from "./server.ts";
 import {
+  armTimeoutCheck,
   type Ctx,
   check,
   derive,
-  keptTime,
+  type LeaderState,
   membersOf,
   parameters,
   type SpannerMessage,
   type SpannerNode,
-  type Tenure,
+  syncedTime,
   timeAt,
-  watch,
 } from "./state.ts";
 import { alive } from "./visitors.ts";
 
 /**
  * Upper bound on a node's call rate. Seeding serial numbers from the clock keeps them unique after a crash.
  */
-const QUESTIONS_A_SECOND = 1e6;
+const MAX_CALLS_PER_SECOND = 1e6;
 
 // This and `boot` use plain object literals for speed, because random walks boot thousands of nodes.
-const tenureOf = (part: Part): Tenure => ({
+const initLeaderState = (part: Part): LeaderState => ({
   part,
   group: part.group,
   phase: "idle",
@@ -65,15 +65,15 @@ const tenureOf = (part: Part): Tenure => ({
   last: 0,
   floor: 0,
   locks: new LockTable(),
-  visitors: new Map(),
+  txns: new Map(),
   deadlocks: 0,
   waiting: new Map(),
   reads: new Map(),
-  untold: new Map(),
+  unacknowledged: new Map(),
   finished: [],
   unanswered: 0,
   moved: 0,
-  extends: false,
+  isRenewing: false,
 });
 
 function boot(ctx: Ctx, _disk: object | null, parts: readonly Part[]): SpannerNode {
@@ -83,11 +83,11 @@ function boot(ctx: Ctx, _disk: object | null, parts: readonly Part[]): SpannerNo
     isTimeServer: self === settings.servers,
     calls: new Calls("askAgain", settings.patience),
     groups: Array.from({ length: settings.groups }, (_, i) => new Group(membersOf(i, settings))),
-    tenures: new Map(parts.slice(0, -1).map((part) => [part.group, tenureOf(part)])),
-    serial: Math.ceil(ctx.localTime() * QUESTIONS_A_SECOND),
+    leaderStates: new Map(parts.slice(0, -1).map((part) => [part.group, initLeaderState(part)])),
+    serial: Math.ceil(ctx.localTime() * MAX_CALLS_PER_SECOND),
     running: new Map(),
     resting: [],
-    isWatching: false,
+    isTimerArmed: false,
     committed: 0,
     restarts: 0,
     reigns: 0,
@@ -97,20 +97,20 @@ function boot(ctx: Ctx, _disk: object | null, parts: readonly Part[]): SpannerNo
   };
 }
 
-function look(node: SpannerNode, ctx: Ctx): void {
-  node.isWatching = false;
-  client.lookAtRunning(node, ctx);
+function checkTimeouts(node: SpannerNode, ctx: Ctx): void {
+  node.isTimerArmed = false;
+  client.checkTransactions(node, ctx);
   let isBusy = node.running.size > 0;
-  for (const tenure of node.tenures.values()) {
+  for (const tenure of node.leaderStates.values()) {
     // A leader whose log has stopped responding may have been deposed.
     const isSilent =
       tenure.unanswered > 0 &&
       ctx.localTime() - tenure.moved >= 2 * adaptiveTimeout(ctx.settings.patience, ctx);
     if (isSilent) stepDown(node, tenure);
-    else server.lookAtVisitors(node, tenure, ctx);
-    isBusy ||= tenure.visitors.size + tenure.unanswered > 0;
+    else server.checkLocalTransactions(node, tenure, ctx);
+    isBusy ||= tenure.txns.size + tenure.unanswered > 0;
   }
-  if (isBusy) watch(node, ctx);
+  if (isBusy) armTimeoutCheck(node, ctx);
 }
 
 const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRules> = {
@@ -133,11 +133,11 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   derive,
   check,
   boot,
-  ready: (nodes) => nodes.every((node) => node.isTimeServer || keptTime(node) !== null),
+  ready: (nodes) => nodes.every((node) => node.isTimeServer || syncedTime(node) !== null),
   request: client.request,
   timers: {
-    look,
-    passed: server.passed,
+    look: checkTimeouts,
+    passed: server.finishCommitWaits,
     restart: client.restartNext,
     askAgain: (node, ctx) => node.calls.look(ctx),
   },
@@ -171,11 +171,11 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     restarted: (nodes) => nodes.some(({ restarts }) => restarts > 0),
     recovered: (nodes) => nodes.some(({ recovered }) => recovered > 0),
   },
-  describe: ({ running, tenures }) =>
+  describe: ({ running, leaderStates }) =>
     [
       ...[...running].map(([attempt, { phase }]) => `${phase} ${Math.floor(attempt)}`),
-      ...[...tenures.values()].flatMap(({ group, phase, visitors }) =>
-        phase === "idle" ? [] : [`${phase} over group ${group} with ${visitors.size}`],
+      ...[...leaderStates.values()].flatMap(({ group, phase, txns }) =>
+        phase === "idle" ? [] : [`${phase} over group ${group} with ${txns.size}`],
       ),
     ].join(", ") || "idle",
   counts({ committed, restarts, commits, secondsCommitting, running }, at) {

@@ -11,8 +11,8 @@ import type { Part, PartAnswer } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 import type { LockTable } from "../lock-table.ts";
-import { derivePatience, patienceSetting, restartDelaySetting } from "../stores.ts";
-import type { GroupState, Touched } from "./log.ts";
+import { deriveTimeouts, patienceSetting, restartDelaySetting } from "../stores.ts";
+import type { GroupState, LockedKey } from "./log.ts";
 import type { SpannerRules } from "./rules.ts";
 
 export const parameters = {
@@ -95,7 +95,7 @@ export type SpannerMessage =
   | (ToGroup & {
       readonly kind: "beginCommit";
       readonly ticket: number;
-      readonly touched: readonly Touched[];
+      readonly touched: readonly LockedKey[];
       readonly participants: readonly number[];
       /** Lower bound on the commit timestamp. */
       readonly since: number;
@@ -124,12 +124,12 @@ export type SpannerMessage =
   | (OfAttempt & { readonly kind: "inquire"; readonly group: number })
   | (OfAttempt & { readonly kind: "alive"; readonly group: number });
 
-export type Said<Kind extends SpannerMessage["kind"]> = Extract<SpannerMessage, { kind: Kind }>;
+export type MessageOf<Kind extends SpannerMessage["kind"]> = Extract<SpannerMessage, { kind: Kind }>;
 /** A request that only a group's leader can serve. */
-export type Question = Said<"access" | "readAt" | "beginCommit" | "promised" | "decide">;
+export type LeaderRequest = MessageOf<"access" | "readAt" | "beginCommit" | "promised" | "decide">;
 export type Ctx = Context<Settings, SpannerMessage, SpannerRules>;
 
-export interface Asked<Message extends Question = Question> {
+export interface ReceivedRequest<Message extends LeaderRequest = LeaderRequest> {
   readonly m: Message;
   readonly from: NodeId;
 }
@@ -138,7 +138,7 @@ export interface Asked<Message extends Question = Question> {
 export const UNLOCKED = -1;
 
 /** A group leader's state for one transaction. */
-export interface Visitor {
+export interface LocalTransaction {
   /** The node whose client library runs the transaction. This is not the two-phase commit coordinator. */
   readonly coordinator: NodeId;
   /** Identifies this record. The ticket changes if the leader drops the transaction and sees it again. */
@@ -150,15 +150,15 @@ export interface Visitor {
    * record), `promised` (voted yes), and `settling` (logging the commit). At the coordinator, it moves
    * through `gathering` (collecting votes) and `committing` (logging and commit wait).
    */
-  standing: "running" | "promising" | "gathering" | "promised" | "committing" | "settling";
+  status: "running" | "promising" | "gathering" | "promised" | "committing" | "settling";
   /** The request that is waiting for a reply. */
-  asked: Asked | null;
+  asked: ReceivedRequest | null;
   /** Call ID of the vote sent to the coordinator. */
   call: number;
   /** The prepare timestamp, replaced by the commit timestamp once that is known. */
   low: number;
   /** Yes votes received, by participant group. */
-  readonly votes: Map<number, Asked<Said<"promised">>>;
+  readonly votes: Map<number, ReceivedRequest<MessageOf<"promised">>>;
   logged: boolean;
   /** Local time of the client's last message, in seconds. `inquired` is set if it was queried since. */
   heard: number;
@@ -166,7 +166,7 @@ export interface Visitor {
 }
 
 /** A replica's leader state for one group. */
-export interface Tenure {
+export interface LeaderState {
   readonly part: Part;
   readonly group: number;
   /** A takeover goes from `reading` the log to `beginning` (logging the takeover) to `reigning`. */
@@ -178,18 +178,18 @@ export interface Tenure {
   /** Highest timestamp that has been assigned or used for a read. */
   floor: number;
   locks: LockTable;
-  readonly visitors: Map<number, Visitor>;
+  readonly txns: Map<number, LocalTransaction>;
   deadlocks: number;
   /** Requests received during the takeover, by call ID. `reads` holds the blocked snapshot reads. */
-  readonly waiting: Map<number, Asked>;
-  readonly reads: Map<number, Asked<Said<"readAt">>>;
+  readonly waiting: Map<number, ReceivedRequest>;
+  readonly reads: Map<number, ReceivedRequest<MessageOf<"readAt">>>;
   /** For each commit, the participants that have not acknowledged it. */
-  readonly untold: Map<number, Set<number>>;
+  readonly unacknowledged: Map<number, Set<number>>;
   finished: number[];
   /** Number of pending log operations. `moved` is the local time of the log's latest progress. */
   unanswered: number;
   moved: number;
-  extends: boolean;
+  isRenewing: boolean;
 }
 
 /** The client library's state for one transaction. */
@@ -212,12 +212,12 @@ export interface SpannerNode extends Holder {
   readonly isTimeServer: boolean;
   readonly calls: Calls<SpannerMessage>;
   readonly groups: readonly Group[];
-  readonly tenures: ReadonlyMap<number, Tenure>;
+  readonly leaderStates: ReadonlyMap<number, LeaderState>;
   /** Counter for call IDs and tickets. It starts above any value used before a crash. */
   serial: number;
   readonly running: Map<number, Running>;
   readonly resting: Running[];
-  isWatching: boolean;
+  isTimerArmed: boolean;
   committed: number;
   restarts: number;
   reigns: number;
@@ -238,29 +238,29 @@ export function membersOf(group: number, { groups, replicas, servers }: Settings
 }
 
 /** Returns the interval from the node's clock synchronization part, or null if it has not synchronized. */
-export function keptTime({ parts }: Holder): TimeInterval | null {
+export function syncedTime({ parts }: Holder): TimeInterval | null {
   const clock = parts[parts.length - 1];
   return clock.protocol.clocks?.read(clock.state, clock) ?? null;
 }
 
 /** Returns the node's TrueTime interval (`TT.now`), or null if its clock is not synchronized. */
 export const timeAt = (node: SpannerNode, ctx: Pick<Ctx, "wallTime">): TimeInterval | null =>
-  node.isTimeServer ? { earliest: ctx.wallTime(), latest: ctx.wallTime() } : keptTime(node);
+  node.isTimeServer ? { earliest: ctx.wallTime(), latest: ctx.wallTime() } : syncedTime(node);
 
 /** Returns whether commit wait for a timestamp is over. Always true if commit wait is disabled. */
 export const hasPassed = (stamp: number, time: TimeInterval, { settings, rules }: Ctx): boolean =>
   !settings.wait || rules.hasPassed(stamp, time);
 
 /** Sends a request to a group's leader, with retries. Returns the call ID. */
-export function askGroup(node: SpannerNode, question: Question, ctx: Ctx): number {
+export function callLeader(node: SpannerNode, question: LeaderRequest, ctx: Ctx): number {
   node.calls.ask(question.call, node.groups[question.group], question, ctx);
   return question.call;
 }
 
 /** Starts the timeout timer unless it is already running. */
-export function watch(node: SpannerNode, ctx: Ctx): void {
-  if (node.isWatching) return;
-  node.isWatching = true;
+export function armTimeoutCheck(node: SpannerNode, ctx: Ctx): void {
+  if (node.isTimerArmed) return;
+  node.isTimerArmed = true;
   ctx.setTimer("look", ctx.settings.patience, "adaptive");
 }
 
@@ -272,7 +272,7 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
   return {
     ...settings,
     ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
-    ...derivePatience(settings, facts),
+    ...deriveTimeouts(settings, facts),
     servers,
     replicas,
   };

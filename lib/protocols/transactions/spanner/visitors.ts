@@ -2,30 +2,30 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { abort } from "../deadlocks.ts";
 import {
-  type Asked,
   type Ctx,
+  type LeaderState,
+  type LocalTransaction,
+  type MessageOf,
   nextSerial,
-  type Said,
+  type ReceivedRequest,
   type SpannerNode,
-  type Tenure,
-  type Visitor,
 } from "./state.ts";
 
-export function visitorOf(
+export function localTransactionOf(
   node: SpannerNode,
-  { visitors }: Tenure,
+  { txns }: LeaderState,
   attempt: number,
   from: NodeId,
   ctx: Ctx,
-): Visitor {
-  const there = visitors.get(attempt);
+): LocalTransaction {
+  const there = txns.get(attempt);
   if (there !== undefined) return there;
   const now = ctx.localTime();
-  const visitor: Visitor = {
+  const txn: LocalTransaction = {
     coordinator: from,
     ticket: nextSerial(node, ctx),
     keys: new Map(),
-    standing: "running",
+    status: "running",
     asked: null,
     call: -1,
     low: 0,
@@ -34,31 +34,31 @@ export function visitorOf(
     heard: now,
     inquired: false,
   };
-  visitors.set(attempt, visitor);
-  return visitor;
+  txns.set(attempt, txn);
+  return txn;
 }
 
 /** States in which a transaction's outcome is already decided. */
-const DECIDED: readonly Visitor["standing"][] = ["committing", "settling"];
+const DECIDED: readonly LocalTransaction["status"][] = ["committing", "settling"];
 
 /**
  * Wounds the younger, undecided transactions that block `attempt`. This includes prepared ones, because they
  * may be waiting in another group for a lock that `attempt` holds. That group aborts them (see `withdraw`).
  */
-export function wound(tenure: Tenure, attempt: number, before: readonly number[], ctx: Ctx): void {
+export function wound(tenure: LeaderState, attempt: number, before: readonly number[], ctx: Ctx): void {
   for (const other of before) {
     // Skip older transactions before the lookup. Under overload, they are nearly all of a long queue.
     if (other < attempt) continue;
-    const visitor = tenure.visitors.get(other);
-    if (other !== attempt && visitor !== undefined && !DECIDED.includes(visitor.standing))
-      abort(tenure, other, visitor, ctx);
+    const txn = tenure.txns.get(other);
+    if (other !== attempt && txn !== undefined && !DECIDED.includes(txn.status))
+      abort(tenure, other, txn, ctx);
   }
 }
 
 /** Sends a no vote to the coordinator group. */
-export function refuse(
+export function sendNoVote(
   node: SpannerNode,
-  { attempt, group, participants }: Said<"beginCommit">,
+  { attempt, group, participants }: MessageOf<"beginCommit">,
   ctx: Ctx,
 ): void {
   const [coordinator] = participants;
@@ -66,12 +66,21 @@ export function refuse(
   ctx.send(node.groups[coordinator].to, no);
 }
 
-export function acknowledge({ group }: Tenure, { m, from }: Asked<Said<"decide">>, ctx: Ctx): void {
+export function acknowledge(
+  { group }: LeaderState,
+  { m, from }: ReceivedRequest<MessageOf<"decide">>,
+  ctx: Ctx,
+): void {
   const { attempt, call, coordinator } = m;
   ctx.send(from, { kind: "decided", attempt, call, group: coordinator, participant: group });
 }
 
-export function alive(node: SpannerNode, { group, attempt }: Said<"alive">, _from: NodeId, ctx: Ctx): void {
-  const visitor = node.tenures.get(group)?.visitors.get(attempt);
-  if (visitor !== undefined) Object.assign(visitor, { heard: ctx.localTime(), inquired: false });
+export function alive(
+  node: SpannerNode,
+  { group, attempt }: MessageOf<"alive">,
+  _from: NodeId,
+  ctx: Ctx,
+): void {
+  const txn = node.leaderStates.get(group)?.txns.get(attempt);
+  if (txn !== undefined) Object.assign(txn, { heard: ctx.localTime(), inquired: false });
 }

@@ -5,21 +5,21 @@
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
-import { beginNext, rest } from "../begin-again.ts";
-import { adaptiveTimeouts, answerClient, serverOf, stepsOf } from "../stores.ts";
+import { restartFirst, scheduleRestart } from "../begin-again.ts";
+import { adaptiveTimeouts, replyToClient, serverOf, stepsOf } from "../stores.ts";
 import {
+  type AccessedKey,
+  armTimeoutCheck,
   type Ctx,
   force,
+  type MessageOf,
   type Running,
-  type Said,
   type StoreMessage,
   type StoreNode,
-  type Touched,
-  watch,
 } from "./state.ts";
 
-const NOBODY: readonly NodeId[] = [];
-const NOTHING: readonly Touched[] = [];
+const NO_SERVERS: readonly NodeId[] = [];
+const NO_KEYS: readonly AccessedKey[] = [];
 
 /** Starts a transaction for a client's request. */
 export function request(node: StoreNode, operation: Operation, ctx: Ctx): void {
@@ -33,7 +33,7 @@ export function request(node: StoreNode, operation: Operation, ctx: Ctx): void {
     servers: [],
     tickets: [],
     phase: "reading",
-    awaiting: NOBODY,
+    awaiting: NO_SERVERS,
     began,
     moved: began,
   };
@@ -43,21 +43,21 @@ export function request(node: StoreNode, operation: Operation, ctx: Ctx): void {
 function begin(node: StoreNode, running: Running, ctx: Ctx): void {
   node.running.set(running.attempt, running);
   running.phase = "reading";
-  watch(node, ctx);
-  askNext(running, ctx);
+  armTimeoutCheck(node, ctx);
+  accessNextKey(running, ctx);
 }
 
-const askNext = (running: Running, ctx: Ctx): void =>
-  ask(running, [serverOf(running.steps[running.saw.length][1], ctx.settings)], ctx);
+const accessNextKey = (running: Running, ctx: Ctx): void =>
+  sendRequests(running, [serverOf(running.steps[running.saw.length][1], ctx.settings)], ctx);
 
 /** Sends the current phase's request to each of `servers`. */
-function ask(running: Running, servers: readonly NodeId[], ctx: Ctx): void {
+function sendRequests(running: Running, servers: readonly NodeId[], ctx: Ctx): void {
   running.awaiting = servers;
   running.moved = ctx.localTime();
-  for (const server of servers) ctx.send(server, questionTo(running, server, ctx));
+  for (const server of servers) ctx.send(server, requestFor(running, server, ctx));
 }
 
-function questionTo(running: Running, server: NodeId, { settings, rules }: Ctx): StoreMessage {
+function requestFor(running: Running, server: NodeId, { settings, rules }: Ctx): StoreMessage {
   const { attempt, steps, saw, phase, servers, tickets, operation } = running;
   if (phase === "reading") {
     const [kind, key] = steps[saw.length];
@@ -71,7 +71,7 @@ function questionTo(running: Running, server: NodeId, { settings, rules }: Ctx):
   return {
     kind: "prepare",
     attempt,
-    touched: settings.concurrency === "locking" ? NOTHING : touchedAt(running, server, settings, !alone),
+    touched: settings.concurrency === "locking" ? NO_KEYS : touchedAt(running, server, settings, !alone),
     alone,
     ticket: tickets[servers.indexOf(server)],
     bytes: written * operation.bytes,
@@ -84,15 +84,15 @@ function touchedAt(
   server: NodeId,
   settings: Ctx["settings"],
   writtenOnly = false,
-): Touched[] {
-  const touched: Touched[] = [];
+): AccessedKey[] {
+  const touched: AccessedKey[] = [];
   for (const [i, [kind, key]] of steps.entries())
     if (serverOf(key, settings) === server && (kind === "w" || !writtenOnly))
       touched.push({ key, writes: kind === "w", saw: saw[i] });
   return touched;
 }
 
-export function accessed(node: StoreNode, m: Said<"accessed">, from: NodeId, ctx: Ctx): void {
+export function accessed(node: StoreNode, m: MessageOf<"accessed">, from: NodeId, ctx: Ctx): void {
   const running = node.running.get(m.attempt);
   if (running?.phase !== "reading" || running.steps[running.saw.length][1] !== m.key) return;
   const { steps, saw, servers, tickets } = running;
@@ -103,7 +103,7 @@ export function accessed(node: StoreNode, m: Said<"accessed">, from: NodeId, ctx
     servers.push(from);
     tickets.push(m.ticket);
   }
-  if (saw.length < steps.length) askNext(running, ctx);
+  if (saw.length < steps.length) accessNextKey(running, ctx);
   else prepareAll(node, running, ctx);
 }
 
@@ -118,7 +118,7 @@ function prepareAll(node: StoreNode, running: Running, ctx: Ctx): void {
   else if (written.length === 0) validateAll(node, running, ctx);
   else {
     running.phase = "preparing";
-    ask(running, servers.length === 1 ? servers : written, ctx);
+    sendRequests(running, servers.length === 1 ? servers : written, ctx);
   }
 }
 
@@ -135,11 +135,11 @@ function validateAll(node: StoreNode, running: Running, ctx: Ctx): void {
   if (ctx.settings.concurrency === "locking" || read.length === 0 || wasAlone) commit(node, running, ctx);
   else {
     running.phase = "validating";
-    ask(running, read, ctx);
+    sendRequests(running, read, ctx);
   }
 }
 
-export function vote(node: StoreNode, m: Said<"vote">, from: NodeId, ctx: Ctx): void {
+export function vote(node: StoreNode, m: MessageOf<"vote">, from: NodeId, ctx: Ctx): void {
   const running = node.running.get(m.attempt);
   if (running === undefined || !running.awaiting.includes(from)) return;
   if (!ctx.rules.isAwaited(m, running.phase)) return;
@@ -148,7 +148,8 @@ export function vote(node: StoreNode, m: Said<"vote">, from: NodeId, ctx: Ctx): 
     restart(node, running, ctx);
     return;
   }
-  running.awaiting = running.awaiting.length === 1 ? NOBODY : running.awaiting.filter((one) => one !== from);
+  running.awaiting =
+    running.awaiting.length === 1 ? NO_SERVERS : running.awaiting.filter((one) => one !== from);
   if (running.awaiting.length > 0) return;
   if (running.phase === "preparing") validateAll(node, running, ctx);
   else commit(node, running, ctx);
@@ -158,19 +159,19 @@ function commit(node: StoreNode, running: Running, ctx: Ctx): void {
   const { attempt, servers, operation, saw } = running;
   node.running.delete(attempt);
   node.committed++;
-  const to = servers.length <= 1 ? NOBODY : writtenBy(running, ctx);
+  const to = servers.length <= 1 ? NO_SERVERS : writtenBy(running, ctx);
   if (to.length > 0) {
     node.log.open.set(attempt, to);
     const record = { what: "committing", attempt, to } as const;
     if (ctx.rules.isForced("committing")) force(node, record, ctx);
     else node.tail.push(record);
   }
-  answerClient(operation, saw, attempt, ctx);
+  replyToClient(operation, saw, attempt, ctx);
   for (const server of to) ctx.send(server, { kind: "decide", attempt, commits: true });
 }
 
 /** Aborts an attempt at every server that it has contacted. */
-function end(node: StoreNode, { attempt, servers, awaiting }: Running, ctx: Ctx): void {
+function abortAttempt(node: StoreNode, { attempt, servers, awaiting }: Running, ctx: Ctx): void {
   node.running.delete(attempt);
   for (const server of new Set([...servers, ...awaiting]))
     ctx.send(server, { kind: "decide", attempt, commits: false });
@@ -179,24 +180,24 @@ function end(node: StoreNode, { attempt, servers, awaiting }: Running, ctx: Ctx)
 /** Aborts the attempt and schedules a retry that keeps the transaction's age. */
 function restart(node: StoreNode, running: Running, ctx: Ctx): void {
   node.restarts++;
-  end(node, running, ctx);
+  abortAttempt(node, running, ctx);
   running.saw = [];
   running.servers = [];
   running.tickets = [];
   running.phase = "resting";
-  rest(node.resting, running, ctx);
+  scheduleRestart(node.resting, running, ctx);
 }
 
 export const restartNext = (node: StoreNode, ctx: Ctx): void =>
-  beginNext(node.resting, (next) => begin(node, next, ctx), ctx);
+  restartFirst(node.resting, (next) => begin(node, next, ctx), ctx);
 
 /** Handles a server's abort request. Ignored once the commit has begun, as it no longer waits for locks. */
-export function abort(node: StoreNode, { attempt }: Said<"abort">, _from: NodeId, ctx: Ctx): void {
+export function abort(node: StoreNode, { attempt }: MessageOf<"abort">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase === "reading") restart(node, running, ctx);
 }
 
-export function decided(node: StoreNode, { attempt }: Said<"decided">, from: NodeId): void {
+export function decided(node: StoreNode, { attempt }: MessageOf<"decided">, from: NodeId): void {
   const left = node.log.open.get(attempt)?.filter((server) => server !== from);
   if (left === undefined) return;
   if (left.length > 0) node.log.open.set(attempt, left);
@@ -207,41 +208,41 @@ export function decided(node: StoreNode, { attempt }: Said<"decided">, from: Nod
 }
 
 /** Replies to a server's status inquiry. An unknown transaction is presumed aborted. */
-export function inquire(node: StoreNode, { attempt }: Said<"inquire">, from: NodeId, ctx: Ctx): void {
+export function inquire(node: StoreNode, { attempt }: MessageOf<"inquire">, from: NodeId, ctx: Ctx): void {
   ctx.barrier();
   if (node.running.has(attempt)) ctx.send(from, { kind: "alive", attempt });
   else ctx.send(from, { kind: "decide", attempt, commits: node.log.open.has(attempt) });
 }
 
 /** Forwards a deadlock probe to the server where the transaction is waiting. */
-export function probe(node: StoreNode, { attempt, path }: Said<"probe">, _from: NodeId, ctx: Ctx): void {
+export function probe(node: StoreNode, { attempt, path }: MessageOf<"probe">, _from: NodeId, ctx: Ctx): void {
   const running = node.running.get(attempt);
   if (running?.phase !== "reading") return;
   for (const server of running.awaiting) ctx.send(server, { kind: "chase", attempt, path });
 }
 
 /** Resends overdue requests and commits, and fails transactions that have timed out. */
-export function lookAtRunning(node: StoreNode, ctx: Ctx): void {
+export function checkTransactions(node: StoreNode, ctx: Ctx): void {
   const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
   if (isBusy(ctx.backlog(), patience)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
     // A one-phase commit may already have succeeded, so it cannot time out. Any other transaction can.
-    const isOpen = running.phase !== "preparing" || running.servers.length > 1;
-    if (isOpen && now - running.began >= transactionTimeout) {
-      end(node, running, ctx);
+    const canAbort = running.phase !== "preparing" || running.servers.length > 1;
+    if (canAbort && now - running.began >= transactionTimeout) {
+      abortAttempt(node, running, ctx);
       ctx.refuse(running.operation, null);
       continue;
     }
     if (now - running.moved < patience) continue;
     ctx.barrier();
-    ask(running, running.awaiting, ctx);
+    sendRequests(running, running.awaiting, ctx);
   }
-  tellOpen(node, ctx);
+  resendCommits(node, ctx);
 }
 
 /** Resends commit decisions to the servers that have not acknowledged them. */
-export function tellOpen(node: StoreNode, ctx: Ctx): void {
+export function resendCommits(node: StoreNode, ctx: Ctx): void {
   for (const [attempt, servers] of node.log.open) {
     ctx.barrier();
     for (const server of servers) ctx.send(server, { kind: "decide", attempt, commits: true });

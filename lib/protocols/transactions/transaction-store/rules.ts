@@ -1,17 +1,17 @@
 /** The decisions that isolation and atomicity depend on. Mutants override them one at a time. */
-import type { Mode, Running, Said, Settings, Touched, Visitor } from "./state.ts";
+import type { AccessedKey, LocalTransaction, MessageOf, Mode, Running, Settings } from "./state.ts";
 
 export interface StoreRules {
   /** Returns the lock mode for a step. `single` is true if it is the transaction's only step. */
   mode(settings: Settings, writes: boolean, single: boolean): Mode;
   /** Returns whether a server may prepare, which requires that it has held the locks without interruption. */
-  mayPrepare(visitor: Visitor, ticket: number): boolean;
+  mayPrepare(txn: LocalTransaction, ticket: number): boolean;
   /** OCC: returns whether the value that was read is still current. */
-  isUnchanged(touched: Touched, value: number): boolean;
+  isUnchanged(touched: AccessedKey, value: number): boolean;
   /** OCC: returns whether the key's write lock, held by `writer` if any, conflicts with `attempt`. */
-  minds(writer: number | undefined, attempt: number): boolean;
+  conflicts(writer: number | undefined, attempt: number): boolean;
   /** Returns whether a vote belongs to the coordinator's current phase. */
-  isAwaited(vote: Said<"vote">, phase: Running["phase"]): boolean;
+  isAwaited(vote: MessageOf<"vote">, phase: Running["phase"]): boolean;
   /** Returns whether the transaction may still commit after this vote. */
   allows(yes: boolean): boolean;
   /** Returns whether a record is forced to disk before the vote or decision is sent. */
@@ -25,9 +25,9 @@ export const storeRules: StoreRules = {
     if (concurrency === "optimistic") return "free";
     return writes ? "write" : "read";
   },
-  mayPrepare: (visitor, ticket) => visitor.ticket === ticket,
+  mayPrepare: (txn, ticket) => txn.ticket === ticket,
   isUnchanged: ({ saw }, value) => saw === value,
-  minds: (writer, attempt) => writer !== undefined && writer !== attempt,
+  conflicts: (writer, attempt) => writer !== undefined && writer !== attempt,
   isAwaited: ({ on }, phase) => phase === (on === "prepare" ? "preparing" : "validating"),
   allows: (yes) => yes,
   isForced: () => true,

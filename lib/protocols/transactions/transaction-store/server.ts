@@ -1,64 +1,69 @@
 /** A server of the transaction store. It manages locks, votes, and applies committed writes. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { slotOf } from "../begin-again.ts";
-import { abort, type Deadlocks, deadlocksBy } from "../deadlocks.ts";
+import { abort, type DeadlockPolicy, deadlockPolicyOf } from "../deadlocks.ts";
 import {
+  type AccessedKey,
+  armTimeoutCheck,
   type Ctx,
   force,
+  type LocalTransaction,
+  type MessageOf,
   type Mode,
-  type Said,
   type StoreNode,
-  type Touched,
-  type Visitor,
-  watch,
 } from "./state.ts";
 
 const NONE: readonly number[] = [];
 
-function visitorOf(node: StoreNode, attempt: number, coordinator: NodeId, ctx: Ctx): Visitor {
-  const there = node.visitors.get(attempt);
+function localTransactionOf(
+  node: StoreNode,
+  attempt: number,
+  coordinator: NodeId,
+  ctx: Ctx,
+): LocalTransaction {
+  const there = node.txns.get(attempt);
   if (there !== undefined) return there;
   const now = ctx.localTime();
   const ticket = node.nextTicket++;
   // List the fields explicitly, because an object spread would dominate this function's cost.
-  const visitor: Visitor = {
+  const txn: LocalTransaction = {
     coordinator,
     ticket,
     keys: [],
     modes: [],
-    standing: "running",
+    status: "running",
     waitsSince: now,
     heard: now,
     asked: false,
   };
-  node.visitors.set(attempt, visitor);
-  watch(node, ctx);
-  return visitor;
+  node.txns.set(attempt, txn);
+  armTimeoutCheck(node, ctx);
+  return txn;
 }
 
-function keep({ keys, modes }: Visitor, key: number, mode: Mode): void {
+function recordKey({ keys, modes }: LocalTransaction, key: number, mode: Mode): void {
   keys.push(key);
   modes.push(mode);
 }
 
 /** Handles one step: acquires the lock that its mode requires, if any, and reads the key. */
-export function access(node: StoreNode, m: Said<"access">, from: NodeId, ctx: Ctx): void {
+export function access(node: StoreNode, m: MessageOf<"access">, from: NodeId, ctx: Ctx): void {
   const { attempt, key, mode } = m;
   if (mode === "dirty" || (mode === "brief" && node.locks.before(key, attempt, false).length === 0)) {
     if (mode === "brief") node.lockings++;
-    answer(node, attempt, key, mode, from, ctx);
+    sendValue(node, attempt, key, mode, from, ctx);
     return;
   }
   const { locks } = node;
-  const visitor = visitorOf(node, attempt, from, ctx);
-  visitor.heard = ctx.localTime();
-  visitor.asked = false;
-  if (visitor.standing !== "running" || locks.waitsFor(attempt) !== undefined) return;
-  if (!visitor.keys.includes(key)) keep(visitor, key, mode);
+  const txn = localTransactionOf(node, attempt, from, ctx);
+  txn.heard = ctx.localTime();
+  txn.asked = false;
+  if (txn.status !== "running" || locks.waitsFor(attempt) !== undefined) return;
+  if (!txn.keys.includes(key)) recordKey(txn, key, mode);
   const writes = mode === "write";
   if (mode !== "free" && !locks.holds(key, attempt, writes)) {
     node.lockings++;
-    const rule = deadlocksBy(ctx.settings);
+    const rule = deadlockPolicyOf(ctx.settings);
     const before = locks.before(key, attempt, writes, rule.oldestFirst);
     if (before.length > 0) {
       waitOrAbort(node, m, before, rule, ctx);
@@ -71,131 +76,132 @@ export function access(node: StoreNode, m: Said<"access">, from: NodeId, ctx: Ct
 
 function waitOrAbort(
   node: StoreNode,
-  { attempt, key, mode }: Said<"access">,
+  { attempt, key, mode }: MessageOf<"access">,
   before: readonly number[],
-  rule: Deadlocks,
+  rule: DeadlockPolicy,
   ctx: Ctx,
 ): void {
-  const visitor = node.visitors.get(attempt) as Visitor;
+  const txn = node.txns.get(attempt) as LocalTransaction;
   if (!rule.mayWait(attempt, before)) {
-    abort(node, attempt, visitor, ctx);
+    abort(node, attempt, txn, ctx);
     return;
   }
   node.waits++;
-  visitor.waitsSince = ctx.localTime();
+  txn.waitsSince = ctx.localTime();
   node.locks.wait(key, attempt, mode === "write", rule.oldestFirst);
   rule.waits(node, attempt, before, ctx);
 }
 
 /** Replies to a step that has its lock. A `brief` lock is released immediately. */
 function granted(node: StoreNode, attempt: number, key: number, ctx: Ctx): void {
-  const visitor = node.visitors.get(attempt) as Visitor;
-  const place = visitor.keys.indexOf(key);
-  const mode = visitor.modes[place];
-  answer(node, attempt, key, mode, visitor.coordinator, ctx);
+  const txn = node.txns.get(attempt) as LocalTransaction;
+  const index = txn.keys.indexOf(key);
+  const mode = txn.modes[index];
+  sendValue(node, attempt, key, mode, txn.coordinator, ctx);
   if (mode !== "brief") return;
-  visitor.keys.splice(place, 1);
-  visitor.modes.splice(place, 1);
-  if (visitor.keys.length === 0) node.visitors.delete(attempt);
+  txn.keys.splice(index, 1);
+  txn.modes.splice(index, 1);
+  if (txn.keys.length === 0) node.txns.delete(attempt);
   release(node, key, attempt, ctx);
 }
 
-function answer(node: StoreNode, attempt: number, key: number, mode: Mode, to: NodeId, ctx: Ctx): void {
+function sendValue(node: StoreNode, attempt: number, key: number, mode: Mode, to: NodeId, ctx: Ctx): void {
   // A dirty read returns the uncommitted value of the write lock's holder.
   const dirty = mode === "dirty" ? node.locks.writerOf(key) : undefined;
   const value = dirty ?? node.log.values.get(key);
-  ctx.send(to, { kind: "accessed", attempt, key, value, ticket: node.visitors.get(attempt)?.ticket ?? -1 });
+  ctx.send(to, { kind: "accessed", attempt, key, value, ticket: node.txns.get(attempt)?.ticket ?? -1 });
 }
 
 function release(node: StoreNode, key: number, attempt: number, ctx: Ctx): void {
   for (const next of node.locks.release(key, attempt)) {
-    const visitor = node.visitors.get(next) as Visitor;
+    const txn = node.txns.get(next) as LocalTransaction;
     node.waited++;
-    node.secondsWaited += ctx.localTime() - visitor.waitsSince;
+    node.secondsWaited += ctx.localTime() - txn.waitsSince;
     granted(node, next, key, ctx);
   }
 }
 
 /** Removes a finished transaction and grants its locks to the waiters. */
-function leave(node: StoreNode, attempt: number, ctx: Ctx): void {
-  const visitor = node.visitors.get(attempt);
-  if (visitor === undefined) return;
-  node.visitors.delete(attempt);
-  for (const key of visitor.keys) release(node, key, attempt, ctx);
+function releaseTransaction(node: StoreNode, attempt: number, ctx: Ctx): void {
+  const txn = node.txns.get(attempt);
+  if (txn === undefined) return;
+  node.txns.delete(attempt);
+  for (const key of txn.keys) release(node, key, attempt, ctx);
 }
 
 /** OCC: returns whether every value read is still current and not write-locked by another transaction. */
-function isStill(node: StoreNode, attempt: number, touched: readonly Touched[], { rules }: Ctx): boolean {
+function isValid(node: StoreNode, attempt: number, touched: readonly AccessedKey[], { rules }: Ctx): boolean {
   return touched.every(
     (one) =>
       rules.isUnchanged(one, node.log.values.get(one.key)) &&
-      !rules.minds(node.locks.writerOf(one.key), attempt),
+      !rules.conflicts(node.locks.writerOf(one.key), attempt),
   );
 }
 
 /** Returns whether the server can vote yes. Under OCC, this validates the keys and takes the write locks. */
-function canCommit(node: StoreNode, { attempt, touched, ticket }: Said<"prepare">, ctx: Ctx): boolean {
-  const visitor = node.visitors.get(attempt);
-  if (visitor === undefined || !ctx.rules.mayPrepare(visitor, ticket)) return false;
+function canCommit(node: StoreNode, { attempt, touched, ticket }: MessageOf<"prepare">, ctx: Ctx): boolean {
+  const txn = node.txns.get(attempt);
+  if (txn === undefined || !ctx.rules.mayPrepare(txn, ticket)) return false;
   if (ctx.settings.concurrency === "locking") return true;
-  if (!isStill(node, attempt, touched, ctx)) return false;
-  visitor.keys.length = 0;
-  visitor.modes.length = 0;
+  if (!isValid(node, attempt, touched, ctx)) return false;
+  txn.keys.length = 0;
+  txn.modes.length = 0;
   for (const { key, writes } of touched) {
     if (!writes) continue;
-    keep(visitor, key, "write");
+    recordKey(txn, key, "write");
     node.locks.take(key, attempt, true);
   }
   return true;
 }
 
-export function prepare(node: StoreNode, m: Said<"prepare">, from: NodeId, ctx: Ctx): void {
+export function prepare(node: StoreNode, m: MessageOf<"prepare">, from: NodeId, ctx: Ctx): void {
   const { attempt, alone } = m;
-  const before = node.visitors.get(attempt);
-  if (before?.standing === "storing") return;
+  const before = node.txns.get(attempt);
+  if (before?.status === "storing") return;
   const isDone = alone && node.log.committed.has(Math.floor(attempt));
-  const yes = isDone || before?.standing === "prepared" || canCommit(node, m, ctx);
+  const yes = isDone || before?.status === "prepared" || canCommit(node, m, ctx);
   const writes = before === undefined ? NONE : writesOf(before);
-  if (yes && !isDone && before?.standing === "running" && writes.length > 0) {
+  if (yes && !isDone && before?.status === "running" && writes.length > 0) {
     before.heard = ctx.localTime();
     if (alone) {
-      before.standing = "storing";
+      before.status = "storing";
       force(node, { what: "committed", attempt, writes }, ctx);
       ctx.send(ctx.self, { kind: "stored", attempt });
       return;
     }
-    promise(node, attempt, before, writes, ctx);
+    logPrepare(node, attempt, before, writes, ctx);
   }
   // The prepare record from an earlier copy of this request may not be durable yet.
   ctx.barrier();
   ctx.send(from, { kind: "vote", attempt, yes, on: "prepare" });
   // A read-only participant can release its locks, because the transaction acquires no more.
-  if (!yes || writes.length === 0) leave(node, attempt, ctx);
+  if (!yes || writes.length === 0) releaseTransaction(node, attempt, ctx);
 }
 
-function promise(
+function logPrepare(
   node: StoreNode,
   attempt: number,
-  visitor: Visitor,
+  txn: LocalTransaction,
   writes: readonly number[],
   ctx: Ctx,
 ): void {
-  visitor.standing = "prepared";
-  const record = { what: "prepared", attempt, coordinator: visitor.coordinator, writes } as const;
+  txn.status = "prepared";
+  const record = { what: "prepared", attempt, coordinator: txn.coordinator, writes } as const;
   node.log.prepared.set(attempt, record);
   if (ctx.rules.isForced("prepared")) force(node, record, ctx);
   else node.tail.push(record);
 }
 
 /** Makes a one-phase commit visible once its record is durable. */
-export function stored(node: StoreNode, { attempt }: Said<"stored">, _from: NodeId, ctx: Ctx): void {
-  const visitor = node.visitors.get(attempt) as Visitor;
-  write(node, attempt, writesOf(visitor));
-  ctx.send(visitor.coordinator, { kind: "vote", attempt, yes: true, on: "prepare" });
-  leave(node, attempt, ctx);
+export function stored(node: StoreNode, { attempt }: MessageOf<"stored">, _from: NodeId, ctx: Ctx): void {
+  const txn = node.txns.get(attempt) as LocalTransaction;
+  write(node, attempt, writesOf(txn));
+  ctx.send(txn.coordinator, { kind: "vote", attempt, yes: true, on: "prepare" });
+  releaseTransaction(node, attempt, ctx);
 }
 
-const writesOf = ({ keys, modes }: Visitor): number[] => keys.filter((_, place) => modes[place] === "write");
+const writesOf = ({ keys, modes }: LocalTransaction): number[] =>
+  keys.filter((_, index) => modes[index] === "write");
 
 function write({ log }: StoreNode, attempt: number, writes: readonly number[]): void {
   log.prepared.delete(attempt);
@@ -205,20 +211,25 @@ function write({ log }: StoreNode, attempt: number, writes: readonly number[]): 
 
 export function validate(
   node: StoreNode,
-  { attempt, touched }: Said<"validate">,
+  { attempt, touched }: MessageOf<"validate">,
   from: NodeId,
   ctx: Ctx,
 ): void {
-  const yes = isStill(node, attempt, touched, ctx);
+  const yes = isValid(node, attempt, touched, ctx);
   ctx.send(from, { kind: "vote", attempt, yes, on: "validate" });
-  if (node.visitors.get(attempt)?.standing === "running") leave(node, attempt, ctx);
+  if (node.txns.get(attempt)?.status === "running") releaseTransaction(node, attempt, ctx);
 }
 
-export function decide(node: StoreNode, { attempt, commits }: Said<"decide">, from: NodeId, ctx: Ctx): void {
-  const visitor = node.visitors.get(attempt);
-  if (visitor?.standing === "storing") return;
-  if (visitor?.standing === "prepared") {
-    const writes = writesOf(visitor);
+export function decide(
+  node: StoreNode,
+  { attempt, commits }: MessageOf<"decide">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const txn = node.txns.get(attempt);
+  if (txn?.status === "storing") return;
+  if (txn?.status === "prepared") {
+    const writes = writesOf(txn);
     if (commits) {
       write(node, attempt, writes);
       force(node, { what: "committed", attempt, writes }, ctx);
@@ -232,39 +243,39 @@ export function decide(node: StoreNode, { attempt, commits }: Said<"decide">, fr
     ctx.barrier();
     ctx.send(from, { kind: "decided", attempt });
   }
-  leave(node, attempt, ctx);
+  releaseTransaction(node, attempt, ctx);
 }
 
-export function alive(node: StoreNode, { attempt }: Said<"alive">, _from: NodeId, ctx: Ctx): void {
-  const visitor = node.visitors.get(attempt);
-  if (visitor === undefined) return;
-  visitor.heard = ctx.localTime();
-  visitor.asked = false;
+export function alive(node: StoreNode, { attempt }: MessageOf<"alive">, _from: NodeId, ctx: Ctx): void {
+  const txn = node.txns.get(attempt);
+  if (txn === undefined) return;
+  txn.heard = ctx.localTime();
+  txn.asked = false;
 }
 
 /** Queries the coordinators of idle transactions. Drops an unprepared one if the query goes unanswered. */
-export function lookAtVisitors(node: StoreNode, ctx: Ctx): void {
+export function checkLocalTransactions(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();
-  for (const [attempt, visitor] of [...node.visitors]) {
-    if (node.locks.waitsFor(attempt) !== undefined && now - visitor.waitsSince >= ctx.settings.patience)
-      deadlocksBy(ctx.settings).again(node, attempt, ctx);
-    if (visitor.standing === "storing" || now - visitor.heard < ctx.settings.patience) continue;
-    if (visitor.asked && visitor.standing === "running") {
-      leave(node, attempt, ctx);
+  for (const [attempt, txn] of [...node.txns]) {
+    if (node.locks.waitsFor(attempt) !== undefined && now - txn.waitsSince >= ctx.settings.patience)
+      deadlockPolicyOf(ctx.settings).onLongWait(node, attempt, ctx);
+    if (txn.status === "storing" || now - txn.heard < ctx.settings.patience) continue;
+    if (txn.asked && txn.status === "running") {
+      releaseTransaction(node, attempt, ctx);
       continue;
     }
-    visitor.asked = true;
-    ctx.send(visitor.coordinator, { kind: "inquire", attempt });
+    txn.asked = true;
+    ctx.send(txn.coordinator, { kind: "inquire", attempt });
   }
 }
 
 /** Reacquires the locks of prepared transactions after a crash, and queries their coordinators. */
-export function recoverVisitors(node: StoreNode, ctx: Ctx): void {
+export function recoverPrepared(node: StoreNode, ctx: Ctx): void {
   for (const [attempt, { coordinator, writes }] of node.log.prepared) {
-    const visitor = visitorOf(node, attempt, coordinator, ctx);
-    visitor.standing = "prepared";
+    const txn = localTransactionOf(node, attempt, coordinator, ctx);
+    txn.status = "prepared";
     for (const key of writes) {
-      keep(visitor, key, "write");
+      recordKey(txn, key, "write");
       node.locks.take(key, attempt, true);
     }
     ctx.send(coordinator, { kind: "inquire", attempt });

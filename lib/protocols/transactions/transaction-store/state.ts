@@ -10,7 +10,7 @@ import { timeSetting } from "../../setting-shapes.ts";
 import type { LockTable } from "../lock-table.ts";
 import {
   checkServers,
-  derivePatience,
+  deriveTimeouts,
   patienceSetting,
   restartDelaySetting,
   serversSetting,
@@ -72,7 +72,7 @@ interface OfAttempt {
 export type Mode = "write" | "read" | "brief" | "free" | "dirty";
 
 /** OCC: a key that a server must validate, and lock if it is written. */
-export interface Touched {
+export interface AccessedKey {
   readonly key: number;
   readonly writes: boolean;
   /** The value that was read. */
@@ -92,7 +92,7 @@ export type StoreMessage =
   /** `alone` means that this is the only server involved, so it commits in one phase. */
   | (OfAttempt & {
       readonly kind: "prepare";
-      readonly touched: readonly Touched[];
+      readonly touched: readonly AccessedKey[];
       readonly alone: boolean;
       readonly ticket: number;
       readonly bytes: number;
@@ -100,7 +100,7 @@ export type StoreMessage =
   /** `on` names the request, so that a delayed or duplicate vote is not counted in the wrong phase. */
   | (OfAttempt & { readonly kind: "vote"; readonly yes: boolean; readonly on: "prepare" | "validate" })
   /** OCC: validates the read set after all writes are locked. */
-  | (OfAttempt & { readonly kind: "validate"; readonly touched: readonly Touched[] })
+  | (OfAttempt & { readonly kind: "validate"; readonly touched: readonly AccessedKey[] })
   | (OfAttempt & { readonly kind: "decide"; readonly commits: boolean })
   | (OfAttempt & { readonly kind: "decided" })
   /** A server's query to the coordinator about the attempt's status. */
@@ -115,7 +115,7 @@ export type StoreMessage =
   | (OfAttempt & { readonly kind: "probe"; readonly path: readonly Waiter[] })
   | (OfAttempt & { readonly kind: "chase"; readonly path: readonly Waiter[] });
 
-export type Said<Kind extends StoreMessage["kind"]> = Extract<StoreMessage, { kind: Kind }>;
+export type MessageOf<Kind extends StoreMessage["kind"]> = Extract<StoreMessage, { kind: Kind }>;
 
 export interface Waiter {
   readonly attempt: number;
@@ -133,7 +133,7 @@ export type StoreRecord = OfAttempt &
     | { readonly what: "committing"; readonly to: readonly NodeId[] }
   );
 
-export interface Forced {
+export interface ForcedWrite {
   readonly records: readonly StoreRecord[];
 }
 
@@ -162,7 +162,7 @@ export const copyOf = ({ values, prepared, committed, open }: StoreLog): StoreLo
 });
 
 /** Applies a record to a log. */
-export function enter(log: StoreLog, record: StoreRecord): void {
+export function applyRecord(log: StoreLog, record: StoreRecord): void {
   const { attempt } = record;
   switch (record.what) {
     case "prepared":
@@ -185,7 +185,7 @@ export function enter(log: StoreLog, record: StoreRecord): void {
 }
 
 /** A server's state for one transaction. */
-export interface Visitor {
+export interface LocalTransaction {
   readonly coordinator: NodeId;
   /**
    * Identifies this record. If the server drops the transaction and its locks, a new record has a new ticket.
@@ -195,7 +195,7 @@ export interface Visitor {
   readonly keys: number[];
   readonly modes: Mode[];
   /** `storing` means that a one-phase commit is being written to disk. */
-  standing: "running" | "prepared" | "storing";
+  status: "running" | "prepared" | "storing";
   /** Local times, in seconds, of the start of the lock wait and of the coordinator's last message. */
   waitsSince: number;
   heard: number;
@@ -229,14 +229,14 @@ export interface StoreNode {
   /** Next ticket to issue. It starts above any ticket issued before a crash. */
   nextTicket: number;
   readonly locks: LockTable;
-  readonly visitors: Map<number, Visitor>;
+  readonly txns: Map<number, LocalTransaction>;
   /** Transactions that this node coordinates, by attempt ID. */
   readonly running: Map<number, Running>;
   /** Aborted transactions that are waiting to restart. */
   readonly resting: Running[];
   /** Whether the lock timeout timer is running. */
-  isTiming: boolean;
-  isWatching: boolean;
+  isLockTimerArmed: boolean;
+  isTimerArmed: boolean;
   committed: number;
   restarts: number;
   deadlocks: number;
@@ -251,14 +251,14 @@ export interface StoreNode {
 /** Forces a record to disk, together with any buffered records. */
 export function force(node: StoreNode, record: StoreRecord, ctx: Ctx): void {
   node.tail.push(record);
-  ctx.persist({ records: node.tail } satisfies Forced);
+  ctx.persist({ records: node.tail } satisfies ForcedWrite);
   node.tail = [];
 }
 
 /** Starts the timeout timer unless it is already running. */
-export function watch(node: StoreNode, ctx: Ctx): void {
-  if (node.isWatching) return;
-  node.isWatching = true;
+export function armTimeoutCheck(node: StoreNode, ctx: Ctx): void {
+  if (node.isTimerArmed) return;
+  node.isTimerArmed = true;
   ctx.setTimer("look", ctx.settings.patience, "adaptive");
 }
 
@@ -268,7 +268,7 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
   const deadlocks = settings.concurrency === "locking" ? settings.deadlocks : parameters.deadlocks.default;
   return {
     ...settings,
-    ...derivePatience(settings, facts),
+    ...deriveTimeouts(settings, facts),
     deadlocks,
     servers: settings.servers || facts.nodes,
     lockTimeout: deadlocks === "lock-timeout" ? settings.lockTimeout || usual : 0,

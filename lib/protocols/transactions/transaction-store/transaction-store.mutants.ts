@@ -29,7 +29,7 @@ function mutant(
 
 const OPTIMISTIC = { concurrency: "optimistic" } as const;
 /** Only two servers, so that one of them stores several of a transaction's keys. */
-const TWO = { ...OPTIMISTIC, servers: 2 } as const;
+const TWO_SERVERS = { ...OPTIMISTIC, servers: 2 } as const;
 
 export const transactionStoreMutants: readonly Mutant[] = [
   mutant("X1", "early-lock-release", LOCKS, {
@@ -37,9 +37,15 @@ export const transactionStoreMutants: readonly Mutant[] = [
   }),
   mutant("X2", "vote-without-locks", LOCKS, { mayPrepare: () => true }),
   mutant("X3", "lost-update", VALIDATION, { isUnchanged: () => true }, OPTIMISTIC),
-  mutant("X4", "write-skew", VALIDATION, { minds: () => false }, OPTIMISTIC),
+  mutant("X4", "write-skew", VALIDATION, { conflicts: () => false }, OPTIMISTIC),
   mutant("X5", "no-counted-as-yes", FORCED, { allows: () => true }, OPTIMISTIC),
-  mutant("X8", "late-vote-counted", VALIDATION, { isAwaited: (_vote, phase) => phase !== "reading" }, TWO),
+  mutant(
+    "X8",
+    "late-vote-counted",
+    VALIDATION,
+    { isAwaited: (_vote, phase) => phase !== "reading" },
+    TWO_SERVERS,
+  ),
   mutant("X6", "vote-without-prepare-record", FORCED, { isForced: (what) => what !== "prepared" }),
   mutant("X7", "decision-not-logged-before-send", FORCED, { isForced: (what) => what !== "committing" }),
 ];

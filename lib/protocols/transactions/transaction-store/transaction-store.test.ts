@@ -77,7 +77,7 @@ test("locks go to those who can share them, in order, and never to two that cann
     const writers = [...held.values()].filter((exclusive) => exclusive).length;
     assert.ok(writers === 0 || held.size === 1, `${held.size} holders, ${writers} of them exclusive`);
     assert.ok(held.size > 0 || waiting.size === 0, "somebody waits for a free lock");
-    for (const one of waiting.keys()) assert.ok(locks.blockers(one).length > 0, "nobody is in the way");
+    for (const one of waiting.keys()) assert.ok(locks.waitForEdges(one).length > 0, "nobody is in the way");
   }
 });
 

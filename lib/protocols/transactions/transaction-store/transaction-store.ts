@@ -27,34 +27,34 @@ import * as coordinator from "./coordinator.ts";
 import { type StoreRules, storeRules } from "./rules.ts";
 import * as server from "./server.ts";
 import {
+  applyRecord,
+  armTimeoutCheck,
   type Ctx,
   check,
   copyOf,
   derive,
   emptyLog,
-  enter,
-  type Forced,
+  type ForcedWrite,
   parameters,
   type StoreLog,
   type StoreMessage,
   type StoreNode,
-  watch,
 } from "./state.ts";
 
 /** Upper bound on the ticket rate. Seeding tickets from the clock keeps them unique after a crash. */
-const TICKETS_A_SECOND = 1e6;
+const MAX_TICKETS_PER_SECOND = 1e6;
 
 function boot(ctx: Ctx, disk: StoreLog | null): StoreNode {
   const node: StoreNode = {
     log: copyOf(disk ?? emptyLog()),
     tail: [],
-    nextTicket: Math.ceil(ctx.localTime() * TICKETS_A_SECOND),
+    nextTicket: Math.ceil(ctx.localTime() * MAX_TICKETS_PER_SECOND),
     locks: new LockTable(),
-    visitors: new Map(),
+    txns: new Map(),
     running: new Map(),
     resting: [],
-    isTiming: false,
-    isWatching: false,
+    isLockTimerArmed: false,
+    isTimerArmed: false,
     committed: 0,
     restarts: 0,
     deadlocks: 0,
@@ -64,17 +64,17 @@ function boot(ctx: Ctx, disk: StoreLog | null): StoreNode {
     waited: 0,
     secondsWaited: 0,
   };
-  server.recoverVisitors(node, ctx);
-  coordinator.tellOpen(node, ctx);
-  if (node.log.open.size > 0) watch(node, ctx);
+  server.recoverPrepared(node, ctx);
+  coordinator.resendCommits(node, ctx);
+  if (node.log.open.size > 0) armTimeoutCheck(node, ctx);
   return node;
 }
 
-function look(node: StoreNode, ctx: Ctx): void {
-  node.isWatching = false;
-  server.lookAtVisitors(node, ctx);
-  coordinator.lookAtRunning(node, ctx);
-  if (node.visitors.size + node.running.size + node.log.open.size > 0) watch(node, ctx);
+function checkTimeouts(node: StoreNode, ctx: Ctx): void {
+  node.isTimerArmed = false;
+  server.checkLocalTransactions(node, ctx);
+  coordinator.checkTransactions(node, ctx);
+  if (node.txns.size + node.running.size + node.log.open.size > 0) armTimeoutCheck(node, ctx);
 }
 
 /**
@@ -105,13 +105,13 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
   durable: {
     empty: emptyLog,
     store(log, record) {
-      for (const one of (record as Forced).records) enter(log, one);
+      for (const one of (record as ForcedWrite).records) applyRecord(log, one);
     },
   },
   boot,
   ready: () => true,
   request: coordinator.request,
-  timers: { look, lockTimeout, restart: coordinator.restartNext },
+  timers: { look: checkTimeouts, lockTimeout, restart: coordinator.restartNext },
   messages: {
     access: server.access,
     prepare: server.prepare,
@@ -128,24 +128,24 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
     probe: coordinator.probe,
   },
   bytes: (message, { headerBytes }) => headerBytes + (message.kind === "prepare" ? message.bytes : 0),
-  recordBytes: (record, { headerBytes }) => headerBytes * (record as Forced).records.length,
+  recordBytes: (record, { headerBytes }) => headerBytes * (record as ForcedWrite).records.length,
   always: {},
   sometimes: {
     committed: (nodes) => nodes.some(({ committed }) => committed > 0),
     restarted: (nodes) => nodes.some(({ restarts }) => restarts > 0),
   },
-  describe: ({ running, visitors, resting }) =>
+  describe: ({ running, txns, resting }) =>
     [
       ...[...running].map(
         ([attempt, { phase, saw }]) => `${phase} ${Math.floor(attempt)} after ${saw.length}`,
       ),
-      ...[...visitors].map(([attempt, { standing }]) => `${standing} ${Math.floor(attempt)} here`),
+      ...[...txns].map(([attempt, { status }]) => `${status} ${Math.floor(attempt)} here`),
       ...(resting.length > 0 ? [`${resting.length} wait to restart`] : []),
     ].join(", ") || "idle",
   counts({ committed, restarts, deadlocks, lockings, waits, waited, secondsWaited, ...node }, at) {
     const since: number[] = [];
-    for (const [attempt, visitor] of node.visitors)
-      if (node.locks.waitsFor(attempt) !== undefined) since.push(visitor.waitsSince);
+    for (const [attempt, txn] of node.txns)
+      if (node.locks.waitsFor(attempt) !== undefined) since.push(txn.waitsSince);
     const late = overdue(since, at);
     return {
       committed,

@@ -2,13 +2,13 @@
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
   type Ctx,
+  callIdOf,
   type Decision,
   type Decisions,
+  type MessageOf,
   participantsOf,
   remember,
-  type Said,
   type TwoPhaseNode,
-  ticketOf,
 } from "./state.ts";
 
 /** Recovers from a crash: announces the restart and resends the unacknowledged decisions. */
@@ -17,13 +17,18 @@ export function recover(node: TwoPhaseNode, disk: Decisions, ctx: Ctx): void {
   node.decisions.aborted.merge(disk.aborted);
   for (const [transaction, decision] of disk.unfinished) node.decisions.unfinished.set(transaction, decision);
   ctx.broadcast({ kind: "recovered" });
-  for (const [transaction, decision] of disk.unfinished) tell(node, transaction, decision, ctx);
+  for (const [transaction, decision] of disk.unfinished) sendDecision(node, transaction, decision, ctx);
 }
 
-function tell(node: TwoPhaseNode, transaction: number, { commits, participants }: Decision, ctx: Ctx): void {
+function sendDecision(
+  node: TwoPhaseNode,
+  transaction: number,
+  { commits, participants }: Decision,
+  ctx: Ctx,
+): void {
   node.unlogged.set(transaction, new Set(participants));
   for (const participant of participants) {
-    const ticket = ticketOf(transaction, participant, ctx);
+    const ticket = callIdOf(transaction, participant, ctx);
     node.calls.ask(ticket, node.groups[participant], { kind: "decision", transaction, commits }, ctx);
   }
 }
@@ -40,11 +45,11 @@ function decide(node: TwoPhaseNode, transaction: number, decision: Decision, ctx
     if (decision.commits) ctx.reply(client, transaction);
     else ctx.refuse(client, null);
   }
-  tell(node, transaction, decision, ctx);
+  sendDecision(node, transaction, decision, ctx);
 }
 
 /** Resends a transaction's decision to `to`. Returns false if the transaction is undecided. */
-function repeat({ decisions }: TwoPhaseNode, transaction: number, to: NodeId, ctx: Ctx): boolean {
+function resendDecision({ decisions }: TwoPhaseNode, transaction: number, to: NodeId, ctx: Ctx): boolean {
   const commits = decisions.committed.has(transaction);
   if (!commits && !decisions.aborted.mayHave(transaction)) return false;
   ctx.barrier();
@@ -53,13 +58,13 @@ function repeat({ decisions }: TwoPhaseNode, transaction: number, to: NodeId, ct
 }
 
 /** Requests votes from all participants except `voted`, which has already voted. */
-function askForVotes(node: TwoPhaseNode, operation: Operation, voted: number | null, ctx: Ctx): void {
+function requestVotes(node: TwoPhaseNode, operation: Operation, voted: number | null, ctx: Ctx): void {
   const transaction = operation.id;
   const participants = participantsOf(operation, ctx);
   node.votes.set(transaction, { participants, yes: new Set() });
   for (const other of participants) {
     if (other === voted) continue;
-    const ticket = ticketOf(transaction, other, ctx);
+    const ticket = callIdOf(transaction, other, ctx);
     node.calls.ask(ticket, node.groups[other], { kind: "askVote", transaction, operation }, ctx);
   }
 }
@@ -68,21 +73,21 @@ function askForVotes(node: TwoPhaseNode, operation: Operation, voted: number | n
 export function begin(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
   node.leads = true;
   node.begun.set(operation.id, operation);
-  askForVotes(node, operation, null, ctx);
+  requestVotes(node, operation, null, ctx);
 }
 
 /** Handles a participant's commit request, which also counts as its yes vote. */
-export function beginCommit(node: TwoPhaseNode, m: Said<"beginCommit">, from: NodeId, ctx: Ctx): void {
+export function beginCommit(node: TwoPhaseNode, m: MessageOf<"beginCommit">, from: NodeId, ctx: Ctx): void {
   const { transaction, participant, operation } = m;
-  if (repeat(node, transaction, from, ctx)) return;
-  if (!node.votes.has(transaction)) askForVotes(node, operation, participant, ctx);
+  if (resendDecision(node, transaction, from, ctx)) return;
+  if (!node.votes.has(transaction)) requestVotes(node, operation, participant, ctx);
   countVote(node, { transaction, participant, commits: true }, ctx);
 }
 
-export function castVote(node: TwoPhaseNode, m: Said<"castVote">, from: NodeId, ctx: Ctx): void {
-  if (repeat(node, m.transaction, from, ctx)) return;
+export function castVote(node: TwoPhaseNode, m: MessageOf<"castVote">, from: NodeId, ctx: Ctx): void {
+  if (resendDecision(node, m.transaction, from, ctx)) return;
   if (node.votes.has(m.transaction)) {
-    node.calls.answered(ticketOf(m.transaction, m.participant, ctx));
+    node.calls.answered(callIdOf(m.transaction, m.participant, ctx));
     countVote(node, m, ctx);
   } else {
     // The transaction and its participant list were lost in a crash, so abort it at every group.
@@ -90,7 +95,7 @@ export function castVote(node: TwoPhaseNode, m: Said<"castVote">, from: NodeId, 
   }
 }
 
-function countVote(node: TwoPhaseNode, m: Omit<Said<"castVote">, "kind">, ctx: Ctx): void {
+function countVote(node: TwoPhaseNode, m: Omit<MessageOf<"castVote">, "kind">, ctx: Ctx): void {
   const { participants, yes } = node.votes.get(m.transaction) as { participants: number[]; yes: Set<number> };
   if (m.commits) yes.add(m.participant);
   const commits = ctx.rules.decide(yes.size, m.commits ? 0 : 1, participants.length);
@@ -98,10 +103,10 @@ function countVote(node: TwoPhaseNode, m: Omit<Said<"castVote">, "kind">, ctx: C
 }
 
 /** Handles a participant's acknowledgment that it has logged the decision. */
-export function done(node: TwoPhaseNode, m: Said<"done">, _from: NodeId, ctx: Ctx): void {
+export function done(node: TwoPhaseNode, m: MessageOf<"done">, _from: NodeId, ctx: Ctx): void {
   const unlogged = node.unlogged.get(m.transaction);
   if (unlogged === undefined) return;
-  node.calls.answered(ticketOf(m.transaction, m.participant, ctx));
+  node.calls.answered(callIdOf(m.transaction, m.participant, ctx));
   unlogged.delete(m.participant);
   if (unlogged.size > 0) return;
   node.unlogged.delete(m.transaction);
@@ -110,6 +115,6 @@ export function done(node: TwoPhaseNode, m: Said<"done">, _from: NodeId, ctx: Ct
 }
 
 /** Handles a redirect from a replica that is not its participant's leader. */
-export function elsewhere(node: TwoPhaseNode, m: Said<"elsewhere">, _from: NodeId, ctx: Ctx): void {
-  node.calls.redirected(ticketOf(m.transaction, m.participant, ctx), m.leader, ctx);
+export function elsewhere(node: TwoPhaseNode, m: MessageOf<"elsewhere">, _from: NodeId, ctx: Ctx): void {
+  node.calls.redirected(callIdOf(m.transaction, m.participant, ctx), m.leader, ctx);
 }

@@ -16,11 +16,11 @@ import {
   coordinatorOf,
   groupsIn,
   isBySite,
+  type MessageOf,
   membersOf,
   participantsOf,
-  type Said,
   type TwoPhaseNode,
-  voteTicket,
+  voteCallId,
 } from "./state.ts";
 
 /** Each transaction has two log operation IDs. A lookup before the decision reuses the decision's ID. */
@@ -31,7 +31,7 @@ const REGISTERS = 1 << 10;
 const [YES, LOST] = [1, 0];
 
 /** Submits a read or write of a transaction's register to the log. `of` is the client's request, if known. */
-function askLog(
+function submitToLog(
   { parts }: TwoPhaseNode,
   step: number,
   kind: Operation["kind"],
@@ -44,13 +44,13 @@ function askLog(
 }
 
 /** Returns a unique ID for this participant's vote, used for claims and for its shared random stream. */
-const voteOf = ({ parts }: TwoPhaseNode, transaction: number, { nodes, settings }: Ctx): number =>
+const voteId = ({ parts }: TwoPhaseNode, transaction: number, { nodes, settings }: Ctx): number =>
   transaction * groupsIn(nodes, settings) + parts[0].group;
 
 /** Samples whether this participant votes no. The result is the same on every replica and every call. */
-function isUnable(node: TwoPhaseNode, transaction: number, ctx: Ctx): boolean {
+function votesNo(node: TwoPhaseNode, transaction: number, ctx: Ctx): boolean {
   if (ctx.settings.noVotes === 0) return false;
-  const unable = lotsOf(ctx, voteOf(node, transaction, ctx)).uniform() < ctx.settings.noVotes;
+  const unable = lotsOf(ctx, voteId(node, transaction, ctx)).uniform() < ctx.settings.noVotes;
   if (unable) ctx.claim("outcome", transaction, 0);
   return unable;
 }
@@ -59,11 +59,11 @@ function voteYes(node: TwoPhaseNode, transaction: number, ctx: Ctx): void {
   const coordinator = coordinatorOf(node, transaction, ctx);
   if (coordinator === null) return;
   const participant = node.parts[0].group;
-  ctx.claim("vote", voteOf(node, transaction, ctx), YES);
+  ctx.claim("vote", voteId(node, transaction, ctx), YES);
   if (!node.prepared.has(transaction)) node.prepared.set(transaction, ctx.localTime());
   const operation = node.clients.get(transaction);
   node.calls.ask(
-    voteTicket(transaction),
+    voteCallId(transaction),
     new Group([coordinator]),
     operation === undefined
       ? { kind: "castVote", transaction, participant, commits: true }
@@ -75,10 +75,10 @@ function voteYes(node: TwoPhaseNode, transaction: number, ctx: Ctx): void {
 function prepare(node: TwoPhaseNode, operation: Operation, ctx: Ctx): void {
   const { protocol, state } = node.parts[0];
   if (ctx.rules.mayVoteYes(false) && protocol.leads?.(state)) voteYes(node, operation.id, ctx);
-  askLog(node, PREPARE, "write", operation.id, ctx, operation);
+  submitToLog(node, PREPARE, "write", operation.id, ctx, operation);
 }
 
-function answerClient(node: TwoPhaseNode, transaction: number, commits: boolean, ctx: Ctx): void {
+function replyToClient(node: TwoPhaseNode, transaction: number, commits: boolean, ctx: Ctx): void {
   const operation = node.clients.get(transaction);
   if (operation === undefined) return;
   node.clients.delete(transaction);
@@ -96,10 +96,10 @@ export function request(node: TwoPhaseNode, operation: Operation, ctx: Ctx): voi
   if (isBySite(ctx.settings) && kind === "write" && participants.length > 1) begin(node, operation, ctx);
   else if (!participants.includes(node.parts[0]?.group))
     ctx.refuse(operation, node.groups[participants[0]]?.to ?? membersOf(ctx.settings, participants[0])[0]);
-  else if (kind === "write" && isUnable(node, id, ctx)) ctx.refuse(operation, null);
+  else if (kind === "write" && votesNo(node, id, ctx)) ctx.refuse(operation, null);
   else {
     node.clients.set(id, operation);
-    if (kind === "read" || participants.length === 1) askLog(node, DECIDE, kind, id, ctx, operation);
+    if (kind === "read" || participants.length === 1) submitToLog(node, DECIDE, kind, id, ctx, operation);
     else prepare(node, operation, ctx);
   }
 }
@@ -110,25 +110,30 @@ export function countsOf(
   at?: CountedAt<unknown>,
 ): Counts {
   const since = [...prepared].flatMap(([transaction, cast]) =>
-    calls.isOverdue(voteTicket(transaction)) ? [cast] : [],
+    calls.isOverdue(voteCallId(transaction)) ? [cast] : [],
   );
   const { waits, seconds } = waitsSince(since, at);
   return { blocked: blocked + waits, resolved: resolved + waits, secondsBlocked: secondsBlocked + seconds };
 }
 
-export function askVote(node: TwoPhaseNode, { operation }: Said<"askVote">, from: NodeId, ctx: Ctx): void {
+export function askVote(
+  node: TwoPhaseNode,
+  { operation }: MessageOf<"askVote">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const [transaction, participant] = [operation.id, node.parts[0].group];
   if (isBySite(ctx.settings)) node.coordinators.set(transaction, from);
-  if (isUnable(node, transaction, ctx))
+  if (votesNo(node, transaction, ctx))
     ctx.send(from, { kind: "castVote", transaction, participant, commits: false });
   else prepare(node, operation, ctx);
 }
 
-export function decision(node: TwoPhaseNode, m: Said<"decision">, from: NodeId, ctx: Ctx): void {
+export function decision(node: TwoPhaseNode, m: MessageOf<"decision">, from: NodeId, ctx: Ctx): void {
   const { transaction, commits } = m;
   if (isBySite(ctx.settings)) node.coordinators.set(transaction, from);
   ctx.claim("outcome", transaction, commits ? 1 : 0);
-  const call = node.calls.answered(voteTicket(transaction));
+  const call = node.calls.answered(voteCallId(transaction));
   const since = node.prepared.get(transaction);
   if (call !== undefined && since !== undefined) {
     node.resolved++;
@@ -137,41 +142,41 @@ export function decision(node: TwoPhaseNode, m: Said<"decision">, from: NodeId, 
       node.secondsBlocked += ctx.localTime() - since;
     }
   }
-  answerClient(node, transaction, commits, ctx);
+  replyToClient(node, transaction, commits, ctx);
   if (commits) node.committed++;
   else node.aborted++;
   // If another replica prepared the transaction, look up its vote in the log before committing.
-  askLog(node, DECIDE, commits && since === undefined ? "read" : "write", transaction, ctx);
+  submitToLog(node, DECIDE, commits && since === undefined ? "read" : "write", transaction, ctx);
 }
 
 /** Sends this node's final message about a transaction, and forgets the coordinator. */
-function tellCoordinator(node: TwoPhaseNode, message: Said<"done" | "elsewhere">, ctx: Ctx): void {
+function sendFinalReply(node: TwoPhaseNode, message: MessageOf<"done" | "elsewhere">, ctx: Ctx): void {
   const coordinator = coordinatorOf(node, message.transaction, ctx);
   if (coordinator !== null) ctx.send(coordinator, message);
   node.coordinators.delete(message.transaction);
 }
 
 /** Handles the completion of a log operation. */
-export function replied(node: TwoPhaseNode, m: Said<"replied">, _from: NodeId, ctx: Ctx): void {
+export function replied(node: TwoPhaseNode, m: MessageOf<"replied">, _from: NodeId, ctx: Ctx): void {
   const { operation, value, group: participant } = m;
   const transaction = Math.floor(operation.id / STEPS);
   if (operation.id % STEPS === PREPARE) {
     if (ctx.rules.mayVoteYes(true)) voteYes(node, transaction, ctx);
   } else if (ctx.settings.participants === 1 || node.clients.get(transaction)?.kind === "read") {
     if (operation.kind === "write") node.committed++;
-    answerClient(node, transaction, true, ctx);
+    replyToClient(node, transaction, true, ctx);
   } else if (operation.kind === "write") {
     node.prepared.delete(transaction);
-    tellCoordinator(node, { kind: "done", transaction, participant }, ctx);
+    sendFinalReply(node, { kind: "done", transaction, participant }, ctx);
   } else {
     node.recalled++;
-    if (value < transaction * STEPS) ctx.claim("vote", voteOf(node, transaction, ctx), LOST);
-    askLog(node, DECIDE, "write", transaction, ctx);
+    if (value < transaction * STEPS) ctx.claim("vote", voteId(node, transaction, ctx), LOST);
+    submitToLog(node, DECIDE, "write", transaction, ctx);
   }
 }
 
 /** Handles the log's rejection of an operation because this node is not the leader. */
-export function turnedAway(node: TwoPhaseNode, m: Said<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+export function turnedAway(node: TwoPhaseNode, m: MessageOf<"turnedAway">, _from: NodeId, ctx: Ctx): void {
   const { operation, leader, group: participant } = m;
   const transaction = Math.floor(operation.id / STEPS);
   const client = node.clients.get(transaction);
@@ -181,5 +186,5 @@ export function turnedAway(node: TwoPhaseNode, m: Said<"turnedAway">, _from: Nod
     ctx.refuse(client, leader);
     return;
   }
-  tellCoordinator(node, { kind: "elsewhere", transaction, participant, leader }, ctx);
+  sendFinalReply(node, { kind: "elsewhere", transaction, participant, leader }, ctx);
 }

@@ -75,7 +75,7 @@ export type TwoPhaseMessage =
 export type Ctx = Context<Settings, TwoPhaseMessage, TwoPhaseRules>;
 
 /** The message type with the given `kind`. */
-export type Said<Kind extends TwoPhaseMessage["kind"]> = Extract<TwoPhaseMessage, { kind: Kind }>;
+export type MessageOf<Kind extends TwoPhaseMessage["kind"]> = Extract<TwoPhaseMessage, { kind: Kind }>;
 
 /** A transaction's outcome and the participants that must learn it. */
 export interface Decision {
@@ -153,13 +153,13 @@ export const coordinatorOf = (
 ): NodeId | null => (isBySite(settings) ? (coordinators.get(transaction) ?? null) : nodes - 1);
 
 /** Returns the ID of the coordinator's call to a participant. The decision reuses the vote request's ID. */
-export const ticketOf = (transaction: number, participant: number, { nodes, settings }: Ctx): number =>
+export const callIdOf = (transaction: number, participant: number, { nodes, settings }: Ctx): number =>
   transaction * groupsIn(nodes, settings) + participant;
 
 /**
  * Returns the ID of a participant's call to the coordinator. It is negative, as a node can play both roles.
  */
-export const voteTicket = (transaction: number): number => -1 - transaction;
+export const voteCallId = (transaction: number): number => -1 - transaction;
 
 /** The decisions that atomicity depends on. Mutants override them one at a time. */
 export interface TwoPhaseRules {
@@ -191,9 +191,9 @@ export function participantsOf({ id, key }: Operation, ctx: Ctx): readonly numbe
   const groups = groupsIn(nodes, settings);
   if (settings.participants === groups) return Array.from({ length: groups }, (_, group) => group);
   const chosen = new Set([key % groups]);
-  const lots = lotsOf(ctx, id * groups + (key % groups));
-  lots.uniform(); // Skip the first number, which determines the vote of the key's group.
-  while (chosen.size < settings.participants) chosen.add(lots.integer(groups));
+  const random = lotsOf(ctx, id * groups + (key % groups));
+  random.uniform(); // Skip the first number, which determines the vote of the key's group.
+  while (chosen.size < settings.participants) chosen.add(random.integer(groups));
   return [...chosen];
 }
 
