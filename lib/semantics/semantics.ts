@@ -5,9 +5,9 @@
  * One definition serves all components. Workloads and random walks generate calls from it, replicas apply
  * them, the checker searches for an order that explains the results, and diagrams print them.
  *
- * To add built-in semantics, add an entry to `shipped.ts`, and a history with a wrong result to
- * `shipped.test.ts`. Workloads, commands, checkers, and the manual's table pick it up from there. Users add
- * their own with `defineSemantics`.
+ * To add built-in semantics, add an entry to `shipped.ts`. Workloads, commands, checkers, the manual's table,
+ * and the tests in `linearizable-calls.test.ts` pick it up from there. Users add their own with
+ * `defineSemantics`.
  */
 import { DomainError, refuseStray, show, UsageError } from "../core/errors.ts";
 import type { RandomStream } from "../core/random.ts";
@@ -130,6 +130,7 @@ export class Call {
   get tellsFromState(): boolean {
     return this.rule.answerFrom !== undefined;
   }
+  /** Computes the result from the state after the call. Returns undefined unless `tellsFromState`. */
   answerFrom(state: unknown): Plain | undefined {
     return this.rule.answerFrom?.(state);
   }

@@ -48,6 +48,7 @@ export class StateMachine {
     this.sizes = measured ? new ValueStore() : null;
   }
 
+  /** Applies a write or call without checking for duplicates. */
   write(write: Write): void {
     const { key, id, bytes } = write;
     if (write.call === undefined) this.values.set(key, id);
