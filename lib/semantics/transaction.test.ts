@@ -1,4 +1,4 @@
-/** Transactions as calls: what they read and write, and the state that they share. */
+/** Tests the transaction semantics and the persistent array that holds their state. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RandomStream } from "../core/random.ts";

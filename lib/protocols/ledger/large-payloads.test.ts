@@ -1,4 +1,4 @@
-/** Byzantine consensus with default timers, where transfers take longer than those timers. */
+/** Tests the BFT protocols with default timeouts when transfers take longer than those timeouts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -19,7 +19,7 @@ const machines = (nodes: number, bandwidth: number, rtt = ms(0.5)): Machines => 
 });
 const everyNode = (nodes: number): string[] => Array.from({ length: nodes }, (_, node) => `node ${node}`);
 
-/** Runs a load, and asserts that every request gets a reply. */
+/** Runs a workload and asserts that every request gets a reply. */
 function serveAll(
   system: SystemSpec,
   load: WorkloadSpec,

@@ -11,12 +11,12 @@ type Given = Omit<Parameters<typeof build>[0], "network"> & { readonly nodes?: n
 
 const ONE_WAY = 0.05;
 const DETECTORS = ["fixed-timeout", "nfd-s", "nfd-e", "phi-accrual"] as const;
-/** By which trust ends 1.5 s after the last heartbeat came, where none is lost or late. */
+/** Settings with which each detector suspects a node 1.5 s after its last heartbeat, on a perfect network. */
 const ALIKE = {
   "fixed-timeout": { detectionTimeout: 1.5 },
   "nfd-s": { margin: 0.5 + ONE_WAY },
   "nfd-e": { margin: 0.5 },
-  // P(later than 5 deviations) is 2.87e-7.
+  // The probability of exceeding 5 standard deviations is 2.87e-7.
   "phi-accrual": { threshold: 6.5426, minDeviation: 0.1 },
 } as const;
 
@@ -37,15 +37,15 @@ test("every detector: a crash is suspected when trust in the last heartbeat ends
     const { own, messages } = run({ detector, ...ALIKE[detector], faults }, 3000, { moments, seed: 3 });
     assert.equal(own.mistakeRate, 0, detector);
     assert.equal(own.queryAccuracy, 1, detector);
-    // Sent up to a second before the crash, 50 ms on the way, and 1.5 s more.
+    // The last heartbeat is sent up to 1 s before the crash and takes 50 ms. The deadline is 1.5 s later.
     assert.ok(
       own.failureKnownAfterCrash > 0.55 - 1e-3 && own.failureKnownAfterCrash <= 1.55 + 1e-3,
       detector,
     );
     if (detector === "nfd-s") assert.ok(Math.abs(own.failureKnownAfterCrash - 1.15) < 1e-6);
-    // A second at most until the next heartbeat of either.
+    // Each node's next heartbeat is at most 1 s away.
     assert.ok(own.trustedAfterCrashEnd >= 0 && own.trustedAfterCrashEnd <= 1 + ONE_WAY + 1e-9, detector);
-    // Two nodes, a heartbeat a second each, until all is well again.
+    // Each of the two nodes sends one heartbeat per second until the run ends at recovery.
     assert.ok(messages.sent >= 4008 && messages.sent <= 4014, `${messages.sent}`);
   }
 });
@@ -62,7 +62,7 @@ test("a process that stands still is suspected by mistake, once a pause, until i
   for (const detector of DETECTORS) {
     const faults = [fault.pause({ node: 0, at: 1100.4, lasts: 10, every: 100 })];
     const { own } = run({ detector, ...ALIKE[detector], faults, heartbeatInterval: 1 }, 4100, { seed: 5 });
-    // 30 pauses of a node, watched by the other; it watches the other itself, and wakes to late heartbeats.
+    // The peer suspects the node in each of 30 pauses. On waking, the node may also suspect the peer.
     const mistakes = own.mistakeRate * 2 * 4100;
     assert.ok(mistakes >= 25 && mistakes <= 90, `${detector}: ${mistakes}`);
     assert.ok(own.mistakeDuration > 2 && own.mistakeDuration < 10.1, `${detector}: ${own.mistakeDuration}`);
@@ -70,7 +70,7 @@ test("a process that stands still is suspected by mistake, once a pause, until i
 });
 
 test("known bug: a heartbeat that was overtaken counts, and trust ends too soon (Chen et al. 2002, Fig. 6, line 8)", () => {
-  // A fifth comes after 3.05 s: never too late for the margin, but after newer ones.
+  // One in five heartbeats takes 3.05 s. That is within the margin, but newer heartbeats overtake it.
   const faults = [fault.reordering({ probability: 0.2, extra: 3 })];
   const given = { detector: "nfd-s", margin: 3.2, faults } as const;
   assert.equal(run(given, 2000).own.mistakeRate, 0);
@@ -111,7 +111,7 @@ test("a node that is cut off until the end of the run is one mistake of the othe
     const { own } = run({ detector, ...ALIKE[detector], faults }, 4000);
     const ratio = own.mistakeRate * 2 * 4000;
     assert.ok(ratio >= 2 && ratio < 2.7, `${detector}: ${ratio}`);
-    // From 1.5 s after the last heartbeat on, of some 4,000 s less those before anything is counted.
+    // The suspicion lasts about 1,000 s, out of 4,000 s minus the warm-up.
     assert.ok(own.queryAccuracy > 0.6 && own.queryAccuracy < 0.76, `${detector}: ${own.queryAccuracy}`);
   }
 });

@@ -19,10 +19,10 @@ function spread(nodes: number, seed: number, given: Given = {}): RunResult {
   return simulateRun(protocolNamed("gossip"), system, null, { seed });
 }
 
-/** Chances of how many learn in a round in which `informed` of `nodes` know. */
+/** Returns the distribution of the number of nodes that learn the rumor in one round. */
 type Round = (nodes: number, informed: number) => number[];
 
-/** Each of those who know calls one other: ball after ball into the places of those who do not. */
+/** Push: each informed node contacts one peer, as in throwing balls into bins. */
 const pushRound: Round = (nodes, informed) => {
   let chances = [1];
   for (let caller = 0; caller < informed; caller++) {
@@ -37,7 +37,7 @@ const pushRound: Round = (nodes, informed) => {
   return chances;
 };
 
-/** Each of those who do not know asks one other, and learns if that one knows. */
+/** Pull: each uninformed node contacts one peer, and learns the rumor if that peer is informed. */
 const pullRound: Round = (nodes, informed) => {
   let chances = [1];
   for (let caller = informed; caller < nodes; caller++) {
@@ -52,7 +52,7 @@ const pullRound: Round = (nodes, informed) => {
   return chances;
 };
 
-/** The mean of a sum over all rounds until everybody knows, by the chain of how many do. */
+/** Returns the expected total reward until all nodes are informed, from the Markov chain on their number. */
 function expected(nodes: number, round: Round, reward: (informed: number) => number): number {
   const from = new Array<number>(nodes + 1).fill(0);
   for (let informed = nodes - 1; informed >= 1; informed--) {
@@ -69,7 +69,7 @@ const RUNS = 2000;
 
 for (const [mode, round, sent, delays] of few([
   ["push", pushRound, (informed: number) => informed, 1],
-  // Every question that meets somebody who knows is answered: all but the first node learn from one answer.
+  // Pull requests only. The replies are added below, exactly one for each node except the first.
   ["pull", pullRound, (informed: number, nodes: number) => nodes - informed, 2],
 ] as const))
   test(`${mode} in aligned rounds takes the rounds and messages of its Markov chain`, () => {
@@ -96,7 +96,10 @@ for (const [mode, round, sent, delays] of few([
     }
   });
 
-/** Push-pull, all calls of all nodes: whoever calls or is called by a node that knew at the beginning of the round knows at its end. */
+/**
+ * Push-pull, by enumerating all peer choices. A node learns the rumor if it contacts, or is contacted by, a
+ * node that was informed at the start of the round.
+ */
 const pushPullRound: Round = (nodes, informed) => {
   const chances = new Array<number>(nodes - informed + 1).fill(0);
   const ways = (nodes - 1) ** nodes;

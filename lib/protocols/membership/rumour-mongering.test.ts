@@ -1,4 +1,4 @@
-/** Rumours that end: by hand in groups of two, against the paper's law without feedback, and what tires whom. */
+/** Tests rumor mongering against hand calculations for two nodes and against the paper's results. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -23,14 +23,14 @@ function tell(nodes: number, seed: number, given: Given = {}): RunResult {
 test("two nodes by hand: each stops after k tellings in a row to one who knew", () => {
   for (const interest of [1, 2, 5]) {
     const { own, messages } = tell(2, 1, { interest });
-    // The first is heard in round 1, which was news; from round 2 on both tell one another in vain, k times.
+    // The push in round 1 informs the second node. From round 2 on, each makes k redundant pushes.
     assert.equal(own.residue, 0);
     assert.equal(own.traffic, (1 + 2 * interest) / 2);
     assert.equal(messages.sent, 1 + 2 * 2 * interest, "each telling in vain is answered");
     assert.ok(Math.abs(own.lastToHear - 1 - RTT / 2) < 1e-9);
     assert.ok(Math.abs(own.untilQuiet - (2 + interest)) < 1e-9);
   }
-  // Blind ones stop after k tellings, whoever hears them, and nobody answers.
+  // Blind nodes stop after k pushes, redundant or not, and get no replies.
   const { own, messages } = tell(2, 1, { interest: 3, feedback: false });
   assert.deepEqual([own.residue, own.traffic, messages.sent], [0, 3, 6]);
 });
@@ -45,7 +45,7 @@ test("two nodes that ask: one round of news, and k in which each has told the ot
 });
 
 test("what a node learns in a round counts from the next: the published residue, whatever a message costs", () => {
-  // Demers et al. 1987, table 1 (push) and table 3 (pull), 1000 sites; tolerance 10 %.
+  // Demers et al. 1987, table 1 (push) and table 3 (pull), for 1000 sites. The tolerance is 10%.
   for (const [mode, interest, published] of few([
     ["push", 2, 0.037],
     ["pull", 1, 0.031],
@@ -65,7 +65,7 @@ thorough(
     for (const interest of few([2, 3])) {
       const given = { interest, feedback: false, removal: "coin" } as const;
       const runs = Array.from({ length: 200 }, (_, seed) => tell(1000, seed, given).own).filter(
-        // Some end before they have begun, of which the law of many sites knows nothing.
+        // Drop runs in which the rumor dies out at once, which the large-n model ignores.
         ({ residue }) => residue < 0.9,
       );
       const law = models.rumourResidue({ interest, feedback: "no" });
@@ -91,7 +91,7 @@ test("feedback and counters leave out fewer than coins and blindness do; a group
   const { own } = tell(1, 1);
   assert.deepEqual([own.residue, own.traffic, own.untilQuiet], [0, 0, 0]);
   assert.deepEqual(tell(300, 7), tell(300, 7));
-  // Clients that are served before it is quiet end the run, whose residue nobody knows.
+  // If the clients finish before the rumor stops spreading, the run ends and the residue is unknown.
   const system = rumourMongering({ network: networks.lan({ nodes: 50, rtt: RTT }) });
   const early = simulateRun(protocolNamed("rumour-mongering"), system, workload.poisson(10), {
     seed: 1,

@@ -37,7 +37,7 @@ test("who has crashed is asked through k others, four messages each that can be,
     const faults = [fault.crash({ node: 7, at: 5 })];
     const { own, messages } = run(nodes, { faults, indirectProbes: 4 }, 100, seed);
     const { failureDetectedAfterCrash: found, failureKnownAfterCrash: known } = own;
-    // Round robin: everybody has probed it after 2n − 1 periods at the latest (§4.3), somebody much sooner.
+    // With round-robin, every node probes it within 2n − 1 periods (§4.3), and the first one much sooner.
     assert.ok(found > least + 0.999 && found < least + 12, `${found}`);
     assert.ok(known >= found && known < found + 8, `${known}`);
     assert.equal(messages.byKind.pingRequest % 4, 0);
@@ -80,7 +80,7 @@ thorough(
     for (const probability of few([0.1, 0.3])) {
       const faults = [fault.loss({ probability })];
       const law = swimDetection({ delivery: 1 - probability, indirectProbes: 2 });
-      // Suspects have for ever to answer: nobody leaves the group.
+      // Suspicions effectively never time out, so no member is removed.
       const runs = Array.from(
         { length: 6 },
         (_, seed) => run(100, { faults, indirectProbes: 2, suspicionMultiplier: 1e6 }, 150, seed).own,
@@ -143,6 +143,6 @@ test("one seed, one run; settings that cannot be are refused, and a group of one
 test("members that are cut off until the end of the run are mistakes, one for each that takes them for failed", () => {
   const [nodes, seconds] = [5, 200];
   const { own } = run(nodes, { faults: [fault.partition({ groups: [[0]], at: 20 })] }, seconds);
-  // Four take node 0 for failed, and it all of them; a rate by pair and second.
+  // Four nodes declare node 0 failed, and it declares all four failed. The rate is per pair and second.
   assert.ok(Math.abs(own.mistakeRate * nodes * (nodes - 1) * seconds - 8) < 0.01, `${own.mistakeRate}`);
 });

@@ -11,7 +11,10 @@ import { simulateRun } from "../../../simulation/timed/run.ts";
 import { hotstuff as build } from "../../builders.ts";
 import { hotstuff } from "./hotstuff.ts";
 
-/** Round trips in ms: relab/hotstuff@3179c6e, cmd/latencygen/latencies/aws.csv, the mean of both directions. */
+/**
+ * Round trips in ms, averaged over both directions (relab/hotstuff@3179c6e,
+ * cmd/latencygen/latencies/aws.csv).
+ */
 const SITES = ["us-east-1", "eu-north-1", "ap-southeast-2", "us-west-1", "ap-northeast-1"];
 const RTT = [
   [5.06, 110.09, 200.905, 63.885, 155.895],
@@ -34,7 +37,8 @@ test("10 nodes in five regions commit a block in the measured time", () => {
     operations: 400,
   });
   assert.equal(operations.ok, operations.issued - operations.inProgress);
-  // Measured at low load: 502 to 554 ms (facebookresearch/narwhal@727530c, paper-data/baseline-hs). Tolerance: 15 % of the middle.
+  // Measured at low load: 502 to 554 ms (facebookresearch/narwhal@727530c, paper-data/baseline-hs). The
+  // tolerance is 15% of the midpoint.
   const time = 1000 * own["blockTime"];
   assert.ok(Math.abs(time / 528 - 1) < 0.15, `${time} ms, measured 528 ms`);
 });
@@ -64,11 +68,12 @@ test("a block costs one message of its leader to each other node, and one vote o
     operations: 2000,
   });
   assert.equal(own["lostViewShare"], 0);
-  // Nodes send themselves a block, and the next leader a vote, as messages that cross no link.
+  // The leader's proposal to itself and the next leader's vote to itself do not cross the network.
   const { propose, vote, late, ask, state } = messages.sentByKind;
   assert.equal(late + ask + state, 0);
   assert.ok(Math.abs(propose / vote - 1) < 0.01, `${propose} blocks sent, ${vote} votes`);
-  // Three nodes check the leader's signature and a certificate of 3; the next leader checks 2 votes more.
+  // Three nodes verify the leader's signature and a 3-vote certificate. The next leader verifies 2 more
+  // votes.
   const checked = own["signaturesPerBlock"];
   assert.ok(Math.abs(checked / ((3 * 4 + 2) / 4) - 1) < 0.02, `${checked} signatures checked`);
 });
@@ -91,7 +96,7 @@ test("a dead node costs two views of each round, and all commits where three in 
     );
     return { served: run.operations.ok, lost: run.own["lostViewShare"] };
   };
-  // The view before the dead leader's loses its votes, which go to that leader.
+  // The view before the crashed leader's also fails, because its votes go to that leader.
   assert.ok(Math.abs(commits(2, 4).lost - 2 / 4) < 0.02);
   assert.ok(Math.abs(commits(3, 7).lost - 2 / 7) < 0.02);
   assert.equal(commits(3, 4).served, 0);

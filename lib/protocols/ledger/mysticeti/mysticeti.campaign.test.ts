@@ -1,4 +1,4 @@
-/** Mysticeti under faults and with lying nodes: the correct protocol never goes wrong, each of its known bugs is caught. */
+/** Fuzzes Mysticeti under faults and with Byzantine nodes, and checks that every mutant is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
@@ -8,7 +8,7 @@ const mysticeti = protocolNamed("mysticeti");
 
 test("mysticeti: 200,000 walks and 2,000 fault schedules without a violation, served again after each", () => {
   assertSafe(mysticeti, { walks: 120_000, schedules: 1200, nodes: 4 });
-  // Rounds are forgotten soon, so nodes copy states and propose transactions again.
+  // A small depth forces snapshots and re-proposed transactions.
   assertSafe(mysticeti, { walks: 70_000, schedules: 700, nodes: 4, settings: { leaders: 1, depth: 4 } });
   assertSafe(mysticeti, { walks: 10_000, schedules: 100, nodes: 7, settings: { leaders: 7 } });
 });

@@ -26,7 +26,7 @@ const meanLatency = ({ history }: RunResult): number =>
   );
 
 test("a leader's block commits when the next two rounds are here, any other block a round later", () => {
-  // A round takes 50 ms, and the blocks of all nodes arrive half a millisecond after it began.
+  // A round takes 50 ms, and all blocks arrive 0.5 ms after it starts.
   for (const leaders of [1, 4]) {
     const run = runOf(build({ network: lan, leaders, ...FREE }), [0, 1, 2, 3], 3000);
     const time = ms(50) * (3 - leaders / 4) + ms(0.5);
@@ -34,7 +34,7 @@ test("a leader's block commits when the next two rounds are here, any other bloc
       Math.abs(run.own["blockTime"] / time - 1) < 0.01,
       `${run.own["blockTime"]} s, expected ${time} s`,
     );
-    // A transaction waits half a round for its block.
+    // On average, a transaction waits half a round for its block.
     assert.ok(Math.abs(meanLatency(run) / (time + ms(25)) - 1) < 0.02, `${meanLatency(run)} s`);
     const { block, ...others } = run.messages.sentByKind;
     assert.ok(block > 0 && Object.values(others).every((count) => count === 0));
@@ -48,7 +48,8 @@ test("nodes wait for a silent leader in each of its rounds, and not for a killed
   };
   const [silent, killed] = [withDead(false), withDead(true)];
   for (const { own } of [silent, killed]) assert.ok(Math.abs(own["skippedLeaderShare"] - 1 / 4) < 0.02);
-  // Of 1.15 s for four rounds, one second passes in waiting: a transaction waits half of that, and two or three rounds more.
+  // Four rounds take 1.15 s, of which 1 s is the timeout. A transaction waits half of that on average, plus
+  // two or three rounds.
   assert.ok(meanLatency(silent) > 0.55 && meanLatency(silent) < 0.85, `${meanLatency(silent)} s`);
   assert.ok(meanLatency(killed) < 0.2, `${meanLatency(killed)} s`);
 });

@@ -12,7 +12,7 @@ import { narwhal as build } from "../../builders.ts";
 import { narwhal } from "./narwhal.ts";
 
 const everywhere = (nodes: number): string[] => Array.from({ length: nodes }, (_, node) => `node ${node}`);
-/** Headers follow one another as fast as certificates allow, and signatures take no time. */
+/** Settings with no batching delays and no signature costs, so rounds run at network speed. */
 const FAST = {
   headerSize: 0,
   batchDelay: 0,
@@ -30,8 +30,9 @@ test("bullshark orders a batch after the delays that its rounds need", () => {
     warmUp: 200,
     operations: 8000,
   });
-  // A round takes three delays of 50 ms. In a leader's round its own header waits for two rounds, the others for four. In the round
-  // before, the three that the leader refers to wait for three rounds, the fourth for five.
+  // A round takes three delays of 50 ms. In a leader round, the leader's header waits two rounds and the
+  // others four. In the round before, the three headers that the leader references wait three rounds and the
+  // fourth waits five.
   const time = ms(150) * (0.5 * (0.25 * 2 + 0.75 * 4) + 0.5 * (0.75 * 3 + 0.25 * 5));
   assert.ok(Math.abs(own["orderTime"] / time - 1) < 0.01, `${own["orderTime"]} s, expected ${time} s`);
   assert.ok(Math.abs(own["certificateTime"] / ms(100) - 1) < 1e-6, `${own["certificateTime"]} s`);
@@ -67,7 +68,7 @@ test("bullshark skips the turns of a dead node, and waits for it as long as head
     history: "keep",
   });
   assert.ok(Math.abs(run.own["skippedLeaderShare"] - 1 / 4) < 0.02, `${run.own["skippedLeaderShare"]}`);
-  // Nearly all transactions come while all wait, and are ordered when that second is over.
+  // Nearly all transactions arrive during the 1 s wait, and are ordered when it ends.
   const served = run.history.filter(({ outcome }) => outcome === "ok");
   const mean = served.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / served.length;
   assert.ok(Math.abs(mean / 0.5 - 1) < 0.05, `${mean} s`);

@@ -19,7 +19,7 @@ test("a batch costs 2n² − 2n messages among n nodes, and three delays", () =>
     const system = build({ network: networks.lan({ nodes, rtt: ms(1) }), signTime: 0, verifyTime: 0 });
     const { messages, own } = run(system, 10, { seed: 1, warmUp: 0, operations: 100 });
     const { prePrepare, prepare, commit } = messages.sentByKind;
-    // With the request and n answers these are the 2n² − n + 1 of the paper.
+    // Adding the request and n replies gives the paper's 2n² − n + 1.
     assert.equal(prePrepare + prepare + commit, 100 * (2 * nodes ** 2 - 2 * nodes));
     assert.ok(Math.abs(own["batchTime"] / ms(1.5) - 1) < 1e-9, `${own["batchTime"]} s`);
   }
@@ -27,7 +27,7 @@ test("a batch costs 2n² − 2n messages among n nodes, and three delays", () =>
 
 test("signatures take the nodes' time", () => {
   const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), signTime: ms(10), verifyTime: 0 });
-  // The primary signs its proposal, all others a vote for it, and all that it is prepared.
+  // Three signatures are on the critical path: the pre-prepare, the prepare, and the commit.
   const { own } = run(system, 1, { seed: 1, warmUp: 0, operations: 50 });
   assert.ok(Math.abs(own["batchTime"] / ms(31.5) - 1) < 1e-6, `${own["batchTime"]} s`);
 });
@@ -45,7 +45,8 @@ test("a dead primary costs three time-outs once", () => {
   });
   assert.equal(operations.ok, 300);
   const longest = Math.max(...history.map(({ invoked, completed }) => completed - invoked));
-  // Until the client's node asks the others, until these ask, and until they give the primary up.
+  // The client's node times out and sends a catch-up request, then its peers do the same, and then they start
+  // a view change.
   assert.ok(longest > 0.59 && longest < 0.62, `${longest} s`);
 });
 

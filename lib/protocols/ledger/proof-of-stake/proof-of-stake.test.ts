@@ -1,4 +1,4 @@
-/** Chains by proof of stake: the time to finality by hand, and what stops it. */
+/** Tests the proof-of-stake time to finality against hand calculations, and the conditions that halt it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";

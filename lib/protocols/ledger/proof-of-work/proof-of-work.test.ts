@@ -1,4 +1,4 @@
-/** Chains by proof of work: times calculated by hand, messages counted, and shares that closed forms give. */
+/** Tests proof-of-work timing, message counts, and rates against hand calculations and closed forms. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../../cases.fixture.ts";
@@ -14,7 +14,7 @@ import { type Block, BlockTree, GENESIS } from "./tree.ts";
 const build = systemBuilder(proofOfWork);
 type Given = Partial<Parameters<typeof build>[0]>;
 
-/** Runs until so many blocks have been found on average. */
+/** Runs for the expected time to mine `blocks` blocks. */
 function run(blocks: number, given: Given, seed = 1): RunResult {
   const system = build({
     network: networks.lan({ nodes: 10, rtt: 0.002 }),
@@ -55,13 +55,13 @@ test("forks and growth are those of the formula, within 10 %", () => {
   const network = networks.lan({ nodes: 20, rtt: 2 });
   const given = { network, miners: new Array<number>(20).fill(1), betweenMiners: "short-blocks" } as const;
   const { own } = run(cases(20_000), { ...given, interval: 4 });
-  // A miner's own blocks do not travel to it.
+  // A miner's own blocks have no propagation delay.
   const law = models.chainForks({ interval: 4, delay: 1 - 1 / 20 });
   within(own.staleBlockShare, law.staleBlockShare, 0.1);
   within(own.blockRate, law.blockRate, 0.1);
 });
 
-/** Three honest miners, and blocks that travel 30,000 times faster than they are found. */
+/** Three honest miners, with a network round trip 30,000 times shorter than the block interval. */
 const attacked = { network: networks.lan({ nodes: 4, rtt: 0.002 }), interval: 60 } as const;
 
 test("selfish miners earn what the formula says, within two points", () => {

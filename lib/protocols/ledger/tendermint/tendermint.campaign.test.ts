@@ -1,4 +1,4 @@
-/** Tendermint under faults and with lying nodes: the correct protocol never goes wrong, each of its known bugs is caught. */
+/** Fuzzes Tendermint under faults and with Byzantine nodes, and checks that every mutant is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";

@@ -23,7 +23,7 @@ test("a block takes three delays, and a transaction waits for the next one", () 
     history: "keep",
   });
   assert.ok(Math.abs(run.own["blockTime"] / ms(1.5) - 1) < 1e-6, `${run.own["blockTime"]} s`);
-  // Half a second on average until the next block begins.
+  // The next block starts after 0.5 s on average.
   const mean =
     run.history.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / run.history.length;
   assert.ok(Math.abs(mean / 0.502 - 1) < 0.04, `${mean} s`);
@@ -32,7 +32,8 @@ test("a block takes three delays, and a transaction waits for the next one", () 
 test("checking transactions makes blocks rarer as the load rises", () => {
   const system = build({ network: lan, signTime: 0, verifyTime: 0, checkTime: ms(20) });
   const { own } = simulateRun(erased(tendermint), system, load, { seed: 1, warmUp: 100, operations: 4000 });
-  // The proposer sends its block before it checks it. Checking takes 40 % of the time, and commitWait the rest.
+  // The proposer sends its block before validating it. Validation takes 40% of the time, and commitWait the
+  // rest.
   assert.ok(Math.abs(own["blockInterval"] * 0.6 - 1) < 0.03, `${own["blockInterval"]} s`);
 });
 
@@ -44,7 +45,7 @@ test("a dead validator costs its turn a time-out", () => {
     operations: 2000,
     history: "keep",
   });
-  // In one height of four, nodes wait 3 s for a proposal, and vote at once for none.
+  // At one height in four, nodes wait 3 s for a proposal and then vote nil.
   assert.ok(Math.abs(run.own["lostRoundShare"] - 1 / 5) < 0.02, `${run.own["lostRoundShare"]}`);
   const longest = Math.max(...run.history.map(({ invoked, completed }) => completed - invoked));
   assert.ok(longest > 3.9 && longest < 5.1, `${longest} s`);

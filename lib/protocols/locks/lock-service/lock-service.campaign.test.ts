@@ -1,4 +1,7 @@
-/** Locks under faults: with fencing no write comes after one of a later holder, on any log; without, one does; known bugs are caught. */
+/**
+ * Fuzzes the lock service under faults. Fencing prevents late writes on every log protocol, late writes occur
+ * without it, and every mutant is caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe, campaignOf } from "../../../campaign/campaign.fixture.ts";

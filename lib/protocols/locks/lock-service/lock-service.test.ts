@@ -1,4 +1,4 @@
-/** Locks with leases: visits by hand, a holder that stands still with and without fencing, one that dies, and settings refused. */
+/** Tests the lock service's latency, message counts, fencing of paused holders, and settings validation. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { FaultSpec } from "../../../core/fault-types.ts";
@@ -14,7 +14,7 @@ type Given = Omit<Parameters<typeof lockService>[0], "network">;
 
 const [ONE_WAY, HOLD, DELAY] = [ms(1), ms(50), ms(20)];
 
-/** Two clients that never meet by chance: one a second, each at its node. */
+/** Runs one visit per second from a single client, on the last node before the resource. */
 function run(given: Given, nodes = 6, options: Partial<SimulateOptions> = {}): RunResult {
   const network = networks.lan({ nodes, oneWay: ONE_WAY });
   const system = lockService({ network, hold: HOLD, writeDelay: DELAY, lease: 1, ...given });
@@ -42,7 +42,7 @@ test("a visit by hand: to the servers and back, their log, the work, and to the 
 
 test("a visit longer than its lease renews it, and is alone all the while", () => {
   const { history, own } = run({ hold: 5, lease: 0.5 }, 6, { operations: 5 });
-  // One after the other: those that come meanwhile wait.
+  // Visits run one at a time, and later ones queue.
   const ended = history.filter(({ outcome }) => outcome === "ok").map(({ completed }) => completed);
   assert.equal(ended.length, 5);
   for (let i = 1; i < 5; i++) near(ended[i] - ended[i - 1], 5 + DELAY + 10 * ONE_WAY);
@@ -51,13 +51,13 @@ test("a visit longer than its lease renews it, and is alone all the while", () =
 
 const SEED = 3;
 
-/** Node 4 stands still between its look at the lease and its write; node 3 is given the lock meanwhile. */
+/** Pauses node 4 between its lease check and its write. Node 3 acquires the lock in the meantime. */
 function stoodStill(fencing: "on" | "off" | "count", others: readonly FaultSpec[] = []): RunResult {
   const network = networks.lan({ nodes: 6, oneWay: ONE_WAY });
   const faults = [fault.pause({ node: 4, at: 0.06, lasts: 3 }), ...others];
   const system = lockService({ network, hold: HOLD, writeDelay: DELAY, lease: 1, fencing, faults });
   const load = workload.replay([0, 0.01, 20], { clients: ["node 4", "node 3"], timeout: 10 });
-  // With this seed the first is at node 4, and the second at node 3.
+  // With this seed, the first request arrives at node 4 and the second at node 3.
   return simulateRun(protocolNamed("lock-service"), system, load, {
     seed: SEED,
     operations: 2,
@@ -94,7 +94,8 @@ test("messages of a visit: seven however many wait, and three more for each of t
           operations,
         }).messages.sent;
       const each = (sent(400) - sent(200)) / 200;
-      // To enter, to write and to leave, each with its answer; then the next is told, or all others are, and look.
+      // Acquire, write, and release take two messages each. Then the next waiter is notified, or all waiters
+      // are notified and poll.
       const expected = 6 + (wakes === "next" ? 1 : 3 * (clients - 1));
       near(each, expected);
     }

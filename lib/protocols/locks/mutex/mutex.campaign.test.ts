@@ -1,4 +1,7 @@
-/** Mutual exclusion over a network that loses, repeats and reorders: one inside at a time, everybody served in the end; known bugs are caught. */
+/**
+ * Fuzzes mutual exclusion under message loss, duplication, and reordering. It stays safe and live, and every
+ * mutant is caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";

@@ -1,4 +1,6 @@
-/** Mutual exclusion: messages and delays against the closed form, one visit at a time, quorums that meet, and settings refused. */
+/**
+ * Tests mutual exclusion's message counts and delays against the model, its safety, and Maekawa's quorums.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../../../cases.fixture.ts";
@@ -39,7 +41,7 @@ test("one visit by hand: two ways and the time inside, and the messages of each 
     const [{ invoked, completed }] = alone.history;
     near(completed - invoked, 2 * ONE_WAY + HOLD, 1e-9, algorithm);
   }
-  // Node 5 is two links below the first node: the request goes up, the token down.
+  // Node 5 is two hops below the root. The request travels up and the token travels down.
   const tree = run("raymond", 13, workload.deterministic(1, { clients: "node 5" }), { operations: 1 });
   assert.equal(tree.messages.sent, 4);
 });
@@ -52,12 +54,12 @@ test("seldom and under load: as the closed form has it, for every algorithm", ()
       const law = models.mutualExclusion({ algorithm, nodes, oneWay: ONE_WAY, hold: HOLD, arrivalRate });
       const { own } = run(algorithm, nodes, workload.poisson(arrivalRate, { clients }), { operations: 1000 });
       const what = `${algorithm}, ${nodes} nodes`;
-      // Who asks is drawn: five standard errors of what differs from node to node.
+      // Requesters are random and their costs differ, so allow five standard errors.
       near(own.messagesPerEntry, law.messagesPerEntry, 0.1, what);
       near(own.timeToEnter + HOLD, law.commitLatency, 0.06, what);
       const busy = run(algorithm, nodes, workload.closed(nodes, { clients }), { warmUp: 10 * nodes }).own;
       near(busy.messagesPerEntry, law.messagesUnderLoad, 0.005, what);
-      // Nodes that take turns share the member of Maekawa's quorums that leaves: one way instead of two.
+      // Skip Maekawa. The exiting node can be in the next node's quorum, which saves one of the two delays.
       if (algorithm !== "maekawa") near(busy.synchronisationDelay, law.synchronisationDelay, 0.005, what);
     }
 });

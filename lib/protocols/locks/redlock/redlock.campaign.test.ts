@@ -1,4 +1,4 @@
-/** Redlock under faults: with fencing nobody overwrites what he has not read; a resource without it is caught. */
+/** Fuzzes Redlock under faults. Fencing prevents lost updates, and the mutant without fencing is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";

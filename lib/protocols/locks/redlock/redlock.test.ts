@@ -1,4 +1,4 @@
-/** Redlock: a visit by hand, known bugs by how often they let two holders in where no write is fenced, and settings refused. */
+/** Tests Redlock's latency, the late-write rate of each mutant without fencing, and settings validation. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -26,12 +26,12 @@ test("a visit by hand: three round trips, the work, and the messages of each", (
     });
     for (const { invoked, completed } of history)
       assert.ok(Math.abs(completed - invoked - (6 * ONE_WAY + HOLD + DELAY)) < 1e-9);
-    // All masters are asked, answer and are told of the end; the resource is read and written.
+    // Each master costs an acquire, a reply, and a release. The read and the write cost two messages each.
     assert.equal(messages.sent, 10 * (3 * masters + 4));
   }
 });
 
-/** Two clients that always want the same lock, one of them at node 5; the share of writes that came late. */
+/** Runs two clients, on nodes 5 and 6, that contend for one lock. Returns the fraction of late writes. */
 function lateShare(protocol: ReturnType<typeof protocolNamed>, given: Given) {
   const load = workload.closed(2, { clients: ["node 5", "node 6"], timeout: 30 });
   const counted = { late: 0, refused: 0, ok: 0 };
@@ -86,7 +86,7 @@ test("on slow links whoever forgets how long the masters took writes late ten ti
   const forgets = redlockMutants.find(({ id }) => id === "RL5");
   assert.ok(forgets !== undefined);
   const [right, wrong] = [protocolNamed("redlock"), forgets.protocol].map((one) => lateShare(one, given));
-  // Nothing but fencing helps against a write that is long on its way.
+  // Even the correct rule has some late writes, because only fencing stops a write delayed in the network.
   assert.ok(right.share < 0.005 && wrong.share > 0.02, `${right.share}, ${wrong.share}`);
 });
 

@@ -1,4 +1,4 @@
-/** Atomic commit under faults: one outcome for all, by every variant but three-phase commit; each of its known bugs is caught. */
+/** Fuzzes atomic commit under faults. Every variant except 3PC stays atomic, and every mutant is caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe, campaignOf } from "../../../campaign/campaign.fixture.ts";

@@ -11,10 +11,10 @@ import { protocolNamed } from "../../index.ts";
 
 type Given = Omit<Parameters<typeof atomicCommit>[0], "network">;
 
-/** One coordinator for all transactions, the last node: what is counted by hand below. */
+/** The last node coordinates all transactions, as the hand calculations below assume. */
 const ONE = { coordinator: "one" } as const;
 
-/** A transaction every 100 ms at node 0, over links of 2 ms and writes of 1 ms. */
+/** Runs a transaction every 100 ms at node 0, with 2 ms links and 1 ms disk writes. */
 function run(nodes: number, given: Given, operations = 20): RunResult {
   const system = atomicCommit({
     network: networks.lan({ nodes, oneWay: ms(2) }),
@@ -53,7 +53,7 @@ test("the site where a transaction began coordinates it: two delays and two writ
 });
 
 test("a site that dies stops its own transactions alone; with one coordinator for all it stops every one", () => {
-  // Each transaction writes to the two sites after its own: those of nodes 1 and 2 do without nodes 0 and 4.
+  // A transaction writes to the two sites after its own, so node 1's do not involve nodes 0 and 4.
   const committedBy = (coordinator: "site" | "one"): number => {
     const system = atomicCommit({
       network: networks.lan({ nodes: 5, oneWay: ms(2) }),
@@ -76,11 +76,11 @@ test("a site that dies stops its own transactions alone; with one coordinator fo
 test("participants whose coordinator is away for long, or for good, count as blocked", () => {
   for (const coordinator of ["one", "site"] as const)
     for (const lasts of [15, undefined]) {
-      // Begun at 100 ms: by 106 ms all have voted, and the outcome is not on its way.
+      // The transaction starts at 100 ms. By 106 ms, all have voted, but no decision has been sent.
       const faults = [fault.crash({ node: "leader", at: 0.1045, ...(lasts === undefined ? {} : { lasts }) })];
       const system = atomicCommit({
         network: networks.lan({ nodes: 4, oneWay: ms(2) }),
-        // Else those that have not voted abort for one that asks them.
+        // Disable cooperative termination, or participants that have not voted would abort when queried.
         disk: disk.fsync(ms(1)),
         coordinator,
         faults,
@@ -99,7 +99,7 @@ test("a transaction commits where all participants can", () => {
 });
 
 test("the coordinator dies while all are prepared: two-phase commit waits for it, the others do not", () => {
-  // Begun at 100 ms: by 107 ms everybody is asked, and nobody has heard the outcome.
+  // The transaction starts at 100 ms. By 107 ms, all have received prepare, but none has the outcome.
   const faults = [fault.crash({ node: "leader", at: 0.107, lasts: 5 })];
   const first = (nodes: number, given: Given): number => {
     const { history } = run(nodes, { ...ONE, faults, ...given }, 70);
@@ -117,7 +117,7 @@ test("the coordinator dies while all are prepared: two-phase commit waits for it
 });
 
 test("three-phase commit: a partition has one side commit what the other aborts", () => {
-  // At 110 ms node 0 has been told to prepare to commit, and nodes 1 and 2 have not.
+  // At 110 ms, node 0 has received the precommit, but nodes 1 and 2 have not.
   const faults = [
     fault.partition({
       groups: [

@@ -1,4 +1,4 @@
-/** Calvin under faults; each of its known bugs is caught. */
+/** Fuzzes Calvin under faults, and checks that every mutant is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";

@@ -13,7 +13,7 @@ import { protocolNamed } from "../../index.ts";
 const protocol = protocolNamed("calvin");
 const EPOCH = 0.01;
 
-/** One transaction at a time over three servers, links of 5 ms, writes of 1 ms. */
+/** Runs one transaction at a time on three servers, with 5 ms links and 1 ms disk writes. */
 function run(client: string, reads: number): RunResult {
   const network = networks.lan({ nodes: 4, oneWay: ms(5) });
   const system = calvin({ network, disk: disk.fsync(ms(1)), servers: 3, epoch: EPOCH });
@@ -21,7 +21,7 @@ function run(client: string, reads: number): RunResult {
   return simulateRun(protocol, system, load, { seed: 1, operations: 30, history: "keep" });
 }
 
-/** From the end of the epoch in which a transaction was asked for, in microseconds. */
+/** Returns the latencies in microseconds, measured from the end of each transaction's epoch. */
 const latencies = ({ history }: RunResult): Set<number> =>
   new Set(
     history.map(({ invoked, completed }) =>
@@ -31,7 +31,7 @@ const latencies = ({ history }: RunResult): Set<number> =>
 
 test("after its epoch a transaction takes a write, a way to the servers, one between them and one back", () => {
   assert.deepEqual(latencies(run("node 3", 0)), new Set([16_000]));
-  // Who only reads is told by every server; a client beside one that writes needs no way back.
+  // A read-only transaction skips the exchange of reads. A client on a writing server skips the last hop.
   assert.deepEqual(latencies(run("node 3", 1)), new Set([11_000]));
   assert.deepEqual(latencies(run("node 0", 0)), new Set([11_000]));
 });
@@ -44,7 +44,7 @@ test("messages: one from every node to each an epoch; what is read goes to all t
     const { messages, operations, seconds } = run(client, reads);
     const { batch, reads: told, resend, ask } = messages.byKind;
     const epochs = Math.floor(seconds / EPOCH + 1e-9);
-    // Those of the last epoch may still be under way; each node also tells itself.
+    // The last epoch's batches may still be in flight. Each node also sends a batch to itself.
     assert.ok(4 * 4 * (epochs - 1) <= batch && batch <= 4 * 4 * epochs, `${batch} in ${epochs} epochs`);
     assert.deepEqual([told, resend, ask], [each * operations.ok, 0, 0]);
   }

@@ -1,4 +1,4 @@
-/** Percolator under faults: snapshots, and serializable ones; each of its known bugs is caught. */
+/** Fuzzes Percolator under faults at both isolation levels, and checks that every mutant is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";

@@ -21,7 +21,7 @@ import {
 
 const protocol = protocolNamed("percolator");
 
-/** One transaction at a time over three servers, links of 5 ms, writes of 1 ms, the client beside a fourth node. */
+/** Runs one transaction at a time from a fourth node on three servers, with 5 ms links and 1 ms writes. */
 function run(
   isolation: "snapshot" | "serializable",
   reads: number,
@@ -33,7 +33,9 @@ function run(
   return simulateRun(protocol, system, load, { seed: 1, operations: 30, history: "keep" });
 }
 
-/** In microseconds; the very first transaction also waits for the oracle's record. */
+/**
+ * Returns latencies in microseconds. Skips the first transaction, which waits for the oracle's disk write.
+ */
 const latencies = ({ history }: RunResult): Set<number> =>
   new Set(history.slice(1).map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked))));
 
@@ -47,7 +49,7 @@ test("a transaction takes a round trip for its start and each read, and four wit
 test("keys are locked one after the other, the primary one first: a round trip and a write more for each", () => {
   assert.deepEqual(latencies(run("snapshot", 0, "sequential")), new Set([94_000]));
   assert.deepEqual(latencies(run("serializable", 0, "sequential")), new Set([94_000]));
-  // Four writes over links of 10 ms, there and back: timestamps twice, four reads, four locks, the commit.
+  // Eleven round trips of 10 ms: two for timestamps, four reads, four prewrites, and the commit.
   const system = percolator({ network: networks.lan({ nodes: 5, rtt: ms(10) }), servers: 4 });
   const load = workload.deterministic(2, { clients: "node 4", keys: 4, transactionSize: 4 });
   const four = simulateRun(protocol, system, load, { seed: 1, operations: 20, history: "keep" });
@@ -65,7 +67,7 @@ test("messages: one row written is read, locked and turned into a version, and t
   const { messages, operations } = run("snapshot", 0);
   const { begin, get, prewrite, order, commitPrimary, commit } = messages.byKind;
   assert.deepEqual(
-    // The run ends with the last answer, before the secondaries hear of it.
+    // The run ends with the last reply, before the secondaries receive that commit.
     [begin, get, prewrite, order, commitPrimary, commit + 2],
     [1, 3, 3, 1, 1, 2].map((each) => each * operations.ok),
   );
@@ -74,7 +76,7 @@ test("messages: one row written is read, locked and turned into a version, and t
 test("timestamps are given out of memory: who reads elsewhere does not wait for the first node's disk", () => {
   const network = networks.lan({ nodes: 3, oneWay: ms(5) });
   const system = percolator({ network, disk: disk.fsync(ms(8)) });
-  // Keys are so many that hardly any is locked when it is read.
+  // With this many keys, a read almost never finds a lock.
   const load = workload.poisson(100, { clients: "node 1", reads: 0.3, keys: 30_000 });
   const { history } = simulateRun(protocol, system, load, { seed: 1, operations: 2000, history: "keep" });
   const reads = history.filter(({ kind, key, id }) => kind === "read" && key % 3 === 2 && id > 100);
@@ -108,7 +110,7 @@ test("outcomes are forgotten, by nodes and disks, though messages are lost", () 
   const load = workload.poisson(500, { reads: 0, keys: 3000, transactionSize: 2, timeout: 5 });
   simulateRun(watched, system, load, { seed: 1, operations: 6000, history: "off" });
   const sizes = [...logs].map(({ outcomes }) => outcomes.size);
-  // Each transaction takes two timestamps at least, and has one of three servers for its primary.
+  // Each transaction uses at least two timestamps, and its primary is one of three servers.
   assert.ok(Math.max(...sizes) < WINDOW / 2, `${sizes}`);
   assert.ok(Math.max(...sizes) > 0);
 });
@@ -161,7 +163,7 @@ test("snapshots and serializable ones keep their promise in short campaigns", ()
 });
 
 test("reads that still wait at the end of the run count as reads that waited", () => {
-  // Node 3 locks all keys and is gone for good; its locks live longer than the run.
+  // Node 3 locks all keys and then crashes permanently. Its locks outlive the run.
   const system = percolator({
     network: networks.lan({ nodes: 5, rtt: ms(10) }),
     servers: 3,

@@ -1,4 +1,4 @@
-/** Sagas under faults: none stays half done; each of their known bugs is caught. */
+/** Fuzzes sagas under faults. No saga stays partially applied, and every mutant is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";

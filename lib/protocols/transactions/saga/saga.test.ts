@@ -13,7 +13,10 @@ import { protocolNamed } from "../../index.ts";
 
 const protocol = protocolNamed("saga");
 
-/** Three services, links of 5 ms, writes of 1 ms, steps of 20 ms that take 30 ms to undo, the client beside a fourth node. */
+/**
+ * Runs sagas from a fourth node on three services. Links take 5 ms, disk writes 1 ms, steps 20 ms, and
+ * compensations 30 ms.
+ */
 function run(failureShare: number, faults: readonly FaultSpec[] = []): RunResult {
   const system = saga({
     network: networks.lan({ nodes: 4, oneWay: ms(5) }),
@@ -49,7 +52,7 @@ test("each step takes a round trip, its work and a write; so does undoing it, ba
 });
 
 test("a service that stands still ends its step later by that", () => {
-  // The second one is at the step of the saga that began at 1 s from 1.037 to 1.057 s.
+  // For the saga that starts at 1 s, the second service runs its step from 1.037 s to 1.057 s.
   const paused = run(0, [fault.pause({ node: 1, at: 1.047, lasts: 1 })]);
   assert.ok(timesOf(paused, "ok").includes(3 * 31 + 2 + 1000));
 });

@@ -1,4 +1,6 @@
-/** Spanner under faults: externally consistent over every log, with clocks that drift; each of its known bugs is caught. */
+/**
+ * Fuzzes Spanner under faults and clock drift on every log protocol, and checks that every mutant is caught.
+ */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
@@ -15,7 +17,7 @@ test("spanner: walks and fault schedules without a violation, served again after
     settings: { maxDrift: 0.1, pollInterval: 1 },
     semantics,
   });
-  // Who has one key at a time never begins again, and a few schedules show few of the events.
+  // Skip the `sometimes` checks. Single-key operations never restart, and short runs miss rare events.
   const some = { ...protocol, sometimes: {} };
   assertSafe(some, { walks: 5000, schedules: 100 });
   assertSafe(some, {

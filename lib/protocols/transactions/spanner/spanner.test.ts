@@ -16,7 +16,7 @@ import { mutantNamed } from "../../mutants.ts";
 const protocol = protocolNamed("spanner");
 type Given = Omit<Parameters<typeof spanner>[0], "network">;
 
-/** One transaction at a time, links of 5 ms, writes of 1 ms, the client beside the first leader, clocks that are exact. */
+/** Runs one transaction at a time from the first leader, with 5 ms links, 1 ms writes, and exact clocks. */
 function run(
   nodes: number,
   given: Given,
@@ -28,7 +28,7 @@ function run(
   return simulateRun(protocol, system, asked, { seed: 1, operations: 20, history: "keep" });
 }
 
-/** In microseconds; the very first transaction also waits for the leaders to begin their reign. */
+/** Returns latencies in microseconds. Skips the first transaction, which waits for the leaders' takeover. */
 const latencies = ({ history }: RunResult): Set<number> =>
   new Set(history.slice(1).map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked))));
 
@@ -46,7 +46,7 @@ test("two groups: a round trip to read, one to ask and promise, and both logs on
   const { messages, operations } = run(7, {}, two);
   const { access, beginCommit, promised, ended, decide } = messages.byKind;
   assert.deepEqual(
-    // The run ends with the last answer, before the other group hears of it.
+    // The run ends with the last reply, before the other group receives that decision.
     [access, beginCommit, promised, ended, decide + 1],
     [2, 2, 1, 1, 1].map((each) => each * operations.ok),
   );
@@ -70,7 +70,7 @@ test("who led a group once asks for nothing more: idle groups stay as quiet afte
 });
 
 test("commit wait and the log's write overlap: the longer one counts", () => {
-  // Nothing is known of the way to the time server and back, 10 ms.
+  // With `leastDelay` 0, the whole 10 ms round trip to the time server counts as clock uncertainty.
   const alone = { groups: 1, replicas: 1, leastDelay: 0 };
   for (const [fsync, expected] of [
     [1, 10_000],
@@ -82,7 +82,7 @@ test("commit wait and the log's write overlap: the longer one counts", () => {
     );
 });
 
-/** Two groups whose leaders' clocks run apart by as much as they may. */
+/** Runs two groups whose leaders' clocks drift apart at the maximum rate. */
 function apart(mutant: string | null, seed: number, wait = true): RunResult {
   const system = spanner({
     network: networks.lan({ nodes: 3, rtt: ms(1), jitter: 0.5 }),
@@ -104,7 +104,7 @@ test("without commit wait transactions are still as if one came after the other,
     const { history } = apart("SP1", seed);
     assert.equal(isolationViolation(history, "serializable"), null);
     assert.match(isolationViolation(history, "strict-serializable") ?? "", /^stale read/);
-    // The same by a setting, which promises no more.
+    // Disabling the `wait` setting gives the same history as the mutant.
     assert.deepEqual(apart(null, seed, false).history, history);
   }
 });
@@ -129,8 +129,9 @@ test("write locks come with the commit: two that have read the same keys cannot 
       run.history.reduce((sum, row) => sum + row.completed - row.invoked, 0) / run.history.length;
     return [run.own.restarts, 1000 * latency];
   };
-  // A separate program that knows only locks, ages and delays counted 0.243 restarts and 11.57 ± 0.06 ms in 264,000 transactions. Of these,
-  // 0.2 ms are log writes of aborts: a leader tells the client that a commit has failed once the log says so.
+  // An independent model of only locks, ages, and delays gave 0.243 restarts and 11.57 ± 0.06 ms over 264,000
+  // transactions. Logging aborts accounts for 0.2 ms of that, because a leader reports a failed commit only
+  // once the abort is in its log.
   const [restarts, latency] = restartsWith("commit");
   assert.ok(Math.abs(restarts - 0.243) < 0.02, `${restarts} restarts`);
   assert.ok(Math.abs(latency - 11.57) < 0.4, `${latency} ms`);

@@ -1,4 +1,4 @@
-/** The store of transactions under faults: isolated as it says by every scheme; each of its known bugs is caught. */
+/** Fuzzes the transaction store under faults in every mode, and checks that every mutant is caught. */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
@@ -10,7 +10,7 @@ const some = { walks: 20_000, schedules: 100, semantics: "transaction" };
 test("transaction-store: walks and fault schedules without a violation, served again after each", () => {
   for (const deadlocks of ["wound-wait", "wait-die", "detection", "lock-timeout"])
     assertSafe(protocol, { ...some, settings: { deadlocks } });
-  // Of three keys that transactions touch in a campaign two are at one server, or each at another.
+  // Fuzzed transactions use three keys. With two servers, two keys share one. With three, none do.
   for (const servers of [2, 3])
     assertSafe(protocol, { ...some, settings: { concurrency: "optimistic", servers } });
   for (const isolation of ["read-committed", "read-uncommitted"])

@@ -18,7 +18,7 @@ type Given = Omit<Parameters<typeof transactionStore>[0], "network">;
 
 const ASKED = { clients: "node 3", reads: 0, keys: 3, transactionSize: 3 } as const;
 
-/** One transaction at a time over three servers, links of 5 ms, writes of 1 ms, the client beside a fourth node. */
+/** Runs one transaction at a time from a fourth node on three servers, with 5 ms links and 1 ms writes. */
 function run(given: Given = {}, reads = 0): RunResult {
   const network = networks.lan({ nodes: 4, oneWay: ms(5) });
   const system = transactionStore({ network, disk: disk.fsync(ms(1)), servers: 3, ...given });
@@ -32,7 +32,7 @@ const latencies = ({ history }: RunResult): Set<number> =>
 test("a round trip for each key, one to prepare, and two writes one after the other", () => {
   assert.deepEqual(latencies(run()), new Set([42_000]));
   assert.deepEqual(latencies(run({}, 1)), new Set([40_000]));
-  // Optimistic: what was only read is looked at after all that is written is locked.
+  // OCC validates the read set in an extra round, after the write set is locked.
   const optimistic = { concurrency: "optimistic" } as const;
   assert.deepEqual(latencies(run(optimistic)), new Set([42_000]));
   assert.deepEqual(latencies(run(optimistic, 1)), new Set([40_000]));
@@ -43,7 +43,7 @@ test("messages of a transaction: two for each key, and four for each server that
   const { messages, operations } = run();
   const { access, accessed, prepare, vote, decide } = messages.byKind;
   assert.deepEqual(
-    // The run ends with the last answer, before the servers hear of it.
+    // The run ends with the last reply, before the servers receive that decision.
     [access, accessed, prepare, vote, decide + 3],
     Array(5).fill(3 * operations.ok),
   );
@@ -94,7 +94,7 @@ test("who shares a lock has it alone once the others have given it back", () => 
 
 test("a transaction that a server does not vote on is given up, and its locks with it", () => {
   const network = networks.lan({ nodes: 4, oneWay: ms(5) });
-  // All keys are locked 30 ms after a transaction was asked for, and the servers are asked to prepare.
+  // All keys are locked 30 ms after the request arrives, and the prepare messages are then sent.
   const faults = [fault.crash({ node: 1, at: ms(232), lasts: 20 })];
   const system = transactionStore({ network, disk: disk.fsync(ms(1)), servers: 3, patience: ms(50), faults });
   const load = workload.deterministic(5, { ...ASKED, timeout: 30 });

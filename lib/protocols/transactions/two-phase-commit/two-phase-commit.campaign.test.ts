@@ -1,4 +1,4 @@
-/** Two-phase commit under faults: one outcome for all, nobody blocked for ever; each of its known bugs is caught, and its logs'. */
+/** Fuzzes two-phase commit under faults. It stays atomic and recovers, and every mutant is caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";

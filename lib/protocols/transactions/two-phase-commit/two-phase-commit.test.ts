@@ -11,7 +11,7 @@ import { protocolNamed } from "../../index.ts";
 
 type Given = Omit<Parameters<typeof twoPhaseCommit>[0], "network">;
 
-/** One transaction at a time, links of 5 ms, writes of 1 ms, the client beside the first participant. */
+/** Runs one transaction at a time from the first participant, with 5 ms links and 1 ms disk writes. */
 function run(nodes: number, given: Given = {}, operations = 20): RunResult {
   const system = twoPhaseCommit({
     network: networks.lan({ nodes, oneWay: ms(5) }),
@@ -34,7 +34,7 @@ const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) < 1e-9, `${value} is not ${expected}`);
 
 test("3N - 1 messages commit a transaction of N participants (Gray and Lamport 2006, §3), and N more end it", () => {
-  // As many participants as there are groups, and fewer.
+  // Transactions on all groups, and on a subset.
   for (const [participants, groups] of [
     [2, 2],
     [5, 5],
@@ -43,7 +43,7 @@ test("3N - 1 messages commit a transaction of N participants (Gray and Lamport 2
   ]) {
     const { messages, operations } = run(groups + 1, { participants });
     const { beginCommit, askVote, castVote, decision, done } = messages.byKind;
-    // The run ends with the last answer: the other participants' decisions are on their way by then.
+    // The run ends with the last reply, while the other participants' decisions are still in flight.
     const last = participants - 1;
     assert.equal(beginCommit + askVote + castVote + decision + last, operations.ok * (3 * participants - 1));
     assert.equal(done + participants, operations.ok * participants);
@@ -57,7 +57,7 @@ test("a transaction takes four delays and three writes, each of them waited for"
 test("the site that is asked coordinates: two delays, a write of the slowest vote and one of the decision", () => {
   const site = run(4, { coordinator: "site" });
   for (const latency of latencies(site)) near(latency, 2 * 0.005 + 2 * 0.001);
-  // 3(N - 1) messages and N - 1 acknowledgements; the run ends before the last two of these.
+  // 3(N - 1) messages plus N - 1 acknowledgments. The run ends before the last two are sent.
   assert.equal(site.messages.sent + 2, site.operations.ok * 8);
 });
 
@@ -76,7 +76,7 @@ test("participants that have voted for a site that crashed learn the outcome whe
   const load = workload.deterministic(10, { clients: "node 4", timeout: 5 });
   const system = twoPhaseCommit({ network: networks.lan({ nodes: 5, oneWay: ms(5) }), faults });
   const { own } = simulateRun(protocolNamed("two-phase-commit"), system, load, { seed: 1, operations: 60 });
-  // The four votes on one transaction, until 3.008 s; the other 59 are coordinated by nodes that are up.
+  // One transaction's four votes are blocked until 3.008 s. The other 59 have live coordinators.
   assert.ok(Math.abs(own.blockedShare - 1 / 60) < 1e-3, `${own.blockedShare}`);
   assert.ok(Math.abs(own.blockedTime - 2) < 0.02, `${own.blockedTime}`);
 });
@@ -86,7 +86,7 @@ test("a participant alone commits in one phase: one entry in its log, and nobody
     const alone = run(groups + 1, { participants: 1 });
     for (const latency of latencies(alone)) near(latency, 0.001);
     assert.equal(alone.messages.sent, 0);
-    // And the leader of each log has written its term, and an entry that begins it.
+    // Each log's leader also writes its term and that term's first entry.
     assert.equal(alone.diskWrites, alone.operations.ok + 2 * groups);
   }
   for (const latency of latencies(run(7, { replicas: 3, participants: 1 }))) near(latency, 2 * 0.005 + 0.001);
@@ -105,7 +105,8 @@ test("a client that asks a group without its key is sent on to that group", () =
     history: "keep",
   });
   for (const [i, { key, invoked, completed }] of history.entries()) {
-    // It goes on asking the group that answered last: each group has one node, and the client stands beside the first.
+    // The client first tries the group that replied last. Each group is one node, and the client is on node
+    // 0.
     const asked = i === 0 ? 0 : history[i - 1].key;
     const trips = (asked === 0 ? 0 : 1) + (key === asked || key === 0 ? 0 : 1);
     near(completed - invoked, trips * 0.01);
@@ -131,8 +132,8 @@ test("a transaction commits where all participants can: (1 - q)^N of them", () =
 
 test("while the coordinator is down, who has voted yes is blocked until it is back", () => {
   const blocked = run(4, { faults: [fault.crash({ node: "leader", at: 1.01, lasts: 2 })] }, 60);
-  // All three have voted on one transaction. Of those begun meanwhile, one every 100 ms, one participant has; the last two
-  // have not lost patience by then. Once the coordinator is back a commit takes 27 ms more.
+  // All three participants have voted on one transaction. During the outage, a new one starts every 100 ms
+  // with one vote each, but the last two do not time out. After recovery, a commit takes another 27 ms.
   const begun = Array.from({ length: 18 }, (_, i) => 2.01 - 0.1 * (i + 1) + 0.027);
   const waits = [2.01, 2.01, 2.01, ...begun];
   const mean = waits.reduce((sum, wait) => sum + wait, 0) / waits.length;
