@@ -56,7 +56,9 @@ export function defineSemantics<State>(definition: SemanticsDefinition<State>): 
   checkDefinition(given);
   const { name } = given;
   if (semanticsIndex.has(name))
-    throw new DomainError(`defineSemantics: name must be new, got ${show(name)}, which comes with protolab`);
+    throw new DomainError(
+      `defineSemantics: name must not be that of a built-in semantics, got ${show(name)}`,
+    );
   const own = semanticsOf({ name, code: serialize(given) });
   tryOnce(own);
   return own;
@@ -95,11 +97,11 @@ function tryOnce(own: Semantics): void {
       const given = rule.draw?.(new RandomStream(1, 2, 3, 4), { id: 0, client: 0, time: 0 }) ?? [];
       const result: unknown = own.call(call, ...given).apply(undefined);
       if (Array.isArray(result) && result.length === 2 && result[1] !== undefined) continue;
-      throw new DomainError(`${own.name}: ${call} must give [state, answer], got ${show(result)}`);
+      throw new DomainError(`${own.name}: ${call} must return [state, answer], got ${show(result)}`);
     } catch (error) {
       if (!(error instanceof ReferenceError)) throw error;
       throw new DomainError(
-        `${own.name}: ${call} must use what it is given and nothing else, but ${error.message}`,
+        `${own.name}: ${call} must use only its arguments, not outside variables, but ${error.message}`,
       );
     }
   }

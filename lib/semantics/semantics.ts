@@ -220,12 +220,12 @@ export function checkDefinition(definition: SemanticsDefinition<unknown>): void 
       `${where}: name must be letters, digits and dashes such as "seat-map", got ${show(name)}`,
     );
   if (initial === undefined)
-    throw new DomainError(`${name}: initial must be what a key holds at first, got undefined`);
+    throw new DomainError(`${name}: initial must be the initial state of a key, got undefined`);
   if (calls === null || typeof calls !== "object" || Object.keys(calls).length === 0)
-    throw new DomainError(`${name}: calls must be at least one by name, got ${show(calls)}`);
+    throw new DomainError(`${name}: calls must be an object with at least one call, got ${show(calls)}`);
   for (const [call, rule] of Object.entries(calls)) {
     if (!/^\w+$/.test(call))
-      throw new DomainError(`${name}: names of calls must be one word, got ${show(call)}`);
+      throw new DomainError(`${name}: each call name must be a single word, got ${show(call)}`);
     refuseStray(name, `calls.${call}`, rule, CALL_FIELDS);
     for (const part of ["apply", "draw"] as const)
       if (typeof rule?.[part] !== "function" && (part === "apply" || rule?.draw !== undefined))

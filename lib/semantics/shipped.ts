@@ -16,11 +16,11 @@ const counter = define<number>({
   initial: 0,
   calls: {
     add: {
-      meaning: "adds a number; answers the new total",
+      meaning: "adds a number; returns the new total",
       draw: () => [1],
       apply: (total, by: number) => [total + by, total + by],
     },
-    get: { meaning: "answers the total", reads: true, apply: (total) => [total, total] },
+    get: { meaning: "returns the total", reads: true, apply: (total) => [total, total] },
   },
 });
 
@@ -32,17 +32,17 @@ const casRegister = define<number | null>({
   initial: null,
   calls: {
     write: {
-      meaning: "sets a value; answers nothing",
+      meaning: "sets the value; returns null",
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (_, value: number) => [value, null],
     },
     cas: {
       refuses: true,
-      meaning: "sets a new value if the old one is as said; answers whether it was",
+      meaning: "sets a new value if the current one equals the expected one; returns whether it did",
       draw: (random) => [random.integer(DISTINCT_VALUES), random.integer(DISTINCT_VALUES)],
       apply: (now, old: number, value: number) => (now === old ? [value, true] : [now, false]),
     },
-    read: { meaning: "answers the value", reads: true, apply: (now) => [now, now] },
+    read: { meaning: "returns the value", reads: true, apply: (now) => [now, now] },
   },
 });
 
@@ -63,7 +63,7 @@ const lock = define<Lock>({
     acquire: {
       refuses: true,
       meaning:
-        "takes the lock for an owner; answers its fencing token, the same again to who has it, null while another has it",
+        "acquires the lock for an owner; returns its fencing token (the same one if it already holds the lock), or null if another owner holds it",
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply(held, owner: number) {
         if (held.owner === owner) return [held, held.token];
@@ -73,12 +73,16 @@ const lock = define<Lock>({
     },
     release: {
       refuses: true,
-      meaning: "gives it back; answers whether the owner had it",
+      meaning: "releases the lock; returns whether the owner held it",
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (held, owner: number) =>
         held.owner === owner ? [{ owner: null, token: held.token }, true] : [held, false],
     },
-    holder: { meaning: "answers who has it, or null", reads: true, apply: (held) => [held, held.owner] },
+    holder: {
+      meaning: "returns the current owner, or null",
+      reads: true,
+      apply: (held) => [held, held.owner],
+    },
   },
 });
 
@@ -100,7 +104,7 @@ const lease = define<Lease>({
     acquire: {
       refuses: true,
       meaning:
-        "takes or renews the lease for an owner, from a time on, for a given time; answers its fencing token, or null while another's lasts",
+        "acquires or renews the lease for an owner, given a start time and a duration; returns its fencing token, or null if another owner holds an unexpired lease",
       draw: (random, { time }) => [random.integer(2), Math.floor(time), LEASE_DURATION],
       apply(held, owner: number, time: number, length: number) {
         if (time < held.until && held.owner !== owner && held.owner !== null) return [held, null];
@@ -111,7 +115,7 @@ const lease = define<Lease>({
     },
     release: {
       refuses: true,
-      meaning: "gives it back; answers whether the owner had it still",
+      meaning: "releases the lease; returns whether the owner still held it",
       draw: (random, { time }) => [random.integer(2), Math.floor(time)],
       apply: (held, owner: number, time: number) =>
         held.owner === owner && time < held.until ? [{ ...held, owner: null }, true] : [held, false],
@@ -127,13 +131,13 @@ const log = define<SharedList<number>>({
   initial: new SharedList<number>(),
   calls: {
     append: {
-      meaning: "adds an entry; answers its offset",
+      meaning: "appends an entry; returns its offset",
       carries: true,
       draw: (_, { id }) => [id],
       apply: (entries, entry: number) => [entries.with(entry), entries.length],
     },
     poll: {
-      meaning: "answers up to 4 entries from an offset on, one below 0 counted from the end",
+      meaning: "returns up to 4 entries starting at an offset; a negative offset counts from the end",
       reads: true,
       draw: (random) => [-1 - random.integer(MAX_POLL_ENTRIES)],
       apply: (entries, from: number) => [
@@ -149,7 +153,7 @@ const queue = define<{ readonly waiting: SharedList<number>; readonly last: numb
   initial: { waiting: new SharedList<number>(), last: 0 },
   calls: {
     enqueue: {
-      meaning: "puts an element at the end; answers its sequence number",
+      meaning: "appends an element; returns its sequence number",
       carries: true,
       draw: (_, { id }) => [id],
       apply: ({ waiting, last }, element: number) => [
@@ -159,7 +163,7 @@ const queue = define<{ readonly waiting: SharedList<number>; readonly last: numb
     },
     dequeue: {
       refuses: true,
-      meaning: "takes the first element; answers it, or null of an empty queue",
+      meaning: "removes and returns the first element, or returns null if the queue is empty",
       apply: (held) =>
         held.waiting.length === 0
           ? [held, null]
@@ -174,20 +178,20 @@ const set = define<readonly number[]>({
   calls: {
     add: {
       refuses: true,
-      meaning: "puts a member in; answers whether it is new",
+      meaning: "adds a member; returns whether it is new",
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (members, member: number) =>
         members.includes(member) ? [members, false] : [[...members, member].sort((a, b) => a - b), true],
     },
     remove: {
       refuses: true,
-      meaning: "takes a member out; answers whether it was in",
+      meaning: "removes a member; returns whether it was present",
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (members, member: number) =>
         members.includes(member) ? [members.filter((other) => other !== member), true] : [members, false],
     },
     contains: {
-      meaning: "answers whether a member is in",
+      meaning: "returns whether a member is present",
       reads: true,
       draw: (random) => [random.integer(DISTINCT_VALUES)],
       apply: (members, member: number) => [members, members.includes(member)],

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Semantics } from "./semantics.ts";
 import { StateMachine } from "./state-machine.ts";
 
-test("a write that comes again does not undo the one after it; a copy changes on its own", () => {
+test("a duplicate write does not overwrite a later one, and copies are independent", () => {
   const machine = new StateMachine(true);
   const [first, second] = [0, 1].map((id) => ({ id, key: 7, bytes: 100 * (id + 1) }));
   for (const write of [first, second, first]) machine.writeOnce(write);
@@ -14,14 +14,14 @@ test("a write that comes again does not undo the one after it; a copy changes on
   assert.deepEqual([copy.values.get(7), copy.bytes, machine.values.get(7), machine.bytes], [2, 50, 1, 200]);
 });
 
-test("a write too old to be known is not applied", () => {
+test("a write too old to deduplicate is not applied", () => {
   const machine = new StateMachine();
   machine.writeOnce({ id: 2 ** 21, key: 0, bytes: 0 });
   machine.writeOnce({ id: 3, key: 0, bytes: 0 });
   assert.equal(machine.values.get(0), 2 ** 21);
 });
 
-test("a call whose answer follows from the state is told anew, and nothing is remembered for it", () => {
+test("a call with answerFrom is not cached, and a retry gets a result from the current state", () => {
   const apply = (count: number, more: number) => [count + more, count + more] as const;
   const tallies = (told: object) =>
     new Semantics({ name: "tally", initial: 0, calls: { add: { apply, ...told } } } as never, "tally");

@@ -7,7 +7,7 @@ import { semanticsOf } from "./index.ts";
 import { SharedArray } from "./shared-array.ts";
 import { accessesOf } from "./transaction.ts";
 
-test("an array that shares its parts holds what a plain one does, and older ones stay", () => {
+test("SharedArray matches a plain map, and older versions are unchanged", () => {
   const random = new RandomStream(1, 2, 3, 4);
   const plain = new Map<number, number>();
   const kept: [SharedArray, Map<number, number>][] = [];
@@ -22,13 +22,13 @@ test("an array that shares its parts holds what a plain one does, and older ones
     for (const place of plain.keys()) assert.equal(array.get(place), held.get(place) ?? -1);
 });
 
-test("places far apart stay apart, however many keys there are", () => {
+test("distant indexes in a SharedArray do not collide", () => {
   const places = [3, 3 + 2 ** 20, 3 + 2 ** 21, 2 ** 22 - 1];
   const shared = places.reduce((array, place) => array.with(place, place), new SharedArray(-1));
   for (const place of places) assert.equal(shared.get(place), place);
 });
 
-test("a transaction answers what it has read, and writes all or nothing", () => {
+test("a transaction returns the values that it read and applies its writes atomically", () => {
   const calls = semanticsOf("transaction");
   const [state, answer] = calls.call("transact", ["r", 3], ["w", 1, 17]).apply(undefined);
   assert.deepEqual(answer, { saw: [-1, -1] });
@@ -43,7 +43,7 @@ test("a transaction answers what it has read, and writes all or nothing", () => 
   assert.deepEqual(accessesOf([["r", 3]], { saw: [] }), [{ kind: "read", key: 3, value: -2 }]);
 });
 
-test("a load says how many keys a transaction concerns", () => {
+test("a workload's transactionSize selects the transaction semantics and is validated", () => {
   assert.equal(workload.poisson(10, { transactionSize: 3, keys: 9 }).semantics, "transaction");
   assert.throws(() => workload.poisson(10, { transactionSize: 3, keys: 2 }), {
     message: "workload: transactionSize must be an integer >= 1 and <= 2, got 3",

@@ -48,8 +48,7 @@ export const transaction: SemanticsDefinition<SharedArray> = {
   together: true,
   calls: {
     transact: {
-      meaning:
-        "reads `transactionSize` keys and writes to some of them, all or nothing; answers what it has read",
+      meaning: "atomically reads `transactionSize` keys and writes some of them; returns the values read",
       reads: (...steps: readonly Step[]) => steps.every(([kind]) => kind === "r"),
       draw: (random, { id, keys }) => (keys === undefined ? [["w", 0, id]] : drawSteps(random, id, keys)),
       apply(values, ...steps: readonly Step[]) {

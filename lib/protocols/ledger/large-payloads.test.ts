@@ -54,7 +54,7 @@ test("mysticeti sends each block once", () => {
   assert.equal(serveAll(mysticeti(machines(7, 100e6)), load, 700).messages.sentByKind["blocks"], 0);
 });
 
-test("mysticeti orders a block that takes longer to send than 50 usual rounds", () => {
+test("mysticeti orders a block that takes longer to send than 50 normal rounds", () => {
   serveAll(
     mysticeti(machines(7, 20e6, ms(30))),
     workload.deterministic(0.08, { payload: "2 MB", timeout: 60 }),

@@ -31,14 +31,14 @@ export const signatureSettings = {
     dimension: "time",
     min: 0,
     default: 15.6e-6,
-    meaning: "processor time to sign a message",
+    meaning: "CPU time to sign a message",
     source: DALEK,
   },
   verifyTime: {
     dimension: "time",
     min: 0,
     default: 46e-6,
-    meaning: "processor time to check a signature; a certificate has one of each voter",
+    meaning: "CPU time to verify one signature; a certificate has one signature per voter",
     source: DALEK,
   },
 } as const satisfies Readonly<Record<string, NumberParameter>>;

@@ -30,7 +30,7 @@ function run(
   return simulateRun(erased(protocol), system, null, { seed: 1, maxSeconds: seconds, ...options });
 }
 
-test("every detector: a crash is suspected when trust in the last heartbeat ends, and a node that is back is trusted", () => {
+test("every detector suspects a crashed node at its deadline, and trusts it again after recovery", () => {
   for (const detector of DETECTORS) {
     const faults = [fault.crash({ node: 0, at: 2000.4, lasts: 10 })];
     const moments = ["failureKnownAfterCrash", "trustedAfterCrashEnd"];
@@ -50,7 +50,7 @@ test("every detector: a crash is suspected when trust in the last heartbeat ends
   }
 });
 
-test("every node sends one heartbeat an interval to each other: Chen et al. 2002, Fig. 6", () => {
+test("every node sends each peer one heartbeat per interval (Chen et al. 2002, Fig. 6)", () => {
   for (const nodes of [2, 5, 20]) {
     const { own, messages } = run({ nodes, heartbeatInterval: 0.5 }, 100);
     assert.ok(Math.abs(own.messageRate / (2 * (nodes - 1)) - 1) < 0.01);
@@ -58,7 +58,7 @@ test("every node sends one heartbeat an interval to each other: Chen et al. 2002
   }
 });
 
-test("a process that stands still is suspected by mistake, once a pause, until it is heard again", () => {
+test("a paused process is falsely suspected once per pause, until its next heartbeat", () => {
   for (const detector of DETECTORS) {
     const faults = [fault.pause({ node: 0, at: 1100.4, lasts: 10, every: 100 })];
     const { own } = run({ detector, ...ALIKE[detector], faults, heartbeatInterval: 1 }, 4100, { seed: 5 });
@@ -69,7 +69,7 @@ test("a process that stands still is suspected by mistake, once a pause, until i
   }
 });
 
-test("known bug: a heartbeat that was overtaken counts, and trust ends too soon (Chen et al. 2002, Fig. 6, line 8)", () => {
+test("known bug: accepting a reordered heartbeat shortens the deadline (Chen et al. 2002, Fig. 6, line 8)", () => {
   // One in five heartbeats takes 3.05 s. That is within the margin, but newer heartbeats overtake it.
   const faults = [fault.reordering({ probability: 0.2, extra: 3 })];
   const given = { detector: "nfd-s", margin: 3.2, faults } as const;
@@ -79,7 +79,7 @@ test("known bug: a heartbeat that was overtaken counts, and trust ends too soon 
   assert.ok(mistakeRate > 0.005, `${mistakeRate}`);
 });
 
-test("known bug: φ of intervals that never vary; one heartbeat a hair late is a mistake (Akka, min-std-deviation)", () => {
+test("known bug: with zero variance, φ suspects a slightly late heartbeat (Akka, min-std-deviation)", () => {
   const faults = [fault.delay({ extra: "uniform(min=0 ms, max=1 ms)", at: 1500, lasts: 500 })];
   const rate = (minDeviation: number): number =>
     run({ detector: "phi-accrual", sampleWindow: 100, minDeviation, faults }, 2000).own.mistakeRate;
@@ -87,7 +87,7 @@ test("known bug: φ of intervals that never vary; one heartbeat a hair late is a
   assert.ok(rate(1e-9) > 0);
 });
 
-test("one seed, one run; settings that a detector does not read are 0; what cannot be is refused", () => {
+test("runs are deterministic, unused settings are zeroed, and invalid settings are rejected", () => {
   const faults = [fault.loss({ probability: 0.2 })];
   assert.deepEqual(run({ faults }, 500), run({ faults }, 500));
   const network = networks.lan({ nodes: 2, rtt: 0.1 });
@@ -105,7 +105,7 @@ test("one seed, one run; settings that a detector does not read are 0; what cann
   });
 });
 
-test("a node that is cut off until the end of the run is one mistake of the other, and the other of it", () => {
+test("a partition that lasts until the end of the run counts as one mistake on each side", () => {
   for (const detector of DETECTORS) {
     const faults = [fault.partition({ groups: [[0]], at: 3000.4 })];
     const { own } = run({ detector, ...ALIKE[detector], faults }, 4000);

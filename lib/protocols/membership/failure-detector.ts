@@ -36,10 +36,10 @@ const parameters = {
     above: 0,
     default: 1,
     tex: "\\eta",
-    meaning: "time between two heartbeats of a node",
+    meaning: "interval between a node's heartbeats",
   },
   detectionTimeout: timeSetting(
-    "of `fixed-timeout`: silence after which a node is suspected; 0 is two intervals",
+    "for `fixed-timeout`: time without a heartbeat after which a node is suspected; 0 means two heartbeat intervals",
     0,
   ),
   headerBytes: headerBytesSetting,
@@ -244,13 +244,13 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   mistakeDuration: {
     dimension: "time",
     title: "mistake duration",
-    meaning: "mean time until a mistake is corrected, or until the end of the run",
+    meaning: "mean time until a false suspicion is corrected, or until the run ends",
     of: perOther("mistaken", "mistakes"),
   },
   queryAccuracy: {
     dimension: "one",
     title: "query accuracy probability",
-    meaning: "share of the time in which a node that lives is trusted",
+    meaning: "fraction of time during which a live node is trusted",
     of: tallied(
       (counts, seconds) => 1 - perOther("mistaken", "watched")(counts, seconds),
       (counts, seconds) => total("watched")(counts, seconds) - total("mistaken")(counts, seconds),
@@ -275,11 +275,11 @@ export const failureDetector: Protocol<
   FailureDetectorRules
 > = {
   name: "failure-detector",
-  title: "Failure detectors by heartbeats",
+  title: "Heartbeat failure detectors",
   source: "Chen, Toueg, Aguilera, IEEE Trans. Computers 51(5), 2002; Hayashibara et al., SRDS 2004",
-  promises: "a crashed node is eventually suspected for good by every node that is up",
-  assumes: "crash-recovery nodes; of `nfd-s` clocks that agree",
-  leavesOut: "reporting suspected nodes to others",
+  promises: "every live node eventually suspects a crashed node permanently",
+  assumes: "nodes crash and recover; `nfd-s` requires synchronized clocks",
+  leavesOut: "sharing suspicions with other nodes",
   parameters,
   defaults: { clients: "none", horizon: "10 min" },
   rules: { isNewer: (sequence, newest) => sequence > newest },
@@ -289,7 +289,9 @@ export const failureDetector: Protocol<
   derive: deriveDetector,
   check({ detector, heartbeatInterval, detectionTimeout }, nodes) {
     if (nodes < 2)
-      throw new DomainError(`failure-detector: nodes must be >= 2, a node and one to watch, got ${nodes}`);
+      throw new DomainError(
+        `failure-detector: nodes must be >= 2 so that there is a peer to monitor, got ${nodes}`,
+      );
     if (detector === "fixed-timeout" && detectionTimeout <= heartbeatInterval)
       throw new DomainError(
         `failure-detector: detectionTimeout must be > heartbeatInterval ${heartbeatInterval} s, got ${detectionTimeout} s`,

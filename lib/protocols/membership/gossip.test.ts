@@ -72,13 +72,13 @@ for (const [mode, round, sent, delays] of few([
   // Pull requests only. The replies are added below, exactly one for each node except the first.
   ["pull", pullRound, (informed: number, nodes: number) => nodes - informed, 2],
 ] as const))
-  test(`${mode} in aligned rounds takes the rounds and messages of its Markov chain`, () => {
+  test(`${mode} in aligned rounds matches its Markov chain in rounds and messages`, () => {
     for (const nodes of [2, 3, 8, 20]) {
       const [rounds, messages] = [new Moments(), new Moments()];
       for (let seed = 0; seed < RUNS; seed++) {
         const { own, messages: all } = spread(nodes, seed, { mode, aligned: true });
         const count = own.untilAllKnow - (delays * RTT) / 2;
-        assert.ok(Math.abs(count - Math.round(count)) < 1e-9, `${count} is no whole number of rounds`);
+        assert.ok(Math.abs(count - Math.round(count)) < 1e-9, `${count} is not a whole number of rounds`);
         rounds.add(count);
         messages.add(all.sent);
         assert.equal(own.messagesPerNode, all.sent / nodes);
@@ -91,7 +91,7 @@ for (const [mode, round, sent, delays] of few([
       for (const [{ mean, standardDeviation }, law] of laws)
         assert.ok(
           Math.abs(mean - law) <= (4 * standardDeviation) / Math.sqrt(RUNS) + 1e-9,
-          `${nodes} nodes: ${mean}, by the chain ${law}`,
+          `${nodes} nodes: ${mean}, Markov chain ${law}`,
         );
     }
   });
@@ -115,7 +115,7 @@ const pushPullRound: Round = (nodes, informed) => {
   return chances;
 };
 
-thorough("push-pull in aligned rounds takes the rounds of its Markov chain, whatever a message costs", () => {
+thorough("push-pull in aligned rounds matches its Markov chain, regardless of message cost", () => {
   for (const nodes of [3, 5]) {
     const law = expected(nodes, pushPullRound, () => 1);
     for (const [rtt, time] of [
@@ -136,13 +136,13 @@ thorough("push-pull in aligned rounds takes the rounds of its Markov chain, what
       const { mean, standardDeviation } = rounds;
       assert.ok(
         Math.abs(mean - law) <= (4 * standardDeviation) / Math.sqrt(RUNS),
-        `${nodes} nodes, round trip ${rtt} s, ${time} s a message: ${mean}, by the chain ${law}`,
+        `${nodes} nodes, round trip ${rtt} s, ${time} s per message: ${mean}, Markov chain ${law}`,
       );
     }
   }
 });
 
-test("who calls more nodes, or calls and asks, is done earlier", () => {
+test("a higher fanout, push-pull, or shorter rounds spread the rumor faster", () => {
   const mean = (given: Given): number => {
     let sum = 0;
     for (let seed = 0; seed < 50; seed++) sum += spread(200, seed, given).own.untilAllKnow;
@@ -154,7 +154,7 @@ test("who calls more nodes, or calls and asks, is done earlier", () => {
   assert.ok(Math.abs(mean({ round: "100 ms" }) / push - 0.1) < 0.002);
 });
 
-test("one seed, one run; a group of one knows at once", () => {
+test("runs are deterministic, and a single node knows the rumor immediately", () => {
   for (const mode of ["push", "pull", "push-pull"] as const) {
     assert.deepEqual(spread(300, 7, { mode }), spread(300, 7, { mode }));
     assert.notDeepEqual(spread(300, 7, { mode }).own, spread(300, 8, { mode }).own);
@@ -162,7 +162,7 @@ test("one seed, one run; a group of one knows at once", () => {
   }
 });
 
-test("who is down does not know, and is told again", () => {
+test("a crashed node learns the rumor after it recovers", () => {
   const faults = [fault.crash({ node: 1, at: 1.5, lasts: 8.5 })];
   const times = Array.from({ length: 100 }, (_, seed) => spread(3, seed, { faults }).own.untilAllKnow);
   const early = times.filter((time) => time < 1.5).length;
@@ -170,7 +170,7 @@ test("who is down does not know, and is told again", () => {
   assert.equal(times.filter((time) => time > 10 && time < 20).length, 100 - early);
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   const network = networks.lan({ nodes: 3, rtt: RTT });
   assert.throws(() => gossip({ network, fanout: 0 }), {
     message: "gossip: fanout must be an integer >= 1 and <= 1000000, got 0",

@@ -21,15 +21,16 @@ const parameters = {
     kind: "choice",
     choices: ["push", "pull", "push-pull"],
     default: "push",
-    meaning: "push: nodes that know call others; pull: nodes that do not know ask others; push-pull: both",
+    meaning:
+      "direction of gossip: informed nodes send the rumor (push), uninformed nodes request it (pull), or both (push-pull)",
   },
-  fanout: countSetting("nodes that a node calls in a round", 1, 1),
-  round: { dimension: "time", above: 0, default: 1, meaning: "time from a node's round to its next" },
+  fanout: countSetting("number of peers that a node contacts per round", 1, 1),
+  round: { dimension: "time", above: 0, default: 1, meaning: "interval between a node's gossip rounds" },
   aligned: {
     kind: "boolean",
     default: false,
     meaning:
-      "true: all nodes begin their rounds together, as in the analyses, and what a node learns in a round counts from the next one on; false: each node has its own rounds, and answers with what it knows",
+      "whether rounds are synchronous, as in the analyses, so that a node passes on the rumor only from the round after it learns it; if false, each node has its own schedule and can pass it on immediately",
   },
   headerBytes: headerBytesSetting,
 } as const;
@@ -104,9 +105,9 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
   name: "gossip",
   title: "Gossip: push, pull, push-pull",
   source: "Demers et al., PODC 1987, §1.3",
-  promises: "every node that is up and can be reached knows the rumour in the end",
-  assumes: "every node can name every other",
-  leavesOut: "when to stop, more than one rumour",
+  promises: "every live, reachable node eventually learns the rumor",
+  assumes: "every node knows the full membership",
+  leavesOut: "stopping rules; multiple rumors",
   parameters,
   defaults: { nodes: 1000, clients: "none" },
   entry: "any",
@@ -152,16 +153,16 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
   measures: {
     untilAllKnow: timeUntil(1, knows, {
       title: "time until all know",
-      meaning: "from the beginning until every node knows the rumour",
+      meaning: "time from the start until every node knows the rumor",
     }),
     untilHalfKnow: timeUntil(0.5, knows, {
       title: "time until half know",
-      meaning: "from the beginning until half of the nodes know the rumour",
+      meaning: "time from the start until half of the nodes know the rumor",
     }),
     messagesPerNode: {
       dimension: "one",
       title: "messages per node",
-      meaning: "messages that a node sends, on average over all nodes",
+      meaning: "mean number of messages sent per node",
       of: meanOfNodes("sent"),
     },
   },

@@ -21,15 +21,15 @@ export const detectorSettings = {
     choices: ["fixed-timeout", "nfd-s", "nfd-e", "phi-accrual"],
     default: "fixed-timeout",
     meaning:
-      "until when a heartbeat buys trust: a fixed time, a margin after the next is sent (clocks must agree) or expected, or while its lateness is likely",
+      "when a silent node is suspected: a fixed time after its last heartbeat (fixed-timeout), a margin after the next heartbeat's send time (nfd-s, which needs synchronized clocks) or expected arrival (nfd-e), or once the delay is improbably long (phi-accrual)",
     source: "Chen, Toueg, Aguilera 2002; Hayashibara et al. 2004",
   },
   margin: timeSetting(
-    "of `nfd-s` and `nfd-e`: how late the next heartbeat may be, counted from its sending or from its expected arrival; 0 is one interval",
+    "for `nfd-s` and `nfd-e`: how late a heartbeat may be, relative to its send time or expected arrival; 0 means one heartbeat interval",
     0,
   ),
   sampleWindow: countSetting(
-    "heartbeats that the estimates of `nfd-e` and `phi-accrual` are made of; 0 is 32 and 1000, as in their papers",
+    "number of recent heartbeats that `nfd-e` and `phi-accrual` base their estimates on; 0 means 32 and 1000 respectively, as in their papers",
     0,
   ),
   threshold: {
@@ -38,14 +38,15 @@ export const detectorSettings = {
     max: 300,
     default: 8,
     tex: "\\Phi",
-    meaning: "of `phi-accrual`: suspected once φ = −log₁₀ P(a heartbeat comes later still) is more",
+    meaning:
+      "for `phi-accrual`: a node is suspected once φ = −log₁₀ P(the heartbeat arrives even later) exceeds this value",
     source: "Cassandra, phi_convict_threshold; Akka, failure-detector.threshold",
   },
   minDeviation: {
     dimension: "time",
     above: 0,
     default: 0.1,
-    meaning: "of `phi-accrual`: the standard deviation of intervals is taken to be no less",
+    meaning: "for `phi-accrual`: lower bound on the estimated standard deviation of heartbeat intervals",
     source: "Akka, failure-detector.min-std-deviation",
   },
 } as const;

@@ -20,13 +20,13 @@ function tell(nodes: number, seed: number, given: Given = {}): RunResult {
   return simulateRun(protocolNamed("rumour-mongering"), system, null, { seed });
 }
 
-test("two nodes by hand: each stops after k tellings in a row to one who knew", () => {
+test("with two nodes, each stops after k consecutive redundant pushes", () => {
   for (const interest of [1, 2, 5]) {
     const { own, messages } = tell(2, 1, { interest });
     // The push in round 1 informs the second node. From round 2 on, each makes k redundant pushes.
     assert.equal(own.residue, 0);
     assert.equal(own.traffic, (1 + 2 * interest) / 2);
-    assert.equal(messages.sent, 1 + 2 * 2 * interest, "each telling in vain is answered");
+    assert.equal(messages.sent, 1 + 2 * 2 * interest, "each redundant push gets a reply");
     assert.ok(Math.abs(own.lastToHear - 1 - RTT / 2) < 1e-9);
     assert.ok(Math.abs(own.untilQuiet - (2 + interest)) < 1e-9);
   }
@@ -35,7 +35,7 @@ test("two nodes by hand: each stops after k tellings in a row to one who knew", 
   assert.deepEqual([own.residue, own.traffic, messages.sent], [0, 3, 6]);
 });
 
-test("two nodes that ask: one round of news, and k in which each has told the other in vain", () => {
+test("with two nodes, pull takes one useful round and then k redundant ones", () => {
   for (const interest of [1, 3]) {
     const { own } = tell(2, 1, { mode: "pull", interest });
     assert.deepEqual([own.residue, own.traffic], [0, (1 + 2 * interest) / 2]);
@@ -44,7 +44,7 @@ test("two nodes that ask: one round of news, and k in which each has told the ot
   }
 });
 
-test("what a node learns in a round counts from the next: the published residue, whatever a message costs", () => {
+test("the residue matches the published value, regardless of message cost", () => {
   // Demers et al. 1987, table 1 (push) and table 3 (pull), for 1000 sites. The tolerance is 10%.
   for (const [mode, interest, published] of few([
     ["push", 2, 0.037],
@@ -59,28 +59,22 @@ test("what a node learns in a round counts from the next: the published residue,
   }
 });
 
-thorough(
-  "blind, with a coin: the residue is that of the paper's law within 5 %, whose traffic is −ln of it",
-  () => {
-    for (const interest of few([2, 3])) {
-      const given = { interest, feedback: false, removal: "coin" } as const;
-      const runs = Array.from({ length: 200 }, (_, seed) => tell(1000, seed, given).own).filter(
-        // Drop runs in which the rumor dies out at once, which the large-n model ignores.
-        ({ residue }) => residue < 0.9,
-      );
-      const law = models.rumourResidue({ interest, feedback: "no" });
-      for (const measure of ["residue", "traffic"] as const) {
-        const { mean } = replicationInterval(runs.map((own) => own[measure]));
-        assert.ok(
-          Math.abs(mean / law[measure] - 1) < 0.05,
-          `${interest}: ${mean}, by the law ${law[measure]}`,
-        );
-      }
+thorough("for the blind coin variant, residue and traffic match the paper's model within 5%", () => {
+  for (const interest of few([2, 3])) {
+    const given = { interest, feedback: false, removal: "coin" } as const;
+    const runs = Array.from({ length: 200 }, (_, seed) => tell(1000, seed, given).own).filter(
+      // Drop runs in which the rumor dies out at once, which the large-n model ignores.
+      ({ residue }) => residue < 0.9,
+    );
+    const law = models.rumourResidue({ interest, feedback: "no" });
+    for (const measure of ["residue", "traffic"] as const) {
+      const { mean } = replicationInterval(runs.map((own) => own[measure]));
+      assert.ok(Math.abs(mean / law[measure] - 1) < 0.05, `${interest}: ${mean}, model ${law[measure]}`);
     }
-  },
-);
+  }
+});
 
-test("feedback and counters leave out fewer than coins and blindness do; a group of one is quiet at once", () => {
+test("feedback and counters reduce the residue, and a single node stops immediately", () => {
   const residue = (given: Given): number => {
     let sum = 0;
     for (let seed = 0; seed < 40; seed++) sum += tell(500, seed, { interest: 2, ...given }).own.residue;

@@ -28,22 +28,27 @@ const parameters = {
     choices: ["push", "pull"],
     default: "push",
     meaning:
-      "push: nodes that spread the rumour call another node in each round; pull: all nodes do, to ask for it",
+      "direction of gossip: each spreading node sends the rumor to a random peer every round (push), or every node requests it from one (pull)",
   },
-  interest: countSetting("k: rounds of spreading the rumour after which a node loses interest", 1, 1),
+  interest: countSetting(
+    "k: number of rounds of spreading after which a node loses interest; feedback determines which rounds count",
+    1,
+    1,
+  ),
   removal: {
     kind: "choice",
     choices: ["counter", "coin"],
     default: "counter",
-    meaning: "counter: a node stops after k such rounds; coin: after each of them with probability 1/k",
+    meaning:
+      "how a node loses interest: after k counted rounds (counter), or with probability 1/k after each counted round (coin)",
   },
   feedback: {
     kind: "boolean",
     default: true,
     meaning:
-      "true: only rounds count in which every node called knew the rumour already, and a counter needs k in a row; false: all rounds count (blind)",
+      "whether a round counts toward losing interest only if all recipients already knew the rumor, in which case a counter needs k such rounds in a row; if false, every round counts (blind)",
   },
-  round: { dimension: "time", above: 0, default: 1, meaning: "time from a node's round to its next" },
+  round: { dimension: "time", above: 0, default: 1, meaning: "interval between a node's gossip rounds" },
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -134,11 +139,11 @@ const ifComplete =
  */
 export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMessage> = {
   name: "rumour-mongering",
-  title: "Rumour mongering: gossip that ends",
+  title: "Rumor mongering: gossip with a stopping rule",
   source: "Demers et al., PODC 1987, §1.4",
-  promises: "every node stops spreading the rumour in the end; some nodes may never hear it",
-  assumes: "every node can name every other; answers come within a round",
-  leavesOut: "a limit of connections, more than one rumour",
+  promises: "every node eventually stops spreading the rumor; some nodes may never receive it",
+  assumes: "every node knows the full membership; replies arrive within one round",
+  leavesOut: "connection limits; multiple rumors",
   parameters,
   defaults: { nodes: 1000, clients: "none" },
   entry: "any",
@@ -209,7 +214,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     residue: {
       dimension: "one",
       title: "residue",
-      meaning: "share of the nodes that never hear the rumour",
+      meaning: "fraction of nodes that never receive the rumor",
       of: tallied(
         ifComplete((counts, seconds) => 1 - meanOfNodes("knows")(counts, seconds)),
         (counts) => (coversEpidemic(counts) ? counts.filter(({ knows }) => knows === 0).length : 0),
@@ -220,24 +225,24 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     traffic: {
       dimension: "one",
       title: "traffic",
-      meaning: "times that the rumour is sent, per node",
+      meaning: "mean number of times that a node sends the rumor",
       of: ifComplete(meanOfNodes("told")),
     },
     timeToHear: {
       dimension: "time",
       title: "time to hear",
-      meaning: "from the beginning until a node hears the rumour, mean of those that do",
+      meaning: "mean time from the start until a node receives the rumor, among nodes that receive it",
       of: ifComplete(perOther("heard", "knows")),
     },
     lastToHear: {
       dimension: "time",
-      title: "time until the last hears",
-      meaning: "from the beginning until the last node that ever does has heard the rumour",
+      title: "time until the last node hears",
+      meaning: "time from the start until the last node receives the rumor, among nodes that receive it",
       of: ifComplete((counts) => counts.reduce((last, { heard = 0 }) => Math.max(last, heard), 0)),
     },
     untilQuiet: timeUntil(1, ({ tells }: RumourNode) => tells === 0, {
       title: "time until quiet",
-      meaning: "from the beginning until no node spreads the rumour any more",
+      meaning: "time from the start until all nodes have stopped spreading the rumor",
     }),
   },
 };

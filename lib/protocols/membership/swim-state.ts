@@ -13,15 +13,18 @@ export const parameters = {
     above: 0,
     default: 1,
     tex: "T'",
-    meaning: "protocol period: each node probes one other in it",
+    meaning: "protocol period; each node probes one other node per period",
     source: "Das, Gupta, Motivala 2002, §3.1; memberlist, ProbeInterval",
   },
   pingTimeout: {
-    ...timeSetting("time without an answer after which others are asked to probe; 0 is half a period", 0),
+    ...timeSetting(
+      "time to wait for a direct ack before requesting indirect probes; 0 means half a period",
+      0,
+    ),
     source: "memberlist, ProbeTimeout",
   },
   indirectProbes: {
-    ...countSetting("k: nodes that are asked to probe a node that did not answer", 3),
+    ...countSetting("k: number of nodes that indirectly probe a member that has not replied", 3),
     source: MEMBERLIST,
   },
   probing: {
@@ -29,7 +32,7 @@ export const parameters = {
     choices: ["round-robin", "random"],
     default: "round-robin",
     meaning:
-      "which node is probed: all in turn, in an order that each node shuffles after each pass (§4.3), or any",
+      "choice of probe target: every member in turn, reshuffled after each pass as in SWIM §4.3 (round-robin), or uniformly at random (random)",
   },
   suspicionMultiplier: {
     dimension: "one",
@@ -37,7 +40,7 @@ export const parameters = {
     default: 4,
     tex: "\\alpha",
     meaning:
-      "periods that a suspect has to show that it is alive, times log₁₀ of the nodes (§4.2); 0: a node that does not answer has failed",
+      "suspicion timeout in periods, multiplied by log₁₀ of the number of nodes, or by 1 below 10 nodes (SWIM §4.2); 0 declares a node failed after one failed probe",
     source: "memberlist, SuspicionMult",
   },
   suspicionMaxMultiplier: {
@@ -46,11 +49,15 @@ export const parameters = {
     default: 1,
     tex: "\\beta",
     meaning:
-      "factor for a suspect that no other node suspects, lower the more do: Lifeguard's dynamic suspicion; 1: always the same time",
+      "factor that lengthens the suspicion timeout until other nodes confirm the suspicion (Lifeguard's dynamic suspicion); 1 gives a fixed timeout",
     source: `${LIFEGUARD}, §IV-B`,
   },
   confirmations: {
-    ...countSetting("others who must suspect it too until only the shortest time is left", 3, 1),
+    ...countSetting(
+      "number of independent confirmations that reduce the suspicion timeout to its minimum",
+      3,
+      1,
+    ),
     source: `${LIFEGUARD}, §IV-B`,
   },
   localHealthMax: {
@@ -60,28 +67,36 @@ export const parameters = {
     max: 1000,
     default: 1,
     meaning:
-      "most by which a node whose probes fail, or that others suspect, stretches its period and timeout: Lifeguard's local health multiplier; 1: not at all",
+      "maximum factor by which a node lengthens its period and ping timeout when its probes fail or it is suspected (Lifeguard's local health multiplier); 1 disables this",
     source: `${LIFEGUARD}, §IV-A`,
   },
   buddySystem: {
     kind: "boolean",
     default: false,
-    meaning: "a probe of a suspect carries the suspicion, so that it can refute it",
+    meaning:
+      "whether a probe of a suspected node always carries the suspicion, so that the node can refute it (Lifeguard's buddy system)",
     source: `${LIFEGUARD}, §IV-C`,
   },
   retransmitMultiplier: {
-    ...countSetting("λ: times that a node passes a change on, times log₁₀ of the nodes", 4, 1),
+    ...countSetting("λ: each node transmits an update λ × ⌈log₁₀(nodes + 1)⌉ times", 4, 1),
     source: "Das, Gupta, Motivala 2002, §4.1; memberlist, RetransmitMult",
   },
-  piggyback: countSetting("changes that a message carries, those least often passed on first", 6, 1),
+  piggyback: countSetting(
+    "maximum number of updates piggybacked on a message, least transmitted first",
+    6,
+    1,
+  ),
   gossipInterval: {
     ...timeSetting(
-      "time between separate messages that carry changes; 0: changes travel only on probes and answers, as in SWIM",
+      "interval between dedicated gossip messages; 0 only piggybacks updates on probes and acks, as in SWIM",
       0,
     ),
     source: "memberlist, GossipInterval",
   },
-  gossipNodes: { ...countSetting("nodes that get each of these messages", 3, 1), source: MEMBERLIST },
+  gossipNodes: {
+    ...countSetting("number of nodes that receive a dedicated gossip message in each interval", 3, 1),
+    source: MEMBERLIST,
+  },
   headerBytes: headerBytesSetting,
 } as const;
 

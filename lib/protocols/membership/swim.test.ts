@@ -20,7 +20,7 @@ function run(nodes: number, given: Given, seconds: number, seed = 1, protocol = 
   return simulateRun(erased(protocol), system, null, { seed, maxSeconds: seconds, moments });
 }
 
-test("a quiet group: a ping and an answer a period, whatever its size (Das et al. 2002, §3.1)", () => {
+test("a healthy node sends one ping and one ack per period at any group size (Das et al. 2002, §3.1)", () => {
   for (const nodes of [2, 10, 300]) {
     const { messages, own } = run(nodes, {}, 100);
     assert.ok(Math.abs(own.messageRate - 2) < 0.03, `${own.messageRate}`);
@@ -30,7 +30,7 @@ test("a quiet group: a ping and an answer a period, whatever its size (Das et al
   }
 });
 
-test("who has crashed is asked through k others, four messages each that can be, and fails after the suspicion", () => {
+test("a crashed node is probed through k relays, and is declared failed after the suspicion timeout", () => {
   const nodes = 30;
   const least = 4 * Math.log10(nodes);
   for (let seed = 0; seed < 20; seed++) {
@@ -45,7 +45,7 @@ test("who has crashed is asked through k others, four messages each that can be,
   }
 });
 
-test("a node that is back says so in a later incarnation, and is no mistake", () => {
+test("a restarted node rejoins with a higher incarnation and does not count as a mistake", () => {
   const faults = [fault.crash({ node: 3, at: 5, lasts: 30 })];
   const system = build({ network: networks.lan({ nodes: 20, rtt: 1e-3 }), faults });
   let last: readonly { failed: number; failures: number }[] = [];
@@ -62,42 +62,39 @@ test("a node that is back says so in a later incarnation, and is no mistake", ()
   assert.ok(last.every(({ failed }) => failed === 0));
 });
 
-thorough(
-  "first detection, failed probes and load as the formula has them: within 5 %, stated before the run",
-  () => {
-    const within = (values: readonly number[], law: number): void => {
-      const { low, high } = replicationInterval(values, 0.999);
-      assert.ok(low <= law * 1.05 && high >= law * 0.95, `${low} to ${high}, by the formula ${law}`);
-    };
-    const crashes = Array.from({ length: cases(600) }, (_, seed) => {
-      const faults = [fault.crash({ node: 7, at: 3.3 })];
-      return run(100, { faults, probing: "random", suspicionMultiplier: 0 }, 60, seed).own;
-    });
-    within(
-      crashes.map((own) => own.failureDetectedAfterCrash),
-      swimDetection({}).detectionTimeApart,
+thorough("detection time, failed probes, and message rate match the model within a preset 5%", () => {
+  const within = (values: readonly number[], law: number): void => {
+    const { low, high } = replicationInterval(values, 0.999);
+    assert.ok(low <= law * 1.05 && high >= law * 0.95, `${low} to ${high}, model ${law}`);
+  };
+  const crashes = Array.from({ length: cases(600) }, (_, seed) => {
+    const faults = [fault.crash({ node: 7, at: 3.3 })];
+    return run(100, { faults, probing: "random", suspicionMultiplier: 0 }, 60, seed).own;
+  });
+  within(
+    crashes.map((own) => own.failureDetectedAfterCrash),
+    swimDetection({}).detectionTimeApart,
+  );
+  for (const probability of few([0.1, 0.3])) {
+    const faults = [fault.loss({ probability })];
+    const law = swimDetection({ delivery: 1 - probability, indirectProbes: 2 });
+    // Suspicions effectively never time out, so no member is removed.
+    const runs = Array.from(
+      { length: 6 },
+      (_, seed) => run(100, { faults, indirectProbes: 2, suspicionMultiplier: 1e6 }, 150, seed).own,
     );
-    for (const probability of few([0.1, 0.3])) {
-      const faults = [fault.loss({ probability })];
-      const law = swimDetection({ delivery: 1 - probability, indirectProbes: 2 });
-      // Suspicions effectively never time out, so no member is removed.
-      const runs = Array.from(
-        { length: 6 },
-        (_, seed) => run(100, { faults, indirectProbes: 2, suspicionMultiplier: 1e6 }, 150, seed).own,
-      );
-      within(
-        runs.map((own) => own.failedProbes),
-        law.failedProbes,
-      );
-      within(
-        runs.map((own) => own.messageRate),
-        law.messageRate,
-      );
-    }
-  },
-);
+    within(
+      runs.map((own) => own.failedProbes),
+      law.failedProbes,
+    );
+    within(
+      runs.map((own) => own.messageRate),
+      law.messageRate,
+    );
+  }
+});
 
-test("known bugs: nobody refutes, suspicion never ends, nobody else is asked (§3.1, §4.2)", () => {
+test("known bugs: no refutation, no suspicion timeout, and no indirect probes (§3.1, §4.2)", () => {
   const faults = [fault.loss({ probability: 0.05 })];
   const lossy = { faults, indirectProbes: 2, suspicionMultiplier: 8 };
   const failures = (given: Given, rules = {}): number => {
@@ -124,11 +121,11 @@ test("known bugs: nobody refutes, suspicion never ends, nobody else is asked (§
   );
 });
 
-test("one seed, one run; settings that cannot be are refused, and a group of one", () => {
+test("runs are deterministic, and invalid settings and single-node groups are rejected", () => {
   const faults = [fault.loss({ probability: 0.2 })];
   assert.deepEqual(run(40, { faults }, 50), run(40, { faults }, 50));
   assert.throws(() => run(1, {}, 50), {
-    message: "swim: nodes must be >= 2, a member and one to watch, got 1",
+    message: "swim: nodes must be >= 2 so that there is a peer to probe, got 1",
   });
   const network = networks.lan({ nodes: 3, rtt: 1e-3 });
   assert.throws(() => build({ network, pingTimeout: 2 }), {
@@ -140,7 +137,7 @@ test("one seed, one run; settings that cannot be are refused, and a group of one
   );
 });
 
-test("members that are cut off until the end of the run are mistakes, one for each that takes them for failed", () => {
+test("a partition that lasts until the end of the run counts one mistake per wrong failure declaration", () => {
   const [nodes, seconds] = [5, 200];
   const { own } = run(nodes, { faults: [fault.partition({ groups: [[0]], at: 20 })] }, seconds);
   // Four nodes declare node 0 failed, and it declares all four failed. The rate is per pair and second.

@@ -202,7 +202,8 @@ function failureDetected(atFault: readonly SwimNode[]): (nodes: readonly SwimNod
 }
 
 function check({ period, pingTimeout }: Settings, nodes: number): void {
-  if (nodes < 2) throw new DomainError(`swim: nodes must be >= 2, a member and one to watch, got ${nodes}`);
+  if (nodes < 2)
+    throw new DomainError(`swim: nodes must be >= 2 so that there is a peer to probe, got ${nodes}`);
   if (pingTimeout >= period)
     throw new DomainError(`swim: pingTimeout must be < period ${period} s, got ${pingTimeout} s`);
 }
@@ -220,9 +221,9 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
   name: "swim",
   title: "SWIM and Lifeguard",
   source: "Das, Gupta, Motivala, DSN 2002; Dadgar, Phillips, Currey, DSN-W 2018",
-  promises: "every node eventually considers a crashed node as failed",
-  assumes: "crash-recovery nodes; all know all others at the beginning",
-  leavesOut: "joining a group, full exchanges of state",
+  promises: "every node eventually marks a crashed node as failed",
+  assumes: "nodes crash and recover; all nodes know the full membership at the start",
+  leavesOut: "joins; full state synchronization",
   parameters,
   defaults: { clients: "none", horizon: "10 min" },
   rules: { isNews: (key, known) => key > known, mayRefute: () => true, expires: () => true },
@@ -272,7 +273,7 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
     failedProbes: {
       dimension: "one",
       title: "failed probes",
-      meaning: "share of the probes without an answer, direct or through others",
+      meaning: "fraction of probes that get neither a direct nor an indirect ack",
       of: partOf("unanswered", "probes"),
     },
     messageRate: messageRateMeasure,

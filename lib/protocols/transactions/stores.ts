@@ -6,13 +6,16 @@ import { lengthenedTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, MessageShape, NodeId, Operation, SystemFacts } from "../../simulation/protocol.ts";
 import { countSetting, timeSetting } from "../setting-shapes.ts";
 
-export const serversSetting = countSetting("nodes that keep the keys, the first ones; 0 is all", 0);
+export const serversSetting = countSetting(
+  "number of nodes that store keys, starting at node 0; 0 means all nodes",
+  0,
+);
 export const restartDelaySetting = timeSetting(
-  "mean pause before an aborted transaction restarts; 0 follows the longest round trip and the disk",
+  "mean backoff before an aborted transaction restarts; 0 derives it from the longest round trip and the disk write time",
   0,
 );
 export const patienceSetting = timeSetting(
-  "time without an answer after which a request is sent again; 0 follows the longest round trip and the disk",
+  "timeout before a request is resent; 0 derives it from the longest round trip and the disk write time",
   0,
 );
 

@@ -26,12 +26,12 @@ export const hotstuffMutants: readonly Mutant[] = [
   mutant(
     "H1",
     "commit-rule-ignores-gaps",
-    "relab/hotstuff, issue 249: blocks need not be of views in a row",
+    "relab/hotstuff, issue 249: the commit rule does not require consecutive views",
     {
       commits: () => true,
     },
   ),
-  mutant("H2", "votes-twice", "Yin et al. 2019, §4: one vote in a view", {
+  mutant("H2", "votes-twice", "Yin et al. 2019, §4: one vote per view", {
     mayVote: (node, block, chain) => hotStuffRules.mayVote({ ...node, voted: 0 }, block, chain),
   }),
   mutant(
@@ -41,13 +41,18 @@ export const hotstuffMutants: readonly Mutant[] = [
     { mayVote: ({ voted }, block) => block.ref.view > voted },
     3,
   ),
-  mutant("H4", "one-node-votes-twice", "Yin et al. 2019, §3: a certificate has votes of n − f nodes", {
-    voterOf: () => votes++,
-  }),
+  mutant(
+    "H4",
+    "one-node-votes-twice",
+    "Yin et al. 2019, §3: a certificate has votes from n − f distinct nodes",
+    {
+      voterOf: () => votes++,
+    },
+  ),
   mutant(
     "H5",
     "leader-chooses-an-old-branch",
-    "Gelashvili et al. 2022, §3: a block extends the best certificate of its proof",
+    "Gelashvili et al. 2022, §3: a block must extend the highest certificate in its timeout certificate",
     { mayVote: ({ voted }, block) => block.ref.view > voted },
   ),
 ];

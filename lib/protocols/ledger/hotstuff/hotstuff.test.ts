@@ -24,7 +24,7 @@ const RTT = [
   [155.895, 243.515, 113.82, 110.365, 3.69],
 ];
 
-test("10 nodes in five regions commit a block in the measured time", () => {
+test("the commit time of 10 nodes in five regions matches the published measurement", () => {
   const regions = networks.fromMatrix({
     sites: SITES,
     rtt: RTT.map((row) => row.map((time) => time / 1000)),
@@ -43,7 +43,7 @@ test("10 nodes in five regions commit a block in the measured time", () => {
   assert.ok(Math.abs(time / 528 - 1) < 0.15, `${time} ms, measured 528 ms`);
 });
 
-test("votes wait for batches that connections without TCP_NODELAY hold back", () => {
+test("without TCP_NODELAY, votes wait for batches that Nagle's algorithm delays", () => {
   const place = Object.fromEntries(SITES.map((site) => [site, 2]));
   const rtt = RTT.map((row) => row.map((time) => time / 1000));
   const network = networks.fromMatrix({ sites: SITES, rtt, place, interleave: true });
@@ -59,7 +59,7 @@ test("votes wait for batches that connections without TCP_NODELAY hold back", ()
   assert.ok(held > atOnce + ms(50) && held < atOnce + ms(200), `${held} s, and ${atOnce} s with TCP_NODELAY`);
 });
 
-test("a block costs one message of its leader to each other node, and one vote of each", () => {
+test("a block costs one proposal to each other node and one vote from each", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const load = workload.poisson(1000);
   const { own, messages } = simulateRun(erased(hotstuff), build({ network: lan }), load, {
@@ -78,7 +78,7 @@ test("a block costs one message of its leader to each other node, and one vote o
   assert.ok(Math.abs(checked / ((3 * 4 + 2) / 4) - 1) < 0.02, `${checked} signatures checked`);
 });
 
-test("a dead node costs two views of each round, and all commits where three in a row are needed", () => {
+test("a crashed node costs two views per rotation, which stops all 3-chain commits among four nodes", () => {
   const commits = (chain: number, nodes: number) => {
     const lan = networks.lan({ nodes, rtt: ms(1) });
     const faults = [fault.crash({ node: 1, at: 0 })];
@@ -102,7 +102,7 @@ test("a dead node costs two views of each round, and all commits where three in 
   assert.equal(commits(3, 4).served, 0);
 });
 
-test("f liars of 3f + 1 never make nodes commit different blocks, f + 1 do", () => {
+test("f Byzantine nodes out of 3f + 1 cannot cause conflicting commits, but f + 1 can", () => {
   const runs = { walks: cases(1000), schedules: cases(30), nodes: 4 };
   const tooMany = erased({ ...hotstuff, liars: () => 2 } as typeof hotstuff);
   for (const chain of [2, 3]) {

@@ -335,12 +335,13 @@ const maxCommittedHeight = (nodes: readonly Replica[]): number =>
  */
 export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotStuffRules> = {
   name: "hotstuff",
-  title: "HotStuff: consensus among nodes that may lie, with leaders that take turns",
+  title: "HotStuff: Byzantine fault-tolerant consensus with rotating leaders",
   source: "Yin et al., HotStuff, PODC 2019; Gelashvili et al., Jolteon and Ditto, FC 2022",
-  promises: "with f of 3f + 1 nodes lying correct nodes commit the same blocks; operations are linearizable",
-  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+  promises:
+    "with at most f Byzantine nodes out of 3f + 1, correct nodes commit the same blocks; operations are linearizable",
+  assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "threshold signatures, changes of the group, clients that compare answers, size of a copied state",
+    "threshold signatures; membership changes; clients that compare replies; the size of state snapshots",
   parameters,
   ...bftDefaults,
   rules: hotStuffRules,
@@ -433,18 +434,18 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   measures: {
     blockTime: observed({
       title: "time to commit a block",
-      meaning: "from the first proposal of a block with transactions until the first node has committed it",
+      meaning: "time from the first proposal of a nonempty block until the first node commits it",
     }),
     lostViewShare: {
       dimension: "one",
-      title: "lost views",
-      meaning: "share of the views that began because a quorum had given up the one before",
+      title: "failed views",
+      meaning: "fraction of views that ended because a quorum timed out",
       of: counted.part("lost", "views"),
     },
     signaturesPerBlock: {
       dimension: "one",
-      title: "signatures checked for a block",
-      meaning: "signatures that a node checks for each block that it commits",
+      title: "signatures verified per block",
+      meaning: "number of signatures that a node verifies per committed block",
       of: counted.per("checked", "blocks"),
     },
   },

@@ -19,8 +19,13 @@ export const mysticetiMutants: readonly Mutant[] = [
   mutant("MY2", "skips-too-soon", "2f + 1 blocks without a vote skip a leader", {
     skips: (against, nodes) => against >= maxFaulty(nodes),
   }),
-  mutant("MY3", "anchor-too-near", "an open slot is decided by a leader after its round of certificates", {
-    anchorDistance: 2,
-  }),
+  mutant(
+    "MY3",
+    "anchor-too-near",
+    "the anchor for an undecided slot must come after that slot's certificate round",
+    {
+      anchorDistance: 2,
+    },
+  ),
   mutant("MY4", "two-blocks-count-twice", "quorums count nodes, not blocks", { voterOf: (ref) => ref }),
 ];

@@ -25,7 +25,7 @@ const meanLatency = ({ history }: RunResult): number =>
     history.filter(({ outcome }) => outcome === "ok").map(({ invoked, completed }) => completed - invoked),
   );
 
-test("a leader's block commits when the next two rounds are here, any other block a round later", () => {
+test("a leader's block commits after two more rounds, and any other block after three", () => {
   // A round takes 50 ms, and all blocks arrive 0.5 ms after it starts.
   for (const leaders of [1, 4]) {
     const run = runOf(build({ network: lan, leaders, ...FREE }), [0, 1, 2, 3], 3000);
@@ -41,7 +41,7 @@ test("a leader's block commits when the next two rounds are here, any other bloc
   }
 });
 
-test("nodes wait for a silent leader in each of its rounds, and not for a killed one", () => {
+test("nodes wait for an unresponsive leader in each of its rounds, but not for a killed one", () => {
   const withDead = (killed: boolean): RunResult => {
     const faults = [fault.crash({ node: 1, at: 0, killed })];
     return runOf(build({ network: lan, faults, leaders: 1, leaderTimeout: 1, ...FREE }), [0, 2, 3], 3000);
@@ -54,7 +54,7 @@ test("nodes wait for a silent leader in each of its rounds, and not for a killed
   assert.ok(meanLatency(killed) < 0.2, `${meanLatency(killed)} s`);
 });
 
-test("a node that was away for longer than rounds are kept gets a copy of the state, and serves", () => {
+test("a node that is down for longer than the retained rounds installs a snapshot and serves clients", () => {
   const faults = [fault.crash({ node: 3, at: 1, lasts: 5, killed: true })];
   const { history, messages } = runOf(build({ network: lan, faults }), [0, 1, 2, 3], 900);
   assert.ok(messages.sentByKind["state"] > 0);
@@ -62,7 +62,7 @@ test("a node that was away for longer than rounds are kept gets a copy of the st
   assert.ok(served.length > 40 && served.every(({ outcome }) => outcome === "ok"));
 });
 
-test("f liars of 3f + 1 never make nodes decide a slot differently, f + 1 do", () => {
+test("f Byzantine nodes out of 3f + 1 cannot cause conflicting slot decisions, but f + 1 can", () => {
   const { walks, schedules } = campaign(erased(mysticeti), {
     walks: cases(300),
     schedules: cases(20),
@@ -75,7 +75,7 @@ test("f liars of 3f + 1 never make nodes decide a slot differently, f + 1 do", (
   assert.equal(found.schedules.violation?.name, "slot");
 });
 
-test("more leaders than nodes are refused", () => {
+test("more leaders than nodes are rejected", () => {
   assert.throws(() => build({ network: lan, leaders: 5 }), {
     message: "mysticeti: leaders must be <= nodes (4), got 5",
   });

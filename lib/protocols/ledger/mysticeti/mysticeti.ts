@@ -257,12 +257,13 @@ const maxNextSlot = (nodes: readonly Replica[]): number =>
  */
 export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, MysticetiRules> = {
   name: "mysticeti",
-  title: "Mysticeti: consensus among nodes that may lie, by a graph of blocks without certificates",
+  title: "Mysticeti: Byzantine fault-tolerant consensus on an uncertified DAG",
   source: "Babel et al., Mysticeti, arXiv 2310.14821, 2023 (Mysticeti-C)",
-  promises: "with f of 3f + 1 nodes lying correct nodes decide each slot alike; operations are linearizable",
-  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+  promises:
+    "with at most f Byzantine nodes out of 3f + 1, correct nodes decide each slot the same way; operations are linearizable",
+  assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "the fast path, choosing leaders by their past, changes of the group, clients that compare answers, size of a copied state",
+    "the fast path; leader reputation; membership changes; clients that compare replies; the size of state snapshots",
   parameters,
   ...bftDefaults,
   walkLength: 1000,
@@ -327,18 +328,18 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   measures: {
     blockTime: observed({
       title: "time to commit a block",
-      meaning: "from the first proposal of a block with transactions until the first node has committed it",
+      meaning: "time from the first proposal of a nonempty block until the first node commits it",
     }),
     skippedLeaderShare: {
       dimension: "one",
       title: "skipped leaders",
-      meaning: "share of the leaders that committed nothing",
+      meaning: "fraction of leader slots that were skipped",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerBlock: {
       dimension: "one",
-      title: "signatures checked for a block",
-      meaning: "signatures that a node checks for each block that it commits",
+      title: "signatures verified per block",
+      meaning: "number of signatures that a node verifies per committed block",
       of: counted.per("checked", "blocks"),
     },
   },

@@ -13,21 +13,22 @@ export const parameters = {
     integer: true,
     min: 1,
     default: 2,
-    meaning: "leaders in each round: their blocks commit a round sooner, but all nodes wait for them",
+    meaning:
+      "number of leaders per round; a leader's block commits one round sooner, but all nodes wait for every leader",
     source: "asonnino/mysticeti, results/results-96dee8d",
   },
   leaderTimeout: {
     dimension: "time",
     min: 0,
     default: 0.2,
-    meaning: "longest wait for the leaders of a round that has blocks of a quorum",
+    meaning: "maximum wait for a round's leaders once the round has blocks from a quorum",
     source: SUI,
   },
   roundDelay: {
     dimension: "time",
     min: 0,
     default: 0.05,
-    meaning: "shortest time between two blocks of a node",
+    meaning: "minimum interval between a node's blocks",
     source: `${SUI}: min_round_delay`,
   },
   blockLimit: {
@@ -35,23 +36,24 @@ export const parameters = {
     integer: true,
     min: 1,
     default: 10_000,
-    meaning: "most transactions in a block",
+    meaning: "maximum number of transactions per block",
   },
   depth: {
     dimension: "one",
     integer: true,
     min: 4,
     default: 50,
-    meaning: "rounds before a committed leader that are still ordered; older ones are forgotten",
-    source: "own choice, as in narwhal",
+    meaning:
+      "garbage collection depth: number of rounds below a committed leader whose blocks can still be ordered",
+    source: "chosen for Protolab, to match narwhal",
   },
   resendDelay: {
     dimension: "time",
     min: 0,
     default: 0,
     meaning:
-      "time without a new round after which a node offers its last block again; 0 follows the longest round trip",
-    source: "own choice: 10 round trips, at least 2 roundDelay and 100 ms",
+      "time without a new round after which a node announces its latest block again; 0 derives it from the longest round trip and roundDelay",
+    source: "chosen for Protolab: 10 round trips, at least 2 × roundDelay and 100 ms",
   },
   ...signatureSettings,
 } as const satisfies ParameterTable;

@@ -17,7 +17,7 @@ const mutant = (id: string, name: string, source: string, patch: Partial<Narwhal
 let votes = 0;
 
 export const narwhalMutants: readonly Mutant[] = [
-  mutant("N1", "votes-twice", "Danezis et al. 2022, §3.1: one header of each author in a round", {
+  mutant("N1", "votes-twice", "Danezis et al. 2022, §3.1: one header per author and round", {
     mayVote: () => true,
   }),
   mutant("N2", "too-little-support", "Spiegelman et al. 2022, §5: f + 1 votes commit a leader", {
@@ -26,12 +26,17 @@ export const narwhalMutants: readonly Mutant[] = [
   mutant(
     "N3",
     "ignores-linked-leaders",
-    "Danezis et al. 2022, §5: leaders that the new one refers to come first",
+    "Danezis et al. 2022, §5: earlier leaders reachable from the committed leader are ordered first",
     {
       comesFirst: () => false,
     },
   ),
-  mutant("N4", "one-node-votes-twice", "Danezis et al. 2022, §3.1: a certificate has votes of 2f + 1 nodes", {
-    voterOf: () => votes++,
-  }),
+  mutant(
+    "N4",
+    "one-node-votes-twice",
+    "Danezis et al. 2022, §3.1: a certificate has votes from 2f + 1 distinct nodes",
+    {
+      voterOf: () => votes++,
+    },
+  ),
 ];

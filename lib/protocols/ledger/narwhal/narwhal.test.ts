@@ -22,7 +22,7 @@ const FAST = {
   certificateTime: 0,
 };
 
-test("bullshark orders a batch after the delays that its rounds need", () => {
+test("bullshark's ordering time matches the number of rounds that a batch needs", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(100) });
   const load = workload.poisson(100, { clients: everywhere(4) });
   const { own } = simulateRun(erased(narwhal), build({ network: lan, ...FAST, headerDelay: 5 }), load, {
@@ -39,7 +39,7 @@ test("bullshark orders a batch after the delays that its rounds need", () => {
   assert.equal(own["skippedLeaderShare"], 0);
 });
 
-test("a header costs a message to each other node, a vote of each, and a certificate to each", () => {
+test("a header costs three messages per other node: the header, a vote, and the certificate", () => {
   const lan = networks.lan({ nodes: 7, rtt: ms(1) });
   const load = workload.poisson(100, { clients: everywhere(7) });
   const { messages } = simulateRun(erased(narwhal), build({ network: lan }), load, {
@@ -56,7 +56,7 @@ test("a header costs a message to each other node, a vote of each, and a certifi
   assert.deepEqual([...new Set(Object.values(others))], [0]);
 });
 
-test("bullshark skips the turns of a dead node, and waits for it as long as headerDelay says", () => {
+test("bullshark waits headerDelay for a crashed leader and then skips it", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: 1, at: 0 })];
   const load = workload.poisson(200, { clients: ["node 0", "node 2", "node 3"], timeout: 60 });
@@ -74,7 +74,7 @@ test("bullshark skips the turns of a dead node, and waits for it as long as head
   assert.ok(Math.abs(mean / 0.5 - 1) < 0.05, `${mean} s`);
 });
 
-test("tusk's leaders take turns, so a dead node leads exactly one turn in four", () => {
+test("tusk rotates leaders, so a crashed node leads exactly one turn in four", () => {
   const faults = [fault.crash({ node: 1, at: 0 })];
   const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), faults, rule: "tusk" });
   const load = workload.deterministic(1, { clients: ["node 0"], timeout: 60 });
@@ -84,7 +84,7 @@ test("tusk's leaders take turns, so a dead node leads exactly one turn in four",
   }
 });
 
-test("a node that was away for longer than rounds are kept gets a copy of the state, and serves", () => {
+test("a node that is down for longer than the retained rounds installs a snapshot and serves clients", () => {
   const lan = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: 3, at: 1, lasts: 5 })];
   const system = build({ network: lan, faults, headerDelay: 0.02, batchDelay: 0.01 });
@@ -100,7 +100,7 @@ test("a node that was away for longer than rounds are kept gets a copy of the st
   assert.ok(served.length > 50 && served.every(({ outcome }) => outcome === "ok"));
 });
 
-test("f liars of 3f + 1 never make nodes order different headers, f + 1 do", () => {
+test("f Byzantine nodes out of 3f + 1 cannot cause conflicting orders, but f + 1 can", () => {
   for (const rule of ["tusk", "bullshark"]) {
     const { walks, schedules } = campaign(erased(narwhal), {
       walks: cases(300),

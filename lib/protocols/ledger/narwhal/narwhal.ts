@@ -81,11 +81,12 @@ const lastRound = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.ma
  */
 export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, NarwhalRules> = {
   name: "narwhal",
-  title: "Narwhal with Tusk or Bullshark: consensus among nodes that may lie, by a graph of certificates",
+  title: "Narwhal with Tusk or Bullshark: Byzantine fault-tolerant consensus on a certified DAG",
   source: "Danezis et al., Narwhal and Tusk, EuroSys 2022; Spiegelman et al., Bullshark, CCS 2022",
-  promises: "with f of 3f + 1 nodes lying correct nodes order the same headers; operations are linearizable",
-  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
-  leavesOut: "the common coin, changes of the group, clients that compare answers, size of a copied state",
+  promises:
+    "with at most f Byzantine nodes out of 3f + 1, correct nodes order the same headers; operations are linearizable",
+  assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
+  leavesOut: "the common coin; membership changes; clients that compare replies; the size of state snapshots",
   parameters,
   ...bftDefaults,
   walkLength: 1000,
@@ -155,22 +156,22 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
   measures: {
     orderTime: observed({
       title: "time to order a batch",
-      meaning: "from the first header that names it until the first node has committed it",
+      meaning: "time from the first header that includes a batch until the first node commits it",
     }),
     certificateTime: observed({
       title: "time to certify a header",
-      meaning: "from a header until its author has a quorum of votes",
+      meaning: "time from a header's proposal until its author has a quorum of votes",
     }),
     skippedLeaderShare: {
       dimension: "one",
       title: "skipped leaders",
-      meaning: "share of the leaders that committed nothing",
+      meaning: "fraction of leaders that were skipped",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerHeader: {
       dimension: "one",
-      title: "signatures checked for a header",
-      meaning: "signatures that a node checks for each header that it orders",
+      title: "signatures verified per header",
+      meaning: "number of signatures that a node verifies per ordered header",
       of: counted.per("checked", "headers"),
     },
   },

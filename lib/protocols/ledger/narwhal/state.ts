@@ -15,28 +15,29 @@ export const parameters = {
     choices: ["tusk", "bullshark"],
     default: "bullshark",
     meaning:
-      "when a leader commits: tusk after three more rounds; bullshark waits for the leader, and commits a round later",
+      "commit rule: tusk commits a leader three rounds later; bullshark waits for the leader and commits it one round later",
     source: "Danezis et al., EuroSys 2022, §5; Spiegelman et al., CCS 2022, §5",
   },
   batchSize: {
     dimension: "size",
     above: 0,
     default: 500_000,
-    meaning: "size at which a node spreads the transactions that it has gathered",
+    meaning: "batch size at which a node broadcasts its pending transactions",
     source: MEASURED,
   },
   batchDelay: {
     dimension: "time",
     min: 0,
     default: 0.2,
-    meaning: "longest time for which a node gathers transactions",
+    meaning: "maximum time that a node waits to fill a batch",
     source: MEASURED,
   },
   headerSize: {
     dimension: "size",
     min: 0,
     default: 1000,
-    meaning: "bytes of digests, 32 for each batch, with which a node proposes a header before headerDelay",
+    meaning:
+      "total size of batch digests (32 bytes each) at which a node proposes a header without waiting for headerDelay",
     source: MEASURED,
   },
   headerDelay: {
@@ -44,22 +45,23 @@ export const parameters = {
     above: 0,
     default: 0.2,
     meaning:
-      "longest time between two headers of a node, as far as certificates allow; so long bullshark waits for a leader",
-    source: `${MEASURED}; those of Bullshark had 5 s`,
+      "maximum interval between a node's headers, provided that it has a quorum of certificates; also Bullshark's leader timeout",
+    source: `${MEASURED}; the Bullshark runs used 5 s`,
   },
   proposesAgain: {
     kind: "boolean",
     default: true,
     meaning:
-      "whether batches go into another header if no later one refers to theirs; else their transactions are lost",
-    source: "facebookresearch/narwhal loses them, its successor in Sui does not",
+      "whether a node proposes its batches again if their header is never ordered; if not, those transactions are lost",
+    source: "facebookresearch/narwhal drops them, but its successor in Sui does not",
   },
   depth: {
     dimension: "one",
     integer: true,
     min: 4,
     default: 50,
-    meaning: "rounds before a committed leader that are still ordered; older ones are forgotten",
+    meaning:
+      "garbage collection depth: number of rounds below a committed leader whose headers can still be ordered",
     source: "facebookresearch/narwhal, gc_depth",
   },
   resendDelay: {
@@ -67,14 +69,14 @@ export const parameters = {
     min: 0,
     default: 0,
     meaning:
-      "time without a new round after which a node sends its latest certificates again; 0 follows the longest round trip",
-    source: "own choice: 10 round trips, at least 2 headerDelay",
+      "time without a new round after which a node resends its latest certificates; 0 derives it from the longest round trip and headerDelay",
+    source: "chosen for Protolab: 10 round trips, at least 2 × headerDelay",
   },
   noDelay: {
     kind: "boolean",
     default: false,
     meaning:
-      "whether headers, votes and certificates leave at once (TCP_NODELAY); else small ones wait until the last one to the same node is acknowledged",
+      "whether headers, votes, and certificates are sent with TCP_NODELAY; if not, Nagle's algorithm holds a small message until the previous one to that node is acknowledged",
     source: "facebookresearch/narwhal, network/src/reliable_sender.rs, sets no option",
   },
   ...signatureSettings,
@@ -82,7 +84,7 @@ export const parameters = {
     dimension: "time",
     min: 0,
     default: 19.4e-6,
-    meaning: "processor time for each signature of a certificate, which are checked together",
+    meaning: "CPU time per signature to batch-verify a certificate",
     source: "ed25519-dalek 0.8, README: 620.7 us for 32 signatures",
   },
 } as const satisfies ParameterTable;

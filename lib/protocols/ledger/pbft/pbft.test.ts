@@ -25,14 +25,14 @@ test("a batch costs 2n² − 2n messages among n nodes, and three delays", () =>
   }
 });
 
-test("signatures take the nodes' time", () => {
+test("signing time adds to the commit latency", () => {
   const system = build({ network: networks.lan({ nodes: 4, rtt: ms(1) }), signTime: ms(10), verifyTime: 0 });
   // Three signatures are on the critical path: the pre-prepare, the prepare, and the commit.
   const { own } = run(system, 1, { seed: 1, warmUp: 0, operations: 50 });
   assert.ok(Math.abs(own["batchTime"] / ms(31.5) - 1) < 1e-6, `${own["batchTime"]} s`);
 });
 
-test("a dead primary costs three time-outs once", () => {
+test("a crashed primary causes one outage of three timeouts", () => {
   const network = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: "leader", at: 1 })];
   const system = build({ network, viewTimeout: 0.2, faults });
@@ -50,7 +50,7 @@ test("a dead primary costs three time-outs once", () => {
   assert.ok(longest > 0.59 && longest < 0.62, `${longest} s`);
 });
 
-test("f liars of 3f + 1 never make nodes execute different batches, f + 1 do", () => {
+test("f Byzantine nodes out of 3f + 1 cannot cause conflicting batches, but f + 1 can", () => {
   const runs = { walks: cases(500), schedules: cases(20), nodes: 4 };
   const { walks, schedules } = campaign(erased(pbft), runs);
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);

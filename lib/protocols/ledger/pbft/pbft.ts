@@ -101,13 +101,13 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
  */
 export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules> = {
   name: "pbft",
-  title: "PBFT: consensus among nodes that may lie, with a primary that stays",
+  title: "PBFT: Byzantine fault-tolerant consensus with a stable primary",
   source: "Castro and Liskov, Practical Byzantine Fault Tolerance, OSDI 1999",
   promises:
-    "with f of 3f + 1 nodes lying correct nodes execute the same batches; operations are linearizable",
-  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
+    "with at most f Byzantine nodes out of 3f + 1, correct nodes execute the same batches; operations are linearizable",
+  assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "reads in one round trip, answers before the commit, clients that compare answers, size of a copied state",
+    "the read-only optimization; tentative execution; clients that compare replies; the size of state snapshots",
   parameters,
   ...bftDefaults,
   rules: pbftRules,
@@ -205,23 +205,23 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
     },
   },
   describe: ({ view, isChanging, last, next }) =>
-    `${isChanging ? "gave up the views before" : "in"} view ${view}, ${slotOf(last)} batches executed, next ${next}`,
+    `${isChanging ? "changing to" : "in"} view ${view}, ${slotOf(last)} batches executed, next ${next}`,
   counts: ({ counts }) => ({ ...counts }),
   measures: {
     batchTime: observed({
       title: "time to commit a batch",
-      meaning: "from its pre-prepare until the first node has executed it",
+      meaning: "time from a batch's pre-prepare until the first node executes it",
     }),
     viewChangesPerBatch: {
       dimension: "one",
-      title: "view changes for a batch",
-      meaning: "times that a node enters another view, for each batch that it executes",
+      title: "view changes per batch",
+      meaning: "number of view changes that a node completes per executed batch",
       of: counted.per("views", "batches"),
     },
     signaturesPerBatch: {
       dimension: "one",
-      title: "signatures checked for a batch",
-      meaning: "signatures that a node checks for each batch that it executes",
+      title: "signatures verified per batch",
+      meaning: "number of signatures that a node verifies per executed batch",
       of: counted.per("checked", "batches"),
     },
   },

@@ -7,7 +7,7 @@ import { proofOfStake } from "./proof-of-stake.ts";
 
 const counts = { walks: cases(200_000), schedules: cases(2000) };
 
-test("no two final blocks conflict", () =>
+test("finalized blocks never conflict", () =>
   assertSafe(erased(proofOfStake), { ...counts, nodes: 4, settings: WALK_SETTINGS }));
 
 for (const mutant of proofOfStakeMutants)

@@ -23,7 +23,7 @@ test("a block is final after 64 to 95 slots, on average 79.5", () => {
   assert.ok(Math.abs(result.own.finalityTime / (79.5 * 12) - 1) < 0.01, `${result.own.finalityTime}`);
 });
 
-test("without two thirds of the votes the chain grows, and nothing becomes final", () => {
+test("with fewer than two thirds of the votes, the chain grows but nothing is finalized", () => {
   assert.equal(finalEpoch(run(10, { offline: 0.3 })), 8);
   const stopped = run(10, { offline: 0.4 });
   assert.equal(finalEpoch(stopped), 0);
@@ -36,7 +36,7 @@ test("finality stops only if more than a third of the validators are offline", (
   assert.equal(finalEpoch(run(6, { network, offline: 11 / 30 })), 0);
 });
 
-test("a divided network finalises nothing, and goes on when it is whole again", () => {
+test("an even partition halts finality until it heals", () => {
   const half = Array.from({ length: 16 }, (_, node) => node);
   const groups = [half, half.map((node) => node + 16)];
   const faults = [fault.partition({ groups, at: 4.5 * EPOCH, lasts: 4 * EPOCH })];

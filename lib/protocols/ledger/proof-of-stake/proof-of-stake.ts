@@ -35,17 +35,17 @@ export const proofOfStake: Protocol<
   typeof stakeRules
 > = {
   name: "proof-of-stake",
-  title: "Chain by proof of stake",
+  title: "Proof-of-stake blockchain",
   source: "Buterin and Griffith 2017; Buterin et al. 2020",
-  promises: "no two final blocks conflict while fewer than a third of the validators lie",
-  assumes: "clocks agree to a fraction of a slot; all validators have the same stake",
-  leavesOut: "relays and committees, rewards and slashing, crashes",
+  promises: "finalized blocks never conflict while fewer than one third of the validators are Byzantine",
+  assumes: "clocks agree to within a fraction of a slot; all validators have the same stake",
+  leavesOut: "gossip and committees; rewards and slashing; crashes",
   parameters: stakeParameters,
   defaults: { nodes: 64, rtt: "0.2 s", clients: "none", horizon: "12 h" },
   rules: stakeRules,
   entry: "any",
   answers: "none",
-  latencyTitle: "time to final",
+  latencyTitle: "time to finality",
   boot(context) {
     context.setTimer("slot", context.settings.slotTime);
     return new StakeNode();
@@ -88,7 +88,7 @@ export const proofOfStake: Protocol<
   measures: {
     finalityTime: observed({
       title: "time until a block is final",
-      meaning: "from the proposal of a block until its proposer knows that it is final",
+      meaning: "time from a block's proposal until its proposer sees it finalized",
     }),
   },
 };

@@ -9,11 +9,11 @@ export const stakeParameters = {
     dimension: "time",
     above: 0,
     default: 12,
-    meaning: "time of a slot, in which one validator may propose a block",
+    meaning: "slot duration; one validator may propose a block in each slot",
     source: ETHEREUM,
   },
   slotsPerEpoch: {
-    ...countSetting("slots of an epoch, in which every validator votes once", 32, 1),
+    ...countSetting("number of slots per epoch; each validator votes once per epoch", 32, 1),
     source: ETHEREUM,
   },
   offline: {
@@ -21,7 +21,7 @@ export const stakeParameters = {
     min: 0,
     max: 1,
     default: 0,
-    meaning: "share of the validators that neither propose nor vote: the last nodes",
+    meaning: "fraction of validators that neither propose nor vote; these are the highest-numbered nodes",
   },
   blockBytes: { dimension: "size", min: 0, default: 100_000, meaning: "size of a block" },
   voteBytes: { dimension: "size", min: 0, default: 200, meaning: "size of a vote" },

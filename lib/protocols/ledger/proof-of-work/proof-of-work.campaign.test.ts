@@ -8,7 +8,7 @@ import { proofOfWork } from "./proof-of-work.ts";
 const counts = { walks: cases(200_000), schedules: cases(2000) };
 
 for (const rule of ["longest", "heaviest"])
-  test(`by the ${rule} rule, nodes follow the chain with most work, and payments become final`, () =>
+  test(`under the ${rule} rule, nodes follow the chain with the most work, and payments become final`, () =>
     assertSafe(erased(proofOfWork), { ...counts, nodes: 4, settings: { ...WALK_SETTINGS, rule } }));
 
 for (const mutant of proofOfWorkMutants)

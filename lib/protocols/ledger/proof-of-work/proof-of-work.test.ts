@@ -31,7 +31,7 @@ const near = (actual: number, expected: number, distance: number): void =>
 const within = (actual: number, expected: number, tolerance: number): void =>
   assert.ok(Math.abs(actual / expected - 1) < tolerance, `got ${actual}, expected ${expected}`);
 
-test("a block is announced, requested, sent and checked; a short one is sent at once", () => {
+test("a block is announced, requested, sent, and validated, unless it is pushed directly", () => {
   const network = networks.lan({ nodes: 2, rtt: 0.2, egress: 1e6 });
   const given = { network, blockBytes: 125_000, miners: [1, 1] };
   const asked = run(50, { ...given, betweenMiners: "links", checkTime: 0.5 }).own.propagationTime;
@@ -42,7 +42,7 @@ test("a block is announced, requested, sent and checked; a short one is sent at 
   within(unasked, 0.1 + (8 * (80 + 125_000)) / 1e6, 1e-9);
 });
 
-test("every node announces a block to its connections, and gets it once", () => {
+test("every node announces a block to its peers and downloads it once", () => {
   const { messages, own } = run(200, { betweenMiners: "nothing" });
   const { announce, request, block } = messages.sentByKind;
   assert.equal(own.staleBlockShare, 0);
@@ -51,7 +51,7 @@ test("every node announces a block to its connections, and gets it once", () => 
   assert.equal(announce, (block / 9) * (9 + 9 * 8));
 });
 
-test("forks and growth are those of the formula, within 10 %", () => {
+test("the stale block rate and chain growth match the model within 10%", () => {
   const network = networks.lan({ nodes: 20, rtt: 2 });
   const given = { network, miners: new Array<number>(20).fill(1), betweenMiners: "short-blocks" } as const;
   const { own } = run(cases(20_000), { ...given, interval: 4 });
@@ -64,7 +64,7 @@ test("forks and growth are those of the formula, within 10 %", () => {
 /** Three honest miners, with a network round trip 30,000 times shorter than the block interval. */
 const attacked = { network: networks.lan({ nodes: 4, rtt: 0.002 }), interval: 60 } as const;
 
-test("selfish miners earn what the formula says, within two points", () => {
+test("selfish mining revenue matches the model within 2 percentage points", () => {
   for (const followers of [0, 0.5]) {
     const { own } = run(cases(200_000), { ...attacked, attackerShare: 0.4, tieSwitch: followers });
     const { attackerRevenue } = models.selfishMining({ attackerShare: 0.4, followers });
@@ -72,7 +72,7 @@ test("selfish miners earn what the formula says, within two points", () => {
   }
 });
 
-test("double spends succeed as often as the formula says, within 3 points", () => {
+test("the double-spend success rate matches the model within 3 percentage points", () => {
   const given = { attackerShare: 0.3, attack: "double-spend", confirmations: 2 } as const;
   const network = networks.lan({ nodes: 2, rtt: 0.002 });
   const { own } = run(cases(600_000), { ...attacked, ...given, network });
@@ -83,7 +83,7 @@ test("double spends succeed as often as the formula says, within 3 points", () =
   );
 });
 
-test("a payment waits for its confirmations, and none is undone where blocks travel fast", () => {
+test("a payment waits for its confirmations, and none is reversed on a fast network", () => {
   const system = build({ network: networks.lan({ nodes: 5, rtt: 0.002 }), interval: 10, confirmations: 3 });
   const load = workload.poisson(0.1, { clients: "node 0", timeout: 1e6 });
   const options = { seed: 1, operations: 4000, history: "keep" } as const;
@@ -96,7 +96,7 @@ test("a payment waits for its confirmations, and none is undone where blocks tra
   assert.equal(own.reversedShare, 0);
 });
 
-test("the heaviest subtree can end in a shorter chain than the longest", () => {
+test("GHOST can choose a shorter chain than the longest one", () => {
   const tree = new BlockTree();
   let id = 0;
   const add = (parent: Block): Block => {
@@ -112,7 +112,7 @@ test("the heaviest subtree can end in a shorter chain than the longest", () => {
   assert.equal(tree.heaviestTip(GENESIS), first);
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void => assert.throws(() => run(1, given), { message });
   refused(
     { miners: new Array<number>(11).fill(1) },

@@ -76,17 +76,17 @@ export const proofOfWork: Protocol<
   typeof chainRules
 > = {
   name: "proof-of-work",
-  title: "Chain by proof of work",
+  title: "Proof-of-work blockchain",
   source: "Nakamoto 2008; Sompolinsky and Zohar 2015; Gervais et al. 2016",
-  promises: "nodes that hear from each other agree on all blocks except the last ones",
-  assumes: "honest miners have most of the hash power; payments are in the next block",
-  leavesOut: "adjustment of difficulty, fees and full blocks, crashes",
+  promises: "connected nodes agree on all but the most recent blocks",
+  assumes: "honest miners have a majority of the hash power; a payment is included in the next block",
+  leavesOut: "difficulty adjustment; fees and full blocks; crashes",
   parameters: chainParameters,
   defaults: { nodes: 50, rtt: "0.2 s", bandwidth: "50 Mbit/s", clients: "none", horizon: "7 d" },
   rules: chainRules,
   entry: "any",
   answers: "none",
-  latencyTitle: "time to final",
+  latencyTitle: "time to finality",
   derive: normalizeUnused,
   check(settings: ChainSettings, nodes: number) {
     const least = Math.max(minersOf(settings, nodes), firstMiner(settings) + 1);
@@ -169,13 +169,13 @@ export const proofOfWork: Protocol<
     staleBlockShare: {
       dimension: "one",
       title: "stale blocks",
-      meaning: "share of the blocks found that are not in the chain of their miner",
+      meaning: "fraction of mined blocks that are not in their miner's best chain",
       of: partOf("stale", "found"),
     },
     blockRate: {
       dimension: "rate",
-      title: "growth of the chain",
-      meaning: "blocks per second that stay in the chain",
+      title: "chain growth rate",
+      meaning: "blocks added to the main chain per second",
       of: tallied(
         (counts, seconds) => sum(counts, "inChain") / seconds,
         (counts) => sum(counts, "inChain"),
@@ -184,34 +184,36 @@ export const proofOfWork: Protocol<
       ),
     },
     propagationTime: observed({
-      title: "time until a node has a new block",
-      meaning: "from the publication of a block until another node has it, of all nodes that get it",
+      title: "block propagation time",
+      meaning:
+        "time from a block's publication until another node has validated it, over all nodes that receive it",
     }),
     confirmationTime: observed({
       title: "time until a payment is final",
-      meaning: "from a payment to the last of its confirmations, as a miner sees it",
+      meaning: "time from a payment until its last required confirmation, as seen by a miner",
     }),
     reorganisationDepth: observed({
       dimension: "one",
-      title: "depth of reorganisations",
-      meaning: "blocks that a node drops when it changes to another chain",
+      title: "reorg depth",
+      meaning: "number of blocks that a node discards when it switches to another chain",
     }),
     reversedShare: {
       dimension: "one",
-      title: "final blocks undone",
-      meaning: "share of the blocks that were final at a node and left its chain later",
+      title: "final blocks reversed",
+      meaning: "fraction of the blocks that a node treated as final but later lost in a reorg",
       of: partOf("reversed", "final"),
     },
     attackerRevenue: {
       dimension: "one",
       title: "attacker's share of the chain",
-      meaning: "share of the blocks in the chain that the attacker found, and so of all rewards",
+      meaning:
+        "fraction of main-chain blocks mined by the attacker, which equals its fraction of the rewards",
       of: partOf("byAttacker", "raced"),
     },
     doubleSpendShare: {
       dimension: "one",
       title: "double spends that succeed",
-      meaning: "share of the attacker's final payments that it undid",
+      meaning: "fraction of the attacker's double-spend attempts that reversed a final payment",
       of: partOf("successes", "attempts"),
     },
   },

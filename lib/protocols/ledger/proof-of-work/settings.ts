@@ -9,7 +9,7 @@ export const chainParameters = {
     dimension: "time",
     above: 0,
     default: 600,
-    meaning: "mean time between two blocks that any miner finds",
+    meaning: "mean block interval across all miners",
     source: BITCOIN,
   },
   blockBytes: {
@@ -23,7 +23,7 @@ export const chainParameters = {
     dimension: "time",
     min: 0,
     default: 0.2,
-    meaning: "time that a node needs to check a block, before it mines after it and relays it",
+    meaning: "time to validate a block before mining on it or relaying it",
     source: "Gervais et al., CCS 2016: 0.174 s for 458 kB (bitcoin-node.cc)",
   },
   rule: {
@@ -31,27 +31,32 @@ export const chainParameters = {
     choices: ["longest", "heaviest"],
     default: "longest",
     meaning:
-      "longest: the chain with most blocks is valid; heaviest: at each fork the subtree with most blocks (GHOST)",
+      "fork choice rule: the chain with the most blocks (longest), or the subtree with the most blocks at each fork, as in GHOST (heaviest)",
     source: "Sompolinsky and Zohar, Financial Cryptography 2015",
   },
   miners: {
     kind: "list",
     of: { dimension: "one", above: 0, meaning: "hash power" },
     default: [],
-    meaning: "hash power of the first nodes, in any unit; empty: all nodes mine and are equal",
+    meaning:
+      "relative hash power of each honest miner, assigned to the first nodes; if empty, all nodes mine with equal power",
   },
-  links: { ...countSetting("connections that a node opens to others", 8, 1), source: "Bitcoin Core" },
-  minerLinks: countSetting("the same of a miner; 0: as every node", 0),
+  links: { ...countSetting("number of outbound connections per node", 8, 1), source: "Bitcoin Core" },
+  minerLinks: countSetting("number of outbound connections per miner; 0 means the same as links", 0),
   betweenMiners: {
     kind: "choice",
     choices: ["nothing", "links", "short-blocks", "unasked"],
     default: "short-blocks",
     meaning:
-      "nothing: miners are connected like other nodes; links: each to all others; short-blocks: the finder also sends them its block at once, with numbers instead of transactions; unasked: it sends the whole block to all its connections at once",
+      "block propagation between miners: no special links (nothing), a full mesh of the listed miners (links), the mesh plus pushing compact blocks to miners (short-blocks), or the mesh plus pushing full blocks to all peers (unasked)",
     source: "Gervais et al., CCS 2016",
   },
   confirmations: {
-    ...countSetting("blocks after which a payment is final, its own included", 6, 1),
+    ...countSetting(
+      "number of confirmations that make a payment final, including the block that contains it",
+      6,
+      1,
+    ),
     source: "Nakamoto 2008, section 11",
   },
   attack: {
@@ -59,7 +64,7 @@ export const chainParameters = {
     choices: ["selfish", "double-spend"],
     default: "selfish",
     meaning:
-      "what node 0 does if it has an attacker's share: withhold blocks to earn more than its share, or undo final payments",
+      "attack that node 0 runs if attackerShare > 0: withholding blocks to earn extra rewards (selfish), or reversing final payments (double-spend)",
     source: "Eyal and Sirer, Financial Cryptography 2014; Rosenfeld 2014",
   },
   attackerShare: {
@@ -67,17 +72,22 @@ export const chainParameters = {
     min: 0,
     below: 1,
     default: 0,
-    meaning: "share of all hash power that node 0 attacks with; 0: no attack",
+    meaning: "fraction of the total hash power held by the attacker, node 0; 0 means no attack",
   },
   tieSwitch: {
     dimension: "one",
     min: 0,
     max: 1,
     default: 0,
-    meaning: "chance that a node changes to another chain with as many blocks; 0: the first one stays",
-    source: "Eyal and Sirer 2014, who propose one half",
+    meaning:
+      "probability that a node switches to a competing chain with equal work; 0 keeps the first one seen",
+    source: "Eyal and Sirer 2014, who propose 0.5",
   },
-  giveUp: countSetting("blocks by which a double spender may fall behind before it starts over", 20, 1),
+  giveUp: countSetting(
+    "number of blocks behind the public chain at which a double spender abandons its attempt",
+    20,
+    1,
+  ),
 } as const;
 
 export type ChainSettings = ValuesOf<typeof chainParameters>;

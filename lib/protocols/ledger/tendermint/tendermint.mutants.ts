@@ -19,10 +19,10 @@ let votes = 0;
 
 export const tendermintMutants: readonly Mutant[] = [
   mutant("T1", "forgets-its-lock", `${PAPER}, lines 23 and 29`, { mayPrevote: () => true }),
-  mutant("T2", "one-node-votes-twice", `${PAPER}, line 49: 2f + 1 messages of different processes`, {
+  mutant("T2", "one-node-votes-twice", `${PAPER}, line 49: 2f + 1 messages from distinct processes`, {
     voterOf: () => votes++,
   }),
-  mutant("T3", "signs-again-after-a-restart", "CometBFT, privval/file.go: the state of the last signature", {
+  mutant("T3", "signs-again-after-a-restart", "CometBFT, privval/file.go: the last signed state", {
     remembers: false,
   }),
 ];

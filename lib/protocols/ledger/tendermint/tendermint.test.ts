@@ -14,7 +14,7 @@ import { tendermint } from "./tendermint.ts";
 const lan = networks.lan({ nodes: 4, rtt: ms(1) });
 const load = workload.poisson(20, { clients: ["node 0"], timeout: 60 });
 
-test("a block takes three delays, and a transaction waits for the next one", () => {
+test("a block takes three message delays, and a transaction waits for the next block", () => {
   const system = build({ network: lan, signTime: 0, verifyTime: 0 });
   const run = simulateRun(erased(tendermint), system, load, {
     seed: 1,
@@ -29,7 +29,7 @@ test("a block takes three delays, and a transaction waits for the next one", () 
   assert.ok(Math.abs(mean / 0.502 - 1) < 0.04, `${mean} s`);
 });
 
-test("checking transactions makes blocks rarer as the load rises", () => {
+test("transaction validation lengthens the block interval under load", () => {
   const system = build({ network: lan, signTime: 0, verifyTime: 0, checkTime: ms(20) });
   const { own } = simulateRun(erased(tendermint), system, load, { seed: 1, warmUp: 100, operations: 4000 });
   // The proposer sends its block before validating it. Validation takes 40% of the time, and commitWait the
@@ -37,7 +37,7 @@ test("checking transactions makes blocks rarer as the load rises", () => {
   assert.ok(Math.abs(own["blockInterval"] * 0.6 - 1) < 0.03, `${own["blockInterval"]} s`);
 });
 
-test("a dead validator costs its turn a time-out", () => {
+test("a crashed validator costs one timeout whenever it is the proposer", () => {
   const faults = [fault.crash({ node: 1, at: 0 })];
   const run = simulateRun(erased(tendermint), build({ network: lan, faults }), load, {
     seed: 1,
@@ -51,7 +51,7 @@ test("a dead validator costs its turn a time-out", () => {
   assert.ok(longest > 3.9 && longest < 5.1, `${longest} s`);
 });
 
-test("f liars of 3f + 1 never make nodes decide different blocks, f + 1 do", () => {
+test("f Byzantine nodes out of 3f + 1 cannot cause conflicting decisions, but f + 1 can", () => {
   const { walks, schedules } = campaign(erased(tendermint), {
     walks: cases(500),
     schedules: cases(20),

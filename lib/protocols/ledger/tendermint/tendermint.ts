@@ -310,12 +310,12 @@ const maxHeight = (nodes: readonly Replica[]): number => Math.max(0, ...nodes.ma
  */
 export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, TendermintRules> = {
   name: "tendermint",
-  title: "Tendermint: consensus among nodes that may lie, a block at a time",
+  title: "Tendermint: Byzantine fault-tolerant consensus, one block at a time",
   source: "Buchman, Kwon, Milosevic, The latest gossip on BFT consensus, arXiv 1807.04938, Algorithm 1",
-  promises: "with f of 3f + 1 nodes lying correct nodes decide the same blocks; operations are linearizable",
-  assumes: "signatures cannot be forged; messages lost, repeated, reordered",
-  leavesOut:
-    "gossip over several hops, changes of the group, punishment, empty blocks, size of a copied state",
+  promises:
+    "with at most f Byzantine nodes out of 3f + 1, correct nodes decide the same blocks; operations are linearizable",
+  assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
+  leavesOut: "multi-hop gossip; membership changes; slashing; empty blocks; the size of state snapshots",
   parameters,
   ...bftDefaults,
   rules: tendermintRules,
@@ -395,22 +395,22 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   measures: {
     blockTime: observed({
       title: "time to commit a block",
-      meaning: "from the first proposal of a block with transactions until the first node has committed it",
+      meaning: "time from the first proposal of a nonempty block until the first node commits it",
     }),
     blockInterval: observed({
-      title: "time between two blocks",
-      meaning: "at a node, from one decision to the next",
+      title: "block interval",
+      meaning: "time between consecutive decisions at a node",
     }),
     lostRoundShare: {
       dimension: "one",
-      title: "lost rounds",
-      meaning: "share of the rounds that were not the first of their height",
+      title: "failed rounds",
+      meaning: "fraction of rounds that were retries after an earlier round at the same height failed",
       of: counted.part("lost", "rounds"),
     },
     signaturesPerBlock: {
       dimension: "one",
-      title: "signatures checked for a block",
-      meaning: "signatures that a node checks for each block that it commits",
+      title: "signatures verified per block",
+      meaning: "number of signatures that a node verifies per committed block",
       of: counted.per("checked", "blocks"),
     },
   },

@@ -10,7 +10,7 @@ import { lockServiceMutants } from "./lock-service.mutants.ts";
 
 const protocol = protocolNamed("lock-service");
 
-test("lock-service: walks and fault schedules without a violation, everybody served again after each", () => {
+test("lock-service: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(protocol, { walks: 0, schedules: 500 });
   assertSafe(protocol, { walks: 30_000, schedules: 100, settings: { lease: 4 } });
   assertSafe(protocol, { walks: 2000, schedules: 60, nodes: 5, settings: { wakes: "all" } });
@@ -18,7 +18,7 @@ test("lock-service: walks and fault schedules without a violation, everybody ser
     assertSafe(protocol, { walks: 2000, schedules: 60, nodes: 5, settings: { log } });
 });
 
-test("without fencing who stands still writes after a later holder", () => {
+test("without fencing, a paused client writes after a later holder", () => {
   const { walks } = campaignOf(protocol, {
     walks: 10_000,
     schedules: 0,

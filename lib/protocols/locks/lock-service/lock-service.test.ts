@@ -30,7 +30,7 @@ function run(given: Given, nodes = 6, options: Partial<SimulateOptions> = {}): R
 const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) < 1e-9, `${value} is not ${expected}`);
 
-test("a visit by hand: to the servers and back, their log, the work, and to the resource and back", () => {
+test("a visit takes a server round trip, a log append, the work, and a resource round trip", () => {
   for (const [replicas, ways] of [
     [1, 4],
     [3, 6],
@@ -40,7 +40,7 @@ test("a visit by hand: to the servers and back, their log, the work, and to the 
         near(completed - invoked, ways * ONE_WAY + HOLD + DELAY);
 });
 
-test("a visit longer than its lease renews it, and is alone all the while", () => {
+test("a visit that outlasts its lease renews it and keeps the lock", () => {
   const { history, own } = run({ hold: 5, lease: 0.5 }, 6, { operations: 5 });
   // Visits run one at a time, and later ones queue.
   const ended = history.filter(({ outcome }) => outcome === "ok").map(({ completed }) => completed);
@@ -65,7 +65,7 @@ function stoodStill(fencing: "on" | "off" | "count", others: readonly FaultSpec[
   });
 }
 
-test("a holder that stands still writes after the next one: refused by its token, or a violation", () => {
+test("a paused holder's late write is rejected with fencing, and is a violation without it", () => {
   const fenced = stoodStill("on");
   assert.deepEqual(
     fenced.history.map(({ outcome }) => outcome),
@@ -76,13 +76,13 @@ test("a holder that stands still writes after the next one: refused by its token
   assert.throws(() => stoodStill("off"), /lock-service: invariant exclusion must hold/);
 });
 
-test("a write that is asked for again, as its answer was lost, is counted once", () => {
+test("a write that is retried after a lost reply is counted once", () => {
   const unanswered = [fault.loss({ links: [[5, 4]], probability: 1, at: 3, lasts: 2 })];
   assert.equal(stoodStill("on", unanswered).own.refusedWrites, 1);
   assert.equal(stoodStill("count", unanswered).own.lateWrites, 1);
 });
 
-test("messages of a visit: seven however many wait, and three more for each of them where all are woken", () => {
+test("a visit takes seven messages, or six plus three per waiter when all waiters are woken", () => {
   for (const clients of [2, 5, 20])
     for (const wakes of ["next", "all"] as const) {
       const network = networks.lan({ nodes: clients + 2, oneWay: ONE_WAY });
@@ -101,23 +101,26 @@ test("messages of a visit: seven however many wait, and three more for each of t
     }
 });
 
-test("a holder waits for a resource that is down, and the visits after it are as before", () => {
+test("a holder waits for a crashed resource, and later visits succeed", () => {
   const faults = [fault.crash({ node: 5, at: 0.03, lasts: 8 })];
   const { history, own } = run({ lease: 0.05, hold: ms(10), faults }, 6, { operations: 14 });
   assert.deepEqual(new Set(history.map(({ outcome }) => outcome)), new Set(["ok"]));
   assert.equal(own.abandonedVisits, 0);
 });
 
-test("who can never trust his lease, so short is it, gives up", () => {
+test("a client abandons its visit if the lease is too short ever to be valid", () => {
   const { history, own } = run({ lease: ms(3), drift: 0.3, hold: 0, replicas: 1 }, 6, { operations: 5 });
   assert.deepEqual(new Set(history.map(({ outcome }) => outcome)), new Set(["failed"]));
   assert.equal(own.abandonedVisits, 5);
 });
 
-test("what cannot be is refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void =>
     assert.throws(() => run(given), { name: "DomainError", message });
-  refused({ replicas: 6 }, "lock-service: replicas must be < nodes 6, the last being the resource, got 6");
+  refused(
+    { replicas: 6 },
+    "lock-service: replicas must be < nodes 6 because the last node is the resource, got 6",
+  );
   refused({ hold: 100, lease: 1 }, "lock-service: hold must be <= 42 leases of 1 s, got 100 s");
   refused({ lease: 0 }, "lock-service: lease must be > 0 s, got 0");
 });

@@ -95,11 +95,11 @@ function use(node: LockNode, { id, key, owner, token }: MessageOf<"use">, from: 
 
 const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
   name: "lock-service",
-  title: "Locks with leases, and the resource that they protect",
+  title: "Lock service with leases and fencing tokens",
   source: "Gray & Cheriton, SOSP 1989; Burrows, OSDI 2006; Hunt et al., ATC 2010; Kleppmann 2016",
-  promises: "with fencing, no write of a holder after one of a later holder",
+  promises: "with fencing, the resource never accepts a holder's write after a later holder's write",
   assumes: "messages are never forged; persisted records are durable",
-  leavesOut: "sessions of several locks; watches; renewals that are no entries of the log",
+  leavesOut: "sessions with several locks; watches; lease renewals that bypass the log",
   parameters,
   defaults: { rate: "50 1/s" },
   rules: lockRules,

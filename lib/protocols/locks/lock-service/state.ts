@@ -16,10 +16,10 @@ export const parameters = {
     choices: ["on", "off", "count"],
     default: "on",
     meaning:
-      "whether the resource refuses a write whose token is older than one that it has seen; off: it accepts all writes, and a late one violates mutual exclusion, which ends the run; count: late writes are only counted",
+      "how the resource handles a write with a stale fencing token: rejects it (on), accepts it and fails the run with a mutual exclusion violation (off), or accepts and counts it (count)",
   },
   replicas: countSetting(
-    "nodes that keep the locks, the first ones; 0 is three, or one of fewer than four nodes",
+    "number of lock servers, starting at node 0; 0 means 3, or 1 if there are fewer than 4 nodes",
     0,
   ),
   log: { ...logSetting, meaning: "protocol that replicates the locks" },
@@ -29,10 +29,10 @@ export const parameters = {
     default: 2,
     tex: "L",
     meaning:
-      "time after its last renewal until a lock is taken from its holder: Chubby's 12 s, a session timeout of ZooKeeper's, a TTL of etcd's",
+      "lease duration: time after its last renewal at which a lock expires, like Chubby's 12 s lease, a ZooKeeper session timeout, or an etcd TTL",
   },
   lockDelay: timeSetting(
-    "time that a lock which was taken from its holder is kept from all others: Chubby's lock-delay",
+    "extra time for which an expired lock stays unavailable to other clients (Chubby's lock-delay)",
     0,
   ),
   wakes: {
@@ -40,7 +40,7 @@ export const parameters = {
     choices: ["next", "all"],
     default: "next",
     meaning:
-      "clients that are woken when a lock is released: the next in its queue, as in ZooKeeper's recipe, Chubby and etcd; or all that wait, which then check whose turn it is (the herd effect of the naive recipe)",
+      "waiters to wake when a lock is released: the next in the queue, as in ZooKeeper's recipe, Chubby, and etcd (next), or all of them, which causes a thundering herd (all)",
   },
   drift: {
     dimension: "one",
@@ -48,20 +48,24 @@ export const parameters = {
     below: 1,
     default: 0,
     tex: "\\rho",
-    meaning: "largest clock drift; holders trust their lease for a time shorter by this share",
+    meaning:
+      "maximum clock drift to allow for; a holder trusts its lease for only (1 − drift) / (1 + drift) of its duration",
   },
-  hold: timeSetting("time that a holder works before its write", 0.01),
-  writeDelay: timeSetting(
-    "time between a holder's last check of its lease and the sending of its write",
-    0.001,
-  ),
+  hold: timeSetting("time that a lock holder works before it writes", 0.01),
+  writeDelay: timeSetting("delay between a holder's last lease check and sending its write", 0.001),
   patience: timeSetting(
-    "time without an answer after which a request is sent again; 0 follows the longest round trip and the disk",
+    "timeout before a request is resent; 0 derives it from the longest round trip and the disk write time",
     0,
   ),
   heartbeatInterval: heartbeatIntervalSetting,
-  electionTimeoutMin: timeSetting("shortest election timeout of the log; 0 is its own choice", 0),
-  electionTimeoutMax: timeSetting("longest election timeout of the log; 0 is twice the shortest", 0),
+  electionTimeoutMin: timeSetting(
+    "minimum election timeout of the replicated log; 0 uses the log protocol's default",
+    0,
+  ),
+  electionTimeoutMax: timeSetting(
+    "maximum election timeout of the replicated log; 0 means twice the minimum",
+    0,
+  ),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -251,10 +255,12 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
 
 export function check({ replicas, hold, lease }: Settings, nodes: number): void {
   if (nodes < 2)
-    throw new DomainError(`lock-service: nodes must be >= 2, the last being the resource, got ${nodes}`);
+    throw new DomainError(
+      `lock-service: nodes must be >= 2 because the last node is the resource, got ${nodes}`,
+    );
   if (replicas >= nodes)
     throw new DomainError(
-      `lock-service: replicas must be < nodes ${nodes}, the last being the resource, got ${replicas}`,
+      `lock-service: replicas must be < nodes ${nodes} because the last node is the resource, got ${replicas}`,
     );
   const most = Math.floor(MOST_RENEWALS / RENEWALS_PER_LEASE);
   if (hold > most * lease)

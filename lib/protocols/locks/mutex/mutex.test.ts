@@ -32,7 +32,7 @@ function run(
 const near = (value: number, expected: number, relative: number, what: string): void =>
   assert.ok(Math.abs(value - expected) <= relative * expected, `${what}: ${value} is not ${expected}`);
 
-test("one visit by hand: two ways and the time inside, and the messages of each paper", () => {
+test("an uncontended entry takes two delays plus the hold time, and each paper's number of messages", () => {
   const messages = { central: 3, lamport: 36, "ricart-agrawala": 24, maekawa: 9, "suzuki-kasami": 13 };
   for (const [algorithm, sent] of Object.entries(messages)) {
     const load = workload.deterministic(1, { clients: "node 5" });
@@ -46,7 +46,7 @@ test("one visit by hand: two ways and the time inside, and the messages of each 
   assert.equal(tree.messages.sent, 4);
 });
 
-test("seldom and under load: as the closed form has it, for every algorithm", () => {
+test("every algorithm matches the model at low load and at saturation", () => {
   for (const nodes of few([7, 13]))
     for (const algorithm of ALGORITHMS) {
       const clients = everybody(nodes);
@@ -64,7 +64,7 @@ test("seldom and under load: as the closed form has it, for every algorithm", ()
     }
 });
 
-test("at half of what is possible: the wait is that of a queue whose service is a visit and what lies between", () => {
+test("at 50% utilization, latency matches a queue whose service time includes the handover", () => {
   for (const algorithm of ["central", "lamport", "ricart-agrawala", "suzuki-kasami"] as const) {
     const load = workload.poisson(0.5 / (HOLD + ONE_WAY), { clients: everybody(31) });
     const system = mutex({ network: networks.lan({ nodes: 31, oneWay: ONE_WAY }), hold: HOLD, algorithm });
@@ -77,7 +77,7 @@ test("at half of what is possible: the wait is that of a queue whose service is 
   }
 });
 
-test("nobody enters before the last one has left, also where messages overtake one another", () => {
+test("critical sections never overlap, even when messages are reordered", () => {
   for (const algorithm of ALGORITHMS)
     for (let seed = 1; seed <= 5; seed++) {
       const network = networks.lan({ nodes: 7, rtt: ms(2), jitter: 0.8, order: "datagram" });
@@ -94,17 +94,17 @@ test("nobody enters before the last one has left, also where messages overtake o
     }
 });
 
-test("clients that have given up are not visited for: whoever comes after them is served at once", () => {
+test("timed-out requests are skipped, so the next client is served immediately", () => {
   const crowd = Array.from({ length: 100 }, () => 0);
   const load = workload.replay([...crowd, 10 * HOLD], { clients: "node 0", timeout: 3.5 * HOLD });
   const { history } = run("central", 3, load, { operations: 101, history: "keep" });
   const served = history.filter(({ outcome }) => outcome === "ok");
   assert.equal(served.length, 4);
   const last = served[3];
-  near(last.completed - last.invoked, HOLD, 1e-9, "the last one's visit");
+  near(last.completed - last.invoked, HOLD, 1e-9, "latency of the last request");
 });
 
-test("quorums: any two meet, a node is in as many as any other, and they are as small as can be", () => {
+test("quorums intersect pairwise, include their own node, and are minimal for projective planes", () => {
   for (let nodes = 1; nodes <= 80; nodes++) {
     const quorums = Array.from({ length: nodes }, (_, node) => quorumOf(node, nodes));
     for (const a of quorums) {
@@ -120,12 +120,12 @@ test("quorums: any two meet, a node is in as many as any other, and they are as 
   );
 });
 
-test("a token that goes round links without length is refused, and alone it stays", () => {
+test("a token ring with zero latency is rejected unless it has a single node", () => {
   const ring = (nodes: number, oneWay: number) =>
     mutex({ network: networks.lan({ nodes, oneWay }), algorithm: "token-ring" });
   assert.throws(() => ring(3, 0), {
     name: "DomainError",
-    message: "mutex: network must take time where a token goes round, got links of 0 s",
+    message: "mutex: network latency must be > 0 with token-ring, got links of 0 s",
   });
   const { operations } = simulateRun(protocolNamed("mutex"), ring(1, 0), workload.poisson(10), { seed: 1 });
   assert.ok(operations.ok >= 1000);

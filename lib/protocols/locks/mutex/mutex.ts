@@ -122,9 +122,9 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
   title: "Mutual exclusion: seven algorithms",
   source:
     "Lamport, CACM 1978; Ricart & Agrawala, CACM 1981; Maekawa, TOCS 1985; Suzuki & Kasami, TOCS 1985; Raymond, TOCS 1989",
-  promises: "at most one node is inside, and every node that asks enters eventually",
+  promises: "at most one node is in the critical section, and every request is eventually granted",
   assumes: "nodes never crash; messages are never forged",
-  leavesOut: "crashes: a node that dies inside keeps all others out",
+  leavesOut: "crashes (a node that crashes in the critical section blocks all others)",
   parameters,
   // With the default hold time of 10 ms, this rate gives 50% utilization.
   defaults: { rate: "50 1/s", clients: "every node" },
@@ -169,7 +169,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
   },
   describe: ({ phase, stamp, requests, token }) =>
     `${phase}${phase === "waiting" && stamp > 0 ? `, request ${stamp}` : ""}${token === null ? "" : ", has the token"}${
-      requests.length > 0 ? `, ${requests.length} wait here` : ""
+      requests.length > 0 ? `, ${requests.length} queued` : ""
     }`,
   counts({ entries, letters, secondsWaited, secondsInside, phase, since }, at) {
     const late = overdue(phase === "waiting" ? [since] : [], at);
@@ -185,21 +185,21 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
     messagesPerEntry: {
       dimension: "one",
       title: "messages per entry",
-      meaning: "messages that the algorithm sends for each visit; those of a node to itself are none",
+      meaning: "messages sent per entry into the critical section, excluding a node's messages to itself",
       of: counted.per("letters", "entries"),
     },
     timeToEnter: {
       dimension: "time",
       title: "time to enter",
       meaning:
-        "mean time from a node's request until it is inside, or until the end where it waits for longer than the patience",
+        "mean time from a node's request until it enters the critical section; a wait still open at the end of the run counts if it exceeds patience",
       of: counted.per("secondsWaited", "waited"),
     },
     synchronisationDelay: {
       dimension: "time",
-      title: "synchronisation delay",
+      title: "synchronization delay",
       meaning:
-        "time without a node inside, per visit: if others always wait, from one leaving to the next entering",
+        "idle time of the critical section per entry; under contention, the time from one node's exit to the next node's entry",
       of: (counts, seconds) => {
         const sum = (name: string): number => counts.reduce((total, count) => total + count[name], 0);
         return sum("entries") === 0 ? Number.NaN : (seconds - sum("secondsInside")) / sum("entries");

@@ -22,12 +22,12 @@ export const parameters = {
     choices: ALGORITHMS,
     default: "ricart-agrawala",
     meaning:
-      "what decides which node may enter: the first node (central); a queue at all nodes (Lamport); the permission of all nodes (Ricart-Agrawala) or of a node's own quorum (Maekawa); a token, requested by broadcast (Suzuki-Kasami) or along a tree (Raymond), or passed around a ring",
+      "mutual exclusion algorithm: node 0 as coordinator (central), a replicated request queue (lamport), permission from all nodes (ricart-agrawala) or from a quorum (maekawa), or a token that is requested by broadcast (suzuki-kasami), requested along a tree (raymond), or passed around a ring (token-ring)",
   },
-  hold: timeSetting("time that a client is inside", 0.01),
-  branches: countSetting("children of a node in Raymond's tree; 1 is a line", 2, 1),
+  hold: timeSetting("time that a client spends in the critical section", 0.01),
+  branches: countSetting("number of children per node in Raymond's tree; 1 gives a chain", 2, 1),
   patience: timeSetting(
-    "time that a node waits to enter before it asks for lost messages; 0 is twice what all nodes before it can take",
+    "time that a node waits to enter before it requests retransmission of lost messages; 0 means twice the time for every node to take one turn",
     0,
   ),
   headerBytes: headerBytesSetting,
@@ -181,7 +181,7 @@ export function enter(node: MutexNode, ctx: Ctx): void {
 
 export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Settings {
   if (settings.algorithm === "token-ring" && nodes > 1 && longestRtt === 0)
-    throw new DomainError("mutex: network must take time where a token goes round, got links of 0 s");
+    throw new DomainError("mutex: network latency must be > 0 with token-ring, got links of 0 s");
   const all = nodes * (settings.hold + longestRtt);
   const branches = settings.algorithm === "raymond" ? settings.branches : parameters.branches.default;
   return { ...settings, branches, patience: settings.patience || Math.max(0.1, 2 * all) };

@@ -6,10 +6,10 @@ import { redlockMutants } from "./redlock.mutants.ts";
 
 const protocol = protocolNamed("redlock");
 
-test("redlock: walks and fault schedules without a violation, everybody served again after each", () => {
+test("redlock: random walks and fault schedules find no violation, and service recovers", () => {
   for (const nodes of [3, 4, 6]) assertSafe(protocol, { walks: 20_000, schedules: 300, nodes });
 });
 
-test("redlock: every bug is caught, or does no harm where writes are fenced", () => {
+test("redlock: every bug is either caught or masked by fencing", () => {
   for (const mutant of redlockMutants) assertCaught(mutant, { walks: 40_000, schedules: 400 });
 });

@@ -24,7 +24,9 @@ const mutant = (
   source,
   kind,
   nodes: 4,
-  ...(kind === "equivalent" ? { reason: "with fencing the resource refuses what two holders do" } : {}),
+  ...(kind === "equivalent"
+    ? { reason: "with fencing, the resource rejects the conflicting write when two clients hold the lock" }
+    : {}),
   protocol: erased({ ...redlock, rules: { ...redlockRules, ...patch } }),
 });
 

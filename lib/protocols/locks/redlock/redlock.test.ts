@@ -14,7 +14,7 @@ type Given = Partial<Parameters<typeof redlock>[0]>;
 
 const [ONE_WAY, HOLD, DELAY] = [ms(1), ms(50), ms(20)];
 
-test("a visit by hand: three round trips, the work, and the messages of each", () => {
+test("a visit takes three round trips plus the work, and the expected number of messages", () => {
   const network = networks.lan({ nodes: 8, oneWay: ONE_WAY });
   for (const masters of [1, 3, 5]) {
     const system = redlock({ network, masters, hold: HOLD, writeDelay: DELAY });
@@ -52,7 +52,7 @@ function lateShare(protocol: ReturnType<typeof protocolNamed>, given: Given) {
   return { share: counted.late / counted.ok, ...counted };
 }
 
-test("a holder that stands still between look and write overwrites the next one's, unless writes are fenced", () => {
+test("a holder paused between its check and its write overwrites the next holder unless writes are fenced", () => {
   const faults = [fault.pause({ node: 5, at: 0.3, lasts: 1.5, every: 3 })];
   const given = { faults, writeDelay: 0.1 };
   assert.ok(lateShare(protocolNamed("redlock"), given).late > 0);
@@ -60,7 +60,7 @@ test("a holder that stands still between look and write overwrites the next one'
   assert.ok(fenced.late === 0 && fenced.refused > 0);
 });
 
-test("known bugs by the share of late writes without fencing, where the right rule has none", () => {
+test("without fencing, known bugs cause late writes where the correct rules cause none", () => {
   const masters = [0, 1, 2];
   const restarts = masters.map((node) => fault.crash({ node, at: 1.1 + node / 50, lasts: 0.01, every: 3 }));
   const jumps = masters.map((node) =>
@@ -80,7 +80,7 @@ test("known bugs by the share of late writes without fencing, where the right ru
   }
 });
 
-test("on slow links whoever forgets how long the masters took writes late ten times as often", () => {
+test("on slow links, ignoring the time to acquire the lock causes many more late writes", () => {
   const network = networks.lan({ nodes: 8, oneWay: ms(100), jitter: 0.8 });
   const given = { network, askTimeout: 0.9, hold: 0.45 };
   const forgets = redlockMutants.find(({ id }) => id === "RL5");
@@ -90,12 +90,12 @@ test("on slow links whoever forgets how long the masters took writes late ten ti
   assert.ok(right.share < 0.005 && wrong.share > 0.02, `${right.share}, ${wrong.share}`);
 });
 
-test("what cannot be is refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void => {
     const system = () => redlock({ network: networks.lan({ nodes: 6, oneWay: ONE_WAY }), ...given });
     assert.throws(system, { name: "DomainError", message });
   };
-  refused({ masters: 6 }, "redlock: masters must be < nodes 6, the last being the resource, got 6");
-  refused({ hold: 1, ttl: 1 }, "redlock: hold must be < 0.988 s, for which a lock is valid, got 1 s");
+  refused({ masters: 6 }, "redlock: masters must be < nodes 6 because the last node is the resource, got 6");
+  refused({ hold: 1, ttl: 1 }, "redlock: hold must be < 0.988 s, the lock's validity period, got 1 s");
   refused({ ttl: 0 }, "redlock: ttl must be > 0 s, got 0");
 });

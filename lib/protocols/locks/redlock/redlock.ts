@@ -111,11 +111,11 @@ function use(node: RedlockNode, { id, key, value, last }: MessageOf<"use">, from
  */
 export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, Writes, RedlockRules> = {
   name: "redlock",
-  title: "Redlock: a majority of independent masters, and the resource that it protects",
+  title: "Redlock: a lock granted by a majority of independent masters",
   source: "Sanfilippo, Distributed Locks with Redis, 2015; Kleppmann 2016",
-  promises: "with fencing, no holder overwrites what another has written since it read",
-  assumes: "messages are never forged; masters forget their locks in a crash",
-  leavesOut: "extending a lock; masters with replicas; asking one master after the other",
+  promises: "with fencing, a holder never overwrites a write made since its own read",
+  assumes: "messages are never forged; a master loses its locks in a crash",
+  leavesOut: "lock extension; replicated masters; contacting the masters sequentially",
   parameters,
   defaults: { rate: "50 1/s" },
   rules: redlockRules,
@@ -174,8 +174,8 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
     ...lockMeasures,
     triesPerVisit: {
       dimension: "one",
-      title: "tries for each visit",
-      meaning: "how often a client asks the masters until it has a majority, or gives up",
+      title: "attempts per acquisition",
+      meaning: "mean number of attempts until a client acquires the lock or gives up",
       of: atLeastOnePer("tries", "visits"),
     },
   },

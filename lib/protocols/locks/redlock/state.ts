@@ -12,10 +12,10 @@ export const parameters = {
     choices: ["on", "off", "count"],
     default: "on",
     meaning:
-      "whether the resource refuses a write if another holder has written since this one read (compare-and-set); off: it accepts all writes, and a late one violates mutual exclusion, which ends the run; count: late writes are only counted",
+      "how the resource handles a write if another holder has written since the writer's read: rejects it by compare-and-set (on), accepts it and fails the run with a mutual exclusion violation (off), or accepts and counts it (count)",
   },
   masters: countSetting(
-    "independent nodes that keep locks, the first ones; 0 is five, or as many as there are, an odd number",
+    "number of independent masters, starting at node 0; 0 means 5, or the largest odd number that fits",
     0,
   ),
   ttl: {
@@ -23,31 +23,27 @@ export const parameters = {
     above: 0,
     default: 2,
     tex: "L",
-    meaning: "time after which a master forgets a lock that was not released",
+    meaning: "lock TTL: time after which a master expires an unreleased lock",
   },
   clockDrift: {
     dimension: "one",
     min: 0,
     below: 1,
     default: 0.01,
-    meaning:
-      "share of the time to live that a holder subtracts from its lock's validity because clocks drift",
+    meaning: "fraction of the TTL that a holder subtracts from its lock's validity to allow for clock drift",
   },
   askTimeout: timeSetting(
-    "time that a client waits for a majority before it retries; 0 is three times the longest round trip, 10 ms at the least",
+    "how long a client waits for a majority before it abandons an attempt; 0 means 3 × the longest round trip, but at least 10 ms",
     0,
   ),
   retryDelay: timeSetting(
-    "mean time until a client without a majority retries, uniform between 0 and twice this",
+    "mean delay before a client retries a failed attempt; the delay is uniform between 0 and twice this value",
     0.2,
   ),
-  hold: timeSetting("time that a holder works before it writes", 0.01),
-  writeDelay: timeSetting(
-    "time between a holder's last check of its lock's validity and the sending of its write",
-    0.001,
-  ),
+  hold: timeSetting("time that a lock holder works before it writes", 0.01),
+  writeDelay: timeSetting("delay between a holder's last validity check and sending its write", 0.001),
   patience: timeSetting(
-    "time without an answer of the resource after which a request is sent again; 0 follows the longest round trip and the disk",
+    "timeout before a request to the resource is resent; 0 derives it from the longest round trip and the disk write time",
     0,
   ),
   headerBytes: headerBytesSetting,
@@ -172,10 +168,10 @@ export function derive(settings: Settings, { nodes, longestRtt, write }: SystemF
 
 export function check({ masters, ttl, hold, clockDrift }: Settings, nodes: number): void {
   if (nodes < 2)
-    throw new DomainError(`redlock: nodes must be >= 2, the last being the resource, got ${nodes}`);
+    throw new DomainError(`redlock: nodes must be >= 2 because the last node is the resource, got ${nodes}`);
   if (masters >= nodes)
     throw new DomainError(
-      `redlock: masters must be < nodes ${nodes}, the last being the resource, got ${masters}`,
+      `redlock: masters must be < nodes ${nodes} because the last node is the resource, got ${masters}`,
     );
   const validFor = (life: number): number => redlockRules.validity(0, { ttl: life, clockDrift } as Settings);
   const longest = validFor(ttl);
@@ -186,5 +182,5 @@ export function check({ masters, ttl, hold, clockDrift }: Settings, nodes: numbe
       `redlock: ttl must be > ${least} s, so that a lock is valid for longer than hold ${hold} s, got ${ttl} s`,
     );
   if (hold >= longest)
-    throw new DomainError(`redlock: hold must be < ${longest} s, for which a lock is valid, got ${hold} s`);
+    throw new DomainError(`redlock: hold must be < ${longest} s, the lock's validity period, got ${hold} s`);
 }

@@ -7,7 +7,7 @@ import { atomicCommitMutants } from "./atomic-commit.mutants.ts";
 
 const protocol = protocolNamed("atomic-commit");
 
-test("atomic-commit: walks and fault schedules without a violation, served again after each", () => {
+test("atomic-commit: random walks and fault schedules find no violation, and service recovers", () => {
   const some = { walks: 20_000, schedules: 200 };
   for (const variant of ["two-phase", "presumed-abort", "presumed-commit"]) {
     assertSafe(protocol, { ...some, settings: { variant, noVotes: 0.2 } });
@@ -25,7 +25,7 @@ test("atomic-commit: walks and fault schedules without a violation, served again
       });
 });
 
-test("three-phase commit is not safe where silence does not mean a crash", () => {
+test("three-phase commit is unsafe when a timeout does not imply a crash", () => {
   const { walks, schedules } = campaignOf(protocol, {
     walks: 2000,
     schedules: 20,

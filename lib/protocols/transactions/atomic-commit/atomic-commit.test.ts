@@ -28,7 +28,7 @@ function run(nodes: number, given: Given, operations = 20): RunResult {
 const near = (value: number, expected: number, by = 1e-9): void =>
   assert.ok(Math.abs(value - expected) < by, `${value} is not ${expected}`);
 
-test("latency by hand: four delays and three writes, and what each variant adds", () => {
+test("with a fixed coordinator, each variant's latency matches its number of delays and writes", () => {
   const acceptors = { toleratedFaults: 1 };
   for (const [variant, delays, writes, nodes, more] of [
     ["presumed-abort", 4, 3, 4, {}],
@@ -41,7 +41,7 @@ test("latency by hand: four delays and three writes, and what each variant adds"
       near(completed - invoked, delays * ms(2) + writes * ms(1));
 });
 
-test("the site where a transaction began coordinates it: two delays and two writes, and one phase more for three", () => {
+test("with the receiving site as coordinator, 2PC takes two delays and two writes, and 3PC adds a phase", () => {
   for (const [variant, delays, writes] of [
     ["two-phase", 2, 2],
     ["presumed-abort", 2, 2],
@@ -52,7 +52,7 @@ test("the site where a transaction began coordinates it: two delays and two writ
       near(completed - invoked, delays * ms(2) + writes * ms(1));
 });
 
-test("a site that dies stops its own transactions alone; with one coordinator for all it stops every one", () => {
+test("a crashed site blocks only its own transactions, but a crashed fixed coordinator blocks all", () => {
   // A transaction writes to the two sites after its own, so node 1's do not involve nodes 0 and 4.
   const committedBy = (coordinator: "site" | "one"): number => {
     const system = atomicCommit({
@@ -73,7 +73,7 @@ test("a site that dies stops its own transactions alone; with one coordinator fo
   assert.ok(committedBy("site") > 0);
 });
 
-test("participants whose coordinator is away for long, or for good, count as blocked", () => {
+test("participants count as blocked during a long or permanent coordinator outage", () => {
   for (const coordinator of ["one", "site"] as const)
     for (const lasts of [15, undefined]) {
       // The transaction starts at 100 ms. By 106 ms, all have voted, but no decision has been sent.
@@ -93,12 +93,12 @@ test("participants whose coordinator is away for long, or for good, count as blo
     }
 });
 
-test("a transaction commits where all participants can", () => {
+test("a transaction commits only if every participant votes yes", () => {
   const { own } = run(4, { noVotes: 0.2 }, 3000);
   near(own.abortShare, 1 - 0.8 ** 3, 4 * Math.sqrt(0.25 / 3000));
 });
 
-test("the coordinator dies while all are prepared: two-phase commit waits for it, the others do not", () => {
+test("a coordinator crash after prepare blocks 2PC, but not 3PC or Paxos Commit", () => {
   // The transaction starts at 100 ms. By 107 ms, all have received prepare, but none has the outcome.
   const faults = [fault.crash({ node: "leader", at: 0.107, lasts: 5 })];
   const first = (nodes: number, given: Given): number => {
@@ -116,7 +116,7 @@ test("the coordinator dies while all are prepared: two-phase commit waits for it
     assert.ok(first(given.variant === "three-phase" ? 4 : 6, given) < 0.5, given.variant);
 });
 
-test("three-phase commit: a partition has one side commit what the other aborts", () => {
+test("in three-phase commit, a partition makes one side commit and the other abort", () => {
   // At 110 ms, node 0 has received the precommit, but nodes 1 and 2 have not.
   const faults = [
     fault.partition({
@@ -135,28 +135,28 @@ test("three-phase commit: a partition has one side commit what the other aborts"
   assert.ok(run(4, { ...ONE, variant: "two-phase", faults }).operations.ok > 0);
 });
 
-test("settings that cannot be together are refused", () => {
+test("incompatible settings are rejected", () => {
   const refused = (nodes: number, given: Given, message: string): void =>
     assert.throws(() => run(nodes, given), { name: "DomainError", message: `atomic-commit: ${message}` });
   refused(
     4,
     { toleratedFaults: 1 },
-    "toleratedFaults must be 0 with presumed-abort, whose coordinator is one node, got 1",
+    "toleratedFaults must be 0 with presumed-abort, which has a single coordinator, got 1",
   );
   refused(
     4,
     { variant: "paxos", readOnly: 0.1 },
-    "readOnly must be 0 with paxos, which has no such vote, got 0.1",
+    "readOnly must be 0 with paxos, which has no read-only vote, got 0.1",
   );
   refused(
     4,
     { variant: "paxos", toleratedFaults: 1 },
-    "nodes must be >= 5, 2 participants and 3 others, got 4",
+    "nodes must be >= 5 (2 participants plus 3 to coordinate), got 4",
   );
-  refused(4, { participants: 4 }, "participants must be <= 3 of 4 nodes, got 4");
+  refused(4, { participants: 4 }, "participants must be <= 3 with 4 nodes, got 4");
   refused(
     4,
     { variant: "paxos", toleratedFaults: 2, colocated: true },
-    "toleratedFaults must be <= 1 on 4 participants, got 2",
+    "toleratedFaults must be <= 1 when the acceptors run on 4 participants, got 2",
   );
 });

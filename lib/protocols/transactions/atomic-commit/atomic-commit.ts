@@ -141,11 +141,10 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
   title: "Atomic commit: two-phase, three-phase, Paxos Commit",
   source: "Mohan, Lindsay & Obermarck, TODS 1986; Skeen, SIGMOD 1981; Gray & Lamport, TODS 2006",
   promises:
-    "no participant commits what another aborts, or has not prepared; three-phase commit only where silence means a crash",
+    "no participant commits a transaction that another has aborted or has not prepared; three-phase commit guarantees this only if every timeout is due to a crash",
   assumes:
     "messages are never forged; persisted records are durable; a client that retries begins a new transaction",
-  leavesOut:
-    "locks and data: whether a participant can commit is drawn; trees of participants; acceptors that forget",
+  leavesOut: "locks and data (votes are random); trees of participants; garbage collection at acceptors",
   parameters,
   rules: commitRules,
   entry: "any",
@@ -160,14 +159,14 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
     abortShare: {
       dimension: "one",
       title: "aborted",
-      meaning: "share of the transactions that abort",
+      meaning: "fraction of transactions that abort",
       of: counted.share("aborted", "committed"),
     },
     timeInDoubt: {
       dimension: "time",
       title: "time in doubt",
       meaning:
-        "mean time from a participant's vote of yes until it knows the outcome; of those blocked at the end, until then",
+        "mean time from a participant's yes vote until it learns the outcome, or until the run ends if it is still blocked",
       of: counted.per("secondsInDoubt", "resolved"),
     },
     ...blockingMeasures,

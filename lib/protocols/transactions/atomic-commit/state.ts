@@ -16,7 +16,7 @@ export const parameters = {
     kind: "choice",
     choices: ["two-phase", "presumed-abort", "presumed-commit", "three-phase", "paxos", "faster-paxos"],
     default: "presumed-abort",
-    meaning: "the protocol by which the participants commit",
+    meaning: "commit protocol to run",
     source:
       "Mohan, Lindsay & Obermarck, TODS 1986 (the first three); Skeen, SIGMOD 1981; Gray & Lamport, TODS 2006 (the last two)",
   },
@@ -25,39 +25,36 @@ export const parameters = {
     choices: ["site", "one"],
     default: "site",
     meaning:
-      "who coordinates a transaction: the site where it began, or one node for all of them; acceptors of Paxos Commit are always the same",
+      "node that coordinates a transaction: the node that received it (site) or a single fixed node (one); Paxos Commit always uses fixed acceptors",
     source: "Mohan, Lindsay & Obermarck, TODS 1986, §1",
   },
   participants: countSetting(
-    "nodes that a transaction writes to: the next ones after its site, or else the first ones; 0 is all but the coordinator, or the acceptors",
+    "number of participants per transaction, counted from the coordinating site or, with a fixed coordinator, from node 0; 0 means all nodes except dedicated coordinators and acceptors",
     0,
   ),
   toleratedFaults: {
-    ...countSetting("acceptors that may be down while Paxos Commit continues; there are 2F + 1", 0),
+    ...countSetting("number of acceptor failures that Paxos Commit tolerates; it uses 2F + 1 acceptors", 0),
     tex: "F",
   },
   colocated: {
     kind: "boolean",
     default: false,
-    meaning:
-      "whether the coordinator, or the acceptors, are participants as well: the site where it began, or else the first nodes",
+    meaning: "whether the coordinator or acceptors run on participant nodes instead of separate nodes",
   },
   noVotes: {
-    ...probabilitySetting(
-      "probability that a participant cannot commit its part of a transaction, and votes no",
-    ),
+    ...probabilitySetting("probability that a participant votes no"),
   },
   readOnly: probabilitySetting(
-    "probability that a participant, except the contacted node, has only read: it says so in its vote, writes nothing and gets no further messages",
+    "probability that a participant other than the contacted node votes read-only, in which case it logs nothing and skips the second phase",
   ),
   cooperative: {
     kind: "boolean",
     default: true,
-    meaning: "whether a participant in doubt also asks the other participants",
+    meaning: "whether an in-doubt participant also queries the other participants (cooperative termination)",
     source: "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.4",
   },
   patience: timeSetting(
-    "time without an answer after which a request is sent again, and a participant counts as blocked; 0 follows the longest round trip and the disk",
+    "interval between timeout checks, which resend unanswered messages and detect blocked participants; 0 derives it from the longest round trip and the disk write time",
     0,
   ),
   headerBytes: headerBytesSetting,
@@ -327,20 +324,19 @@ export function check(settings: Settings, nodes: number): void {
   };
   if (toleratedFaults > 0 && !isPaxos(settings))
     refuse(
-      `toleratedFaults must be 0 with ${variant}, whose coordinator is one node, got ${toleratedFaults}`,
+      `toleratedFaults must be 0 with ${variant}, which has a single coordinator, got ${toleratedFaults}`,
     );
   if (readOnly > 0 && (isPaxos(settings) || variant === "three-phase"))
-    refuse(`readOnly must be 0 with ${variant}, which has no such vote, got ${readOnly}`);
+    refuse(`readOnly must be 0 with ${variant}, which has no read-only vote, got ${readOnly}`);
   const acceptors = 2 * toleratedFaults + 1;
   const others = colocated ? 0 : acceptors;
   if (nodes < 2 + others)
-    refuse(`nodes must be >= ${2 + others}, 2 participants and ${others} others, got ${nodes}`);
-  if (participants < 2)
-    refuse(`participants must be >= 2, next to ${others} other nodes, got ${participants}`);
+    refuse(`nodes must be >= ${2 + others} (2 participants plus ${others} to coordinate), got ${nodes}`);
+  if (participants < 2) refuse(`participants must be >= 2, got ${participants}`);
   if (participants + others > nodes)
-    refuse(`participants must be <= ${nodes - others} of ${nodes} nodes, got ${participants}`);
+    refuse(`participants must be <= ${nodes - others} with ${nodes} nodes, got ${participants}`);
   if (colocated && acceptors > participants)
     refuse(
-      `toleratedFaults must be <= ${(participants - 1) >> 1} on ${participants} participants, got ${toleratedFaults}`,
+      `toleratedFaults must be <= ${(participants - 1) >> 1} when the acceptors run on ${participants} participants, got ${toleratedFaults}`,
     );
 }

@@ -6,7 +6,7 @@ import { calvinMutants } from "./calvin.mutants.ts";
 
 const protocol = protocolNamed("calvin");
 
-test("calvin: walks and fault schedules without a violation, served again after each", () => {
+test("calvin: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(protocol, { walks: 20_000, schedules: 100, semantics: "transaction" });
   assertSafe(protocol, { walks: 20_000, schedules: 100 });
 });

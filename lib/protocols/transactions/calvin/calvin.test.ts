@@ -29,14 +29,14 @@ const latencies = ({ history }: RunResult): Set<number> =>
     ),
   );
 
-test("after its epoch a transaction takes a write, a way to the servers, one between them and one back", () => {
+test("after its epoch ends, a transaction takes one disk write and three message delays", () => {
   assert.deepEqual(latencies(run("node 3", 0)), new Set([16_000]));
   // A read-only transaction skips the exchange of reads. A client on a writing server skips the last hop.
   assert.deepEqual(latencies(run("node 3", 1)), new Set([11_000]));
   assert.deepEqual(latencies(run("node 0", 0)), new Set([11_000]));
 });
 
-test("messages: one from every node to each an epoch; what is read goes to all that write, and once to the client", () => {
+test("each epoch sends one batch per pair of nodes, and reads go to every writer and once to the client", () => {
   for (const [client, reads, each] of [
     ["node 3", 0, 3 * 2 + 1],
     ["node 3", 1, 3],
@@ -50,7 +50,7 @@ test("messages: one from every node to each an epoch; what is read goes to all t
   }
 });
 
-test("the promise is kept in short campaigns", () => {
+test("short fuzzing runs find no violation", () => {
   const { walks, schedules } = campaignOf(protocol, {
     walks: cases(500),
     schedules: 2,

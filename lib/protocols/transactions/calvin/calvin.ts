@@ -75,12 +75,11 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
   name: "calvin",
   title: "Calvin: deterministic transactions",
   source: "Thomson et al., SIGMOD 2012",
-  promises:
-    "transactions are all or nothing, serializable in the order of time, and never aborted for others",
+  promises: "transactions are atomic and strictly serializable, and conflicts never cause aborts",
   assumes:
-    "messages are never forged; persisted records are durable; keys are known before a transaction begins",
+    "messages are never forged; persisted records are durable; a transaction's keys are known in advance",
   leavesOut:
-    "replicas of the nodes: while one is down, all wait for it; transactions that must read to know their keys; data on slow disks",
+    "replication (all nodes stall while one is down); transactions that must read to find their keys; disk-resident data",
   parameters,
   defaults: { ...TRANSACTION_LOAD, clients: "every node" },
   rules: calvinRules,
@@ -120,8 +119,8 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
   describe: ({ log, gathering, active }) =>
     [
       `epoch ${log.epoch + 1}`,
-      ...(gathering.length > 0 ? [`${gathering.length} gathered`] : []),
-      ...(active.size > 0 ? [`${active.size} under way here`] : []),
+      ...(gathering.length > 0 ? [`${gathering.length} batched`] : []),
+      ...(active.size > 0 ? [`${active.size} in progress`] : []),
     ].join(", "),
   counts({ committed, lockings, waits, waited, secondsWaited, active }, at) {
     const since = [...active.values()].flatMap((one) => new Array<number>(one.locksLeft).fill(one.since));

@@ -6,7 +6,7 @@ import { percolatorMutants } from "./percolator.mutants.ts";
 
 const protocol = protocolNamed("percolator");
 
-test("percolator: walks and fault schedules without a violation, served again after each", () => {
+test("percolator: random walks and fault schedules find no violation, and service recovers", () => {
   for (const isolation of ["snapshot", "serializable"]) {
     assertSafe(protocol, {
       walks: 20_000,

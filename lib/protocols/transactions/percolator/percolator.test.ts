@@ -39,14 +39,14 @@ function run(
 const latencies = ({ history }: RunResult): Set<number> =>
   new Set(history.slice(1).map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked))));
 
-test("a transaction takes a round trip for its start and each read, and four with two writes to commit", () => {
+test("a transaction takes one round trip to start, one per read, and three plus two writes to commit", () => {
   assert.deepEqual(latencies(run("snapshot", 1)), new Set([40_000]));
   assert.deepEqual(latencies(run("serializable", 1)), new Set([50_000]));
   assert.deepEqual(latencies(run("snapshot", 0)), new Set([72_000]));
   assert.deepEqual(latencies(run("serializable", 0)), new Set([72_000]));
 });
 
-test("keys are locked one after the other, the primary one first: a round trip and a write more for each", () => {
+test("sequential prewrites add a round trip and a disk write for each key after the primary", () => {
   assert.deepEqual(latencies(run("snapshot", 0, "sequential")), new Set([94_000]));
   assert.deepEqual(latencies(run("serializable", 0, "sequential")), new Set([94_000]));
   // Eleven round trips of 10 ms: two for timestamps, four reads, four prewrites, and the commit.
@@ -56,14 +56,14 @@ test("keys are locked one after the other, the primary one first: a round trip a
   assert.deepEqual(latencies(four), new Set([110_000]));
 });
 
-test("a transaction that locks for longer than locks live keeps them", () => {
+test("a transaction that outlasts the lock TTL keeps its locks by renewing them", () => {
   const system = percolator({ network: networks.lan({ nodes: 3, rtt: ms(10) }), servers: 2, lockLife: 0.2 });
   const load = workload.deterministic(0.5, { clients: "node 2", keys: 40, transactionSize: 40 });
   const { own, operations } = simulateRun(protocol, system, load, { seed: 1, operations: 5 });
   assert.deepEqual([own.restarts, operations.ok], [0, 5]);
 });
 
-test("messages: one row written is read, locked and turned into a version, and the others after the answer", () => {
+test("each written key is read and prewritten, and secondaries commit after the reply", () => {
   const { messages, operations } = run("snapshot", 0);
   const { begin, get, prewrite, order, commitPrimary, commit } = messages.byKind;
   assert.deepEqual(
@@ -73,7 +73,7 @@ test("messages: one row written is read, locked and turned into a version, and t
   );
 });
 
-test("timestamps are given out of memory: who reads elsewhere does not wait for the first node's disk", () => {
+test("the oracle issues timestamps from memory, so reads on other nodes do not wait for its disk", () => {
   const network = networks.lan({ nodes: 3, oneWay: ms(5) });
   const system = percolator({ network, disk: disk.fsync(ms(8)) });
   // With this many keys, a read almost never finds a lock.
@@ -84,7 +84,7 @@ test("timestamps are given out of memory: who reads elsewhere does not wait for 
   assert.ok(quick.length > 0.99 * reads.length, `${quick.length} of ${reads.length} in two round trips`);
 });
 
-test("outcomes are forgotten, by nodes and disks, though messages are lost", () => {
+test("outcomes are garbage-collected in memory and on disk despite message loss", () => {
   const logs = new Set<PercolatorLog>();
   const watched = {
     ...protocol,
@@ -115,7 +115,7 @@ test("outcomes are forgotten, by nodes and disks, though messages are lost", () 
   assert.ok(Math.max(...sizes) > 0);
 });
 
-test("a server that was down does not deny what was committed so long ago that it has forgotten it", () => {
+test("a restarted server does not report an old, garbage-collected commit as aborted", () => {
   const disk = emptyLog();
   for (const [attempt, at] of [
     [1, 5],
@@ -150,7 +150,7 @@ test("a server that was down does not deny what was committed so long ago that i
   assert.deepEqual(told, [{ kind: "committed", attempt: 2, yes: true }]);
 });
 
-test("snapshots and serializable ones keep their promise in short campaigns", () => {
+test("short fuzzing runs find no violation at either isolation level", () => {
   for (const isolation of ["snapshot", "serializable"]) {
     const { walks, schedules } = campaignOf(protocol, {
       walks: cases(500),
@@ -162,7 +162,7 @@ test("snapshots and serializable ones keep their promise in short campaigns", ()
   }
 });
 
-test("reads that still wait at the end of the run count as reads that waited", () => {
+test("reads still blocked at the end of the run count as having waited", () => {
   // Node 3 locks all keys and then crashes permanently. Its locks outlive the run.
   const system = percolator({
     network: networks.lan({ nodes: 5, rtt: ms(10) }),

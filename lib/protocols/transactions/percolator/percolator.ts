@@ -97,10 +97,10 @@ export const percolator: Protocol<
   title: "Percolator: snapshot isolation",
   source: "Peng & Dabek, OSDI 2010; Cahill, Röhm & Fekete, SIGMOD 2008",
   promises:
-    "a transaction reads what had been committed when it began, and of two that write one key at once one aborts; serializable ones are so",
+    "a transaction reads the data committed before it began, and at most one of two concurrent writers of a key commits; the serializable mode is strictly serializable",
   assumes:
     "messages are never forged; persisted records are durable; a client that retries begins a new transaction",
-  leavesOut: "the table's own replicas, notifications, predicates and ranges",
+  leavesOut: "replication of the table; notifications; predicates and range reads",
   parameters,
   defaults: { ...TRANSACTION_LOAD, clients: "every node" },
   rules: percolatorRules,
@@ -145,7 +145,7 @@ export const percolator: Protocol<
   },
   describe: ({ running, log, clock }) =>
     [
-      ...(clock > 0 ? [`gave ${clock}`] : []),
+      ...(clock > 0 ? [`issued timestamp ${clock}`] : []),
       ...[...running].map(([attempt, { phase }]) => `${phase} ${Math.floor(attempt)}`),
       ...(log.prewrites.size > 0 ? [`${log.prewrites.size} locked here`] : []),
     ].join(", ") || "idle",
@@ -159,7 +159,7 @@ export const percolator: Protocol<
     readWaitShare: {
       dimension: "one",
       title: "reads that waited",
-      meaning: "how often a read had to wait for a transaction that had locked its key, for each read",
+      meaning: "mean number of times that a read waited for another transaction's lock",
       of: perOther("waits", "reads"),
     },
   },

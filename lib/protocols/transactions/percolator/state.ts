@@ -19,7 +19,7 @@ export const parameters = {
     choices: ["snapshot", "serializable"],
     default: "snapshot",
     meaning:
-      "isolation level; serializable transactions also track reads of other transactions' writes, and abort if two such dependencies meet",
+      "isolation level; serializable adds SSI, which aborts a transaction that would create two consecutive read-write antidependencies",
     source:
       "Berenson et al., SIGMOD 1995, §4.2; Cahill, Röhm & Fekete, Serializable Isolation for Snapshot Databases, SIGMOD 2008",
   },
@@ -28,17 +28,18 @@ export const parameters = {
     choices: ["sequential", "parallel"],
     default: "sequential",
     meaning:
-      "how a transaction locks the keys that it writes: the primary one first and then each of the others, or all at the same time",
-    source: "Peng & Dabek, OSDI 2010, figure 6; parallel as in TiKV, whose transactions are Percolator's",
+      "how a transaction locks the keys it writes: one at a time starting with the primary (sequential), or all at once (parallel)",
+    source:
+      "Peng & Dabek, OSDI 2010, figure 6; parallel as in TiKV, whose transactions are based on Percolator",
   },
   servers: serversSetting,
   lockLife: timeSetting(
-    "time without a message after which the locks of a transaction may be cleaned up; 0 is twice the patience",
+    "lock TTL: time without a heartbeat after which a transaction's locks may be cleaned up; 0 means 2 × patience",
     0,
   ),
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which a transaction that has not committed is given up; 0 is ten times the patience",
+    "time after which an uncommitted transaction fails; 0 means 10 × patience",
     0,
   ),
   patience: patienceSetting,

@@ -4,7 +4,7 @@ import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts"
 import { protocolNamed } from "../../index.ts";
 import { sagaMutants } from "./saga.mutants.ts";
 
-test("saga: walks and fault schedules without a violation, served again after each", () => {
+test("saga: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(protocolNamed("saga"), { walks: 20_000, schedules: 100 });
 });
 

@@ -40,7 +40,7 @@ const timesOf = ({ history }: RunResult, outcome: string): number[] =>
     ),
   ].sort((a, b) => a - b);
 
-test("each step takes a round trip, its work and a write; so does undoing it, back from the one that failed", () => {
+test("each step and each compensation takes a round trip, its work time, and a disk write", () => {
   const [step, undo, write] = [10 + 20 + 1, 10 + 30 + 1, 1];
   assert.deepEqual(timesOf(run(0), "ok"), [3 * step + 2 * write]);
   const some = run(0.4);
@@ -51,18 +51,18 @@ test("each step takes a round trip, its work and a write; so does undoing it, ba
   );
 });
 
-test("a service that stands still ends its step later by that", () => {
+test("pausing a service delays its step by the length of the pause", () => {
   // For the saga that starts at 1 s, the second service runs its step from 1.037 s to 1.057 s.
   const paused = run(0, [fault.pause({ node: 1, at: 1.047, lasts: 1 })]);
   assert.ok(timesOf(paused, "ok").includes(3 * 31 + 2 + 1000));
 });
 
-test("two messages a step, and nothing more where all succeed", () => {
+test("a successful saga takes exactly two messages per step", () => {
   const { messages, operations } = run(0);
   assert.equal(messages.sent, 2 * 3 * operations.ok);
 });
 
-test("no saga stays half done in short campaigns", () => {
+test("short fuzzing runs leave no saga partially applied", () => {
   const { walks, schedules } = campaignOf(protocol, { walks: 500, schedules: 5 });
   assert.deepEqual([walks.violation, schedules.violation], [null, null]);
 });

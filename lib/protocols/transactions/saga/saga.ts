@@ -163,11 +163,11 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
   name: "saga",
   title: "Sagas",
   source: "Garcia-Molina & Salem, SIGMOD 1987",
-  promises: "eventually all steps of a saga are kept, or none; until then others see half of it",
-  assumes:
-    "messages are never forged; persisted records are durable; a step can be undone whatever came after it",
+  promises:
+    "eventually either all steps of a saga take effect or none does; until then, intermediate states are visible",
+  assumes: "messages are never forged; persisted records are durable; a step can always be compensated",
   leavesOut:
-    "what the steps do, and what others make of half a saga; save-points and forward recovery; steps side by side",
+    "application data and the effects of reading intermediate states; savepoints and forward recovery; parallel steps",
   parameters,
   rules: sagaRules,
   entry: "any",
@@ -194,7 +194,7 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
       ...[...running].map(
         ([saga, { at, undoes }]) => `${undoes ? "undoes" : "does"} step ${at + 1} of ${saga}`,
       ),
-      ...(working.length > 0 ? [`works at ${working.length}`] : []),
+      ...(working.length > 0 ? [`${working.length} in progress`] : []),
     ].join(", ") || "idle",
   counts: ({ ended, committed, compensated, secondsTaken, secondsHalfDone, running }, at) => {
     // A saga counts as stuck once it has taken longer than one timeout per step and per compensation.
@@ -221,20 +221,20 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
   measures: {
     sagaTime: {
       dimension: "time",
-      title: "time of a saga",
-      meaning: "mean time until all steps of a saga are done, or undone again",
+      title: "saga duration",
+      meaning: "mean time until a saga has completed or been fully compensated",
       of: perOther("secondsTaken", "ended"),
     },
     compensatedShare: {
       dimension: "one",
-      title: "share undone",
-      meaning: "share of the sagas in which a step failed, and those before it were undone",
+      title: "sagas compensated",
+      meaning: "fraction of sagas in which a step failed and the earlier steps were compensated",
       of: shareOf("compensated", "committed"),
     },
     halfDoneTime: {
       dimension: "time",
-      title: "time half done",
-      meaning: "mean time in which others can see some steps of a saga and not all, over all sagas",
+      title: "time partially applied",
+      meaning: "time during which only some of a saga's steps are visible, averaged over all sagas",
       of: perOther("secondsHalfDone", "ended"),
     },
   },

@@ -7,18 +7,21 @@ import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
-  services: countSetting("nodes that do a step each, one after the other: the first ones; 0 is all", 0),
-  stepTime: timeSetting("time that a service takes for its step", 0.1),
-  compensationTime: timeSetting("time that it takes to undo its step", 0.1),
+  services: countSetting(
+    "number of services, which run on the first nodes and execute one step each, in order; 0 means all nodes",
+    0,
+  ),
+  stepTime: timeSetting("time that a service takes to execute its step", 0.1),
+  compensationTime: timeSetting("time that a service takes to compensate (undo) its step", 0.1),
   failureShare: {
     dimension: "one",
     min: 0,
     below: 1,
     default: 0.1,
-    meaning: "probability that a step fails, and that those before it are undone",
+    meaning: "probability that a step fails, which triggers compensation of the earlier steps",
   },
   patience: timeSetting(
-    "time without an answer after which a request is sent again; 0 follows the longest round trip, the disk and the longest step",
+    "timeout before a request is resent; 0 derives it from the longest round trip, the disk write time, and the longest step",
     0,
   ),
   headerBytes: headerBytesSetting,

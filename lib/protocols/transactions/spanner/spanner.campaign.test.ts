@@ -9,7 +9,7 @@ import { spannerMutants } from "./spanner.mutants.ts";
 const protocol = protocolNamed("spanner");
 const semantics = "transaction";
 
-test("spanner: walks and fault schedules without a violation, served again after each", () => {
+test("spanner: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(protocol, { walks: 5000, schedules: 100, semantics });
   assertSafe(protocol, {
     walks: 5000,

@@ -32,14 +32,14 @@ function run(
 const latencies = ({ history }: RunResult): Set<number> =>
   new Set(history.slice(1).map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked))));
 
-test("one group: a commit takes its log's round trip and write, whatever it has read beside the leader", () => {
+test("in one group, a commit takes one log round trip and write, and local reads add nothing", () => {
   const one = { groups: 1 } as const;
   assert.deepEqual(latencies(run(4, one, { keys: 1 })), new Set([11_000]));
   assert.deepEqual(latencies(run(4, one, { keys: 3, transactionSize: 3 })), new Set([11_000]));
   assert.deepEqual(latencies(run(4, one, { keys: 3, transactionSize: 3, reads: 1 })), new Set([0]));
 });
 
-test("two groups: a round trip to read, one to ask and promise, and both logs one after the other", () => {
+test("across two groups, a transaction takes a read round trip, a prepare round trip, and two log appends", () => {
   const two = { keys: 2, transactionSize: 2 };
   assert.deepEqual(latencies(run(7, {}, two)), new Set([42_000]));
   assert.deepEqual(latencies(run(7, {}, { ...two, reads: 1 })), new Set([10_000]));
@@ -52,7 +52,7 @@ test("two groups: a round trip to read, one to ask and promise, and both logs on
   );
 });
 
-test("who led a group once asks for nothing more: idle groups stay as quiet after a leader was cut off", () => {
+test("a deposed leader stops resending its votes, so idle groups stay quiet", () => {
   const faults = [fault.isolation({ node: 3, at: 1, lasts: 3 })];
   const system = spanner({
     network: networks.lan({ nodes: 7, rtt: ms(4) }),
@@ -69,7 +69,7 @@ test("who led a group once asks for nothing more: idle groups stay as quiet afte
   assert.equal(promisesAsked(100), promisesAsked(20));
 });
 
-test("commit wait and the log's write overlap: the longer one counts", () => {
+test("commit wait overlaps with the log write, so the longer one determines latency", () => {
   // With `leastDelay` 0, the whole 10 ms round trip to the time server counts as clock uncertainty.
   const alone = { groups: 1, replicas: 1, leastDelay: 0 };
   for (const [fsync, expected] of [
@@ -98,7 +98,7 @@ function apart(mutant: string | null, seed: number, wait = true): RunResult {
   return simulateRun(run, system, load, { seed, operations: 400, history: "keep" });
 }
 
-test("without commit wait transactions are still as if one came after the other, but not in the order of time", () => {
+test("without commit wait, transactions are serializable but not strictly serializable", () => {
   for (const seed of [1, 2, 3]) {
     assert.equal(isolationViolation(apart(null, seed).history, "strict-serializable"), null);
     const { history } = apart("SP1", seed);
@@ -109,7 +109,7 @@ test("without commit wait transactions are still as if one came after the other,
   }
 });
 
-test("write locks come with the commit: two that have read the same keys cannot both write them", () => {
+test("taking write locks at commit restarts transactions that have read the same keys", () => {
   const restartsWith = (writeLocks: "commit" | "read"): readonly [number, number] => {
     const system = spanner({
       network: networks.lan({ nodes: 4, rtt: ms(2) }),
@@ -138,11 +138,11 @@ test("write locks come with the commit: two that have read the same keys cannot 
   assert.ok(Math.abs(restartsWith("read")[0] - 0.034) < 0.01);
 });
 
-test("settings that do not fit the nodes are refused", () => {
+test("settings that need more nodes are rejected", () => {
   const network = networks.lan({ nodes: 4, rtt: ms(1) });
   assert.throws(() => spanner({ network, servers: 4 }), {
     name: "DomainError",
-    message: "spanner: nodes must be > servers 4, one the time server, got 4",
+    message: "spanner: nodes must be > servers 4 to leave a node for the time server, got 4",
   });
   assert.throws(() => spanner({ network, replicas: 4 }), {
     name: "DomainError",
@@ -150,7 +150,7 @@ test("settings that do not fit the nodes are refused", () => {
   });
 });
 
-test("every log keeps its promise in short campaigns, without commit wait a lesser one", () => {
+test("short fuzzing runs find no violation on any log protocol, or without commit wait", () => {
   const some = { walks: cases(500), schedules: 1, semantics: "transaction" };
   const logs = ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"].map((log) => ({ log }));
   for (const settings of [...logs, { wait: false, maxDrift: 0.1, pollInterval: 1 }]) {

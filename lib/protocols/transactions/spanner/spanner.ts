@@ -115,12 +115,13 @@ function checkTimeouts(node: SpannerNode, ctx: Ctx): void {
 
 const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRules> = {
   name: "spanner",
-  title: "Spanner: transactions over replicated groups, in the order of time",
+  title: "Spanner: externally consistent transactions over replicated groups",
   source: "Corbett et al., OSDI 2012, §4; Rosenkrantz, Stearns & Lewis, TODS 1978",
   promises:
-    "transactions are all or nothing, and as if one came after the other in the order of time; those that only read take no locks",
-  assumes: "what the log assumes; no clock drifts more than `maxDrift`, and the time server is right",
-  leavesOut: "reads at other replicas than the leader and at times long past; moving keys between groups",
+    "transactions are atomic and externally consistent (strictly serializable); read-only transactions take no locks",
+  assumes:
+    "the assumptions of the log protocol hold; no clock drifts more than `maxDrift`; the time server is correct",
+  leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
   // Clock uncertainty, and with it commit wait, grows over each 30 s polling interval. A run must be longer.
   defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
@@ -175,7 +176,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     [
       ...[...running].map(([attempt, { phase }]) => `${phase} ${Math.floor(attempt)}`),
       ...[...leaderStates.values()].flatMap(({ group, phase, txns }) =>
-        phase === "idle" ? [] : [`${phase} over group ${group} with ${txns.size}`],
+        phase === "idle" ? [] : [`${phase} in group ${group} with ${txns.size} active`],
       ),
     ].join(", ") || "idle",
   counts({ committed, restarts, commits, secondsCommitting, running }, at) {
@@ -196,7 +197,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
       dimension: "time",
       title: "time to commit",
       meaning:
-        "mean time from when a transaction has read all that it wants, and asks for its commit, until it has it",
+        "mean time from a transaction's commit request, sent after all its reads, until the commit is confirmed",
       of: perOther("secondsCommitting", "commits"),
     },
     ...clockMeasures,

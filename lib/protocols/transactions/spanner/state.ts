@@ -16,25 +16,26 @@ import type { GroupState, LockedKey } from "./log.ts";
 import type { SpannerRules } from "./rules.ts";
 
 export const parameters = {
-  groups: countSetting("groups that the keys are spread over", 2, 1),
+  groups: countSetting("number of replica groups (shards) that the keys are spread over", 2, 1),
   servers: countSetting(
-    "nodes of the groups, the first ones; the next is the time server; 0 is all except the last",
+    "number of nodes that host replicas, starting at node 0; the next node is the time server; 0 means all but the last node",
     0,
   ),
-  replicas: countSetting("servers of each group; 0 is three, or all where there are fewer", 0),
+  replicas: countSetting("replicas per group; 0 means 3, or all servers if there are fewer", 0),
   log: logSetting,
   leaderLease: {
     dimension: "time",
     above: 0,
     default: 10,
-    meaning: "how far ahead a leader may give timestamps; the next leader's are later",
+    meaning:
+      "leader lease duration: how far into the future a leader may assign timestamps; the next leader assigns only later ones",
     source: "Corbett et al., OSDI 2012, §4.1.1",
   },
   wait: {
     kind: "boolean",
     default: true,
     meaning:
-      "whether a commit waits until its timestamp has passed; else transactions are serializable, but not in the order of time",
+      "whether a commit waits until its timestamp has passed (commit wait); without it, transactions are serializable but not externally consistent",
     source: "Corbett et al., OSDI 2012, §4.1.2",
   },
   writeLocks: {
@@ -42,7 +43,7 @@ export const parameters = {
     choices: ["commit", "read"],
     default: "commit",
     meaning:
-      "when a key that a transaction reads and writes is locked for its write: with the commit, and shared until then, or when it is read",
+      "when a key that is read and then written gets its exclusive lock: at commit, upgrading a shared lock (commit), or at the read (read)",
     source: "Corbett et al., OSDI 2012, §4.2.1",
   },
   pollInterval: clockSync.parameters.pollInterval,
@@ -50,13 +51,19 @@ export const parameters = {
   leastDelay: clockSync.parameters.leastDelay,
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which a transaction that does not get its locks is given up; 0 is ten times the patience",
+    "time after which a transaction that cannot get its locks fails; 0 means 10 × patience",
     0,
   ),
   patience: patienceSetting,
   heartbeatInterval: heartbeatIntervalSetting,
-  electionTimeoutMin: timeSetting("shortest election timeout of the logs; 0 is their own choice", 0),
-  electionTimeoutMax: timeSetting("longest election timeout of the logs; 0 is twice the shortest", 0),
+  electionTimeoutMin: timeSetting(
+    "minimum election timeout of the replicated logs; 0 uses the log protocol's default",
+    0,
+  ),
+  electionTimeoutMax: timeSetting(
+    "maximum election timeout of the replicated logs; 0 means twice the minimum",
+    0,
+  ),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -280,7 +287,9 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
 
 export function check({ replicas, servers }: Settings, nodes: number): void {
   if (servers >= nodes)
-    throw new DomainError(`spanner: nodes must be > servers ${servers}, one the time server, got ${nodes}`);
+    throw new DomainError(
+      `spanner: nodes must be > servers ${servers} to leave a node for the time server, got ${nodes}`,
+    );
   if (replicas > servers)
     throw new DomainError(`spanner: replicas must be <= servers ${servers}, got ${replicas}`);
 }

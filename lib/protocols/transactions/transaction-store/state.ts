@@ -22,14 +22,16 @@ export const parameters = {
     kind: "choice",
     choices: ["locking", "optimistic"],
     default: "locking",
-    meaning: "concurrency control: two-phase locking, or validation at the end that nothing read has changed",
+    meaning:
+      "concurrency control: two-phase locking (locking), or validating the reads at commit (optimistic)",
     source: "Eswaran et al., CACM 19(11), 1976; Kung & Robinson, TODS 6(2), 1981",
   },
   isolation: {
     kind: "choice",
     choices: ["serializable", "read-committed", "read-uncommitted"],
     default: "serializable",
-    meaning: "isolation level; below serializable, reads release their locks at once, or take none",
+    meaning:
+      "isolation level; read-committed releases read locks immediately, and read-uncommitted takes no read locks",
     source: "Berenson et al., A Critique of ANSI SQL Isolation Levels, SIGMOD 1995, table 2",
   },
   deadlocks: {
@@ -37,17 +39,17 @@ export const parameters = {
     choices: ["wound-wait", "wait-die", "detection", "lock-timeout"],
     default: "wound-wait",
     meaning:
-      "how deadlocks are resolved: an older transaction aborts a younger one that holds its lock; a younger one that would wait for an older one aborts; cycles of waiting transactions are detected; a transaction that has waited too long aborts",
+      "deadlock handling: an older transaction aborts a younger lock holder (wound-wait), a younger transaction aborts instead of waiting for an older one (wait-die), probes find wait-for cycles (detection), or long waits abort (lock-timeout)",
     source: "Rosenkrantz, Stearns & Lewis, TODS 3(2), 1978; Chandy, Misra & Haas, TOCS 1(2), 1983",
   },
   lockTimeout: timeSetting(
-    "longest wait for a lock, where that is what ends deadlocks; 0 follows the longest round trip and the disk",
+    "maximum wait for a lock when deadlocks is lock-timeout; 0 derives it from the longest round trip and the disk write time",
     0,
   ),
   servers: serversSetting,
   restartDelay: restartDelaySetting,
   transactionTimeout: timeSetting(
-    "time after which a transaction that has not committed is given up, restarts included; 0 is ten times the patience",
+    "time after which an uncommitted transaction fails, including its restarts; 0 means 10 × patience",
     0,
   ),
   patience: patienceSetting,

@@ -7,7 +7,7 @@ import { transactionStoreMutants } from "./transaction-store.mutants.ts";
 const protocol = protocolNamed("transaction-store");
 const some = { walks: 20_000, schedules: 100, semantics: "transaction" };
 
-test("transaction-store: walks and fault schedules without a violation, served again after each", () => {
+test("transaction-store: random walks and fault schedules find no violation, and service recovers", () => {
   for (const deadlocks of ["wound-wait", "wait-die", "detection", "lock-timeout"])
     assertSafe(protocol, { ...some, settings: { deadlocks } });
   // Fuzzed transactions use three keys. With two servers, two keys share one. With three, none do.
@@ -17,7 +17,7 @@ test("transaction-store: walks and fault schedules without a violation, served a
     assertSafe(protocol, { ...some, settings: { isolation } });
 });
 
-test("transaction-store: a register where clients read and write values", () => {
+test("transaction-store: plain reads and writes are linearizable", () => {
   for (const concurrency of ["locking", "optimistic"])
     assertSafe(protocol, { walks: 20_000, schedules: 100, settings: { concurrency } });
 });

@@ -29,7 +29,7 @@ function run(given: Given = {}, reads = 0): RunResult {
 const latencies = ({ history }: RunResult): Set<number> =>
   new Set(history.map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked))));
 
-test("a round trip for each key, one to prepare, and two writes one after the other", () => {
+test("a transaction takes a round trip per key, one more to prepare, and two sequential disk writes", () => {
   assert.deepEqual(latencies(run()), new Set([42_000]));
   assert.deepEqual(latencies(run({}, 1)), new Set([40_000]));
   // OCC validates the read set in an extra round, after the write set is locked.
@@ -39,7 +39,7 @@ test("a round trip for each key, one to prepare, and two writes one after the ot
   assert.deepEqual(latencies(run(optimistic, 0.7)), new Set([40_000, 42_000, 52_000]));
 });
 
-test("messages of a transaction: two for each key, and four for each server that it writes to", () => {
+test("a transaction takes two messages per key and four per server that it writes to", () => {
   const { messages, operations } = run();
   const { access, accessed, prepare, vote, decide } = messages.byKind;
   assert.deepEqual(
@@ -49,7 +49,7 @@ test("messages of a transaction: two for each key, and four for each server that
   );
 });
 
-test("locks go to those who can share them, in order, and never to two that cannot", () => {
+test("the lock table grants only compatible locks, and never leaves a free lock with waiters", () => {
   const random = new RandomStream(1, 2, 3, 4);
   const locks = new LockTable();
   const held = new Map<number, boolean>();
@@ -76,12 +76,13 @@ test("locks go to those who can share them, in order, and never to two that cann
     }
     const writers = [...held.values()].filter((exclusive) => exclusive).length;
     assert.ok(writers === 0 || held.size === 1, `${held.size} holders, ${writers} of them exclusive`);
-    assert.ok(held.size > 0 || waiting.size === 0, "somebody waits for a free lock");
-    for (const one of waiting.keys()) assert.ok(locks.waitForEdges(one).length > 0, "nobody is in the way");
+    assert.ok(held.size > 0 || waiting.size === 0, "a transaction is waiting for a free lock");
+    for (const one of waiting.keys())
+      assert.ok(locks.waitForEdges(one).length > 0, "a waiter has no blockers");
   }
 });
 
-test("who shares a lock has it alone once the others have given it back", () => {
+test("a shared lock is upgraded once the other holders release it", () => {
   const locks = new LockTable();
   for (const who of [5, 6]) locks.take(1, who, false);
   assert.deepEqual(locks.before(1, 5, true), [6]);
@@ -92,7 +93,7 @@ test("who shares a lock has it alone once the others have given it back", () => 
   assert.deepEqual(locks.before(1, 7, true), []);
 });
 
-test("a transaction that a server does not vote on is given up, and its locks with it", () => {
+test("a transaction times out if a server does not vote", () => {
   const network = networks.lan({ nodes: 4, oneWay: ms(5) });
   // All keys are locked 30 ms after the request arrives, and the prepare messages are then sent.
   const faults = [fault.crash({ node: 1, at: ms(232), lasts: 20 })];
@@ -104,7 +105,7 @@ test("a transaction that a server does not vote on is given up, and its locks wi
   assert.ok(first.completed - first.invoked < 0.6, `after ${first.completed - first.invoked} s`);
 });
 
-test("every scheme keeps its promise in short campaigns", () => {
+test("short fuzzing runs find no violation in any mode", () => {
   const some = { walks: cases(1000), schedules: 1, semantics: "transaction" };
   for (const settings of [
     ...["wound-wait", "wait-die", "detection", "lock-timeout"].map((deadlocks) => ({ deadlocks })),

@@ -85,13 +85,13 @@ function checkTimeouts(node: StoreNode, ctx: Ctx): void {
  */
 export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessage, StoreLog, StoreRules> = {
   name: "transaction-store",
-  title: "A store of transactions: locking and optimistic",
+  title: "Transactional store: two-phase locking or optimistic concurrency control",
   source:
     "Eswaran et al., CACM 1976; Kung & Robinson, TODS 1981; Rosenkrantz, Stearns & Lewis, TODS 1978; Mohan, Lindsay & Obermarck, TODS 1986",
-  promises: "transactions are all or nothing, and isolated as the setting says",
+  promises: "transactions are atomic and have the configured isolation level",
   assumes:
     "messages are never forged; persisted records are durable; a client that retries begins a new transaction",
-  leavesOut: "predicates and ranges; replicas of the servers",
+  leavesOut: "predicates and range reads; replication",
   parameters,
   defaults: { ...TRANSACTION_LOAD, clients: "every node" },
   rules: storeRules,
@@ -140,7 +140,7 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
         ([attempt, { phase, saw }]) => `${phase} ${Math.floor(attempt)} after ${saw.length}`,
       ),
       ...[...txns].map(([attempt, { status }]) => `${status} ${Math.floor(attempt)} here`),
-      ...(resting.length > 0 ? [`${resting.length} wait to restart`] : []),
+      ...(resting.length > 0 ? [`${resting.length} waiting to restart`] : []),
     ].join(", ") || "idle",
   counts({ committed, restarts, deadlocks, lockings, waits, waited, secondsWaited, ...node }, at) {
     const since: number[] = [];

@@ -17,29 +17,35 @@ export const parameters = {
     choices: ["site", "one"],
     default: "site",
     meaning:
-      "who coordinates a transaction: the node that its client asks, or the last node for all of them; the last node holds no data",
+      "node that coordinates a transaction: the node that received it (site) or always the last node (one); the last node stores no data in either case",
     source: "Mohan, Lindsay & Obermarck, TODS 11(4), 1986, §1",
   },
   participants: countSetting(
-    "groups that a transaction writes to: that of its key, and others drawn evenly; 0 is all that there are nodes for, next to the last one",
+    "number of groups that a transaction writes to: its key's group plus others chosen uniformly at random; 0 means all groups",
     0,
   ),
-  replicas: countSetting("nodes of each participant; 1 is not replicated", 1, 1),
-  log: { ...logSetting, meaning: "the protocol by which a participant's nodes keep their log" },
+  replicas: countSetting("replicas per participant; 1 means no replication", 1, 1),
+  log: { ...logSetting, meaning: "protocol that replicates each participant's log" },
   noVotes: {
     dimension: "one",
     min: 0,
     max: 1,
     default: 0,
-    meaning: "probability that a participant cannot commit its part of a transaction, and votes no",
+    meaning: "probability that a participant votes no",
   },
   patience: timeSetting(
-    "time without an answer after which a request is sent again, and a participant counts as blocked; 0 follows the longest round trip and the disk",
+    "timeout after which a request is resent and a waiting participant counts as blocked; 0 derives it from the longest round trip and the disk write time",
     0,
   ),
   heartbeatInterval: heartbeatIntervalSetting,
-  electionTimeoutMin: timeSetting("shortest election timeout of the logs; 0 is their own choice", 0),
-  electionTimeoutMax: timeSetting("longest election timeout of the logs; 0 is twice the shortest", 0),
+  electionTimeoutMin: timeSetting(
+    "minimum election timeout of the replicated logs; 0 uses the log protocol's default",
+    0,
+  ),
+  electionTimeoutMax: timeSetting(
+    "maximum election timeout of the replicated logs; 0 means twice the minimum",
+    0,
+  ),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -213,9 +219,10 @@ export function check({ participants, replicas }: Settings, nodes: number): void
     throw new DomainError(`two-phase-commit: ${what}`);
   };
   const groups = groupsIn(nodes, { replicas });
-  if (groups < 1) refuse(`nodes must be > replicas ${replicas}, one of them the coordinator, got ${nodes}`);
+  if (groups < 1)
+    refuse(`nodes must be > replicas ${replicas} to leave a node for the coordinator, got ${nodes}`);
   if (groups * replicas + 1 !== nodes)
-    refuse(`nodes must be a multiple of replicas ${replicas} and the coordinator, got ${nodes}`);
+    refuse(`nodes must be a multiple of replicas ${replicas}, plus 1 for the coordinator, got ${nodes}`);
   if (participants > groups)
-    refuse(`participants must be <= ${groups}, the groups of ${nodes} nodes, got ${participants}`);
+    refuse(`participants must be <= ${groups}, the number of groups on ${nodes} nodes, got ${participants}`);
 }

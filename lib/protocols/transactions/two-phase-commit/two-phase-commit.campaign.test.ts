@@ -7,14 +7,14 @@ import { twoPhaseCommitMutants } from "./two-phase-commit.mutants.ts";
 
 const protocol = protocolNamed("two-phase-commit");
 
-test("two-phase-commit: walks and fault schedules without a violation, served again after each", () => {
+test("two-phase-commit: random walks and fault schedules find no violation, and service recovers", () => {
   assertSafe(protocol, { walks: 20_000, schedules: 200 });
   assertSafe(protocol, { walks: 10_000, schedules: 100, nodes: 4, settings: { noVotes: 0.3 } });
   for (const log of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"])
     assertSafe(protocol, { walks: 4000, schedules: 60, nodes: 7, settings: { replicas: 3, log } });
 });
 
-test("two-phase-commit: every bug is caught, those of the logs inside too", () => {
+test("two-phase-commit: every bug is caught, including those in the replicated logs", () => {
   assert.ok(twoPhaseCommitMutants.length >= 7);
   for (const mutant of twoPhaseCommitMutants) assertCaught(mutant, { walks: 20_000, schedules: 100 });
 });

@@ -33,7 +33,7 @@ const latencies = ({ history }: RunResult): number[] =>
 const near = (value: number, expected: number): void =>
   assert.ok(Math.abs(value - expected) < 1e-9, `${value} is not ${expected}`);
 
-test("3N - 1 messages commit a transaction of N participants (Gray and Lamport 2006, §3), and N more end it", () => {
+test("a commit among N participants takes 3N - 1 messages (Gray and Lamport 2006, §3) plus N acknowledgments", () => {
   // Transactions on all groups, and on a subset.
   for (const [participants, groups] of [
     [2, 2],
@@ -50,18 +50,18 @@ test("3N - 1 messages commit a transaction of N participants (Gray and Lamport 2
   }
 });
 
-test("a transaction takes four delays and three writes, each of them waited for", () => {
+test("a transaction takes four message delays and three sequential disk writes", () => {
   for (const latency of latencies(run(4))) near(latency, 4 * 0.005 + 3 * 0.001);
 });
 
-test("the site that is asked coordinates: two delays, a write of the slowest vote and one of the decision", () => {
+test("with the receiving site as coordinator, a transaction takes two delays and two disk writes", () => {
   const site = run(4, { coordinator: "site" });
   for (const latency of latencies(site)) near(latency, 2 * 0.005 + 2 * 0.001);
   // 3(N - 1) messages plus N - 1 acknowledgments. The run ends before the last two are sent.
   assert.equal(site.messages.sent + 2, site.operations.ok * 8);
 });
 
-test("a dead site stops only its own transactions; one coordinator for all stops everything", () => {
+test("a crashed site blocks only its own transactions, but a crashed fixed coordinator blocks all", () => {
   const answered = (coordinator: "site" | "one", node: number): number => {
     const faults = [fault.crash({ node, at: 1 })];
     const { operations } = run(5, { coordinator, faults }, 100);
@@ -71,7 +71,7 @@ test("a dead site stops only its own transactions; one coordinator for all stops
   assert.ok(answered("one", 4) <= 10);
 });
 
-test("participants that have voted for a site that crashed learn the outcome when it is back", () => {
+test("prepared participants learn the outcome when their crashed coordinator recovers", () => {
   const faults = [fault.crash({ node: 4, at: 1.008, lasts: 2 })];
   const load = workload.deterministic(10, { clients: "node 4", timeout: 5 });
   const system = twoPhaseCommit({ network: networks.lan({ nodes: 5, oneWay: ms(5) }), faults });
@@ -81,7 +81,7 @@ test("participants that have voted for a site that crashed learn the outcome whe
   assert.ok(Math.abs(own.blockedTime - 2) < 0.02, `${own.blockedTime}`);
 });
 
-test("a participant alone commits in one phase: one entry in its log, and nobody else hears of it", () => {
+test("a single participant commits in one phase, with one log entry and no commit messages", () => {
   for (const groups of [1, 4]) {
     const alone = run(groups + 1, { participants: 1 });
     for (const latency of latencies(alone)) near(latency, 0.001);
@@ -92,7 +92,7 @@ test("a participant alone commits in one phase: one entry in its log, and nobody
   for (const latency of latencies(run(7, { replicas: 3, participants: 1 }))) near(latency, 2 * 0.005 + 0.001);
 });
 
-test("a client that asks a group without its key is sent on to that group", () => {
+test("a client that contacts the wrong group is redirected to its key's group", () => {
   const system = twoPhaseCommit({
     network: networks.lan({ nodes: 5, oneWay: ms(5) }),
     participants: 1,
@@ -113,7 +113,7 @@ test("a client that asks a group without its key is sent on to that group", () =
   }
 });
 
-test("a replicated participant adds a round trip of its log before each vote", () => {
+test("a replicated participant adds a log round trip before each vote", () => {
   for (const log of ["raft", "multi-paxos", "flexible-paxos", "zab"] as const)
     for (const latency of latencies(run(7, { replicas: 3, log }))) near(latency, 8 * 0.005 + 3 * 0.001);
 });
@@ -123,14 +123,14 @@ test("each participant writes twice and the coordinator once", () => {
   assert.ok(Math.abs(diskWrites / operations.ok - 7) < 0.1, `${diskWrites / operations.ok}`);
 });
 
-test("a transaction commits where all participants can: (1 - q)^N of them", () => {
+test("a transaction commits with probability (1 - q)^N, when all N participants vote yes", () => {
   const { operations } = run(4, { noVotes: 0.2 }, 3000);
   const expected = 0.8 ** 3;
   const error = Math.sqrt((expected * (1 - expected)) / 3000);
   assert.ok(Math.abs(operations.ok / 3000 - expected) < 4 * error, `${operations.ok}`);
 });
 
-test("while the coordinator is down, who has voted yes is blocked until it is back", () => {
+test("participants that voted yes are blocked until the coordinator recovers", () => {
   const blocked = run(4, { faults: [fault.crash({ node: "leader", at: 1.01, lasts: 2 })] }, 60);
   // All three participants have voted on one transaction. During the outage, a new one starts every 100 ms
   // with one vote each, but the last two do not time out. After recovery, a commit takes another 27 ms.
@@ -149,22 +149,22 @@ test("a participant that loses its leader between vote and decision finds the vo
   assert.ok(seen.includes("voteRecalled"));
 });
 
-test("nodes that do not add up are refused", () => {
+test("node counts that do not fit the groups are rejected", () => {
   const refused = (nodes: number, given: Given, message: string): void =>
     assert.throws(() => run(nodes, given), { name: "DomainError", message });
   refused(
     3,
     { replicas: 3 },
-    "two-phase-commit: nodes must be > replicas 3, one of them the coordinator, got 3",
+    "two-phase-commit: nodes must be > replicas 3 to leave a node for the coordinator, got 3",
   );
   refused(
     6,
     { replicas: 3 },
-    "two-phase-commit: nodes must be a multiple of replicas 3 and the coordinator, got 6",
+    "two-phase-commit: nodes must be a multiple of replicas 3, plus 1 for the coordinator, got 6",
   );
   refused(
     4,
     { participants: 4 },
-    "two-phase-commit: participants must be <= 3, the groups of 4 nodes, got 4",
+    "two-phase-commit: participants must be <= 3, the number of groups on 4 nodes, got 4",
   );
 });

@@ -80,9 +80,9 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
   source:
     "Gray, Notes on Data Base Operating Systems, 1978; Gray & Lamport, Consensus on Transaction Commit, TODS 2006; Lampson & Lomet, VLDB 1993",
   promises:
-    "no participant commits a transaction that another aborts; a participant that has voted yes can commit, even under a new leader",
+    "no participant commits a transaction that another aborts; a participant that has voted yes can still commit after a leader change",
   assumes: "messages are never forged; persisted records are durable",
-  leavesOut: "locks and data: whether a participant can commit is drawn",
+  leavesOut: "locks and data (votes are random)",
   parameters,
   rules: twoPhaseRules,
   entry: "any",
