@@ -7,7 +7,6 @@
  * §3). The oracle tracks both flags because it sees every commit.
  */
 import type { NodeId } from "../../simulation/protocol.ts";
-import { previousAttempt } from "./begin-again.ts";
 import {
   type ConflictFlags,
   type Ctx,
@@ -15,6 +14,7 @@ import {
   type PercolatorNode,
   WINDOW,
 } from "./percolator/state.ts";
+import { previousAttempt } from "./restarts.ts";
 
 /** Number of timestamps reserved per disk write. */
 const RANGE = 1e5;

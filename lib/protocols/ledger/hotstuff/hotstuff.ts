@@ -27,7 +27,7 @@ import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.t
 import { type Certificate, Certificates, isSigned, signed, type Vote } from "../../parts/certificates.ts";
 import { bftDefaults, byzantineQuorum, chargeSignatures, Ledger } from "../ledger.ts";
 import { blockOn, pathTo, prune, store } from "./blocks.ts";
-import { equivocate, randomCertificate } from "./lies.ts";
+import { equivocate, randomCertificate } from "./byzantine.ts";
 import {
   type Block,
   type Ctx,

@@ -22,8 +22,8 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { bftDefaults, chargeSignatures, Ledger } from "../ledger.ts";
+import { equivocate } from "./byzantine.ts";
 import { type Block, type MysticetiRules, mysticetiRules, type Ref } from "./graph.ts";
-import { equivocate } from "./lies.ts";
 import {
   type Ctx,
   type Disk,

@@ -2,8 +2,8 @@
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Certificate, Vote } from "../../parts/certificates.ts";
 import { byzantineQuorum, chargeSignatures, DIGEST_BYTES } from "../ledger.ts";
+import { equivocate, randomPeers } from "./byzantine.ts";
 import { type Bits, countBits, type Header, hasBit, noBits } from "./dag.ts";
-import { equivocate, randomPeers } from "./lies.ts";
 import { addToRecord, decide, isSettled, lacks, requestBatch, save } from "./order.ts";
 import { batchTimingId, type Ctx, headerOn, leaderOf, type Replica } from "./state.ts";
 

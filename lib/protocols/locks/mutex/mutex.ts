@@ -19,8 +19,8 @@ import { overdue } from "../../overdue.ts";
 import { lockDemand } from "../lock-use.ts";
 import { dropAcknowledged, linkTo } from "../ordered-links.ts";
 import { nextAwaited } from "../waiting-clients.ts";
-import { central, lamport, maekawa, ricartAgrawala } from "./consent.ts";
-import { checkTimeout, deliver, missing } from "./letters.ts";
+import { checkTimeout, deliver, missing } from "./messaging.ts";
+import { central, lamport, maekawa, ricartAgrawala } from "./permission.ts";
 import {
   type Algorithm,
   type Ctx,

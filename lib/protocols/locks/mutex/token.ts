@@ -1,6 +1,6 @@
 /** Token-based mutual exclusion: Suzuki-Kasami, Raymond, and a token ring. */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { post, postAll } from "./letters.ts";
+import { post, postAll } from "./messaging.ts";
 import { type Algorithm, type Ctx, enter, type MutexNode, type Token } from "./state.ts";
 
 /** Passes the token to another node. */

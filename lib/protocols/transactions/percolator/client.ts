@@ -5,7 +5,7 @@
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/patience.ts";
-import { restartFirst, scheduleRestart } from "../begin-again.ts";
+import { restartFirst, scheduleRestart } from "../restarts.ts";
 import { adaptiveTimeouts, replyToClient, serverOf, stepsOf } from "../stores.ts";
 import {
   armTimeoutCheck,

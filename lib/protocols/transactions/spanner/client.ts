@@ -4,7 +4,7 @@
  */
 
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { restartFirst, scheduleRestart } from "../begin-again.ts";
+import { restartFirst, scheduleRestart } from "../restarts.ts";
 import { adaptiveTimeouts, replyToClient, stepsOf } from "../stores.ts";
 import {
   armTimeoutCheck,

@@ -3,9 +3,10 @@
  */
 
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { slotOf } from "../begin-again.ts";
+import { slotOf } from "../restarts.ts";
 import { adaptiveTimeouts } from "../stores.ts";
 import { appendEntry, createLeadership } from "./leader.ts";
+import { acknowledge, localTransactionOf, sendNoVote, wound } from "./local-transactions.ts";
 import { type Command, committedAt, type LockedKey, versionAt } from "./log.ts";
 import { readAt, retryReads, wakeAfter } from "./reads.ts";
 import {
@@ -21,7 +22,6 @@ import {
   timeAt,
   UNLOCKED,
 } from "./state.ts";
-import { acknowledge, localTransactionOf, sendNoVote, wound } from "./visitors.ts";
 
 /** Acquires a lock or queues for it. Older transactions go first and wound younger ones (§4.2.1). */
 function lock(

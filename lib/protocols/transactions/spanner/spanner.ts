@@ -32,6 +32,7 @@ import { LockTable } from "../lock-table.ts";
 import { TRANSACTION_LOAD } from "../stores.ts";
 import * as client from "./client.ts";
 import { stepDown } from "./leader.ts";
+import { alive } from "./local-transactions.ts";
 import { EMPTY } from "./log.ts";
 import { type SpannerRules, spannerRules } from "./rules.ts";
 import * as server from "./server.ts";
@@ -48,7 +49,6 @@ import {
   syncedTime,
   timeAt,
 } from "./state.ts";
-import { alive } from "./visitors.ts";
 
 /**
  * Upper bound on a node's call rate. Seeding serial numbers from the clock keeps them unique after a crash.

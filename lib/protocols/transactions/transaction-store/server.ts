@@ -1,7 +1,7 @@
 /** A server of the transaction store. It manages locks, votes, and applies committed writes. */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { slotOf } from "../begin-again.ts";
 import { abort, type DeadlockPolicy, deadlockPolicyOf } from "../deadlocks.ts";
+import { slotOf } from "../restarts.ts";
 import {
   type AccessedKey,
   armTimeoutCheck,

@@ -1,6 +1,6 @@
 /** Permission-based mutual exclusion: a central coordinator, Lamport, Ricart-Agrawala, and Maekawa. */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { post, postAll } from "./letters.ts";
+import { post, postAll } from "./messaging.ts";
 import { quorumOf } from "./quorums.ts";
 import { type Algorithm, type Ctx, enter, type MutexMessage, type MutexNode, type Request } from "./state.ts";
 
