@@ -1,13 +1,14 @@
 /**
- * An autoscaler: as many servers as bring the measured utilisation to its target, some time after they were ordered.
+ * An autoscaler that sizes the fleet to bring the measured utilization to a target.
  *
- * The rule of Kubernetes' Horizontal Pod Autoscaler without its delays (kubernetes-autoscaler.ts has them): wanted = ⌈in use ·
- * measured/target⌉, no change while within a tenth of the target. New servers are ready `scaleDelay` after the order; surplus ones leave
- * at once, and finish what they have. One order at a time.
+ * It uses the formula of the Kubernetes Horizontal Pod Autoscaler (HPA): desired = ⌈current ·
+ * measured/target⌉, with no change within `scaleTolerance` of the target. It omits the HPA's delays (see
+ * `kubernetes-autoscaler.ts`). New servers are ready `scaleDelay` after a scale-up, and no further decision
+ * is made until then. Surplus servers stop receiving requests immediately and drain their queues.
  *
- * Utilisation is what the servers measure, and not what clients had answers for: a server is busy, too, with work whose client gave up,
- * and with a request that takes longer than the interval. A server that does not answer until the next look is counted as at
- * the target where the others would have servers removed, and as idle where they would have some added.
+ * The servers measure their own utilization, so it includes work for clients that have timed out and requests
+ * that outlast an interval. A server that does not report before the next interval counts as being at the
+ * target for a scale-down, and as idle for a scale-up.
  */
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { Knowledge } from "./knowledge.ts";
@@ -18,12 +19,12 @@ const AT_START: Usage = { busy: 0, at: 0 };
 
 export class Autoscaler implements Scaler {
   readonly counts: ScalingCounts;
-  /** Servers in use, or ordered. */
+  /** Number of servers that are in use or starting up. */
   target: number;
-  /** Servers in use: all that requests may go to, and those that are ejected for now. */
+  /** Servers in use, including those that are temporarily ejected. */
   private readonly inUse = new Set<number>();
   private readonly last = new Map<number, Usage>();
-  /** Utilisation by server since the look before, of those that have answered. */
+  /** Utilization over the last interval, for each server that has reported. */
   private readonly measured = new Map<number, number>();
   private isLooking = false;
   private readonly settings: BalancerSettings;
@@ -40,7 +41,10 @@ export class Autoscaler implements Scaler {
     return this.inUse.has(server);
   }
 
-  /** An interval has ended: asks the servers how busy they were, and decides once all have answered or the next one ends. */
+  /**
+   * Starts a round of metrics collection. The decision is made once all servers have reported or the next
+   * round starts.
+   */
   look(know: Knowledge, context: BalancerContext): void {
     this.decide(know, context);
     this.measured.clear();
@@ -53,13 +57,13 @@ export class Autoscaler implements Scaler {
     const before = this.last.get(server) ?? AT_START;
     this.last.set(server, usage);
     const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
-    // A server that has restarted counts from 0 again.
+    // Skip a server that has restarted, because its busy time has been reset.
     if (!this.isLooking || !this.inUse.has(server) || time <= 0 || busy < 0) return;
     this.measured.set(server, busy / time);
     if (this.measured.size === this.inUse.size) this.decide(know, context);
   }
 
-  /** The ordered servers are ready, and measured from now on. */
+  /** Adds the new servers once they are ready, and takes a baseline reading of their usage. */
   arrive(know: Knowledge, context: BalancerContext): void {
     for (let server = 0; server < this.settings.servers && this.inUse.size < this.target; server++) {
       if (this.inUse.has(server)) continue;
@@ -91,7 +95,7 @@ export class Autoscaler implements Scaler {
     else this.remove(know);
   }
 
-  /** Removes the surplus: ejected servers first, so that one is left that requests may go to. */
+  /** Removes surplus servers. Ejected ones go first, so that at least one usable server remains. */
   private remove(know: Knowledge): void {
     const order = [...this.inUse].sort(
       (a, b) => Number(know.isMember(a)) - Number(know.isMember(b)) || b - a,

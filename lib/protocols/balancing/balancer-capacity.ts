@@ -1,4 +1,6 @@
-/** The balancer's limits: the demand on its servers, their queues, and which servers are interchangeable. */
+/**
+ * Capacity information for the balancer: server demand, queue lengths, and which servers are interchangeable.
+ */
 import { serviceOf, stayOf } from "../../core/service-law.ts";
 import type { Capacity, Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import type { Settling } from "../../simulation/settling.ts";
@@ -6,10 +8,13 @@ import type { BalancerSettings } from "./balancer-settings.ts";
 import type { DispatcherNode } from "./dispatcher-node.ts";
 import { type ServerNode, speedOf } from "./server-node.ts";
 
-/** Policies that give every server the same number of requests, whatever its speed. */
+/** Policies that give every server the same number of requests, regardless of its speed. */
 const EVEN = ["random", "round-robin"];
 
-/** Every request is served at least once at each of `fanOut` servers. Hedges and retries only add to that. */
+/**
+ * Returns a lower bound on server utilization. Each request is served at least once at `fanOut` servers, and
+ * hedges and retries only add to that.
+ */
 function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedLoad): Demand[] {
   const { servers, dispatchers, policy, workers, fanOut, serviceTime, checkInterval } = settings;
   // Without health checks, a crashed server keeps absorbing requests.
@@ -25,7 +30,7 @@ function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedL
   const slowest = speeds[speeds.length - 1];
   if (EVEN.includes(policy) && slowest < speeds[0] && !settings.tied && !settings.cancel)
     return [{ resource: "slowest server", utilization: work / speeds.length / slowest, ...traits }];
-  // With fewer keys than servers, affinity can at best use the fastest ones.
+  // With fewer keys than servers, hash affinity uses only some servers. At best, those are the fastest.
   const used = policy === "hash-affinity" ? speeds.slice(0, keys * fanOut) : speeds;
   return [
     { resource: "server pool", utilization: work / used.reduce((sum, speed) => sum + speed), ...traits },
@@ -46,7 +51,7 @@ export const balancerCapacity: Capacity<BalancerSettings, DispatcherNode | Serve
   },
   beatsServiceTime: ({ hedgeDelay, tied, retries, fastServers }) =>
     hedgeDelay > 0 || tied || retries > 0 || fastServers > 0,
-  // A server's first health check decides alone.
+  // A server's first health check decides its status without waiting for `checkFall` failures.
   noticesCrash: ({ checkInterval }) => 2 * checkInterval,
   stay: (settings) => stayOf(serviceOf(settings)),
 };

@@ -1,39 +1,42 @@
 /** Messages between dispatchers and servers. */
 import type { NodeId } from "../../simulation/protocol.ts";
 
-/** A piece of work for a server: one attempt at a request, or at a part of one. */
+/** A unit of work for a server: one attempt at a request, or at one part of a fan-out. */
 export interface Job {
   readonly kind: "job";
-  /** The dispatcher that asks, and its number of the attempt. */
+  /** The dispatcher that sent the job, and its ID for the attempt. */
   readonly asker: NodeId;
   readonly ticket: number;
-  /** Seconds it takes at speed 1. */
+  /** Service time in seconds on a server of speed 1. */
   readonly work: number;
-  /** Bytes of the value it carries, and of the one its answer will. */
+  /** Payload sizes of the request and its response, in bytes. */
   readonly bytes: number;
   readonly answerBytes: number;
-  /** The server with the other copy and its number, for tied requests; −1 for none. */
+  /** For tied requests, the server and ticket of the other copy. Otherwise −1. */
   readonly twin: NodeId;
   readonly twinTicket: number;
 }
 
 export type BalancerMessage =
   | Job
-  /** Served; `spent` is the time of service in seconds. */
+  /** The job has finished. `spent` is its service time in seconds. */
   | { readonly kind: "done"; readonly ticket: number; readonly spent: number; readonly bytes: number }
-  /** A server's queue, the request in service included. */
+  /** A server's queue length, including requests in service. */
   | { readonly kind: "length"; readonly length: number }
   | { readonly kind: "idle" }
-  /** Not served: the queue was full, or the attempt was called off in time. */
+  /** The job was not served, because the queue was full or the job was canceled before it started. */
   | { readonly kind: "dropped"; readonly ticket: number; readonly full: boolean }
   | { readonly kind: "cancel"; readonly asker: NodeId; readonly ticket: number }
-  /** A server has started: all that it had is lost. */
+  /** A server has started or restarted, and has lost all earlier jobs. */
   | { readonly kind: "hello" }
-  /** A machine says that the process of its server is dead. */
+  /** The server's host reports that its process is dead (connection closed or refused). */
   | { readonly kind: "closed" }
-  /** Does this server work? */
+  /** A health check, which `healthy` replies to. */
   | { readonly kind: "check" }
   | { readonly kind: "healthy" }
-  /** The autoscaler asks how busy a server was; the answer is seconds at work since its start, and its clock. */
+  /**
+   * The autoscaler's metrics request. `usage` returns the server's total busy seconds since it started, and
+   * its local time.
+   */
   | { readonly kind: "measure" }
   | { readonly kind: "usage"; readonly busy: number; readonly at: number };

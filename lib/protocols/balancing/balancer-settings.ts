@@ -1,4 +1,4 @@
-/** Settings of a balancer, and which of them have an effect only together with others. */
+/** The balancer's settings, with their defaults and validation. */
 import { DomainError } from "../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../core/parameters.ts";
 import type { SystemFacts } from "../../simulation/protocol.ts";
@@ -162,12 +162,12 @@ export const balancerParameters = {
 export type BalancerTable = typeof balancerParameters;
 export type BalancerSettings = ValuesOf<BalancerTable>;
 
-/** Fills in the number of servers and what a policy reads. */
+/** Fills in the settings whose defaults depend on the node count, the policy, or the autoscaler. */
 export function deriveBalancer(given: BalancerSettings, { nodes }: SystemFacts): BalancerSettings {
   const { reads } = policyNamed(given.policy);
   const usual = reads === "reported" ? "reported" : "own";
   const servers = given.servers === 0 ? Math.max(0, nodes - given.dispatchers) : given.servers;
-  // Of a single server there are no two to choose from.
+  // With a single server, d-choices cannot sample two.
   const isOnly = servers === 1 && given.policy === "d-choices" && !given.replacement;
   return {
     ...given,
@@ -182,7 +182,7 @@ function demand(holds: boolean, rule: string, got: unknown): void {
   if (!holds) throw new DomainError(`balancer: ${rule}, got ${String(got)}`);
 }
 
-/** Refuses what cannot be, and settings that could not move the result. */
+/** Rejects invalid settings, and settings that would have no effect on the result. */
 export function checkBalancer(s: BalancerSettings, nodes: number): void {
   refuseOtherNodes("balancer", ["dispatchers", s.dispatchers], s.servers, nodes);
   demand(s.fastServers <= s.servers, `fastServers must be <= servers ${s.servers}`, s.fastServers);
@@ -219,7 +219,7 @@ function checkInformation(s: BalancerSettings): void {
   demand(s.information === reads, `information must be ${reads} for ${s.policy}`, s.information);
 }
 
-/** Each setting that works only beside others, and whether they are there. */
+/** Rejects a setting that was changed from its default but has no effect without some other setting. */
 function refuseIdle(s: BalancerSettings): void {
   const kind = policyNamed(s.policy);
   const needs: [keyof BalancerSettings, boolean, string][] = [

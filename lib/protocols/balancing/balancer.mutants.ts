@@ -1,8 +1,8 @@
 /**
- * The balancer with one rule broken at a time.
+ * Mutants of the balancer. Each one breaks a single rule.
  *
- * The first two decide nothing wrong and are slow or useless under load: only a comparison of times shows them (as it does a
- * closed loop that is called open, which is a mistake of the experiment). They are hunted by their own test.
+ * The first two violate no invariant. They only perform badly under load, so a dedicated test detects them by
+ * comparing their performance with the correct balancer's.
  */
 import type { Mutant } from "../../simulation/mutant.ts";
 import { erased, type Protocol } from "../../simulation/protocol.ts";
@@ -23,7 +23,7 @@ function mutant(
   return { id, name, source, kind, protocol: erased({ ...balancer, ...patch }) };
 }
 
-/** Boots nodes that take a setting for another than it is. */
+/** Returns a `boot` function that silently overrides some of the settings. */
 const believing =
   (wrong: Partial<BalancerSettings>): Balancer["boot"] =>
   (context, durable) => {
@@ -32,7 +32,7 @@ const believing =
     return balancer.boot(told, durable);
   };
 
-/** Known mistakes of balancers. */
+/** Common load balancer bugs. */
 export const balancerMutants: readonly Mutant[] = [
   mutant("L1", "herd-on-stale-load", "Mitzenmacher 2000, §3", "liveness", {
     boot: believing({ countOwn: false }),

@@ -1,14 +1,19 @@
 /**
- * Load balancing: dispatchers that give each request to one of several servers, by one of many policies.
+ * Load balancing. Dispatchers route each request to one of several servers according to a policy.
  *
- * Source      each policy's own (policies/); copies: Dean and Barroso, "The tail at scale", CACM 56(2), 2013; retry budgets:
- *             Beyer et al., Site Reliability Engineering, 2016, ch. 22; pauses before retries: Brooker, "Exponential backoff
- *             and jitter", AWS Architecture Blog, 2015
- * Promises    every request let in is answered once or refused; a server does as much at a time as it has workers, first come first served
- * Assumes     servers are found by number; a server that crashes forgets what it had
- * Leaves out  connections and their set-up, preemption, requests of unequal kinds
+ * Source: Each policy in `policies/` cites its own. Hedged and tied requests: Dean and Barroso, "The tail at
+ * scale", CACM 56(2), 2013. Retry budgets: Beyer et al., Site Reliability Engineering, 2016, ch. 22. Backoff:
+ * Brooker, "Exponential backoff and jitter", AWS Architecture Blog, 2015.
  *
- * Nodes 0 … dispatchers − 1 dispatch, the others serve. Clients beside node 0 (the default) see no network between.
+ * Promises: Every admitted request gets exactly one reply or rejection. A server runs up to `workers`
+ * requests at a time, in FIFO order.
+ *
+ * Assumes: Dispatchers know all servers in advance. A crashed server loses its queued and running requests.
+ *
+ * Leaves out: Connections and their setup, preemption, and request classes.
+ *
+ * The first `dispatchers` nodes are dispatchers, and the rest are servers. By default, clients are colocated
+ * with node 0, so they see no network delay to it.
  */
 import { serviceOf } from "../../core/service-law.ts";
 import { atLeastOnePer, partOf } from "../../simulation/own-measures.ts";
@@ -30,7 +35,7 @@ import { type BalancerContext, ServerNode } from "./server-node.ts";
 
 export type BalancerNode = DispatcherNode | ServerNode;
 
-/** Runs a handler of dispatchers; messages that reach a server by mistake are ignored. */
+/** Runs `handle` if the node is a dispatcher. A server ignores the event. */
 function atDispatcher(node: BalancerNode, handle: (node: DispatcherNode) => void): void {
   if (node.role === "dispatcher") handle(node);
 }
@@ -51,7 +56,10 @@ const dispatchersOf = (nodes: readonly BalancerNode[]): DispatcherNode[] =>
   nodes.filter((node): node is DispatcherNode => node.role === "dispatcher");
 
 /**
- * Dispatchers and servers: load balancing by one of the policies of `balancingPolicies`.
+ * Load balancers (dispatchers) in front of a pool of servers, with a choice of policies such as round robin,
+ * least connections, and power of two choices. Supports retries, hedged requests, health checks, and
+ * autoscaling.
+ *
  * @example balancer({ network: network.lan({ nodes: 11, rtt: 0 }), policy: "d-choices" }).settings.servers; // => 10
  */
 export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = {
@@ -166,7 +174,8 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     // Clients see a rejection both when a request is not admitted and when its last attempt fails.
     const counts = { rejectedRequests: node.counts.refused + node.counts.failed, ...node.counts };
     if (node.scaler === null) return counts;
-    // When measuring begins, the last request tells the time: machines have been paid for since the last decision.
+    // At the start of measurement, `at` is missing, so use the time of the latest request. Server time has
+    // accrued since the last scaling decision.
     return { ...counts, ...node.scaler.counts.all(at?.now ?? node.know.time) };
   },
   measures: {

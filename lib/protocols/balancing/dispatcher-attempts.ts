@@ -1,13 +1,13 @@
-/** What a dispatcher keeps of each request: its parts, and the attempts at them. */
+/** A dispatcher's bookkeeping for requests, their fan-out parts, and the attempts at each part. */
 import type { Operation } from "../../simulation/protocol.ts";
 
-/** One operation in hand; with fan-out it has several parts, each of which needs an answer. */
+/** A client request in flight. With fan-out, it has several parts, and each needs a reply. */
 export interface Request {
   readonly operation: Operation;
-  /** Parts without an answer. */
+  /** Number of parts still waiting for a reply. */
   left: number;
   over: boolean;
-  /** Servers asked so far; null where no second one will be. */
+  /** The servers tried so far, or null if the settings never send a request to a second server. */
   readonly asked: number[] | null;
 }
 
@@ -16,12 +16,12 @@ export interface Part {
   answered: boolean;
   attempts: number;
   retries: number;
-  /** Connections for it that were refused, and the server to try again. */
+  /** Number of refused connections, and the server to reconnect to. */
   refusals: number;
   again: number | null;
-  /** Attempts under way, and retries that pause. */
+  /** Number of attempts in flight, plus retries that are waiting out a backoff. */
   open: number;
-  /** All attempts; null where none is ever called off. */
+  /** The tickets of all attempts, or null if `cancel` is off. */
   readonly tickets: number[] | null;
 }
 
@@ -31,7 +31,7 @@ export interface Attempt {
   readonly at: number;
 }
 
-/** What a dispatcher counts. */
+/** A dispatcher's counters, at their initial values. */
 export const COUNTS = {
   requests: 0,
   answered: 0,
@@ -48,7 +48,7 @@ export const COUNTS = {
   ejected: 0,
 };
 
-/** A write carries its value to the server, a read brings it back. */
+/** Returns the request and response payload sizes. A write sends its value, and a read receives one. */
 export function sizesOf({ kind, bytes }: Operation): {
   readonly bytes: number;
   readonly answerBytes: number;

@@ -1,4 +1,6 @@
-/** A dispatcher: what becomes of each request, attempt by attempt. */
+/**
+ * The dispatcher role, which routes requests and handles timeouts, retries, hedging, and outlier ejection.
+ */
 import type { Distribution } from "../../core/distributions.ts";
 import { type RandomStream, type RandomStreams, randomStreams } from "../../core/random.ts";
 import { serviceOf } from "../../core/service-law.ts";
@@ -18,15 +20,18 @@ interface Deadline {
   readonly at: number;
 }
 
-/** Tokens that a budget of retries can save up. */
+/** Capacity of the retry budget's token bucket. */
 const MOST_TOKENS = 10;
 const SEEDS = 2 ** 31;
 const TICKETS = 2 ** 50;
 
-/** Seconds until a refused connection is tried again (HAProxy 2.6, configuration manual, 4.2 retries). */
+/** Seconds before a refused connection is retried (HAProxy 2.6 configuration manual, §4.2, "retries"). */
 const RECONNECT = 1;
 
-/** The streams of the first dispatcher, which starts before all else that draws from the protocol's numbers. */
+/**
+ * Derives a dispatcher's random streams. The first dispatcher boots before anything else draws from the
+ * protocol's stream, so other code can call this to reproduce its streams.
+ */
 export const streamsOf = (protocol: RandomStream): RandomStreams => randomStreams(protocol.integer(SEEDS));
 
 export class DispatcherNode {
@@ -36,13 +41,16 @@ export class DispatcherNode {
   readonly attempts = new Map<number, Attempt>();
   readonly scaler: Scaler | null;
   private readonly checks: HealthChecks | null;
-  /** Requests in hand. */
+  /** Number of requests in flight. */
   open = 0;
   private nextTicket = 0;
   private tokens = MOST_TOKENS;
   private readonly settings: BalancerSettings;
   private readonly service: Distribution;
-  /** First attempts draw from a stream of their own: the n-th request takes as long under every policy. */
+  /**
+   * First attempts have their own random stream, so the nth request has the same service time under every
+   * policy.
+   */
   private readonly firsts: RandomStream;
   private readonly copies: RandomStream;
   private readonly jitters: RandomStream;
@@ -59,7 +67,8 @@ export class DispatcherNode {
     const { settings } = context;
     const streams = streamsOf(context.random);
     this.settings = settings;
-    // Answers to a dispatcher that has crashed must not pass for answers to the one that comes after it.
+    // After a restart, begin at a random ticket so that replies to the previous incarnation match no new
+    // attempt.
     if (context.localTime() > 0) this.nextTicket = context.random.integer(TICKETS);
     this.firsts = streams.stream("service");
     this.copies = streams.stream("copies");
@@ -131,7 +140,7 @@ export class DispatcherNode {
     context.reply(request.operation, request.operation.id);
   }
 
-  /** A server has not served an attempt: full, or called off in time. */
+  /** Handles an attempt that a server dropped, because its queue was full or the attempt was canceled. */
   dropped(ticket: number, full: boolean, context: BalancerContext): void {
     const attempt = this.attempts.get(ticket);
     if (attempt === undefined) return;
@@ -145,7 +154,10 @@ export class DispatcherNode {
     }
   }
 
-  /** A server's process is dead. It loses the requests that it had; later ones are refused. */
+  /**
+   * Handles a dead server process. The first notice fails its requests in flight. Later ones are refused
+   * connections.
+   */
   closed(server: number, context: BalancerContext): void {
     this.know.time = context.localTime();
     this.checks?.refused(server, this.know);
@@ -158,7 +170,7 @@ export class DispatcherNode {
     }
   }
 
-  /** A server has started anew: what it had is lost. */
+  /** Handles a server's start or restart. Any attempts that it had are lost. */
   hello(server: number, context: BalancerContext): void {
     this.know.time = context.localTime();
     this.dead.delete(server);
@@ -174,7 +186,7 @@ export class DispatcherNode {
     this.know.join(server);
   }
 
-  // ---- timers
+  // ---- Timers
 
   giveUp(context: BalancerContext): void {
     const { attempts, patience } = this;
@@ -210,7 +222,7 @@ export class DispatcherNode {
     if (hedges.length > 0) context.setTimer("hedge", hedges.first.at - this.know.time);
   }
 
-  /** Retries whose pause has ended are made, but not of what was answered meanwhile. */
+  /** Sends the retries whose backoff has ended, unless the request has finished in the meantime. */
   resume(context: BalancerContext): void {
     const { pauses } = this;
     this.know.time = context.localTime();
@@ -237,7 +249,7 @@ export class DispatcherNode {
     this.checks?.look(this.know, context);
   }
 
-  /** A server has answered its health check. */
+  /** Handles a successful health check. */
   healthy(server: number, context: BalancerContext): void {
     this.know.time = context.localTime();
     if (this.checks?.answered(server)) this.admit(server);
@@ -249,7 +261,7 @@ export class DispatcherNode {
     context.setTimer("control", this.settings.controlInterval);
   }
 
-  // ---- inside
+  // ---- Private methods
 
   private attemptsAt(server: number): [ticket: number, attempt: Attempt][] {
     return [...this.attempts].filter(([, attempt]) => attempt.server === server);
@@ -276,7 +288,9 @@ export class DispatcherNode {
     }
   }
 
-  /** Two copies that know of each other (Dean and Barroso, CACM 56(2), 2013, p. 79). */
+  /**
+   * Sends tied requests: two copies that can cancel each other (Dean and Barroso, CACM 56(2), 2013, p. 79).
+   */
   private launchTied(part: Part, context: BalancerContext): void {
     const tickets = [this.nextTicket++, this.nextTicket++];
     const servers = tickets.map((ticket) => this.begin(ticket, part, context));
@@ -295,7 +309,7 @@ export class DispatcherNode {
     }
   }
 
-  /** Chooses a server for an attempt and writes the attempt down. */
+  /** Picks a server for an attempt, records the attempt, and starts its timeout. */
   private begin(ticket: number, part: Part, context: BalancerContext): number {
     const { tryTimeout } = this.settings;
     const server = part.again ?? this.choose(part.request);
@@ -314,7 +328,7 @@ export class DispatcherNode {
     return server;
   }
 
-  /** By the policy, but a server that this request has not yet been sent to, as long as there is one. */
+  /** Picks a server with the policy, avoiding servers that this request has already tried if possible. */
   private choose({ operation, asked }: Request): number {
     const { know } = this;
     const { members } = know;
@@ -359,7 +373,10 @@ export class DispatcherNode {
     context.refuse(request.operation, null);
   }
 
-  /** A refused connection goes to another server at once, or to the same one a second later. */
+  /**
+   * Retries a refused connection, immediately on another server with `redispatch`, or else on the same one
+   * after a second.
+   */
   private reconnect({ part, server }: Attempt, context: BalancerContext): void {
     const { reconnects, redispatch } = this.settings;
     if (part.answered || part.request.over) return;
@@ -371,7 +388,9 @@ export class DispatcherNode {
     }
   }
 
-  /** At once, or after a pause that doubles from retry to retry and is drawn, so that clients do not come back in step. */
+  /**
+   * Sends a retry, after exponential backoff if configured. Jitter keeps retries from arriving in lockstep.
+   */
   private launchAgain(part: Part, context: BalancerContext): void {
     const { backoff, backoffJitter } = this.settings;
     if (backoff === 0) {
@@ -403,7 +422,8 @@ export class DispatcherNode {
   private missed(server: number, context: BalancerContext): void {
     const { ejectAfter, ejectFor } = this.settings;
     if (ejectAfter === 0 || ++this.misses[server] < ejectAfter || !this.know.isMember(server)) return;
-    // The last one stays: a dispatcher that ejects all has a problem of its own (Envoy's panic threshold).
+    // Never eject the last server. If all seem to fail, the dispatcher may be at fault (compare Envoy's panic
+    // threshold).
     if (this.know.members.length === 1) return;
     this.know.leave(server);
     this.counts.ejected++;
@@ -411,7 +431,9 @@ export class DispatcherNode {
     if (this.banned.length === 1) context.setTimer("readmit", ejectFor);
   }
 
-  /** Lets requests go to a server again, unless the autoscaler has removed it since, or it does not answer its checks. */
+  /**
+   * Returns a server to the rotation, unless the autoscaler has removed it or it is failing health checks.
+   */
   private admit(server: number): void {
     if (this.scaler?.uses(server) !== false && !this.checks?.down.has(server)) this.know.join(server);
   }

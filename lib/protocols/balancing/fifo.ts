@@ -1,4 +1,7 @@
-/** A queue in an array: both ends in constant time, room for what is in it and no more than twice that. */
+/**
+ * An array-backed FIFO queue with amortized O(1) push and shift. The array is compacted once more than half
+ * of it is unused.
+ */
 
 const LEAST_CUT = 256;
 
@@ -10,7 +13,7 @@ export class Fifo<T> {
     return this.items.length - this.head;
   }
 
-  /** The item that would be shifted next; there must be one. */
+  /** The oldest item. The queue must not be empty. */
   get first(): T {
     return this.items[this.head];
   }
@@ -19,13 +22,13 @@ export class Fifo<T> {
     this.items.push(item);
   }
 
-  /** Puts an item before the oldest. */
+  /** Inserts an item at the front of the queue. */
   unshift(item: T): void {
     if (this.head > 0) this.items[--this.head] = item;
     else this.items.unshift(item);
   }
 
-  /** Takes the oldest; there must be one. */
+  /** Removes and returns the oldest item. The queue must not be empty. */
   shift(): T {
     const item = this.items[this.head++];
     if (this.head === this.items.length) {
@@ -38,7 +41,7 @@ export class Fifo<T> {
     return item;
   }
 
-  /** Takes out the first for which `wanted` is true; null when there is none. Linear. */
+  /** Removes and returns the first item that matches `wanted`, or null if none does. Takes linear time. */
   remove(wanted: (item: T) => boolean): T | null {
     for (let at = this.head; at < this.items.length; at++)
       if (wanted(this.items[at])) return this.items.splice(at, 1)[0];

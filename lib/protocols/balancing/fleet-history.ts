@@ -1,9 +1,11 @@
 /**
- * Estimates the size of an autoscaled fleet after hours of changing load, without simulating requests.
+ * Estimates the size of an autoscaled fleet after hours of changing load, without simulating individual
+ * requests.
  *
- * Within its tolerance, an autoscaler changes nothing, so the size depends on earlier load and on earlier noise in the
- * metrics. This replays the autoscaler's rule on utilizations with the noise of Poisson arrivals. It ignores queueing
- * and all delays, which a short simulation from the estimated size restores.
+ * An autoscaler does nothing while utilization is within its tolerance, so the fleet size depends on past
+ * load and past noise in the metrics. This module replays the scaling rule on utilization samples with
+ * Poisson arrival noise. It ignores queueing and all delays. A short simulation that starts from the
+ * estimated size adds those back.
  */
 import { serviceOf } from "../../core/service-law.ts";
 import type { LoadHistory } from "../../simulation/settling.ts";

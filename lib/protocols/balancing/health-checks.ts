@@ -1,20 +1,23 @@
 /**
- * Health checks: a dispatcher asks every server at intervals whether it works, and sends requests only to those that do.
+ * Active health checks. A dispatcher probes every server periodically and routes requests only to healthy
+ * ones.
  *
- * The rule is HAProxy's (`inter`, `fall`, `rise`): a server leaves after `checkFall` checks in a row without an answer, and comes back
- * after `checkRise` with one; its very first check decides alone (`init-state up`). A check has failed when an interval has passed
- * without an answer, and the next one is sent an interval later: silent servers are found after 5 to 6 intervals by default.
+ * The rules follow HAProxy (`inter`, `fall`, `rise`). A server is marked down after `checkFall` consecutive
+ * failures, and up again after `checkRise` consecutive successes. If its very first check fails, it is marked
+ * down at once (`init-state up`). A check fails if it gets no reply within one interval, and the next check
+ * is sent one interval later. With the defaults, an unresponsive server is therefore detected after 5 to 6
+ * intervals.
  */
 import type { BalancerSettings } from "./balancer-settings.ts";
 import type { Knowledge } from "./knowledge.ts";
 import type { BalancerContext } from "./server-node.ts";
 
 export class HealthChecks {
-  /** Servers that were taken out, until they answer again. */
+  /** Servers that are marked down. */
   readonly down = new Set<number>();
   private readonly settings: BalancerSettings;
   private readonly isOpen: Uint8Array;
-  /** Checks in a row that failed (below 0) or were answered (above 0). */
+  /** Each server's current streak: consecutive successes if positive, consecutive failures if negative. */
   private readonly row: Int32Array;
 
   constructor(settings: BalancerSettings) {
@@ -23,7 +26,10 @@ export class HealthChecks {
     this.row = new Int32Array(settings.servers);
   }
 
-  /** An interval has ended: checks without an answer have failed, and the other servers are checked again. */
+  /**
+   * Runs once per interval. Fails the checks that are still outstanding, and sends new checks to the other
+   * servers.
+   */
   look(know: Knowledge, context: BalancerContext): void {
     const { servers, dispatchers, checkInterval } = this.settings;
     for (let server = 0; server < servers; server++) {
@@ -38,14 +44,14 @@ export class HealthChecks {
     context.setTimer("check", checkInterval);
   }
 
-  /** @returns whether the server has just come back */
+  /** Records a successful check. Returns true if it brings the server back up. */
   answered(server: number): boolean {
     this.isOpen[server] = 0;
     this.row[server] = Math.max(0, this.row[server]) + 1;
     return this.row[server] >= this.settings.checkRise && this.down.delete(server);
   }
 
-  /** A server's machine has refused the connection: a check under way has failed, and the next one is sent an interval after it. */
+  /** Fails the outstanding check, if any, because the server's host refused the connection. */
   refused(server: number, know: Knowledge): void {
     if (this.isOpen[server] === 0) return;
     this.isOpen[server] = 0;
@@ -55,7 +61,7 @@ export class HealthChecks {
   private failed(server: number, know: Knowledge): void {
     const needed = this.row[server] === 0 ? 1 : this.settings.checkFall;
     this.row[server] = Math.min(0, this.row[server]) - 1;
-    // The last one stays: with nothing to choose from, every request would be refused.
+    // Never remove the last server, or every request would be rejected.
     if (-this.row[server] < needed || !know.isMember(server) || know.members.length === 1) return;
     this.down.add(server);
     know.leave(server);

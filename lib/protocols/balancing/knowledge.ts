@@ -1,11 +1,13 @@
-/** What a dispatcher knows of its servers: loads, who may be chosen, who came back lately. */
+/**
+ * A dispatcher's view of its servers: their load, which ones are in rotation, and which are in slow start.
+ */
 import type { RandomStream } from "../../core/random.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { policyNamed } from "./policies/index.ts";
 import type { Policy, View } from "./policies/policy.ts";
 import { speedOf } from "./server-node.ts";
 
-/** Draws after which a server in its slow start is taken all the same. */
+/** Number of picks after which a server is accepted even though it is in slow start. */
 const SLOW_START_TRIES = 8;
 
 export class Knowledge implements View {
@@ -16,10 +18,10 @@ export class Knowledge implements View {
   readonly load: Int32Array;
   readonly outstanding: Int32Array;
   readonly policy: Policy;
-  /** The dispatcher's clock; set before every use. */
+  /** The dispatcher's local time. Callers must update it before each use. */
   time = 0;
   private readonly place: Int32Array;
-  /** Since when a server has been a member; −∞ from the start. */
+  /** The time at which each server entered the rotation, or −∞ for the initial servers. */
   private readonly since: Float64Array;
   private readonly told: Int32Array;
   private readonly sentSince: Int32Array;
@@ -74,7 +76,7 @@ export class Knowledge implements View {
     if (this.members.length > 0) this.policy.membersChanged?.();
   }
 
-  /** An attempt goes to a server. */
+  /** Records that an attempt was sent to a server. */
   sent(server: number): void {
     this.outstanding[server]++;
     if (this.own) this.policy.loaded?.(server);
@@ -84,7 +86,7 @@ export class Knowledge implements View {
     }
   }
 
-  /** An attempt at a server is over, or nobody waits for it any more. */
+  /** Records that an attempt has finished or been abandoned. */
   over(server: number): void {
     this.outstanding[server]--;
     if (this.own) this.policy.loaded?.(server);
@@ -107,7 +109,7 @@ export class Knowledge implements View {
     this.members.push(server);
   }
 
-  /** True for a server that is to be given this request; in its slow start it is with a growing chance. */
+  /** Whether to accept the policy's pick. During slow start, the probability rises linearly from 0 to 1. */
   accepts(server: number, attempt: number): boolean {
     const { slowStart } = this.settings;
     if (slowStart === 0 || attempt >= SLOW_START_TRIES) return true;

@@ -1,14 +1,15 @@
 /**
- * Kubernetes' Horizontal Pod Autoscaler without a `behavior` field (pkg/controller/podautoscaler, replica_calculator.go and
- * horizontal.go).
+ * The Kubernetes Horizontal Pod Autoscaler (HPA), as it runs without a `behavior` field. Each server is a
+ * pod. See pkg/controller/podautoscaler (replica_calculator.go and horizontal.go).
  *
- * Every 15 s, it recommends ⌈servers · measured/target⌉ from metrics that are `metricAge` old. Within 10% of the target it
- * recommends the current count, so 63 servers stay 63 where 64 are needed.
+ * Every `scaleInterval` (15 s by default), it recommends ⌈servers · measured/target⌉ from metrics that are
+ * `metricAge` old. Within `scaleTolerance` of the target, it recommends the current count, so 63 servers stay
+ * at 63 even if 64 are needed.
  * - For a scale-up, starting servers and servers without a metric count as idle.
- * - For a scale-down, starting servers are left out, and ready servers without a metric count as fully busy.
+ * - For a scale-down, starting servers are ignored, and ready servers without a metric count as fully busy.
  *
- * The new count is the highest recommendation of the last `scaleWindow`, but at most max(2 · servers, 4). The initial count
- * is a recommendation too. A new server is ready `scaleDelay` after the decision.
+ * The new count is the highest recommendation in the last `scaleWindow`, but at most max(2 · servers, 4). The
+ * initial count is treated as a recommendation. A new server is ready `scaleDelay` after the decision.
  */
 import { Autoscaler } from "./autoscaler.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
@@ -17,12 +18,12 @@ import type { Knowledge } from "./knowledge.ts";
 import { type Scaler, ScalingCounts, type Usage } from "./scaling-counts.ts";
 import type { BalancerContext } from "./server-node.ts";
 
-/** The count that one step may always reach (`scaleUpLimitMinimum`). */
+/** A single scale-up may always reach this many servers (`scaleUpLimitMinimum` in Kubernetes). */
 const SCALE_UP_LIMIT_MINIMUM = 4;
-/** Rounding of clocks and sums. */
+/** Tolerance for floating-point error in times and sums. */
 const SLACK = 1e-9;
 
-/** Utilisation by server over one interval. */
+/** Each server's utilization over one interval. */
 interface Metrics {
   readonly at: number;
   readonly byServer: Map<number, number>;
@@ -36,11 +37,11 @@ interface Recommendation {
 export class KubernetesAutoscaler implements Scaler {
   readonly counts: ScalingCounts;
   private readonly ready = new Set<number>();
-  /** Servers that are starting, oldest first, and when each is ready. */
+  /** Servers that are starting, oldest first, with the time at which each will be ready. */
   private readonly starting: { readonly server: number; readonly at: number }[] = [];
   private readonly last = new Map<number, Usage>();
   private collected: Metrics = { at: 0, byServer: new Map() };
-  /** The oldest first; all that are not older than the first one that is old enough. */
+  /** Metrics history, oldest first. It reaches back to the newest sample that is at least `metricAge` old. */
   private readonly metrics = new Fifo<Metrics>();
   private recommendations: readonly Recommendation[];
   private readonly settings: BalancerSettings;
@@ -94,7 +95,8 @@ export class KubernetesAutoscaler implements Scaler {
   hear(server: number, usage: Usage): void {
     const before = this.last.get(server);
     this.last.set(server, usage);
-    // A new server's first answer is where its first interval begins; one that has restarted counts from 0 again.
+    // A new server's first report only sets its baseline. A restarted server is skipped below, because its
+    // busy time was reset.
     if (before === undefined || !this.ready.has(server)) return;
     const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
     if (time <= 0 || busy < 0) return;
@@ -111,7 +113,7 @@ export class KubernetesAutoscaler implements Scaler {
     if (this.starting.length > 0) context.setTimer("scaled", this.starting[0].at - know.time);
   }
 
-  /** Returns the count that the metrics call for, or null if no ready server has a metric. */
+  /** Returns the desired number of servers, or null if no ready server has a metric. */
   private recommend(metrics: ReadonlyMap<number, number>): number | null {
     const { scaleTarget, scaleTolerance } = this.settings;
     const known = [...metrics].flatMap(([server, used]) => (this.ready.has(server) ? [used] : []));
@@ -146,7 +148,7 @@ export class KubernetesAutoscaler implements Scaler {
     if (wasEmpty) context.setTimer("scaled", scaleDelay);
   }
 
-  /** Removes starting servers first, newest first, and then ejected ones. */
+  /** Removes servers in this order: starting ones (newest first), ejected ones, and then the rest. */
   private remove(count: number, know: Knowledge): void {
     const order = [...this.ready].sort(
       (a, b) => Number(know.isMember(a)) - Number(know.isMember(b)) || b - a,
@@ -160,6 +162,6 @@ export class KubernetesAutoscaler implements Scaler {
   }
 }
 
-/** The autoscaler that the settings name. */
+/** Creates the autoscaler selected by the `autoscaler` setting. */
 export const scalerOf = (settings: BalancerSettings): Scaler =>
   settings.autoscaler === "kubernetes" ? new KubernetesAutoscaler(settings) : new Autoscaler(settings);

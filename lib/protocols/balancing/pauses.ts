@@ -1,4 +1,4 @@
-/** What waits for a time of its own: the earliest first, of equal times the one that was put in first. */
+/** A priority queue of delayed items, ordered by due time and then by insertion order. */
 
 interface Entry<T> {
   readonly at: number;
@@ -9,7 +9,10 @@ interface Entry<T> {
 const isBefore = <T>(a: Entry<T>, b: Entry<T>): boolean =>
   a.at < b.at || (a.at === b.at && a.order < b.order);
 
-/** A binary heap: pauses before retries are drawn, so that a later one may end earlier. */
+/**
+ * A binary min-heap. A FIFO queue would not do, because with jitter a later backoff can end before an earlier
+ * one.
+ */
 export class Pauses<T> {
   private readonly heap: Entry<T>[] = [];
   private put = 0;
@@ -18,7 +21,7 @@ export class Pauses<T> {
     return this.heap.length;
   }
 
-  /** When the first one ends; there must be one. */
+  /** The earliest due time. The heap must not be empty. */
   get first(): number {
     return this.heap[0].at;
   }
@@ -37,7 +40,7 @@ export class Pauses<T> {
     heap[hole] = entry;
   }
 
-  /** Takes the first one; there must be one. */
+  /** Removes and returns the item that is due first. The heap must not be empty. */
   shift(): T {
     const { heap } = this;
     const { item } = heap[0];

@@ -1,11 +1,13 @@
 /**
- * Queues and nothing else: a balancing policy before n queues of c workers each, first come first served, simulated
- * customer by customer instead of message by message.
+ * A fast simulator for a load-balancing policy in front of n FIFO queues with c workers each. It simulates
+ * customers directly, with no messages.
  *
- * Source: Lindley, Proc. Cambridge Phil. Soc. 48, 1952, and for c workers Kiefer and Wolfowitz, Trans. AMS 78, 1955: a
- * customer begins when the first of the workers is free, so its departure is known when it arrives. Only policies that
- * look at queue lengths need the departures as events too. What a network, a crash or a retry does is not here; where
- * none of these is asked for, the policies are the very ones that the balancer's dispatchers run.
+ * Source: Lindley, Proc. Cambridge Phil. Soc. 48, 1952; for c workers, Kiefer and Wolfowitz, Trans. AMS 78,
+ * 1955. A customer starts service when the first worker becomes free, so its departure time is known on
+ * arrival. Departure events are needed only for policies that use feedback from the servers.
+ *
+ * There is no network, and there are no crashes or retries. The policy code is the same as in the balancer's
+ * dispatchers.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -17,41 +19,47 @@ import { Fifo } from "./fifo.ts";
 import { Knowledge } from "./knowledge.ts";
 import { policyNamed } from "./policies/index.ts";
 
-/** One replication. */
+/** The inputs of one simulation run. */
 export interface QueueRun {
   readonly settings: BalancerSettings;
   readonly arrivalRate: number;
   readonly service: Distribution;
-  /** Workers of each queue. */
+  /** Number of workers per queue. */
   readonly workers: number;
-  /** Keys that requests draw from, for hash-affinity. */
+  /** Number of distinct request keys, for hash-affinity. */
   readonly keys: number;
-  /** Customers that come first and are not measured. */
+  /** Number of initial customers excluded from the measurements. */
   readonly warmUp: number;
   readonly customers: number;
   readonly seed: number;
   readonly replication: number;
 }
 
-/** What a replication gives: means over the measured customers in seconds, and the share of time a worker was busy. */
+/**
+ * The results of one queue simulation run: mean times in seconds over the measured customers, and mean worker
+ * utilization.
+ */
 export interface QueueTotals {
   readonly responseTime: number;
   readonly waitingTime: number;
   readonly utilisation: number;
 }
 
-/** Mutable: one operation serves all customers, since no policy keeps it. */
+/** A mutable operation. One instance is reused for all customers, because no policy retains it. */
 interface Asked extends Operation {
   key: number;
 }
 
 const LITTLE = 1e-9;
 
-/** The queues of one replication. */
+/** The state of the queues during one run. */
 class Queues {
   private readonly run: QueueRun;
   private readonly know: Knowledge;
-  /** Whether lengths are told after every change, and the time between two reports or decisions where there is one. */
+  /**
+   * Whether queue lengths are reported after every change, and the interval between periodic reports or
+   * controller updates (0 if none).
+   */
   private readonly told: boolean;
   private readonly interval: number;
   private readonly hearsIdle: boolean;
@@ -59,14 +67,14 @@ class Queues {
   private readonly gaps: RandomStream;
   private readonly services: RandomStream;
   private readonly keys: RandomStream;
-  /** When each worker is free again, those of a queue together. */
+  /** The time at which each worker becomes free, grouped by queue. */
   private readonly free: Float64Array;
   private readonly length: Int32Array;
   private readonly slowness: Float64Array;
   private readonly service: Distribution;
   private readonly workers: number;
   private readonly alone: boolean;
-  /** When those present came and what they take, of each queue; null where no policy asks. */
+  /** Arrival and service times of the customers in each queue. Null if the policy does not use latencies. */
   private readonly came: readonly Fifo<number>[] | null;
   private readonly works: readonly Fifo<number>[] | null;
   private readonly asked: Asked = { id: 0, kind: "write", key: 0, bytes: 0, client: 0, handle: 0 };
@@ -110,13 +118,13 @@ class Queues {
       for (let server = 0; server < settings.servers; server++) this.know.policy.idle?.(server);
   }
 
-  /** Whether the policy is told anything after the fact. */
+  /** Whether the policy needs any feedback from the servers. */
   get looks(): boolean {
     const { reads } = policyNamed(this.run.settings.policy);
     return reads !== "nothing" || this.hearsIdle || this.came !== null;
   }
 
-  /** For policies that read nothing: no event but the arrival. */
+  /** Runs a policy that needs no feedback, so only arrivals are simulated. */
   blind(): QueueTotals {
     const { warmUp, customers } = this.run;
     let now = 0;
@@ -129,7 +137,7 @@ class Queues {
     return this.totals(now - begun);
   }
 
-  /** For policies that look: departures before the next arrival first. */
+  /** Runs a policy that needs feedback, processing all earlier departures before each arrival. */
   seeing(): QueueTotals {
     const { warmUp, customers } = this.run;
     const { departures, know } = this;
@@ -162,7 +170,8 @@ class Queues {
     }
     const ends = now;
     while (departures.size > 0) this.depart(departures.pop());
-    // Little's law on the whole sample path: the area under the number present is the sum of the times in system.
+    // Check Little's law on the whole sample path: the area under the number in system must equal the sum of
+    // the times in system.
     if (Math.abs(this.area - everyone) > LITTLE * everyone)
       throw new UsageError(`queues: area ${this.area} must be the sum of times in system, ${everyone}`);
     return this.totals(ends - begun);
@@ -181,7 +190,7 @@ class Queues {
     return this.know.policy.choose(this.asked);
   }
 
-  /** Gives a customer to the worker that is free first; returns when it leaves. */
+  /** Assigns a customer to the worker that becomes free first, and returns the departure time. */
   private join(now: number, server: number): number {
     const { free, workers } = this;
     let worker = server * workers;
@@ -199,7 +208,7 @@ class Queues {
     return leaves;
   }
 
-  /** Reports of all servers, or a decision of the controller. */
+  /** Delivers periodic load reports from all servers, or runs the controller's update. */
   private tick(time: number): void {
     const { know, length } = this;
     know.time = time;
@@ -230,7 +239,7 @@ class Queues {
   }
 }
 
-/** Runs a replication. */
+/** Runs one queue simulation. */
 export function queueRun(run: QueueRun): QueueTotals {
   const queues = new Queues(run);
   return queues.looks ? queues.seeing() : queues.blind();

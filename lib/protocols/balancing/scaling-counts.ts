@@ -1,4 +1,4 @@
-/** What studies measure of an autoscaler, whichever rule it follows. */
+/** The interface and metrics shared by all autoscalers. */
 import type { OwnMeasure } from "../../simulation/own-measures.ts";
 import type { LoadHistory } from "../../simulation/settling.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
@@ -6,32 +6,32 @@ import { fleetAfter } from "./fleet-history.ts";
 import type { Knowledge } from "./knowledge.ts";
 import type { BalancerContext } from "./server-node.ts";
 
-/** What a server has measured: seconds at work since its start, and when by its clock. */
+/** A server's usage report: its total busy seconds since it started, and its local time. */
 export interface Usage {
   readonly busy: number;
   readonly at: number;
 }
 
-/** An autoscaler, as its dispatcher and the balancer use it. */
+/** The interface between a dispatcher and its autoscaler. */
 export interface Scaler {
-  /** Servers in use, or ordered. */
+  /** Number of servers that are in use or starting up. */
   readonly target: number;
   readonly counts: ScalingCounts;
-  /** Whether requests may go to a server, unless it is ejected. */
+  /** Whether a server is ready and part of the fleet. It may still be ejected. */
   uses(server: number): boolean;
-  /** An interval has ended. */
+  /** Called at the end of each `scaleInterval`. */
   look(know: Knowledge, context: BalancerContext): void;
   hear(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void;
-  /** Ordered servers are ready. */
+  /** Called when new servers finish starting up. */
   arrive(know: Knowledge, context: BalancerContext): void;
 }
 
 export class ScalingCounts {
-  /** Servers in use or starting, times seconds. */
+  /** Total time for which servers were in use or starting, in server-seconds. */
   serverSeconds = 0;
-  /** Seconds in which servers were busier than the target allows. */
+  /** Seconds for which utilization exceeded the target plus its tolerance. */
   secondsAbove = 0;
-  /** Decisions to grow after one to shrink, and the reverse. */
+  /** Number of times that scaling changed direction (flapping). */
   reversals = 0;
   private since = 0;
   private servers = 0;
@@ -42,18 +42,18 @@ export class ScalingCounts {
     this.highest = scaleTarget * (1 + scaleTolerance);
   }
 
-  /** From now on so many servers cost money. */
+  /** Records that `servers` servers are billed from `now` on. */
   pay(servers: number, now: number): void {
     this.serverSeconds += this.servers * (now - this.since);
     [this.since, this.servers] = [now, servers];
   }
 
-  /** Servers have measured their utilisation over some seconds. */
+  /** Records the mean utilization over an interval of `seconds`. */
   seen(utilisation: number, seconds: number): void {
     if (utilisation > this.highest) this.secondsAbove += seconds;
   }
 
-  /** The number of servers is to change. */
+  /** Records a scaling decision that changes the fleet size by `change`. */
   step(change: number): void {
     const step = Math.sign(change);
     if (step === 0) return;
@@ -61,7 +61,7 @@ export class ScalingCounts {
     this.lastStep = step;
   }
 
-  /** For `counts`. */
+  /** Returns the counters as of `now`, for the protocol's `counts`. */
   all(now: number): Readonly<Record<string, number>> {
     const { serverSeconds, secondsAbove, reversals, servers, since } = this;
     const scaledSeconds = serverSeconds + servers * (now - since);
@@ -69,7 +69,7 @@ export class ScalingCounts {
   }
 }
 
-/** How long an autoscaler takes to follow the load, and how many servers it then has. */
+/** Estimates how long the autoscaler takes to adapt to a load, and the fleet size that it settles at. */
 export const scalingTime = {
   seconds: ({ autoscaler, scaleInterval, scaleDelay, scaleWindow, metricAge }: BalancerSettings): number =>
     scaleInterval === 0

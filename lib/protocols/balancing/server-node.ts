@@ -1,4 +1,4 @@
-/** A server: a queue and its workers, first come first served. */
+/** The server role: a FIFO queue served by a pool of workers. */
 import type { Context, NodeId } from "../../simulation/protocol.ts";
 import type { BalancerMessage, Job } from "./balancer-messages.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
@@ -7,7 +7,7 @@ import { policyNamed } from "./policies/index.ts";
 
 export type BalancerContext = Context<BalancerSettings, BalancerMessage>;
 
-/** Speed of a server by its number. */
+/** Returns the speed of the server with the given index. */
 export function speedOf(server: number, { fastServers, fastSpeed }: BalancerSettings): number {
   return server < fastServers ? fastSpeed : 1;
 }
@@ -16,7 +16,7 @@ export function speedOf(server: number, { fastServers, fastSpeed }: BalancerSett
 interface Served {
   readonly job: Job;
   readonly began: number;
-  /** By the time that the process has run. */
+  /** Completion time on the process's run-time clock, which stops during pauses. */
   readonly ends: number;
 }
 
@@ -25,11 +25,11 @@ const runTime = (context: BalancerContext): number => context.runTime?.() ?? con
 export class ServerNode {
   readonly role = "server";
   readonly waiting = new Fifo<Job>();
-  /** In service, the next to end first. */
+  /** Jobs in service, ordered by completion time. */
   readonly serving: Served[] = [];
   served = 0;
   rejected = 0;
-  /** Seconds of its workers on what it has served. */
+  /** Total worker seconds spent on completed jobs. */
   private busy = 0;
   private readonly workers: number;
   private readonly speed: number;
@@ -45,19 +45,20 @@ export class ServerNode {
     const reported = settings.information === "reported";
     this.tellsLength = reported && settings.reportInterval === 0;
     this.tellsIdle = policyNamed(settings.policy).hearsIdle === true;
-    // Not at the first start: over a network it would come after the first requests, and call them lost.
+    // Announce only restarts. At first boot, the hello could arrive after the first requests were sent, and
+    // they would be treated as lost.
     if (this.started > 0)
       for (let to = 0; to < settings.dispatchers; to++) context.send(to, { kind: "hello" });
     if (this.tellsIdle) for (let worker = 0; worker < this.workers; worker++) this.tellIdle(context);
     if (reported && settings.reportInterval > 0) context.setTimer("report", settings.reportInterval);
   }
 
-  /** Requests here, those in service included. */
+  /** Number of requests queued or in service. */
   get length(): number {
     return this.waiting.length + this.serving.length;
   }
 
-  /** Whether a worker has nothing to do. */
+  /** Whether any worker is free. */
   get isIdle(): boolean {
     return this.serving.length < this.workers;
   }
@@ -97,7 +98,7 @@ export class ServerNode {
     if (this.tellsLength) this.tellLength(context);
   }
 
-  /** Takes an attempt out of the queue, unless it is in service or gone. */
+  /** Cancels an attempt if it is still in the queue. */
   callOff(asker: NodeId, ticket: number, context: BalancerContext): void {
     const job = this.waiting.remove((waits) => waits.asker === asker && waits.ticket === ticket);
     if (job === null) return;
@@ -110,7 +111,9 @@ export class ServerNode {
     context.setTimer("report", context.settings.reportInterval);
   }
 
-  /** Says how long its workers have been at work: on what was answered, what nobody waits for any more, and what is in service. */
+  /**
+   * Reports the mean busy time per worker, including jobs in service and jobs whose clients have given up.
+   */
   tellUsage(to: NodeId, context: BalancerContext): void {
     const at = context.localTime();
     const underWay = this.serving.reduce((sum, { began }) => sum + at - began, 0);
@@ -135,7 +138,7 @@ export class ServerNode {
     this.awaitNext(context);
   }
 
-  /** Several workers have one timer: for the job that ends first. */
+  /** Sets the timer for the job that finishes first. All workers share one timer. */
   private awaitNext(context: BalancerContext): void {
     if (this.serving.length === 0) return;
     const seconds = Math.max(0, this.serving[0].ends - runTime(context));

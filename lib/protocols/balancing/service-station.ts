@@ -1,24 +1,30 @@
 /**
- * A station for a simulated node: jobs that need work, servers that do it, and a rule for who is served.
+ * A multi-server queue that a simulated node can embed, with a choice of scheduling disciplines.
  *
- * Source      Kleinrock, "Queueing Systems" vol. 2, 1976, ch. 3 (priorities) and 4 (processor sharing)
+ * Source: Kleinrock, "Queueing Systems" vol. 2, 1976, ch. 3 (priorities) and ch. 4 (processor sharing).
  *
- * The node gives jobs in and is told when one is done; the station keeps the time with one timer of the node, set to the
- * next job that ends. So any protocol may have one beside its messages.
+ * The station needs only one of the node's timers, which it sets for the next job to finish. Any protocol can
+ * therefore use one alongside its own messages and timers.
  */
 import type { Context, MessageShape } from "../../simulation/protocol.ts";
 import { Fifo } from "./fifo.ts";
 
+/** The scheduling disciplines that a `ServiceStation` supports. */
 export const DISCIPLINES = ["fcfs", "sharing", "priority", "preemptive"] as const;
 
 /**
- * `fcfs`: first come, first served. `sharing`: all present share the servers evenly, none gets more than one.
- * `priority`: a server that is free takes the lowest rank, and ends what it began. `preemptive`: a lower rank interrupts,
- * and what was interrupted goes on later where it stood.
+ * The scheduling discipline of a `ServiceStation`.
+ *
+ * - `fcfs`: first come, first served.
+ * - `sharing`: processor sharing. All jobs share the servers equally, and no job uses more than one server.
+ * - `priority`: non-preemptive priority. A free server takes the job with the lowest rank and runs it to
+ *   completion.
+ * - `preemptive`: preemptive-resume priority. A lower rank interrupts a running job, which later resumes
+ *   where it stopped.
  */
 export type Discipline = (typeof DISCIPLINES)[number];
 
-/** What a station needs of its node. */
+/** The parts of a node's context that a `ServiceStation` uses. */
 export type StationHost = Pick<
   Context<object, MessageShape>,
   "runTime" | "localTime" | "setWorkTimer" | "setTimer" | "queued" | "served"
@@ -27,19 +33,22 @@ export type StationHost = Pick<
 interface Present<Job> {
   readonly job: Job;
   readonly rank: number;
-  /** When it came, by count. */
+  /** Arrival sequence number. */
   readonly order: number;
-  /** Seconds of a server it needs in all. */
+  /** Total service time in seconds. */
   readonly work: number;
-  /** Seconds of a server it still needs; when all share, the station's own time at which it ends. */
+  /**
+   * Remaining service time. Under processor sharing, it is instead the virtual time at which the job
+   * finishes.
+   */
   left: number;
-  /** Since when a server works at it. */
+  /** The time at which the job last entered service. */
   since: number;
 }
 
 /**
- * A queue with servers inside a node: `arrive` gives it a job that needs some seconds of work, and when `timer` of the node fires,
- * `leave` returns the job that is done.
+ * A multi-server queue inside a simulated node. Add jobs with `arrive`. When the node's `timer` fires, call
+ * `leave` to get the finished job.
  *
  * @example new ServiceStation("fcfs", 2, "served").length; // => 0
  */
@@ -47,13 +56,19 @@ export class ServiceStation<Job extends object> {
   private readonly discipline: Discipline;
   private readonly servers: number;
   private readonly timer: string;
-  /** In service, in the order in which they would be interrupted last; when all share, in the order of their ends. */
+  /**
+   * Jobs in service. The last one is the next to be preempted. Under processor sharing, they are ordered by
+   * completion time.
+   */
   private readonly served: Present<Job>[] = [];
   private readonly waiting: Fifo<Present<Job>>[] = [];
   private arrived = 0;
   private waitingCount = 0;
   private next: Present<Job> | null = null;
-  /** Seconds of work that each of those who share has been given, and when that was reckoned. */
+  /**
+   * The virtual time for processor sharing (seconds of service given to each job), and the time of its last
+   * update.
+   */
   private given = 0;
   private reckoned = 0;
   private busy = 0;
@@ -64,22 +79,28 @@ export class ServiceStation<Job extends object> {
     this.timer = timer;
   }
 
-  /** Jobs here. */
+  /** Number of jobs queued or in service. */
   get length(): number {
     return this.served.length + this.waitingCount;
   }
 
-  /** Seconds that servers have worked, all together, up to the last job that came or left. */
+  /** Total busy time of all servers in seconds, as of the last arrival or departure. */
   get busySeconds(): number {
     return this.busy;
   }
 
-  /** Jobs beyond the number of servers, and the busy seconds of an average server: what `resources` reports. */
+  /**
+   * The values to report from `resources`: the number of jobs in excess of the servers, and the mean busy
+   * seconds per server.
+   */
   get load(): { readonly waiting: number; readonly busy: number } {
     return { waiting: Math.max(0, this.length - this.servers), busy: this.busy / this.servers };
   }
 
-  /** A job that needs `work` seconds of a server comes in. Ranks count only with priorities; the lowest is served first. */
+  /**
+   * Adds a job that needs `work` seconds of service. `rank` applies only to priority disciplines, where the
+   * lowest is served first.
+   */
   arrive(job: Job, work: number, rank: number, node: StationHost): void {
     const now = this.reckon(node);
     node.queued(job);
@@ -102,7 +123,7 @@ export class ServiceStation<Job extends object> {
     this.plan(node, now);
   }
 
-  /** The node's timer has fired: the job that is done leaves. */
+  /** Removes and returns the finished job. Call this when the station's timer fires. */
   leave(node: StationHost): Job {
     const now = this.reckon(node);
     const done = this.next as Present<Job>;
@@ -117,7 +138,7 @@ export class ServiceStation<Job extends object> {
     return this.served[this.served.length - 1];
   }
 
-  /** Brings the books up to now. */
+  /** Advances the busy time and virtual time to the present, and returns the current time. */
   private reckon(node: StationHost): number {
     const now = node.runTime?.() ?? node.localTime();
     const passed = now - this.reckoned;
@@ -139,7 +160,7 @@ export class ServiceStation<Job extends object> {
     this.waitingCount++;
   }
 
-  /** Those of a rank that wait. */
+  /** Returns the waiting queue for a rank. */
   private line(rank: number): Fifo<Present<Job>> {
     while (this.waiting.length <= rank) this.waiting.push(new Fifo());
     return this.waiting[rank];
@@ -148,7 +169,7 @@ export class ServiceStation<Job extends object> {
   private interrupt(present: Present<Job>, now: number): void {
     const stopped = this.served.pop() as Present<Job>;
     stopped.left = Math.max(0, stopped.left - (now - stopped.since));
-    this.line(stopped.rank).unshift(stopped); // it came before all of its rank that wait
+    this.line(stopped.rank).unshift(stopped); // It arrived before every waiting job of its rank.
     this.waitingCount++;
     this.insert(present, servedLater);
   }
@@ -160,7 +181,7 @@ export class ServiceStation<Job extends object> {
     this.insert(present, servedLater);
   }
 
-  /** Sets the timer to the next job that ends. */
+  /** Sets the timer for the next job to finish. */
   private plan(node: StationHost, now: number): void {
     const { served } = this;
     if (served.length === 0) {

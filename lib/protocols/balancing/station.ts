@@ -1,14 +1,24 @@
 /**
- * A service station: a node that serves what it is asked, and nothing else.
+ * Classic queueing models. Each node is a service station that does nothing but serve requests.
  *
- * Source      Kleinrock, "Queueing Systems" vol. 1, 1975, ch. 3 and 5; vol. 2, 1976, ch. 3 and 4; Erlang 1917
- * Promises    every request let in is served once, by the rule of its discipline; the others are refused
- * Assumes     nothing fails
- * Leaves out  routing by class, more than two ranks, service by size; slow nodes do not slow a serviceTime down
+ * Source: Kleinrock, "Queueing Systems" vol. 1, 1975, ch. 3 and 5; vol. 2, 1976, ch. 3 and 4; Erlang 1917.
  *
- * With Poisson arrivals: M/G/c for `fcfs`, M/G/1-PS for `sharing`, M/G/1 with priorities of reads over writes, M/M/c/K with
- * so many places, Erlang's loss system with no more places than servers; a Jackson network where requests go `onward`.
- * Without a `serviceTime` the node's processor serves, by its receive time: so the engine itself is checked against theory.
+ * Promises: Every admitted request is served once, according to the discipline. All other requests are
+ * rejected.
+ *
+ * Assumes: No failures.
+ *
+ * Leaves out: Class-based routing, more than two priority classes, and size-based scheduling. A slow-node
+ * fault does not affect `serviceTime`.
+ *
+ * With Poisson arrivals, the settings select these models:
+ * - `fcfs` gives M/G/c, and `sharing` gives M/G/1-PS.
+ * - `priority` and `preemptive` give M/G/1 with reads prioritized over writes.
+ * - `places` gives M/M/c/K, or Erlang's loss system if it equals `servers`.
+ * - `onward` gives a Jackson network.
+ *
+ * Without a `serviceTime`, the CPU's receive time acts as the service time, which tests the simulation engine
+ * itself against theory.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
@@ -55,9 +65,9 @@ type Settings = ValuesOf<typeof parameters>;
 
 interface Job {
   readonly operation: Operation;
-  /** The station that its client asked. */
+  /** The station that the client contacted. */
   readonly home: NodeId;
-  /** When it came to this one. */
+  /** Arrival time at the current station. */
   readonly came: number;
 }
 
@@ -101,14 +111,17 @@ function come(
   }
 }
 
-/** The client hears from the station it asked. */
+/** Returns the outcome to the client, through the station that it contacted. */
 function leave(operation: Operation, home: NodeId, served: boolean, ctx: Ctx): void {
   if (home !== ctx.self) ctx.send(home, { kind: "leave", operation, served });
   else if (served) ctx.reply(operation, operation.id);
   else ctx.refuse(operation, null);
 }
 
-/** Utilisation of the busiest station: clients ask some, and `onward` passes on from each to the next, round and round. */
+/**
+ * Returns the demand on the busiest station, including requests that `onward` routes around the ring of
+ * stations.
+ */
 function busiestStation(settings: Settings, { rates, reads }: ServedLoad): Demand[] {
   const { serviceTime, readTime, servers, places, onward } = settings;
   const mean = reads * (readTime || serviceTime) + (1 - reads) * serviceTime;
@@ -120,7 +133,7 @@ function busiestStation(settings: Settings, { rates, reads }: ServedLoad): Deman
   return [{ resource, utilization, isBounded: places > 0, isConstant: settings.serviceScv === 0 }];
 }
 
-/** Refuses what cannot be, and settings that could not move the result. */
+/** Rejects invalid settings, and settings that would have no effect on the result. */
 function check(settings: Settings): void {
   const { serviceTime, servers, places, ...rest } = settings;
   const given = { servers, places, ...rest };
@@ -139,7 +152,9 @@ function check(settings: Settings): void {
 }
 
 /**
- * Service stations: queues with several servers, priorities, processor sharing or limited places.
+ * Queueing stations for classic models such as M/M/1, M/G/c, and M/M/c/K, with optional priorities, processor
+ * sharing, or a finite queue.
+ *
  * @example station({ network: network.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: exponential(ms(1)) }) }).cpu.cores; // => 1
  */
 export const station: Protocol<typeof parameters, StationNode, StationMessage> = {
@@ -152,7 +167,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
   leavesOut:
     "routing by class, more than two ranks, service by size; slow nodes do not slow a serviceTime down",
   parameters,
-  // Nothing but its service time: by default M/M/1 at 80 % load.
+  // Remove every delay except the service time. The default is an M/M/1 queue at 80% load.
   defaults: ({ serviceTime }) => ({
     nodes: 1,
     rtt: "0 s",

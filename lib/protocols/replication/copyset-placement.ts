@@ -1,13 +1,14 @@
 /**
- * Copyset replication: which sets of nodes may hold all copies of a piece of data.
+ * Copyset replication, which limits the sets of nodes that may hold all replicas of a chunk.
  *
- * Source: Cidon, Rumble, Stutsman, Katti, Ousterhout and Rosenblum, "Copysets" (USENIX ATC 2013), §4.1: random orders of the
- * nodes, each cut into sets of R. A node shares a set with R − 1 others in every order, so that S/(R − 1) orders spread its
- * data over about S nodes; where two orders put the same nodes together it is fewer.
+ * Source: Cidon, Rumble, Stutsman, Katti, Ousterhout, and Rosenblum, "Copysets" (USENIX ATC 2013), §4.1.
+ * Random permutations of the nodes are split into sets of R. Each permutation groups a node with R − 1
+ * others, so S/(R − 1) permutations give a scatter width of about S. The width is lower if two permutations
+ * group the same nodes.
  */
 import type { RandomStream } from "../../core/random.ts";
 
-/** The sets of one random order of the nodes; those left over at its end are in no set. */
+/** Splits one random permutation of the nodes into copysets. Leftover nodes belong to no set. */
 export function orderSets(nodes: number, replicas: number, stream: RandomStream): number[][] {
   const order = Array.from({ length: nodes }, (_, node) => node);
   for (let last = nodes - 1; last > 0; last--) {
@@ -20,9 +21,8 @@ export function orderSets(nodes: number, replicas: number, stream: RandomStream)
 }
 
 /**
- * The copysets that spread a node's data over about so many others.
- *
- * @param scatterWidth as many orders are drawn as it takes if no two nodes meet twice
+ * Returns copysets that spread each node's data over about `scatterWidth` other nodes.
+ * @param scatterWidth the target, which is reached only if no two nodes share more than one copyset
  */
 export function copysetsOf(
   nodes: number,
@@ -34,7 +34,7 @@ export function copysetsOf(
   return Array.from({ length: orders }, () => orderSets(nodes, replicas, stream)).flat();
 }
 
-/** With which others each node shares sets, and how many sets with each. */
+/** Returns, for each node, the number of copysets that it shares with each other node. */
 export function sharedSets(nodes: number, copysets: readonly (readonly number[])[]): Map<number, number>[] {
   const shared = Array.from({ length: nodes }, () => new Map<number, number>());
   for (const set of copysets)

@@ -1,13 +1,13 @@
 /**
- * How the replicas of `quorum-store` come to agree: read repair and anti-entropy.
+ * Read repair and anti-entropy, which make the replicas of `quorum-store` and `dynamo-store` converge.
  *
- * Source: DeCandia et al., "Dynamo", SOSP 2007, §5 (read repair: after its answer the coordinator waits a small period for the
- * others, and brings the stale ones up to date) and §4.7; Demers et al., "Epidemic Algorithms for Replicated Database
- * Maintenance", PODC 1987, §1.3 (anti-entropy, push-pull).
+ * Source: DeCandia et al., "Dynamo", SOSP 2007, §4.7 and §5. In read repair, the coordinator waits briefly
+ * for the remaining replies after responding, and then updates stale replicas. Push-pull anti-entropy follows
+ * Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, §1.3.
  */
 import type { Context, NodeId, Operation } from "../../simulation/protocol.ts";
 
-/** What a replica holds of a key. Of two versions the greater is newer. */
+/** A replica's state for one key. A higher version is newer. */
 export interface Cell {
   readonly key: number;
   readonly version: number;
@@ -15,7 +15,7 @@ export interface Cell {
   readonly bytes: number;
 }
 
-/** Of a key that was never written. */
+/** The version of a key that has never been written. */
 export const NOTHING = -1;
 
 export type QuorumStoreMessage =
@@ -26,22 +26,27 @@ export type QuorumStoreMessage =
   | RepairMessage;
 
 export type RepairMessage =
-  /** Versions for whoever has older ones; not answered. */
+  /** Pushes newer cells to a stale replica. There is no reply. */
   | { readonly kind: "repair"; readonly cells: readonly Cell[] }
-  /** Anti-entropy: what a replica has; what the other has newer, and the keys of which it has older. */
+  /**
+   * Anti-entropy. `versions` is a digest of the sender's keys. The `cells` reply carries newer cells and
+   * lists the keys that the responder needs.
+   */
   | { readonly kind: "versions"; readonly versions: ReadonlyMap<number, number> }
   | { readonly kind: "cells"; readonly cells: readonly Cell[]; readonly wanted: readonly number[] };
 
-/** An operation that waits for answers. */
+/** An operation that is waiting for a quorum of replies. */
 export interface Pending {
   readonly operation: Operation;
-  /** Who has answered: a replica that is asked twice counts once. */
+  /** The replicas that have replied. Duplicate replies count once. */
   readonly answered: Set<NodeId>;
-  /** The newest version that a read has been told of; what a write stores. */
+  /** For a read, the newest cell seen so far. For a write, the cell to store. */
   cell: Cell | null;
 }
 
-/** Answers to a read, by replica, for as long as others may come. */
+/**
+ * Read repair state: the version that each replica returned for one read. Kept while more replies may arrive.
+ */
 export interface Repair {
   readonly since: number;
   readonly versions: Map<NodeId, number>;
@@ -51,42 +56,47 @@ export interface Repair {
 export interface QuorumStoreNode extends RepairedNode {
   readonly isReplica: boolean;
   readonly pending: Map<number, Pending>;
-  /** Microseconds of the clock that its last version was made at. */
+  /** Timestamp of the last version that this node created, in microseconds. */
   last: number;
-  /** Reads whose replicas did not agree. */
+  /** Number of reads for which replicas returned different versions. */
   disagreements: number;
 }
 
-/** What decides which version wins, who holds what and how many answers are enough. */
+/** The rules for version order, placement, and quorum size. Mutants override them. */
 export interface QuorumStoreRules extends RepairRules {
   isNewer(cell: Cell, than: Cell | null | undefined): boolean;
   answersNeeded(operation: Operation, settings: { readonly read: number; readonly write: number }): number;
 }
 
-/** What repairs must know of a store. */
+/** The rules that a store must supply to the repair code. */
 export interface RepairRules {
-  /** What a replica holds that is given a cell: the very one that it held where there is nothing new. */
+  /** Merges an incoming cell with the stored one. Returns `held` itself if nothing changes. */
   joined(cell: Cell, held: Cell | null | undefined): Cell;
-  /** Whether a replica with one version may lack something of one with another. */
+  /** Whether a replica at `version` may be missing data that a replica at `other` has. */
   lacks(version: number, other: number): boolean;
-  /** What is sent to a replica that has an older version. */
+  /** Returns the cell to send to a stale replica. */
   repairOf(newest: Cell): Cell;
   isHome(node: NodeId, key: number, group: { readonly nodes: number; readonly replicas: number }): boolean;
 }
 
 type Ctx = Context<{ readonly replicas: number; readonly antiEntropy: number }, RepairMessage, RepairRules>;
 
-/** What repairs need of a node. */
+/** The node state that the repair code uses. */
 export interface RepairedNode {
   readonly cells: Map<number, Cell>;
-  /** Reads whose answers are compared, in the order in which they began. */
+  /** Read repairs in progress, oldest first, by operation ID. */
   readonly repairs: Map<number, Repair>;
 }
 
-/** Seconds that a coordinator waits for answers after the first: "a small period of time" (Dynamo, §5). */
+/**
+ * Seconds that a coordinator waits for more replies after the first. Dynamo (§5) says "a small period of
+ * time."
+ */
 const REPAIR_WINDOW = 1;
 
-/** A replica has answered a read: whoever has an older version than another is sent that. */
+/**
+ * Records a replica's reply to a read, and sends the newest cell to every replica that returned a stale one.
+ */
 export function noteVersion(node: RepairedNode, id: number, cell: Cell | null, from: NodeId, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [old, { since }] of node.repairs) {
@@ -107,7 +117,9 @@ export function noteVersion(node: RepairedNode, id: number, cell: Cell | null, f
   if (versions.size === ctx.settings.replicas) node.repairs.delete(id);
 }
 
-/** Takes over what is newer; gives what was held before, and what is now. */
+/**
+ * Merges a cell into the store and persists any change. Returns the stored cell before and after the merge.
+ */
 export function take(
   { cells }: Pick<RepairedNode, "cells">,
   cell: Cell,
@@ -122,7 +134,10 @@ export function take(
   return [before, now];
 }
 
-/** Compares what another replica has with what this one has. */
+/**
+ * Compares a peer's digest with the local store, then sends the cells it lacks and requests those it has
+ * newer.
+ */
 function exchange(node: RepairedNode, versions: ReadonlyMap<number, number>, from: NodeId, ctx: Ctx): void {
   const { rules } = ctx;
   const group = { nodes: ctx.nodes, replicas: ctx.settings.replicas };
@@ -136,7 +151,7 @@ function exchange(node: RepairedNode, versions: ReadonlyMap<number, number>, fro
   if (cells.length > 0 || wanted.length > 0) ctx.send(from, { kind: "cells", cells, wanted });
 }
 
-/** Replicas compare at moments of their own. */
+/** Starts the anti-entropy timer at a random offset, so that replicas do not run in lockstep. */
 export function beginAntiEntropy(ctx: Ctx): void {
   const { antiEntropy, replicas } = ctx.settings;
   if (antiEntropy > 0 && ctx.self < replicas && replicas > 1)
@@ -155,7 +170,7 @@ export const repairTimers = {
 
 type Of<Kind extends RepairMessage["kind"]> = Extract<RepairMessage, { kind: Kind }>;
 
-/** What a replica does with the messages of repairs, and how it takes a cell. */
+/** Returns the handlers for repair messages, given a function that merges a cell into the store. */
 export const repairMessagesBy = <Node extends RepairedNode>(
   takes: (node: Node, cell: Cell, ctx: Ctx) => unknown,
 ) => ({
@@ -166,7 +181,7 @@ export const repairMessagesBy = <Node extends RepairedNode>(
     exchange(node, versions, from, ctx),
   cells(node: Node, { cells, wanted }: Of<"cells">, from: NodeId, ctx: Ctx): void {
     for (const cell of cells) takes(node, cell, ctx);
-    // What it told of may have been lost in a crash since.
+    // A cell listed in this node's digest may have been lost in a crash since then.
     const told = wanted.flatMap((key) => node.cells.get(key) ?? []);
     if (told.length > 0) ctx.send(from, { kind: "repair", cells: told });
   },
@@ -174,7 +189,7 @@ export const repairMessagesBy = <Node extends RepairedNode>(
 
 const versionOf = ({ cells }: RepairedNode, key: number): number => cells.get(key)?.version ?? NOTHING;
 
-/** Keys of which replicas hold different versions. */
+/** Counts the keys for which replicas have different versions. */
 export function divergentKeys(nodes: readonly QuorumStoreNode[]): number {
   const replicas = nodes.filter(({ isReplica }) => isReplica);
   const keys = new Set(replicas.flatMap(({ cells }) => [...cells.keys()]));
@@ -183,7 +198,10 @@ export function divergentKeys(nodes: readonly QuorumStoreNode[]): number {
   return [...keys].filter(differs).length;
 }
 
-/** A moment: every replica that is up has, of each key, what any had at the fault, or newer. */
+/**
+ * Recovery condition: for each key, every live replica has at least the newest version that existed at the
+ * time of the fault.
+ */
 export function replicasAgree(atFault: readonly QuorumStoreNode[]) {
   const newest = new Map<number, number>();
   for (const { cells } of atFault)
@@ -194,11 +212,11 @@ export function replicasAgree(atFault: readonly QuorumStoreNode[]) {
     );
 }
 
-/** Bytes of a key and its version, where replicas tell one another what they have. */
+/** Size in bytes of a digest entry (a key and its version). */
 const ENTRY = 16;
 const ofCells = (cells: readonly Cell[]): number => cells.reduce((sum, { bytes }) => sum + bytes, 0);
 
-/** What a message carries besides its header. */
+/** Returns a message's payload size in bytes, excluding the header. */
 export function bytesOf(message: QuorumStoreMessage | RepairMessage): number {
   if ("cell" in message) return message.cell?.bytes ?? 0;
   if ("versions" in message) return ENTRY * message.versions.size;

@@ -1,12 +1,19 @@
 /**
- * A store of R and W: every replica is asked, and R or W answers are enough.
+ * A leaderless quorum store. Requests go to every replica. A read waits for R replies and a write waits for
+ * W.
  *
- * Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, §4.5; what is newest as in §4.4 of
- * its successors: the last writer by its coordinator's clock (Lakshman and Malik, "Cassandra", LADIS 2009, §5).
- * Promises: a read gives the newest version among the R that answered; with `read + write` above the number of replicas one of
- * them has seen every write that had ended. How old other reads are is measured.
- * Assumes: persisted records are durable; clocks are as good as the last writer needs them.
- * Leaves out: sloppy quorums and hinted handoff, which `dynamo-store` has; Merkle trees, by which anti-entropy would tell fewer versions.
+ * Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, §4.5. Conflicts
+ * are resolved by last-writer-wins on the coordinator's clock, as in Lakshman and Malik, "Cassandra", LADIS
+ * 2009, §5.
+ *
+ * Promises: A read returns the newest version among its R replies. If R + W exceeds the number of replicas,
+ * at least one of those replies reflects each completed write. Otherwise, reads may be stale, and the run
+ * measures by how much.
+ *
+ * Assumes: Persisted records are durable. Clocks are synchronized well enough for last-writer-wins.
+ *
+ * Leaves out: Sloppy quorums and hinted handoff (see `dynamo-store`), and Merkle trees, which would reduce
+ * anti-entropy traffic.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
@@ -71,7 +78,7 @@ export const quorumStoreRules: QuorumStoreRules = {
 type Ctx = Context<Settings, QuorumStoreMessage, QuorumStoreRules>;
 type Said<Kind extends QuorumStoreMessage["kind"]> = Extract<QuorumStoreMessage, { kind: Kind }>;
 
-/** A version that no other node gives, and this one once: microseconds of its clock, and its number. */
+/** Returns a globally unique version made from the wall-clock time in microseconds and the node ID. */
 function nextVersion(node: QuorumStoreNode, ctx: Ctx): number {
   node.last = Math.max(node.last + 1, Math.floor(1e6 * ctx.wallTime()));
   return node.last * ctx.nodes + ctx.self;
@@ -85,7 +92,7 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
   const { id, kind, key, bytes } = operation;
   let pending = node.pending.get(id);
   if (pending === undefined) {
-    // Of those whose answers were lost the clients have given up, the oldest first.
+    // Garbage-collect operations whose clients have given up, oldest first.
     for (const [old, { operation }] of node.pending) {
       if (ctx.isAwaited?.(operation) !== false) break;
       node.pending.delete(old);
@@ -95,7 +102,7 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
     pending = { operation, answered: new Set(), cell };
     node.pending.set(id, pending);
   }
-  // A client that asks again is asked for again: the same version, so that it is the same write.
+  // Resend a client's retry with the original version, so that it remains the same write.
   const { cell } = pending;
   askReplicas(kind === "read" || cell === null ? { kind: "get", id, key } : { kind: "put", id, cell }, ctx);
 }
@@ -148,7 +155,9 @@ function boot(ctx: Ctx, disk: Map<number, Cell> | null): QuorumStoreNode {
   };
 }
 
-/** Refuses more replicas than nodes, and quorums of more than there are replicas. */
+/**
+ * Returns a validator that rejects more replicas than nodes, and quorums larger than the number of replicas.
+ */
 export const checkQuorums =
   (where: string) =>
   ({ replicas, read, write }: Pick<Settings, "replicas" | "read" | "write">, nodes: number): void => {
@@ -160,7 +169,9 @@ export const checkQuorums =
   };
 
 /**
- * Replicas of which any R answer a read and any W a write: Dynamo's store. How old its reads are is measured.
+ * A leaderless store with tunable read and write quorums (R and W), as in Dynamo and Cassandra. Runs measure
+ * read staleness.
+ *
  * @example quorumStore({ network: network.lan({ nodes: 3, rtt: ms(1) }), read: 1 }).settings.write; // => 2
  */
 export const quorumStore: Protocol<

@@ -1,41 +1,49 @@
 /**
- * Storage nodes that fail and are rebuilt, simulated failure by failure and fragment by fragment, without messages.
+ * Simulates data durability: storage nodes fail, and their fragments are rebuilt one by one. No messages are
+ * simulated.
  *
- * Source: the failures and repairs of Cidon et al., "Copysets" (USENIX ATC 2013), §2, and "Tiered replication" (ATC 2015), §2.
- * Promises: an object is lost when fewer than k of its n fragments are left at any moment.
- * Assumes: a failed node is replaced at once by an empty one, which takes its place; every lost fragment is rebuilt by a node
- * that holds another one of the object, drawn at random, and whose rebuilds wait in line for its bandwidth; a node that fails
- * hands its line over. A lost object is written anew. All nodes are new at the beginning.
- * Leaves out: nodes that are away and come back, the time to notice a failure, bandwidth of the receiving side, racks as a rule
- * of placement.
+ * Source: The failure and repair model of Cidon et al., "Copysets" (USENIX ATC 2013), §2, and "Tiered
+ * replication" (ATC 2015), §2.
+ *
+ * An object is lost as soon as fewer than k of its n fragments remain.
+ *
+ * Assumes: All nodes start out new, and a failed node is replaced immediately by an empty one. Each lost
+ * fragment is rebuilt by a random node that holds another fragment of the same object. Rebuilds queue for
+ * that node's bandwidth, and are reassigned if it fails. A lost object is rewritten in full.
+ *
+ * Leaves out: Transient unavailability, failure detection time, the receiver's bandwidth, and rack-aware
+ * placement.
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { EventQueue } from "../../core/event-queue.ts";
 import { type RandomStream, randomStreams } from "../../core/random.ts";
 import { copysetsOf } from "./copyset-placement.ts";
 
-/** The system of a replication; times in seconds. */
+/** The storage system to simulate. Times are in seconds. */
 export interface StorageSystem {
   readonly nodes: number;
   readonly objects: number;
-  /** Fragments of an object, and how many of them it takes to read it: 1 for copies. */
+  /**
+   * Number of fragments per object (n), and the number needed to read it (k, which is 1 for plain
+   * replication).
+   */
   readonly fragments: number;
   readonly needed: number;
   readonly placement: "random" | "copysets";
-  /** Others with which a node shares objects, for copysets. */
+  /** Number of other nodes that each node shares objects with. Applies only to copyset placement. */
   readonly scatterWidth: number;
-  /** Rebuilds that a node does at a time; 0 is no limit. */
+  /** Maximum number of concurrent rebuilds per node. 0 means no limit. */
   readonly rebuildsPerNode: number;
-  /** Mean time between outages that strike a whole rack; 0 is never. */
+  /** Mean time between outages that hit a whole rack. 0 disables outages. */
   readonly outageInterval: number;
-  /** Share of the struck nodes that do not come back with their data. */
+  /** Probability that a node hit by an outage loses its data. */
   readonly outageLoss: number;
-  /** Racks of equal size, one of which is struck; 1: all nodes are. */
+  /** Number of equally sized racks. Each outage hits one rack, so with a single rack it hits every node. */
   readonly racks: number;
   readonly time: number;
 }
 
-/** One replication. */
+/** The inputs of one simulation run. */
 export interface StorageRun extends StorageSystem {
   readonly lifetime: Distribution;
   readonly rebuildTime: Distribution;
@@ -43,22 +51,22 @@ export interface StorageRun extends StorageSystem {
   readonly replication: number;
 }
 
-/** What a replication gives. */
+/** The results of one storage simulation run. */
 export interface StorageTotals {
-  /** Moments at which something was lost, and objects lost at all of them. */
+  /** Number of data loss events, and the total number of objects that they destroyed. */
   readonly losses: number;
   readonly objectsLost: number;
-  /** Time of the first; the whole time where there was none. */
+  /** Time of the first data loss, or the length of the run if there was none. */
   readonly firstLoss: number;
-  /** Share of the objects, over time, that one more failure would lose. */
+  /** Time-averaged fraction of objects that are one failure away from being lost. */
   readonly exposure: number;
   /** Fragments read for rebuilds, per second. */
   readonly repairReads: number;
-  /** Mean time from a node's failure until its fragments are whole; NaN where no node failed. */
+  /** Mean time from a node's failure until all its fragments are rebuilt. NaN if no recovery finished. */
   readonly recoveryTime: number;
 }
 
-/** Which nodes hold the fragments of each object, one object after the other. */
+/** Places the fragments. Returns the node that holds each fragment, grouped by object. */
 function placed(system: StorageSystem, stream: RandomStream): Int32Array {
   const { nodes, objects, fragments, placement, scatterWidth } = system;
   const holders = new Int32Array(objects * fragments);
@@ -74,7 +82,7 @@ function placed(system: StorageSystem, stream: RandomStream): Int32Array {
   return holders;
 }
 
-/** No node rebuilds this fragment. */
+/** Marks a fragment that no node is rebuilding. */
 const NOBODY = -1;
 
 class Storage {
@@ -85,17 +93,17 @@ class Storage {
   private readonly choice: RandomStream;
   private readonly outages: RandomStream;
   private readonly holder: Int32Array;
-  /** Fragments of each node. */
+  /** The fragments on each node. */
   private readonly held: readonly number[][];
   private readonly missing: Uint8Array;
   private readonly missingOf: Uint8Array;
-  /** Who rebuilds a fragment, and when it will be done; NaN while it waits. */
+  /** For each fragment, the node that is rebuilding it and the completion time (NaN while it is queued). */
   private readonly builder: Int32Array;
   private readonly due: Float64Array;
-  /** Fragments that each node rebuilds, and those that wait for it, the oldest first. */
+  /** For each node, the rebuilds in progress and the FIFO queue of waiting ones. */
   private readonly active: readonly Set<number>[];
   private readonly waiting: readonly Set<number>[];
-  /** Since when a node's data is not whole, and how many of its fragments are missing. */
+  /** For each node, the time since which it has had missing fragments, and how many are missing. */
   private readonly since: Float64Array;
   private readonly open: Int32Array;
   private now = 0;
@@ -132,7 +140,10 @@ class Storage {
     if (run.fragments === run.needed) this.exposed = run.objects;
   }
 
-  /** Events are numbers: a node that fails, then the outage, then a fragment that is done. */
+  /**
+   * Runs the simulation. An event below `nodes` is a node failure, `nodes` is an outage, and higher events
+   * are finished rebuilds.
+   */
   totals(): StorageTotals {
     const { nodes, time, lifetime, outageInterval } = this.run;
     for (let node = 0; node < nodes; node++) this.events.push(lifetime.sample(this.lives), node);
@@ -168,7 +179,10 @@ class Storage {
     this.events.push(this.now + outageInterval * this.outages.exponential(), nodes);
   }
 
-  /** Nodes fail at the same moment: first all fragments go, then it is seen what is lost, then the rest is rebuilt. */
+  /**
+   * Fails nodes simultaneously: removes their fragments, counts the lost objects, and then schedules
+   * rebuilds.
+   */
   private fail(gone: readonly number[]): void {
     const { fragments, needed } = this.run;
     const hit = new Set<number>();
@@ -214,7 +228,7 @@ class Storage {
     }
   }
 
-  /** Gives a missing fragment to a node that holds another one of its object. */
+  /** Assigns a rebuild to a random node that holds a surviving fragment of the same object. */
   private assign(fragment: number): void {
     const { fragments } = this.run;
     const first = fragment - (fragment % fragments);
@@ -229,7 +243,7 @@ class Storage {
     this.proceed(node);
   }
 
-  /** Begins the next rebuilds of a node, as many as it may do at a time. */
+  /** Starts a node's queued rebuilds, up to its concurrency limit. */
   private proceed(node: number): void {
     const { rebuildsPerNode, rebuildTime, nodes } = this.run;
     const [active, waiting] = [this.active[node], this.waiting[node]];
@@ -247,7 +261,9 @@ class Storage {
     this.restore(fragment);
   }
 
-  /** A fragment is whole again, rebuilt or written anew; whoever was at it goes on with the next. */
+  /**
+   * Marks a fragment as rebuilt or rewritten, and lets the node that was rebuilding it start its next job.
+   */
   private restore(fragment: number): void {
     const node = this.builder[fragment];
     this.setMissing(fragment, 0);
@@ -259,5 +275,5 @@ class Storage {
   }
 }
 
-/** Runs a replication. */
+/** Runs one storage simulation. */
 export const storageRun = (run: StorageRun): StorageTotals => new Storage(run).totals();

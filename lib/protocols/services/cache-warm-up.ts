@@ -7,14 +7,20 @@
 import { hottestShare, type PopularitySpec } from "../../core/key-popularity.ts";
 import { callsOf, type Service, type ServiceStep } from "../../core/service-graph.ts";
 
-/** Miss rates below this are negligible, and so are caches that fewer of the requests reach. */
+/** Threshold below which a miss rate, or the fraction of requests that reach a cache, is ignored. */
 const NEGLIGIBLE = 0.005;
-/** A cache is warm once its miss rate is at most this factor above the steady one. */
+/** A cache counts as warm once its miss rate is within this factor of the steady-state rate. */
 const CLOSE = 1.01;
-/** Ratio between the last and first rank of the keys that are treated as equally popular. */
+/**
+ * Keys are grouped by popularity rank and treated as equally popular within a group. This is the ratio of a
+ * group's last rank to its first.
+ */
 const GROUP_RATIO = 1.1;
 
-/** The warm-up that one cache needs, and the period over which a run must measure it. */
+/**
+ * The warm-up that one cache needs, and the shortest period that a run must measure. Both are in client
+ * requests.
+ */
 export interface CacheFill {
   readonly warmUp: number;
   readonly cycle: number;
@@ -28,12 +34,12 @@ interface KeyGroup {
   readonly rate: number;
 }
 
-/** The requests that reach a step. */
+/** The requests that reach one step of a service. */
 interface Traffic {
   readonly groups: readonly KeyGroup[];
-  /** Warm-up of the caches in front of the step. */
+  /** Warm-up needed by the caches in front of this step. */
   readonly warmUp: number;
-  /** Whether all of them were routed by key. */
+  /** Whether all of these requests were routed by key. */
   readonly byKey: boolean;
 }
 
@@ -69,7 +75,10 @@ function firstTime(holds: (time: number) => boolean): number {
   return Math.exp(high);
 }
 
-/** Analyzes one cache step on all servers of a service. Returns its fill and the traffic that misses it. */
+/**
+ * Analyzes one cache step across all servers of a service. Returns its warm-up and the traffic that misses
+ * it.
+ */
 function throughCache(
   traffic: Traffic,
   { entries, expires }: Extract<ServiceStep, { kind: "cache" }>,
@@ -99,7 +108,10 @@ function throughCache(
   return { fill: { warmUp, cycle }, misses: { groups: missed, warmUp, byKey } };
 }
 
-/** A run must cover one move of a shifting hot spot, unless the misses that the move can cause are negligible. */
+/**
+ * Returns the run length needed to cover one shift of a moving hot spot, or zero if a shift causes few
+ * misses.
+ */
 function shiftFill(
   popularity: PopularitySpec,
   entries: number,
@@ -132,7 +144,8 @@ function callersFirst(services: readonly Service[]): number[] {
 }
 
 /**
- * Returns the run lengths that the cache steps need. Assumes that calls neither fail nor are retried.
+ * Returns the warm-up and measurement lengths that each cache step needs. Assumes that calls never fail or
+ * retry.
  *
  * @param requestRate client requests per second, or Infinity if unknown
  */

@@ -1,4 +1,4 @@
-/** The circuit breaker of one call at one server (Nygard, Release It!, 2007). */
+/** A circuit breaker for one downstream call at one server (Nygard, Release It!, 2007). */
 import type { ServiceCall } from "../../core/service-graph.ts";
 
 export class CircuitBreaker {
@@ -13,7 +13,7 @@ export class CircuitBreaker {
     this.call = call;
   }
 
-  /** Decides whether an attempt may start, and whether it is the trial attempt. */
+  /** Decides whether to allow an attempt, allow it as the half-open probe, or reject it. */
   admit(now: number): "attempt" | "probe" | "reject" {
     if (this.failures < this.call.breakAfter) return "attempt";
     if (now < this.openUntil || this.isProbing) return "reject";
@@ -21,13 +21,16 @@ export class CircuitBreaker {
     return "probe";
   }
 
-  /** Any success closes the breaker. */
+  /** Records a success, which always closes the breaker. */
   succeeded(isProbe: boolean): void {
     if (isProbe) this.isProbing = false;
     this.failures = 0;
   }
 
-  /** Attempts that were already in flight when the breaker opened do not extend the open period. */
+  /**
+   * Records a failure. Attempts that were already in flight when the breaker opened do not extend the open
+   * period.
+   */
   failed(isProbe: boolean, now: number): void {
     if (isProbe) this.isProbing = false;
     this.failures++;

@@ -1,4 +1,4 @@
-/** Services from a description alone: the number of nodes follows from it. */
+/** Builds a microservice system from a description of its services, deriving the number of nodes from it. */
 import { UsageError, unknownName } from "../../core/errors.ts";
 import { networks } from "../../core/networks.ts";
 import {
@@ -15,27 +15,32 @@ import { erased } from "../../simulation/protocol.ts";
 import { buildSystem, type Machines } from "../system.ts";
 import { serviceNetwork } from "./services.ts";
 
-/** What services run on. */
+/** The network, machines, and load balancing for a system built with `services`. */
 export interface ServicesOptions extends Partial<Machines> {
-  /** Round trip between any two servers; default 0.5 ms. Without effect if a `network` is given. */
+  /** Round-trip time between any two servers. Defaults to 0.5 ms. Ignored if `network` is given. */
   readonly rtt?: TimeInput;
-  /** How a caller chooses one of a service's servers; default: each in turn. */
+  /** How a caller picks one of a service's servers. Defaults to round robin. */
   readonly balancing?: "round-robin" | "random" | "nearest";
-  /** Place of the clients, if services say where they are; default: that of the first service. */
+  /**
+   * The clients' region, when services specify theirs with `at`. Defaults to the region of the first service.
+   */
   readonly clientsAt?: string;
 }
 
-/** A service, or a system of a shipped store such as `raft({ … })`: its nodes, settings, processors and disks. */
+/**
+ * A service graph by name. Each entry is a service, a store, or a built-in system such as `raft({ … })`,
+ * which keeps its node count, settings, CPUs, and disks.
+ */
 export type ServicesGiven = Readonly<Record<string, ServiceInput | StoreInput | SystemSpec>>;
 
-/** A distribution that was built in code becomes its data. */
+/** A `JSON.stringify` replacer that serializes a distribution object as its spec. */
 const asData = (_key: string, value: unknown): unknown =>
   value !== null && typeof value === "object" && "sample" in value && "spec" in value ? value.spec : value;
 
 const isSystem = (given: ServicesGiven[string]): given is SystemSpec =>
   given !== null && typeof given === "object" && "protocol" in given && "network" in given;
 
-/** Every node where its service says that it is. */
+/** Places each node in the region that its service names with `at`. */
 function placed(
   network: NetworkSpec,
   services: readonly Service[],
@@ -55,16 +60,18 @@ function placed(
 }
 
 /**
- * A system of services that call services; clients ask the first one.
+ * Builds a microservice system from a graph of services that call each other. Clients send their requests to
+ * the first service.
  *
  * @example
  * services({ web: { steps: [{ work: "1 ms" }, { call: "store" }] }, store: { servers: 2, steps: [{ work: "2 ms" }] } }).network.placement.length; // => 4
  * services({ web: { steps: [{ call: "database" }] }, database: raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }) }).network.placement.length; // => 5
  * @remarks Settings, as `name: unit = default`:
- * - `network`: `network.lan({ nodes, rtt })`, one node for clients and one per server; default by `rtt: s = 0.5 ms`
- * - `cpu = none`, `faults = none`: by `cpu` and `fault`
+ * - `network`: `network.lan({ nodes, rtt })`, with one node for clients and one per server; by default built
+ *   from `rtt: s = 0.5 ms`
+ * - `cpu = none`, `faults = none`: built with `cpu` and `fault`
  * - `balancing: "round-robin" | "random" | "nearest" = "round-robin"`
- * @throws UsageError for unknown names, places and stores; DomainError for wrong values
+ * @throws UsageError for an unknown service, region, or store; DomainError for an invalid value
  */
 export function services(description: ServicesGiven, options: ServicesOptions = {}): SystemSpec {
   const machines: Record<string, object> = {};

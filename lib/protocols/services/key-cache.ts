@@ -1,8 +1,8 @@
-/** The memory of one server: the keys that it has used last, for a time. */
+/** One server's LRU cache of keys, with a time to live (TTL). */
 export class KeyCache {
   private readonly entries: number;
   private readonly expires: number;
-  /** When each key was put in; the one that was not used for longest comes first. */
+  /** Insertion time of each key, ordered from least to most recently used. */
   private readonly keys = new Map<number, number>();
 
   constructor(entries: number, expires: number) {

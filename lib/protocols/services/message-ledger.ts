@@ -1,8 +1,11 @@
-/** Counts the messages of `queue` steps that will never be processed. It serves only the metric `lostMessageShare`. */
+/**
+ * Counts the messages from `queue` steps that will never be processed. Used only for the `lostMessageShare`
+ * metric.
+ */
 import type { NodeId } from "../../core/system.ts";
 import type { Oracle } from "../../simulation/oracle.ts";
 
-/** The ticket of a message that gets no reply. */
+/** The ticket of a one-way message, which gets no reply. */
 export const NO_ANSWER = -2;
 
 interface Traveling {
@@ -15,7 +18,7 @@ export class MessageLedger {
   private sent = 0;
   private processed = 0;
   private lost = 0;
-  /** Messages that wait or run at each server. */
+  /** Number of messages queued or in service at each server. */
   private readonly held = new Map<NodeId, number>();
   private readonly oracle: Oracle;
 
@@ -27,7 +30,7 @@ export class MessageLedger {
     this.sent++;
   }
 
-  /** Records that a server starts empty. */
+  /** Records that a server has started or restarted with no messages. */
   boot(node: NodeId): void {
     this.held.delete(node);
   }
@@ -42,7 +45,10 @@ export class MessageLedger {
     if (isProcessed) this.processed++;
   }
 
-  /** A message is lost if it was not processed, and is neither in flight nor at a live server. */
+  /**
+   * Counts sent and lost messages. A message is lost if it is unprocessed, not in flight, and not at a live
+   * server.
+   */
   counts(): { readonly messages: number; readonly lostMessages: number } {
     const { oracle, sent } = this;
     if (sent > 0) {
@@ -51,7 +57,7 @@ export class MessageLedger {
       let pending = oracle.inFlight().filter(isQueued).length;
       for (const [node, held] of this.held)
         if (["running", "paused"].includes(oracle.status(node))) pending += held;
-      // A duplicated message is processed twice, which must not make up for a lost one.
+      // Never decrease the count. A duplicated message is processed twice, and must not offset a lost one.
       this.lost = Math.max(this.lost, sent - this.processed - pending);
     }
     return { messages: sent, lostMessages: this.lost };

@@ -11,7 +11,10 @@ export interface Callee {
   readonly isStore: boolean;
 }
 
-/** Returns the servers in the caller's region if callers prefer them and there are any, and otherwise all servers. */
+/**
+ * Returns the servers to choose from: those in the caller's region under `nearest` balancing, if there are
+ * any, and otherwise all.
+ */
 function candidatesOf({ first, servers, isStore }: Callee, context: ServicesContext): readonly NodeId[] {
   const all = Array.from({ length: servers }, (_, i) => first + i);
   if (isStore || context.settings.balancing !== "nearest") return all;
@@ -24,7 +27,7 @@ function candidatesOf({ first, servers, isStore }: Callee, context: ServicesCont
 export class ServerPicker {
   private readonly callee: Callee;
   private readonly candidates: readonly NodeId[];
-  /** Position in `candidates` of the next pick. */
+  /** Index in `candidates` of the next pick. */
   private next: number;
 
   constructor(callee: Callee, context: ServicesContext) {
@@ -44,7 +47,10 @@ export class ServerPicker {
     return candidates[next];
   }
 
-  /** Returns the server for the hedge of an attempt at `server`. With `byKey`, no other server has the key. */
+  /**
+   * Picks the server for a hedged request, given the original's `server`. With `byKey`, only that server has
+   * the key.
+   */
   pickForHedge(call: ServiceCall, server: NodeId): NodeId {
     if (call.byKey) return server;
     const { candidates, callee } = this;
@@ -52,7 +58,7 @@ export class ServerPicker {
     return candidates[(candidates.indexOf(server) + 1) % candidates.length];
   }
 
-  /** Calls of a store stay with the node that replied, because it is the leader or knows the leader. */
+  /** For a store, sticks with the node that replied, because it is the leader or knows the leader. */
   succeeded(server: NodeId): void {
     if (this.callee.isStore) this.next = server - this.callee.first;
   }

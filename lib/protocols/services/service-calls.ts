@@ -1,4 +1,7 @@
-/** The outgoing calls of one server: connection pools, timeouts, deadlines, retries, and hedges. */
+/**
+ * A server's outgoing calls, with connection pools, timeouts, deadlines, retries, hedged requests, and
+ * circuit breakers.
+ */
 
 import type { ServiceCall } from "../../core/service-graph.ts";
 import type { NodeId } from "../../simulation/protocol.ts";
@@ -10,33 +13,44 @@ import { type Callee, ServerPicker } from "./server-picker.ts";
 import type { ServicesContext } from "./services.ts";
 import type { Spent, Task } from "./task.ts";
 
-/** Capacity of a retry budget, the same as the balancer's. */
+/** Capacity of a retry budget's token bucket. The balancer uses the same value. */
 const MOST_TOKENS = 10;
 const TICKETS = 2 ** 50;
 const NEVER = Number.POSITIVE_INFINITY;
-/** Seconds. A callee that gives up at an inherited deadline replies at the caller's timeout, and must count as late. */
+/**
+ * Rounding tolerance in seconds. A callee that fails at a propagated deadline replies exactly at the caller's
+ * timeout, and that reply must count as late.
+ */
 const CLOCK_ROUNDING = 1e-9;
 
-/** One call of a task, with all its attempts. */
+/** One outgoing call of a task, across all its attempts. */
 export class CallUnderWay {
   attempts = 0;
-  /** Increases whenever an attempt ends, which invalidates its timers and its slot in the pool's queue. */
+  /**
+   * Increases whenever an attempt ends, which invalidates that attempt's timers and its entry in the pool's
+   * queue.
+   */
   epoch = 0;
   /** Tickets of the attempt and of its hedge, or −1 if not in flight. */
   ticket = -1;
   hedge = -1;
-  /** Whether the attempt is the trial of a half-open circuit breaker. */
+  /** Whether the attempt is the probe of a half-open circuit breaker. */
   isProbe = false;
   /** The server that the attempt was last sent to, or −1 if none was sent yet. */
   server: NodeId = -1;
-  /** Times at which the attempt started, got its connection, sent its hedge, and times out. */
+  /** The times at which the attempt started, got a connection, sent its hedge, and will time out. */
   asked: number;
   sent: number;
   hedged = 0.5;
   expires = 0.5;
-  /** Seconds from sending the attempt to sending its hedge, if the hedge decides the result. Otherwise 0. */
+  /**
+   * Seconds between sending the attempt and sending its hedge, if the hedge decided the result. Otherwise 0.
+   */
   lost = 0;
-  /** Time at which the whole call fails, including its retries. Inherited from the task with `deadline`. */
+  /**
+   * The deadline for the whole call, including retries. It is inherited from the task if the call sets
+   * `deadline`.
+   */
   readonly deadline: number;
   readonly task: Task;
   readonly call: ServiceCall;
@@ -64,13 +78,13 @@ interface Due extends AttemptRef {
   readonly what: "timeout" | "retry" | "hedge";
 }
 
-/** A server's state for one call in the description. */
+/** A server's state for one call site in the service description. */
 interface Site {
   readonly picker: ServerPicker;
   readonly breaker: CircuitBreaker;
   /** Remaining retry budget. */
   tokens: number;
-  /** Connections in use, and attempts that wait for one. */
+  /** Number of connections in use, and the attempts that are waiting for one. */
   open: number;
   readonly waiting: Fifo<AttemptRef>;
   /** Connection-seconds used up to the time `since`. */
@@ -129,7 +143,7 @@ export class ServiceCalls {
     return this.pending.size;
   }
 
-  /** The busy seconds and the queue of a call's connection pool. */
+  /** Returns the mean busy seconds per connection and the queue length of a call's connection pool. */
   poolOf(call: ServiceCall, now: number): { readonly busy: number; readonly waiting: number } {
     const site = this.sites.get(call.id) as Site;
     return { busy: heldBy(site, now) / call.pool, waiting: site.waiting.length };
@@ -142,7 +156,7 @@ export class ServiceCalls {
     this.launch(new CallUnderWay(task, call, site, context.localTime()), context);
   }
 
-  /** Sends the message of a `queue` step. It gets no reply, and counts neither as a call nor as an attempt. */
+  /** Sends the one-way message of a `queue` step. It counts as neither a call nor an attempt. */
   leave({ operation }: Task, call: ServiceCall, context: ServicesContext): void {
     const server = (this.sites.get(call.id) as Site).picker.pick(call, operation.key, context);
     context.send(server, { kind: "call", ticket: NO_ANSWER, operation, site: call.id, patience: -1 });
@@ -221,7 +235,7 @@ export class ServiceCalls {
     this.plan(under.sent + call.hedge, under, "hedge", context);
   }
 
-  /** A hedge needs a connection of its own, and is skipped if the pool has none free. */
+  /** Sends a hedged request. It needs its own connection, so it is skipped if the pool is exhausted. */
   private sendHedge(under: CallUnderWay, context: ServicesContext): void {
     const { site, call } = under;
     if (site.open >= call.pool) return;

@@ -1,4 +1,4 @@
-/** Lower bounds on the demand for the worker pools and connection pools of a service graph. */
+/** Lower bounds on the utilization of the worker pools and connection pools in a service graph. */
 import { distributionFrom } from "../../core/distributions.ts";
 import type { Service, ServiceCall, ServiceStep } from "../../core/service-graph.ts";
 import { stayOf } from "../../core/service-law.ts";
@@ -6,7 +6,7 @@ import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 
 /** Lower bounds for one request to a service. */
 interface Visit {
-  /** Mean seconds of work, and mean seconds from its first step to its reply. */
+  /** Mean work time, and mean time from the first step to the reply, in seconds. */
   readonly work: number;
   readonly duration: number;
   /** Each call with the probability that it is made. */
@@ -16,7 +16,10 @@ interface Visit {
 
 const isSet = Number.isFinite;
 const rejects = ({ queue, shed }: Service): boolean => isSet(queue) || isSet(shed);
-/** Whether a deadline, an open circuit breaker, or a timeout in the pool can drop a call before it is served. */
+/**
+ * Whether a call can be dropped before it is served, by a deadline, an open circuit breaker, or a timeout
+ * while waiting for a connection.
+ */
 const mayBeDropped = ({ deadline, breakAfter, pool, timeout }: ServiceCall): boolean =>
   deadline || isSet(breakAfter) || (isSet(pool) && isSet(timeout));
 
@@ -40,7 +43,8 @@ export function serviceDemands(services: readonly Service[], load: OfferedLoad):
     if (service.store !== null) return [];
     const { work, duration, calls } = visitOf(index);
     const isSharded = index > 0 && inbound[index].every(([, call]) => call.byKey && !isSet(call.hedge));
-    // A cache in front could absorb the hottest key, but behind a cache skewed keys give a rate of 0 anyway.
+    // A cache upstream could absorb the hottest key. The bound still holds, because with skewed keys the rate
+    // behind a cache is taken to be 0.
     const servers = isSharded ? Math.min(service.servers, 1 / load.hottestKey) : service.servers;
     const workers: Demand = {
       resource: `worker pool of ${service.name}`,
@@ -58,7 +62,7 @@ export function serviceDemands(services: readonly Service[], load: OfferedLoad):
   });
 }
 
-/** Least mean duration of a call. A call that can end early has no useful bound. */
+/** Returns a lower bound on a call's mean duration. The bound is 0 for a call that can end early. */
 const waitFor = (call: ServiceCall, callee: Visit): number =>
   isSet(call.timeout) || isSet(call.hedge) || callFails(call, callee) ? 0 : callee.duration;
 
@@ -86,11 +90,16 @@ function visitsOf(services: readonly Service[], load: OfferedLoad): (index: numb
   return visitOf;
 }
 
-/** Least miss rate of a cache. Sharding by key could let the servers hold different keys. */
+/**
+ * Returns a lower bound on a cache's miss rate. It assumes the best case, in which every server holds
+ * different keys.
+ */
 const leastMisses = (entries: number, servers: number, { keys, popularity }: OfferedLoad): number =>
   popularity === undefined ? Math.max(0, 1 - (entries * servers) / keys) : 0;
 
-/** Seconds that a request, with the messages that it queues, stays in the graph if nothing waits. */
+/**
+ * Estimates the seconds that a request and its queued messages spend in the graph when there is no queueing.
+ */
 export function servicesStay(services: readonly Service[]): number {
   const ofStep = (step: ServiceStep): number => {
     if (step.kind === "cache") return 0;
@@ -103,7 +112,7 @@ export function servicesStay(services: readonly Service[]): number {
   return ofService(0);
 }
 
-/** Length of the longest chain of calls that a service waits for. */
+/** Returns the length of the longest chain of synchronous calls from the service `start`. */
 export function callDepth(services: readonly Service[], start: number): number {
   const depthOf: (index: number) => number = memoized((index) =>
     Math.max(

@@ -1,8 +1,8 @@
 /**
- * A server of a service: workers that go through the steps of each request.
+ * One server of a service. Its workers run each request through the service's steps.
  *
- * A request needs a worker to start. With `async`, it releases the worker during calls, and queues for one again before
- * its next `work` step. New and resumed requests share one FIFO queue.
+ * A request needs a worker to start. With `async`, it releases the worker during calls and queues for one
+ * again before its next `work` step. New and resumed requests share one FIFO queue.
  */
 
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
@@ -22,26 +22,29 @@ import { Workers } from "./workers.ts";
 
 const [WAITING, WORK, POOL, RETRIES, NETWORK] = KINDS.keys();
 
-/** The ticket of a request that a client has sent. */
+/** The ticket of a request that came directly from a client. */
 export const OF_CLIENT = -1;
 
 const COUNTS = { asked: 0, answered: 0, failed: 0, refused: 0, expired: 0, hits: 0, misses: 0 };
 
 export class ServiceNode {
   readonly service: Service;
-  /** Of a store's node; null: it goes through steps. */
+  /** The gateway to the embedded store if this is a store node, or null for an ordinary service. */
   readonly door: StoreDoor | null;
-  /** What a store's node runs. */
+  /** The embedded protocol that a store node runs. Empty for an ordinary service. */
   readonly parts: readonly Part[];
   readonly index: number;
   readonly counts = { ...COUNTS };
   readonly calls: ServiceCalls;
-  /** Seconds by service and kind of all requests that the clients' side has answered. */
+  /**
+   * Total latency of the client requests completed here, in seconds, broken down by service and by kind of
+   * delay.
+   */
   readonly spent: number[];
   /** Shared by all nodes of a run. Absent if the driver has no oracle. */
   readonly ledger: MessageLedger | undefined;
   readonly queue = new Fifo<Task>();
-  /** Requests that hold a worker. */
+  /** Number of requests that hold a worker. */
   taken = 0;
   private readonly services: readonly Service[];
   private readonly workers: Workers;
@@ -82,17 +85,17 @@ export class ServiceNode {
     );
   }
 
-  /** When a worker was last taken or freed. */
+  /** The time at which a worker was last acquired or released. */
   get now(): number {
     return this.since;
   }
 
-  /** Seconds of workers that were taken, by now. */
+  /** Returns the total worker-seconds held up to `now`. */
   heldSeconds(now: number): number {
     return this.held + this.taken * (now - this.since);
   }
 
-  /** The pools of this server, for the diagnosis. */
+  /** Returns the state of this server's worker and connection pools, for bottleneck diagnosis. */
   resources(now: number): ResourceState[] {
     const busy = this.heldSeconds(now) / this.service.workers;
     const pools = callsOf(this.service)
@@ -106,7 +109,10 @@ export class ServiceNode {
     return [{ name: "worker pool", waiting: this.queue.length, busy, layers }, ...pools];
   }
 
-  /** A request comes, from a client or another service; `patience` is −1 where its caller's is not known. */
+  /**
+   * Accepts a request from a client or another service. `patience` is the seconds until the caller's
+   * deadline, or −1 if none was propagated.
+   */
   take(
     caller: NodeId,
     { ticket, operation, site, patience }: Omit<CallMessage, "kind">,
@@ -126,7 +132,7 @@ export class ServiceNode {
     else this.reject(task, context);
   }
 
-  /** The store has answered one of its requests, or has not: then its caller may try again. */
+  /** Reports the outcome of a store operation to the caller, which may retry after a failure. */
   stored(task: Task | undefined, isOk: boolean, context: ServicesContext): void {
     if (task === undefined) return;
     task.parts[WORK] += context.localTime() - task.came;
@@ -135,7 +141,7 @@ export class ServiceNode {
     this.send(task, isOk, context);
   }
 
-  /** Another node of the store answers: it gets the call as it came. */
+  /** Forwards a call to another node of the store, which replies directly to the caller. */
   passOn({ caller, ticket, operation, site, deadline }: Task, to: NodeId, context: ServicesContext): void {
     if (ticket === NO_ANSWER) this.ledger?.leave(context.self, false);
     const left = deadline - context.localTime();
@@ -143,7 +149,7 @@ export class ServiceNode {
     context.send(to, { kind: "passedOn", caller, call: { ticket, operation, site, patience } });
   }
 
-  /** A piece of work is done. */
+  /** Handles the completion of a `work` step. */
   served(context: ServicesContext): void {
     const task = this.workers.leave(context);
     task.parts[WORK] += context.localTime() - task.began;
@@ -166,7 +172,9 @@ export class ServiceNode {
     this.send(task, false, context);
   }
 
-  /** Gives a worker to a new request, unless its deadline has passed or it has waited for too long. */
+  /**
+   * Gives a worker to a new request, unless its deadline has passed or it has queued for longer than `shed`.
+   */
   private start(task: Task, context: ServicesContext): void {
     const now = context.localTime();
     // An expired request needs no reply, because its caller times out at the same deadline.
@@ -191,7 +199,8 @@ export class ServiceNode {
 
   /** Hands free workers to waiting requests. */
   private drain(context: ServicesContext): void {
-    // A request can release its worker inside this loop, which then continues with the next request.
+    // Avoid reentrancy. If a request releases its worker during this loop, the loop itself picks up the next
+    // request.
     if (this.isDraining) return;
     this.isDraining = true;
     while (this.taken < this.service.workers && this.queue.length > 0) {
@@ -208,7 +217,7 @@ export class ServiceNode {
     this.taken += change;
   }
 
-  /** Goes on to the next step that takes time, or answers. */
+  /** Runs steps until one has to wait, or replies if none are left. */
   private proceed(task: Task, context: ServicesContext): void {
     const { steps } = this.service;
     while (task.step < steps.length) {
@@ -224,7 +233,9 @@ export class ServiceNode {
     this.finish(task, true, context);
   }
 
-  /** Whether the step takes time; an answer from a cache ends the request. */
+  /**
+   * Starts a step and returns whether the request must wait for it. A cache hit skips all remaining steps.
+   */
   private begins(step: ServiceStep, at: number, task: Task, context: ServicesContext): boolean {
     if (step.kind === "work") {
       if (!task.wasQueued) context.queued(task);
@@ -262,7 +273,8 @@ export class ServiceNode {
     const { task, call, began, asked, sent, lost } = under;
     if (spent === null && !call.optional) task.failed = true;
     if (--task.open > 0) return;
-    // The last of calls side by side decides when the next step begins.
+    // Of several parallel calls, only the last to finish is on the critical path, so only its time is
+    // recorded.
     const now = context.localTime();
     const { parts } = task;
     if (spent === null) parts[RETRIES] += now - began;

@@ -1,13 +1,22 @@
 /**
- * Services that call services: a gateway, what it calls, a cache, a database, each with its servers and workers.
+ * A microservice call graph, such as a gateway, backends, a cache, and a database. Each service has its own
+ * servers and worker pools.
  *
- * Source      Bronson et al., "Metastable failures in distributed systems", HotOS 2021; Beyer et al., Site Reliability Engineering,
- *             2016, ch. 21–22; Nygard, Release It!, 2007 (pools, timeouts, circuit breakers); Dean and Barroso, CACM 56(2), 2013
- * Promises    every request is answered or refused once; a server works on as many requests as it has workers, first come first served
- * Assumes     callers know a service's servers and send to each in turn; a crash is noticed by timeouts alone
- * Leaves out  connection set-up, health checks, processors shared by several services, data that writes change
+ * Source: Bronson et al., "Metastable failures in distributed systems", HotOS 2021; Beyer et al., Site
+ * Reliability Engineering, 2016, ch. 21–22; Nygard, Release It!, 2007 (pools, timeouts, and circuit
+ * breakers); Dean and Barroso, CACM 56(2), 2013.
  *
- * Node 0 is where clients ask; it spreads requests over the servers of the first service and takes no time itself.
+ * Promises: Every request gets exactly one reply or rejection. A server runs up to `workers` requests at a
+ * time, in FIFO order.
+ *
+ * Assumes: Callers know all servers of a service and balance across them on the client side. Only timeouts
+ * detect a crash.
+ *
+ * Leaves out: Connection setup, health checks, CPUs shared between services, and cache invalidation by
+ * writes.
+ *
+ * Node 0 is the clients' entry point. It spreads requests over the first service's servers and does no work
+ * itself.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/parameters.ts";
@@ -30,7 +39,7 @@ import { innerOf, STORES, seatsOf, settingsOfStore, storesAmong } from "./stores
 import { KINDS, type Spent } from "./task.ts";
 import { timeByService } from "./time-by-service.ts";
 
-/** Without a description: a gateway that calls a database, on all nodes that there are. */
+/** Returns the default service graph: a gateway that calls a database running on all remaining nodes. */
 function exampleFor({ nodes, longestRtt }: SystemFacts): ServicesInput {
   if (nodes < 3) return { gateway: { steps: [{ work: "1 ms" }] } };
   const timeout = `${Math.max(200, Math.ceil(4000 * longestRtt))} ms` as const;
@@ -61,18 +70,18 @@ export type ServicesSettings = ValuesOf<typeof parameters>;
 export interface CallMessage {
   readonly kind: "call";
   readonly ticket: number;
-  /** What the client asked for. */
+  /** The client request that led to this call. */
   readonly operation: Operation;
-  /** Number of the call in the description. */
+  /** ID of the call site in the service description. */
   readonly site: number;
-  /** Seconds after which the caller gives up; −1 if it does not say. */
+  /** Seconds until the caller's deadline, or −1 if it does not propagate one. */
   readonly patience: number;
 }
 export type ServicesMessage =
   | CallMessage
-  /** From a node of a store to the one that can answer. */
+  /** A call that a store node forwards to the node that can serve it. */
   | { readonly kind: "passedOn"; readonly caller: NodeId; readonly call: Omit<CallMessage, "kind"> }
-  /** `spent` is null where the request failed. */
+  /** The reply to a call. `spent` is null if the call failed. */
   | { readonly kind: "returned"; readonly ticket: number; readonly spent: Spent | null }
   | PartAnswer;
 export type ServicesContext = Context<ServicesSettings, ServicesMessage>;
@@ -80,13 +89,16 @@ export type ServicesContext = Context<ServicesSettings, ServicesMessage>;
 const where = "services";
 let last: { readonly text: string; readonly services: readonly Service[] } | null = null;
 
-/** The services of a system; every node asks for the same ones. */
+/** Parses the service description. The last result is cached because every node needs the same one. */
 function servicesOf({ services: text }: ServicesSettings): readonly Service[] {
   if (last?.text !== text) last = { text, services: readServices(where, text) };
   return last.services;
 }
 
-/** Stores with all their settings: time-outs follow from the network. Text without a store stays as it is. */
+/**
+ * Fills in each store's settings, such as timeouts derived from the network. Returns the text unchanged if
+ * there are no stores.
+ */
 function withStores(text: string, facts: SystemFacts): string {
   const stores = storesAmong(readServices(where, text));
   if (stores.length === 0) return text;
@@ -96,7 +108,7 @@ function withStores(text: string, facts: SystemFacts): string {
   return JSON.stringify(stated);
 }
 
-/** The clients' side as a service: it waits for answers without a worker. */
+/** The clients, modeled as an async service that holds no worker while it waits for replies. */
 const CLIENTS: Service = {
   at: null,
   store: null,
@@ -137,7 +149,7 @@ function indexOf(node: number, first: readonly number[]): number {
   return index;
 }
 
-/** Name of the service that a node belongs to. */
+/** Returns the name of the service that a node belongs to. */
 function serviceAt(node: NodeId, settings: ServicesSettings): string {
   const stated = servicesOf(settings);
   return stated[indexOf(node, firstNodes(stated))]?.name ?? "clients";
@@ -154,7 +166,7 @@ const shareOfTime = (kind: (typeof KINDS)[number], title: string, meaning: strin
     sum(nodes, `${kind}Seconds`) / KINDS.reduce((all, one) => all + sum(nodes, `${one}Seconds`), 0),
 });
 
-/** Seconds by kind, over all services. */
+/** Sums the latency breakdown over all services, giving seconds for each kind of delay. */
 function byKind(parts: readonly number[]): Counts {
   return Object.fromEntries(
     KINDS.map((kind, at) => [
@@ -310,7 +322,10 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
 };
 
 /**
- * Services that call services on any network, from a description as JSON; `services` takes it as an object.
+ * A microservice call graph with worker pools, caches, timeouts, retries, and circuit breakers, described in
+ * JSON. Use it to study cascading and metastable failures. To describe the graph with an object, use
+ * `services`.
+ *
  * @example serviceNetwork({ network: network.lan({ nodes: 3, rtt: 0 }) }).settings.balancing; // => "round-robin"
  */
 export const serviceNetwork: Protocol<

@@ -1,16 +1,21 @@
-/** A node of a store that other services call: it asks what it runs, and finds who waits for the answer. */
+/**
+ * The gateway on a store node. It turns service calls into operations on the embedded protocol, and matches
+ * replies to their callers.
+ */
 import type { Service } from "../../core/service-graph.ts";
 import { callsOf } from "../../core/service-graph.ts";
 import type { Part } from "../parts/part.ts";
 import type { ServicesContext } from "./services.ts";
 import type { Task } from "./task.ts";
 
-/** Seconds after which nobody waits for an answer any more, whatever its caller has said. */
+/** Seconds after which a pending call is forgotten, regardless of its caller's timeout. */
 const FORGOTTEN = 60;
 
 export class StoreDoor {
   private readonly part: Part;
-  /** By number of the call: whether it reads; null as the client's request does. */
+  /**
+   * For each call site, whether it reads (true), writes (false), or follows the client's operation (null).
+   */
   private readonly reads = new Map<number, boolean | null>();
   private readonly open = new Map<number, Task>();
 
@@ -19,11 +24,14 @@ export class StoreDoor {
     for (const call of services.flatMap(callsOf)) this.reads.set(call.id, call.reads);
   }
 
-  /** A call that is made again has the same number, so that it is written once. */
+  /**
+   * Submits a call to the store. A retry gets the same operation ID, so that the store applies a write only
+   * once.
+   */
   ask(task: Task, context: ServicesContext): void {
     const { operation, site } = task;
     const isRead = this.reads.get(site) ?? operation.kind === "read";
-    // The clients' own call has the number −1.
+    // Add 1 because the clients' call site is −1.
     const id = operation.id * this.reads.size + site + 1;
     for (const [old, { came }] of this.open) {
       if (task.came - came < FORGOTTEN) break;
@@ -36,7 +44,7 @@ export class StoreDoor {
     this.part.request({ id, kind, key, bytes, client, handle: id }, context);
   }
 
-  /** Who asked for it. */
+  /** Removes and returns the task that is waiting for an operation, if any. */
   answered(id: number): Task | undefined {
     const task = this.open.get(id);
     this.open.delete(id);

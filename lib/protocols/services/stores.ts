@@ -1,4 +1,4 @@
-/** Shipped protocols that keep data, as services that others call: which there are, and who runs what. */
+/** The built-in storage protocols that can run as a service, and their assignment to nodes. */
 
 import { unknownName } from "../../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../../core/parameters.ts";
@@ -31,7 +31,10 @@ type Store = Service & { readonly store: NonNullable<Service["store"]> };
 export const storesAmong = (services: readonly Service[]): readonly Store[] =>
   services.filter((service): service is Store => service.store !== null);
 
-/** The protocol of a store. @throws UsageError for one that cannot be called */
+/**
+ * Returns a store's protocol.
+ * @throws UsageError if the protocol cannot be used as a store
+ */
 function protocolOf({ name, store }: Store): AnyProtocol {
   const found = STORES.find((protocol) => protocol.name === store.protocol);
   if (found !== undefined) return found;
@@ -43,11 +46,11 @@ function protocolOf({ name, store }: Store): AnyProtocol {
   );
 }
 
-/** All settings of a store's protocol, derived from the network that the services are on. */
+/** Returns the complete settings of a store's protocol, with defaults derived from the services' network. */
 export const settingsOfStore = (store: Store, facts: SystemFacts): ValuesOf<ParameterTable> =>
   settingsOfPart(protocolOf(store), store.store.settings, { ...facts, nodes: store.servers });
 
-/** What a store runs; its settings are complete by now. */
+/** Returns the protocol and settings that a store runs. Its settings must already have been derived. */
 export function innerOf(store: Store): {
   readonly protocol: AnyProtocol;
   readonly settings: ValuesOf<ParameterTable>;
@@ -55,7 +58,7 @@ export function innerOf(store: Store): {
   return { protocol: protocolOf(store), settings: store.store.settings as ValuesOf<ParameterTable> };
 }
 
-/** The seat of a node in its store, if it belongs to one. */
+/** Returns a node's membership in its store, or an empty list if it belongs to none. */
 export function seatsOf(node: NodeId, services: readonly Service[]): Seat[] {
   const first = firstNodes(services);
   return storesAmong(services).flatMap((store, group) => {

@@ -1,51 +1,53 @@
-/** One request at one server, and where its time goes. */
+/** The state of one request at one server, including its latency breakdown. */
 import type { NodeId, Operation } from "../../simulation/protocol.ts";
 import type { KeyCache } from "./key-cache.ts";
 
-/** Where the time of a request goes, at each service. */
+/** The kinds of delay that a request's latency is broken down into at each service. */
 export const KINDS = ["waiting", "work", "pool", "retries", "network"] as const;
 
-/** Where the time of an answered request went: at its service, and in the calls that decided. */
+/** The latency breakdown of a completed request, at its service and in the calls on its critical path. */
 export interface Spent {
   readonly service: number;
-  /** Seconds in all, those of its calls included. */
+  /** Total seconds, including calls. */
   readonly seconds: number;
-  /** Seconds by kind, without those of its calls. */
+  /** Seconds for each kind of delay, excluding time spent in the called services. */
   readonly parts: readonly number[];
-  /** Its last call, and those before it. */
+  /** The breakdown of its last call, and of the earlier ones. */
   readonly call: Spent | null;
   readonly earlier: readonly Spent[];
 }
 
 const NONE: readonly never[] = [];
-/** Zeros that stay a list of floating-point numbers when they are copied and added to. */
+/** Zeros computed from floats, so that V8 keeps copies of the array in its floating-point representation. */
 const ZEROS = KINDS.map(() => 0.5).map((half) => half - 0.5);
 
-/** A class: objects are made faster than by copying fields. */
+/**
+ * A request at a server. This is a class because constructing one is faster than copying an object literal.
+ */
 export class Task {
   step = 0;
-  /** Calls side by side that have not ended. */
+  /** Number of parallel calls still in progress. */
   open = 0;
   failed = false;
-  /** Whether another node of the store has sent it here. */
+  /** Whether another node of the store forwarded it. */
   isPassedOn = false;
   hasWorker = false;
-  /** Whether it has waited for a worker since its last work or call. */
+  /** Whether it has queued for a worker since its last work step or call. */
   wasQueued = false;
-  /** The caches that missed, which its result fills. */
+  /** The caches that missed, and that its result will fill. */
   fills: readonly KeyCache[] = NONE;
-  /** Times at which it last queued for a worker, and last began a `work` step. */
+  /** The times at which it last queued for a worker and last began a `work` step. */
   since = 0.5;
   began = 0.5;
   readonly caller: NodeId;
-  /** Of the call that it answers; −1: a client's, −2: nobody waits. */
+  /** The ticket to reply with. It is −1 for a client's request and −2 for a one-way message. */
   readonly ticket: number;
   readonly came: number;
-  /** When its caller gives up, as far as it has said so. */
+  /** The caller's propagated deadline, or Infinity if there is none. */
   readonly deadline: number;
-  /** What the client asked for, wherever that has led. */
+  /** The client request at the root of the call chain. */
   readonly operation: Operation;
-  /** Number of the call that it answers, in the description. */
+  /** ID of the call site that sent this request. */
   readonly site: number;
   /** Seconds by kind. */
   readonly parts: number[] = ZEROS.slice();
@@ -72,7 +74,7 @@ export class Task {
     this.fills = [...this.fills, cache];
   }
 
-  /** A call that decided when the next step begins. */
+  /** Records a completed call on the critical path. */
   called(spent: Spent): void {
     if (this.call !== null) this.earlier = [...this.earlier, this.call];
     this.call = spent;
@@ -84,7 +86,7 @@ export class Task {
   }
 }
 
-/** Adds up seconds by service and kind. */
+/** Adds a latency breakdown to `sums`, which is indexed by service and then by kind. */
 export function addSpent({ service, parts, call, earlier }: Spent, sums: number[]): void {
   const at = service * KINDS.length;
   for (let kind = 0; kind < KINDS.length; kind++) sums[at + kind] += parts[kind];

@@ -1,14 +1,14 @@
-/** What a run of services ends with, for people: where the time went, and which service limits the others. */
+/** Summarizes a run of services: the latency breakdown by service, and the bottleneck. */
 import type { Service } from "../../core/service-graph.ts";
 import type { ServiceNode } from "./service-node.ts";
 import { KINDS } from "./task.ts";
 
-/** A service that is this much as busy as its caller keeps it waiting. */
+/** A callee is blamed for its caller's load if its utilization is at least this fraction of the caller's. */
 const AS_BUSY = 0.9;
 
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
-/** Share of the time in which the workers of each service were taken. */
+/** Returns the worker utilization of each service. */
 function busyByService(nodes: readonly ServiceNode[]): Map<string, number> {
   const found = new Map<string, number>();
   for (const node of nodes) {
@@ -19,7 +19,9 @@ function busyByService(nodes: readonly ServiceNode[]): Map<string, number> {
   return found;
 }
 
-/** The busiest service; where it waits for one that is about as busy, that one. */
+/**
+ * Finds the bottleneck. Starts at the busiest service and follows calls to services that are nearly as busy.
+ */
 function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, number>): string {
   const busyOf = ({ name }: Service): number => busy.get(name) ?? 0;
   let at = services.reduce((most, one) => (busyOf(one) > busyOf(most) ? one : most), services[0]);
@@ -32,7 +34,10 @@ function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, numb
   }
 }
 
-/** Describes the workers of a service, or its connection pool if that is as busy and has calls waiting. */
+/**
+ * Describes a service's limiting resource: a connection pool that is nearly as busy as the workers and has a
+ * queue, or else the workers.
+ */
 function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): string {
   for (const node of nodes.filter(({ service, now }) => service.name === name && now > 0))
     for (const { name: pool, busy = 0, waiting } of node.resources(node.now).slice(1))
@@ -41,7 +46,7 @@ function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): 
   return `${name}, workers ${percent(workers)} taken`;
 }
 
-/** Shares of the response time by service and kind, and the bottleneck. */
+/** Returns each service's percentage of the response time by kind of delay, and the bottleneck. */
 export function timeByService(
   nodes: readonly ServiceNode[],
   services: readonly Service[],

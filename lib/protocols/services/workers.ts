@@ -1,25 +1,25 @@
-/** Times the `work` steps that are in progress at one server. Each task already holds a worker. */
+/** Tracks the `work` steps in progress at one server. Each of their tasks already holds a worker. */
 import type { ServicesContext } from "./services.ts";
 import type { Task } from "./task.ts";
 
 interface Served {
   readonly task: Task;
-  /** By the time that the process has run. */
+  /** Completion time on the process's run-time clock, which stops during pauses. */
   readonly ends: number;
 }
 
 export class Workers {
   private readonly workers: number;
-  /** The task of a single worker. */
+  /** The running task, if the server has a single worker. */
   private only: Task | null = null;
-  /** Those of several, the next to end first. */
+  /** The running tasks in order of completion, if the server has several workers. */
   private readonly several: Served[] = [];
 
   constructor(workers: number) {
     this.workers = workers;
   }
 
-  /** The node's timer has fired: the task that is done leaves. */
+  /** Removes and returns the finished task. Called when the node's timer fires. */
   leave(context: ServicesContext): Task {
     if (this.workers === 1) return this.only as Task;
     const { task } = this.several.shift() as Served;
@@ -43,7 +43,7 @@ export class Workers {
     this.awaitNext(context);
   }
 
-  /** Several workers have one timer: for the task that ends first. */
+  /** Sets the timer for the task that finishes first. All workers share one timer. */
   private awaitNext(context: ServicesContext): void {
     const seconds = Math.max(0, this.several[0].ends - runTime(context));
     if (context.setWorkTimer === undefined) context.setTimer("worked", seconds);

@@ -1,19 +1,20 @@
 /**
- * A small cache in front of the servers: answers reads of hot keys itself, so that no server has to.
+ * A small cache in front of the shards, which absorbs reads of hot keys.
  *
- * Sources: Fan, Lim, Andersen and Kaminsky, "Small cache, big effect", SoCC 2011, §2 (one front end that every request passes);
- * Nishtala et al., "Scaling Memcache at Facebook", NSDI 2013, §3.2.1 (a value that was read before a write must not be
- * filled in after it). Writes go through and drop the key; an answer fills it in when no write of the key is under way and
- * no answer has told of a newer version. Between its invocation and its answer a write may or may not be seen: so a hit is
- * linearizable, and what a crash takes from the cache is only copies.
+ * Sources: Fan, Lim, Andersen, and Kaminsky, "Small cache, big effect", SoCC 2011, §2 (every request passes
+ * through one front end); Nishtala et al., "Scaling Memcache at Facebook", NSDI 2013, §3.2.1 (stale sets).
+ *
+ * A write passes through to the server and invalidates its key. A reply fills the cache only if no write to
+ * the key is in flight and no other reply has shown a newer version. Hits are linearizable, because a read
+ * that overlaps a write may return either value. The cache holds only copies, so a crash loses no data.
  */
 import type { Operation } from "../../simulation/protocol.ts";
 
-/** A key with requests under way at the servers. */
+/** A key with requests in flight to the servers. */
 interface OpenKey {
   asked: number;
   writes: number;
-  /** The newest version that any answer has told of since the first of them was asked. */
+  /** The newest version in any reply since this entry was created. */
   newest: number;
 }
 
@@ -21,11 +22,11 @@ export class FrontCache {
   readonly counts = { reads: 0, hits: 0 };
   private readonly capacity: number;
   private readonly perfect: boolean;
-  /** Values by key, the one used longest ago first. */
+  /** Cached values by key, ordered from least to most recently used. */
   private readonly held = new Map<number, number>();
   private readonly open = new Map<number, OpenKey>();
 
-  /** @param perfect keeps keys 0 … capacity − 1 only, the most popular ones, instead of those used last */
+  /** @param perfect cache only the most popular keys (0 … capacity − 1) instead of using LRU eviction */
   constructor(capacity: number, perfect: boolean) {
     this.capacity = capacity;
     this.perfect = perfect;
@@ -35,7 +36,7 @@ export class FrontCache {
     return this.held.size;
   }
 
-  /** The value that a read gets here, or `undefined` where the owner must be asked. */
+  /** Returns the cached value for a read, or `undefined` for a miss or a write. */
   look(operation: Operation): number | undefined {
     if (operation.kind === "write") return undefined;
     const { key } = operation;
@@ -50,7 +51,7 @@ export class FrontCache {
     return value;
   }
 
-  /** A request goes to the key's owner. */
+  /** Records that a request was sent to the key's owner. */
   asked({ key, kind }: Operation): void {
     const open = this.open.get(key) ?? { asked: 0, writes: 0, newest: 0 };
     this.open.set(key, open);
@@ -62,7 +63,7 @@ export class FrontCache {
     this.held.delete(key);
   }
 
-  /** The owner has answered; returns whether what it said is surely the newest that anybody knows. */
+  /** Records the owner's reply. Returns true if its value is known to be current, and so may be cached. */
   answered({ key, kind }: Operation, version: number): boolean {
     const open = this.open.get(key);
     if (open === undefined) return false;

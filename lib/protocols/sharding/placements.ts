@@ -1,4 +1,4 @@
-/** The placement algorithms by their names in the field: to add one, write its file and one line here. */
+/** The registry of key placement algorithms. To add one, write it in `placement/` and list it here. */
 import { boundedLoads } from "./placement/bounded-loads.ts";
 import { jump } from "./placement/jump.ts";
 import { maglev } from "./placement/maglev.ts";
@@ -8,7 +8,8 @@ import { rendezvous } from "./placement/rendezvous.ts";
 import { ring } from "./placement/ring.ts";
 
 /**
- * Builders of placements: which node owns a key.
+ * Key placement (sharding) algorithms: modulo, consistent hashing, rendezvous, jump, Maglev, bounded loads,
+ * and ranges.
  *
  * @example
  * placements.jump({ nodes: [0, 1, 2] }).name; // => "jump"

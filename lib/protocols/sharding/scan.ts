@@ -1,32 +1,33 @@
 /**
- * A scan in hand: keys that stand in order, asked of whoever owns them, piece by piece, and answered when all have been.
+ * Range scans. A scan of consecutive keys is split into one sub-request per shard, and completes when all of
+ * them have.
  *
- * Where ranges are owned a scan meets one server or two; where hashes are, nearly as many as it has keys: what DeWitt and
- * Gray ("Parallel database systems", CACM 35(6), 1992, §2.3) say of range and hash partitioning.
+ * With range partitioning, a scan touches one or two servers. With hash partitioning, it touches nearly one
+ * per key (DeWitt and Gray, "Parallel database systems", CACM 35(6), 1992, §2.3).
  */
 import type { Operation } from "../../simulation/protocol.ts";
 import type { Piece } from "./shard-map.ts";
 
-/** A client's request, of which parts may be under way. */
+/** A client request, which may have several parts in flight. */
 export interface Request {
   readonly operation: Operation;
-  /** Keys without an answer. */
+  /** Number of keys still waiting for a reply. */
   left: number;
-  /** What the first key held. */
+  /** The value of the first key. */
   value: number;
 }
 
-/** Keys of one request that one piece holds: what is asked at once. */
+/** The keys of one request that fall in the same shard and are requested together. */
 export interface Part {
   readonly request: Request;
   readonly keys: readonly number[];
 }
 
-/** All keys that an operation touches: one, or those of a scan. */
+/** Returns the keys that an operation touches: a single key, or the whole span of a scan. */
 export const keysRead = ({ key, span = 1 }: Operation): number[] =>
   Array.from({ length: span }, (_, i) => key + i);
 
-/** Keys by the piece that holds each, in order of their first keys. */
+/** Groups keys by shard, in order of each group's first key. */
 export function byPiece(keys: readonly number[], pieceOf: (key: number) => Piece): (readonly number[])[] {
   if (keys.length === 1) return [keys];
   const parts = new Map<Piece, number[]>();

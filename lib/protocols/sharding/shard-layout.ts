@@ -1,6 +1,6 @@
 /**
- * The layout of a store: positions that keys stand at, and who owns which at first. It follows from the settings alone, so
- * every node knows it without a message.
+ * The initial layout of a sharded store: the position of each key, and the first owner of each position. It
+ * depends only on the settings, so every node can compute it without communication.
  */
 import { DomainError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/system.ts";
@@ -10,22 +10,28 @@ import { placements } from "./placements.ts";
 import type { Piece } from "./shard-map.ts";
 import type { ShardedStoreSettings } from "./sharded-store/settings.ts";
 
-/** Keeps the slot of a key and the owner of that slot apart: one hash for both would leave slots empty. */
+/**
+ * A separate seed for hashing keys to slots, independent of the hash that assigns slots to nodes. Sharing one
+ * hash would leave some slots empty.
+ */
 const SLOT_SEED = 0x51ab;
 
-/** Positions 0 … `positions` − 1: keys themselves in ranges, slots of their hashes otherwise. */
+/**
+ * Maps keys to the positions 0 … `positions` − 1. A position is the key itself under range sharding, and a
+ * hash slot otherwise.
+ */
 export interface ShardLayout {
   readonly positions: number;
   positionOf(key: number): number;
-  /** Stored keys at positions first … end − 1. */
+  /** Returns the number of keys at positions `first` … `end` − 1. */
   keysIn(first: number, end: number): number;
-  /** Who owns what when the first so many servers do. */
+  /** Returns the initial shards when the data is spread over the first `servers` servers. */
   pieces(servers: number): readonly Piece[];
 }
 
 const known = new WeakMap<ShardedStoreSettings, ShardLayout>();
 
-/** The layout of a store's settings; worked out once for each. */
+/** Returns the layout for a store's settings, cached per settings object. */
 export function layoutOf(settings: ShardedStoreSettings): ShardLayout {
   const found = known.get(settings);
   if (found !== undefined) return found;
@@ -53,7 +59,7 @@ function rangeLayout({ keySpace, routers }: ShardedStoreSettings): ShardLayout {
 
 function slotLayout({ keySpace, slots, routers, placement }: ShardedStoreSettings): ShardLayout {
   const slotOf = Int32Array.from({ length: keySpace }, (_, key) => hashKey(key, SLOT_SEED) % slots);
-  // Keys below each position, so that a stretch of them is counted by a difference.
+  // Prefix sums of the keys per slot, so that counting the keys in a range takes one subtraction.
   const below = new Int32Array(slots + 1);
   for (const slot of slotOf) below[slot + 1]++;
   for (let i = 1; i <= slots; i++) below[i] += below[i - 1];
@@ -75,7 +81,10 @@ function slotLayout({ keySpace, slots, routers, placement }: ShardedStoreSetting
   };
 }
 
-/** Which node owns a slot. Modulo goes by the slot's number, as tables of slots do, so that all have equal shares. */
+/**
+ * Returns a function that maps a slot to its owner. Modulo uses the slot number directly, as real slot tables
+ * do, so shares are equal.
+ */
 function placedBy(name: string, nodes: readonly NodeId[]): (slot: number) => NodeId {
   if (name === "modulo") return (slot) => nodes[slot % nodes.length];
   const build = placements[name as "ring" | "rendezvous" | "jump"];

@@ -1,13 +1,18 @@
 /**
- * A shard map that is learned piece by piece: who owns which positions, since which change of hands.
+ * A shard map that a node updates incrementally, recording the owner and ownership epoch of each range of
+ * positions.
  *
- * Source: Chang et al., "Bigtable", OSDI 2006, §5.1 (clients cache where tablets are and find out by asking the wrong
- * server); Adya et al., "Slicer", OSDI 2016, §4 (generation numbers of assignments). Every change of hands in a system
- * has an epoch of its own, so of two statements on one position the one with the higher epoch is the newer.
+ * Source: Chang et al., "Bigtable", OSDI 2006, §5.1 (clients cache tablet locations and discover moves by
+ * contacting the wrong server); Adya et al., "Slicer", OSDI 2016, §4 (assignment generation numbers). Every
+ * ownership change has a unique epoch, so of two claims about a position, the one with the higher epoch is
+ * newer.
  */
 import type { NodeId } from "../../core/system.ts";
 
-/** Positions `first` … `end` − 1 belong to `owner` since the change of hands `epoch`; 0 is the beginning. */
+/**
+ * A shard: `owner` has owned the positions `first` … `end` − 1 since `epoch`. The initial assignment is epoch
+ * 0.
+ */
 export interface Piece {
   readonly first: number;
   readonly end: number;
@@ -15,7 +20,7 @@ export interface Piece {
   readonly epoch: number;
 }
 
-/** Pieces in order and without gaps. */
+/** A sorted list of shards that covers all positions. */
 export class ShardMap {
   private list: Piece[];
 
@@ -27,7 +32,7 @@ export class ShardMap {
     return this.list;
   }
 
-  /** The piece that holds a position, by bisection. */
+  /** Returns the shard that contains a position, using binary search. */
   at(position: number): Piece {
     const { list } = this;
     let low = 0;
@@ -40,20 +45,20 @@ export class ShardMap {
     return list[low];
   }
 
-  /** Whether all positions of a range belong to a node. */
+  /** Whether a node owns every position in a range. */
   ownsAll(node: NodeId, first: number, end: number): boolean {
     for (let at = first; at < end; at = this.at(at).end) if (this.at(at).owner !== node) return false;
     return true;
   }
 
-  /** The highest epoch in a range. */
+  /** Returns the highest epoch in a range. */
   newest(first: number, end: number): number {
     let newest = 0;
     for (let at = first; at < end; at = this.at(at).end) newest = Math.max(newest, this.at(at).epoch);
     return newest;
   }
 
-  /** Takes over a statement wherever it is newer than what is known; returns whether it was anywhere. */
+  /** Applies an ownership claim wherever it is newer than the map. Returns true if anything changed. */
   learn(told: Piece): boolean {
     let news = false;
     const next: Piece[] = [];
@@ -74,7 +79,7 @@ export class ShardMap {
   }
 }
 
-/** Neighbours of one change of hands are one piece. */
+/** Merges adjacent shards that have the same owner and epoch. */
 function joined(pieces: readonly Piece[]): Piece[] {
   const list: Piece[] = [];
   for (const piece of pieces) {

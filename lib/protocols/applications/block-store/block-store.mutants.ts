@@ -1,9 +1,9 @@
-/** The block store with one rule broken at a time. */
+/** Mutants of the block store. Each one breaks a single rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type BlockStoreRules, blockStore, blockStoreRules } from "./block-store.ts";
 
-/** Small blocks, and nodes that soon count as dead: so more happens in a run. */
+/** Settings for fuzzing. Small blocks and fast failure detection fit more events into each run. */
 export const HUNTED = {
   blocks: 2,
   blockBytes: 1e6,

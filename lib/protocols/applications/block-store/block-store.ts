@@ -1,12 +1,18 @@
 /**
- * A block store: copies of large blocks on racks of data nodes, made again when a node dies.
+ * A block store in the style of HDFS and GFS. Large blocks are replicated across racks of data nodes, and are
+ * re-replicated when a node dies.
  *
- * Source      Shvachko et al., MSST 2010 (HDFS); Ghemawat et al., SOSP 2003 (GFS)
- * Promises    a block that has a copy left gets its others back; no repair puts all copies on one rack if another has a node
- * Assumes     one name node, whose map of blocks survives a crash; data nodes keep their blocks on disk
- * Leaves out  the sizes of written blocks (repair copies whole ones), files and directories, checksums, balancing, moving copies when a rack comes back
+ * Source: Shvachko et al., MSST 2010 (HDFS); Ghemawat et al., SOSP 2003 (GFS).
  *
- * Node 0 is the name node, the others are data nodes; node n is in rack (n − 1) mod `racks`.
+ * Promises: A block with a surviving replica is restored to full replication. Repair never puts all replicas
+ * in one rack if another rack has a live node.
+ *
+ * Assumes: There is one name node, and its block map survives crashes. Data nodes keep their blocks on disk.
+ *
+ * Leaves out: Partially filled blocks (repair always copies a full block), files and directories, checksums,
+ * rebalancing, and moving replicas when a rack recovers.
+ *
+ * Node 0 is the name node, and the rest are data nodes. Node n is in rack (n − 1) mod `racks`.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -69,7 +75,10 @@ export type BlockMessage =
   | { readonly kind: "packet"; readonly flow: Flow; readonly number: number }
   | { readonly kind: "end"; readonly flow: Flow }
   | { readonly kind: "progress"; readonly flow: Transfer }
-  /** A write: where the block goes, which nodes have it, and that the name node knows it; or that it must begin again. */
+  /**
+   * The write path: allocate a pipeline (`place`, `placed`), collect acknowledgments (`stored`), and commit
+   * the block (`close`, `closed`). `again` makes the writer restart.
+   */
   | { readonly kind: "place"; readonly id: number; readonly attempt: number }
   | {
       readonly kind: "placed";
@@ -86,18 +95,21 @@ export type BlockMessage =
     }
   | { readonly kind: "closed"; readonly id: number }
   | { readonly kind: "again"; readonly id: number; readonly attempt: number }
-  /** A read: which node has the block, and the request to it; `holder` 0: no node has it. */
+  /**
+   * The read path: locate a replica (`find`, `found`), then `fetch` it. A `holder` of 0 means that no node
+   * has the block.
+   */
   | { readonly kind: "find"; readonly id: number; readonly key: number; readonly isFirst: boolean }
   | { readonly kind: "found"; readonly id: number; readonly holder: NodeId }
   | { readonly kind: "fetch"; readonly id: number; readonly bytes: number }
-  /** An operator takes a node out. */
+  /** An operator decommissions a node. */
   | { readonly kind: "leave"; readonly node: NodeId };
 
-/** The decisions on which the safety of data rests. */
+/** The rules that data safety depends on. Mutants override them. */
 export interface BlockStoreRules {
-  /** Whether a node in this rack may hold a copy, given the racks of the others. */
+  /** Whether a new replica may go in `rack`, given the racks of the existing replicas. */
   mayHold(rack: number, others: readonly number[]): boolean;
-  /** Whether a node that holds no finished block may go, given whether a block is being written to it. */
+  /** Whether a drained node may be removed, given whether a block is still being written to it. */
   mayLeave(isWritten: boolean): boolean;
 }
 export const blockStoreRules: BlockStoreRules = { mayHold: otherRack, mayLeave: (isWritten) => !isWritten };
@@ -107,7 +119,9 @@ const nameNodeOf = (nodes: readonly (NameNode | DataNode)[]): NameNode | undefin
   nodes.find((node): node is NameNode => node.role === "name node");
 
 /**
- * A block store like HDFS and GFS on any network.
+ * A block store in the style of HDFS and GFS, with a name node, rack-aware replica placement, and
+ * re-replication after failures.
+ *
  * @example blockStore({ network: network.lan({ nodes: 31, rtt: 0 }) }).settings.deadAfter; // => 630
  */
 export const blockStore: Protocol<

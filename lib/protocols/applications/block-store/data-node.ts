@@ -1,50 +1,52 @@
 /**
- * A data node. It sends and stores blocks in packets, and no stream is faster than its cap, its disks, or its links.
+ * A data node, which streams and stores blocks packet by packet. Each stream is limited by its bandwidth cap,
+ * the disks, and the network links.
  *
- * It also serves the clients next to it: it asks the name node where a block is or goes, and reads or writes it for them.
+ * The node also acts as the client library for its local clients. It looks up block locations at the name
+ * node and performs their reads and writes.
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { ResourceState } from "../../../simulation/capacity.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { BlockContext } from "./block-store.ts";
 
-/** A block on its way down a chain of nodes. Streams are told apart by this object. */
+/** A block being streamed through a pipeline of nodes. The object's identity distinguishes streams. */
 export interface Flow {
   readonly purpose: "copy" | "write" | "read";
-  /** The block that is copied, or the operation. */
+  /** The block ID for a re-replication, or the operation ID for a read or write. */
   readonly id: number;
   readonly attempt: number;
   readonly client: NodeId;
   readonly chain: readonly NodeId[];
-  /** Size of what is sent: a whole block, or what the client reads or writes. */
+  /** Bytes to send: a full block, or the size of the client's read or write. */
   readonly bytes: number;
 }
 
-/** Identifies the copy or the attempt at a request that a flow serves. */
+/** Identifies the re-replication or request attempt that a flow belongs to. */
 export type Transfer = Pick<Flow, "purpose" | "id" | "attempt" | "client">;
 
-/** Size of a packet: the last one may be smaller. */
+/** Returns the size of a packet in bytes. The last packet of a flow may be smaller than the rest. */
 export const packetSize = ({ bytes }: Flow, number: number, packetBytes: number): number =>
   Math.min(packetBytes, bytes - number * packetBytes);
 
-/** Number of packets of a flow. An empty one is sent as one empty packet. */
+/** Returns the number of packets in a flow. An empty flow is sent as one empty packet. */
 const packetsOf = ({ bytes }: Flow, packetBytes: number): number =>
   Math.max(1, Math.ceil(bytes / packetBytes));
 
 interface Sending {
   readonly flow: Flow;
   next: number;
-  /** When the cap lets its next packet go. */
+  /** The earliest time at which the bandwidth cap allows the next packet. */
   due: number;
 }
 
-/** A client's request. */
+/** A client request in progress. */
 interface Asked {
   operation: Operation;
   tries: number;
-  /** Drawn, so that answers to what this node asked before a crash do not count. */
+  /** Starts at a random value, so that replies to requests sent before a crash are ignored. */
   attempt: number;
-  /** When it last made progress. */
+  /** Time of the last progress. */
   since: number;
   copies: number;
   readonly stored: NodeId[];
@@ -52,29 +54,32 @@ interface Asked {
 
 const BITS = 8;
 const ATTEMPTS = 1e9;
-/** Number of progress reports per timeout for a transfer that takes long. */
+/** Number of progress reports that a slow transfer sends per timeout period. */
 const REPORTS_PER_TIMEOUT = 4;
 
 export class DataNode {
   readonly role = "data node";
   private readonly sending: Sending[] = [];
-  /** Packets received of each stream. */
+  /** Number of packets received for each stream. */
   private readonly received = new WeakMap<Flow, number>();
   private readonly ended = new WeakSet<Flow>();
   private readonly asked = new Map<number, Asked>();
-  /** When its disk has done what it was given. */
+  /** The time at which the disk finishes its queued work. */
   private diskFree = 0;
-  /** Seconds of work that its disk was given. */
+  /** Total work given to the disk, in seconds. */
   private diskWork = 0;
-  /** Flows that have arrived in full, with the time at which the disk has written them. */
+  /** Fully received flows, with the time at which each will be on disk. */
   private readonly flushing: { readonly flow: Flow; readonly at: number }[] = [];
-  /** Flows that this node has worked on since its last heartbeat, with the time at which their packets have left. */
+  /**
+   * Flows handled since the last heartbeat, with the time at which their packets will have left the send
+   * queue.
+   */
   private readonly active = new Map<Flow, number>();
-  /** When this node first saw each flow, or last reported its progress. */
+  /** The time at which each flow was first seen or last reported. */
   private readonly reportedAt = new WeakMap<Flow, number>();
-  /** Pieces that have come of blocks that are made from several. */
+  /** For each block being reconstructed, the number of source fragments received. */
   private readonly pieces = new Map<number, number>();
-  /** Blocks copied to this node since its last heartbeat. */
+  /** Blocks re-replicated to this node since its last heartbeat. */
   private copied: number[] = [];
 
   beat(context: BlockContext): void {
@@ -87,7 +92,9 @@ export class DataNode {
     this.lookAtRequests(context);
   }
 
-  /** Keeps slow and queued transfers from timing out, as the acknowledgments and keep-alives of real streams do. */
+  /**
+   * Keeps slow and queued transfers from timing out, as acknowledgments and keep-alives do in real streams.
+   */
   private reportProgress(context: BlockContext): void {
     const { patience, copyTimeout } = context.settings;
     const now = context.localTime();
@@ -104,7 +111,7 @@ export class DataNode {
     }
   }
 
-  /** Restarts the timeout of the request that the flow serves. */
+  /** Resets the timeout of the request that a flow belongs to. */
   progress({ purpose, id, attempt }: Transfer, context: BlockContext): void {
     const asked = this.asked.get(id);
     if (asked !== undefined && (purpose === "read" || asked.attempt === attempt))
@@ -117,10 +124,10 @@ export class DataNode {
   }
 
   /**
-   * Sends the packet that is due first.
+   * Sends the next packet of the stream that is due first.
    *
-   * A packet leaves while the disk reads it and its share of the cap elapses. The end of the stream follows the last
-   * packet once that time has passed.
+   * A packet's transmission overlaps with its disk read and its rate-limit delay. The end-of-stream marker
+   * follows the last packet once both have elapsed.
    */
   sendNext(context: BlockContext): void {
     if (this.sending.length === 0) return;
@@ -134,7 +141,7 @@ export class DataNode {
       this.sending.splice(at, 1);
     } else {
       const size = packetSize(flow, stream.next, packetBytes);
-      // A client writes from memory.
+      // A client's write comes from memory, not from disk.
       if (flow.purpose !== "write") this.useDisk(size, context);
       context.send(flow.chain[0], { kind: "packet", flow, number: stream.next++ });
       stream.due += (BITS * size) / (flow.purpose === "copy" ? streamRate : clientRate);
@@ -143,7 +150,7 @@ export class DataNode {
   }
 
   receive(flow: Flow, number: number, context: BlockContext): void {
-    // After a lost packet the rest is worth nothing: the block is sent again.
+    // Ignore everything after a lost packet. The whole block is resent after a timeout.
     if ((this.received.get(flow) ?? 0) !== number) return;
     this.received.set(flow, number + 1);
     if (flow.purpose !== "read")
@@ -154,7 +161,7 @@ export class DataNode {
     this.completeIfWhole(flow, context);
   }
 
-  /** Handles the end of a stream. It may overtake packets where links do not keep their order. */
+  /** Handles an end-of-stream marker, which may overtake packets on links that reorder messages. */
   end(flow: Flow, context: BlockContext): void {
     if (this.ended.has(flow)) return;
     this.ended.add(flow);
@@ -178,7 +185,7 @@ export class DataNode {
     context.setTimer("flushed", Math.max(0, this.flushing[0].at - context.localTime()));
   }
 
-  /** Reports the oldest received block, which the disk has now written. */
+  /** Acknowledges the oldest received block, which has just reached the disk. */
   flushed(context: BlockContext): void {
     const [{ flow }] = this.flushing.splice(0, 1);
     if (flow.purpose === "copy") this.gather(flow.id, context);
@@ -186,7 +193,7 @@ export class DataNode {
     if (this.flushing.length > 0) this.waitForDisk(context);
   }
 
-  /** A lost copy is whole once all have come from which it is made. */
+  /** Counts one received source. The replica is complete once `rebuiltFrom` sources have arrived. */
   private gather(block: number, { settings }: BlockContext): void {
     const pieces = (this.pieces.get(block) ?? 0) + 1;
     this.pieces.set(block, pieces);
@@ -213,7 +220,7 @@ export class DataNode {
     else context.send(0, { kind: "find", id, key, isFirst: tries === 0 });
   }
 
-  /** The name node has said where the new block goes. */
+  /** Starts writing a block to the pipeline that the name node allocated. */
   write(id: number, attempt: number, chain: readonly NodeId[], context: BlockContext): void {
     const asked = this.asked.get(id);
     if (asked === undefined || asked.attempt !== attempt || asked.copies > 0) return;
@@ -223,7 +230,7 @@ export class DataNode {
     this.begin({ purpose: "write", id, attempt, client: context.self, chain, bytes }, context);
   }
 
-  /** The name node has said which node has the block; 0: none. */
+  /** Fetches a block from the node that the name node returned. A `holder` of 0 means that no node has it. */
   read(id: number, holder: NodeId, context: BlockContext): void {
     const asked = this.asked.get(id);
     if (asked === undefined) return;
@@ -231,7 +238,7 @@ export class DataNode {
     else context.send(holder, { kind: "fetch", id, bytes: asked.operation.bytes });
   }
 
-  /** A node has the whole block; when all have it, the name node is told. */
+  /** Records a pipeline node's acknowledgment. Once all have arrived, commits the block at the name node. */
   stored({ id, attempt }: Flow, from: NodeId, context: BlockContext): void {
     const asked = this.asked.get(id);
     if (asked === undefined || asked.attempt !== attempt || asked.stored.includes(from)) return;
@@ -251,7 +258,9 @@ export class DataNode {
     context.reply(asked.operation, asked.operation.kind === "write" ? id : -1);
   }
 
-  /** Begins a request again, under another number, so that late answers to the first attempt do not count. */
+  /**
+   * Retries a request with a new attempt number, so that late replies to the previous attempt are ignored.
+   */
   repeat(id: number, attempt: number, context: BlockContext): void {
     const asked = this.asked.get(id);
     if (asked === undefined || asked.attempt !== attempt) return;
@@ -261,7 +270,10 @@ export class DataNode {
     this.ask(asked, context);
   }
 
-  /** Requests without progress: a write ends with the copies that exist, all others begin again. */
+  /**
+   * Handles stalled requests. A partly acknowledged write commits with the replicas it has. Other requests
+   * are retried.
+   */
   private lookAtRequests(context: BlockContext): void {
     const now = context.localTime();
     const timeout = adaptiveTimeout(context.settings.patience, context);
@@ -275,7 +287,7 @@ export class DataNode {
     }
   }
 
-  /** Returns the load on its disk at the given time. */
+  /** Returns the disk's queue length and busy time as of `now`. */
   disk(now: number): ResourceState {
     const reads = this.sending.filter(({ flow }) => flow.purpose !== "write").length;
     const busy = Math.max(0, this.diskWork - Math.max(0, this.diskFree - now));

@@ -1,9 +1,12 @@
-/** The name node: where the copies of all blocks are, which nodes are alive, and what must be copied again. */
+/** The name node, which tracks block locations and data node liveness, and schedules re-replication. */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { BlockContext, BlockMessage, BlockSettings, BlockStoreRules } from "./block-store.ts";
 import type { Transfer } from "./data-node.ts";
 
-/** A copy that is being made: `slot` is the place of the lost one, `at` when it last made progress. */
+/**
+ * A re-replication in progress. `slot` is the lost replica's index in `holders`, and `at` is the time of the
+ * last progress.
+ */
 interface Order {
   readonly slot: number;
   readonly source: NodeId;
@@ -11,20 +14,23 @@ interface Order {
   at: number;
 }
 
-/** No node: node 0 holds no blocks. */
+/** Node 0 is the name node and stores no blocks, so its ID can mean "no node." */
 const NO_NODE = 0;
-/** Random nodes that are tried before all are looked through. */
+/** Number of random picks to try before scanning all nodes. */
 const TRIES = 8;
 
-/** States of a data node: in service, being decommissioned, and gone. */
+/** The administrative states of a data node: in service, decommissioning, and decommissioned. */
 const [IN_SERVICE, LEAVING, GONE] = [0, 1, 2] as const;
-/** After this many times `patience` without progress, a write is given up. */
+/** A write is abandoned after this many `patience` timeouts without progress. */
 const ABANDONED = 10;
 
-/** Nodes that hold blocks: all except the name node and those that only serve clients. */
+/** Returns the number of nodes that store blocks, which excludes the name node and client-only nodes. */
 export const dataNodesOf = ({ clientNodes }: BlockSettings, nodes: number): number => nodes - 1 - clientNodes;
 
-/** What the name node has on disk: holders of copies that were made since the start, and nodes that leave. */
+/**
+ * The name node's durable state: the locations of replicas created since the run began, and decommissioning
+ * states.
+ */
 export interface NameNodeDisk {
   readonly moved: Map<number, NodeId>;
   readonly service: Map<NodeId, number>;
@@ -42,36 +48,40 @@ interface Writing {
 
 export class NameNode {
   readonly role = "name node";
-  /** By block, its places one after the other: the node that holds each copy. */
+  /** The node that stores each replica. Each block has `copies` consecutive slots. */
   holders: Int32Array;
-  /** Places in use; the rest of `holders` is room for blocks to come. */
+  /** Number of slots in use. The rest of `holders` is spare capacity for new blocks. */
   private places: number;
   readonly copies: number;
-  /** How many of them are enough to make the others again. */
+  /** Number of replicas needed to rebuild a block. */
   private readonly needed: number;
   readonly racks: number;
   readonly isUp: Uint8Array;
   readonly heard: Float64Array;
-  /** Places whose copy is gone, by the number of copies that the block still has. */
+  /**
+   * Re-replication queues: the slots of missing replicas, indexed by the block's number of readable replicas.
+   */
   private lacking: number[][];
   readonly copying = new Map<number, Order>();
-  /** By operation and the node that writes it. */
+  /** Writes in progress, keyed by operation ID and writer. */
   private readonly writing = new Map<number, Writing>();
-  /** By node: whether it is in service, and the copies that it holds. */
+  /** For each node, its administrative state and the number of replicas that it stores. */
   private readonly service: Uint8Array;
   private readonly held: Int32Array;
-  /** Copies on nodes that are dead or leave. */
+  /** Number of replicas on dead or decommissioning nodes. */
   missing = 0;
   written = 0;
   gone = 0;
-  /** Copies of a finished block on nodes that were already gone. */
+  /** Number of replicas that were committed on nodes that had already been decommissioned. */
   stranded = 0;
   deaths = 0;
   restored = 0;
-  /** Blocks that a death left with as many copies as are needed, and with fewer. */
+  /**
+   * Number of blocks that a node failure left with exactly the replicas needed for a rebuild, and with fewer.
+   */
   atOneCopy = 0;
   lost = 0;
-  /** Copies that put a whole block on one rack although another rack had a node. */
+  /** Number of re-replications that left a block in a single rack although another rack had a live node. */
   crowded = 0;
 
   constructor(context: BlockContext, { moved, service }: NameNodeDisk) {
@@ -89,7 +99,8 @@ export class NameNode {
     this.holders = new Int32Array(this.places);
     const random = context.lots?.(0) ?? context.random;
     for (let slot = 0; slot < this.places; slot++) {
-      // The second copy on another rack than the first, the third on the rack of the second (Shvachko et al. 2010, §III.E).
+      // Put the second replica in a different rack than the first, and the third in the same rack as the
+      // second (Shvachko et al. 2010, §III.E).
       const rack = slot % this.copies === 2 ? this.rackOf(this.holders[slot - 1]) : undefined;
       this.holders[slot] = this.nodeFor(this.othersOf(slot), random, otherRack, rack);
     }
@@ -114,7 +125,10 @@ export class NameNode {
     return (node - 1) % this.racks;
   }
 
-  /** A node that may hold another copy, at random, in one rack if that is given; `NO_NODE` where there is none. */
+  /**
+   * Picks a random node for a new replica, preferring `rack` if given. If no node satisfies the rack rule
+   * `may`, ignores the rule. Returns `NO_NODE` if no node is available.
+   */
   private nodeFor(
     others: readonly NodeId[],
     random: BlockContext["random"],
@@ -141,12 +155,12 @@ export class NameNode {
     return other;
   }
 
-  /** Whether copies on this node count: it is alive and stays. */
+  /** Whether a node is alive and in service, so that its replicas count toward the replication factor. */
   private isGood(node: NodeId): boolean {
     return this.isUp[node] === 1 && this.service[node] === IN_SERVICE;
   }
 
-  /** Whether a copy can be read from this node. */
+  /** Whether replicas can be read from a node. */
   private canRead(node: NodeId): boolean {
     return this.isUp[node] === 1 && this.service[node] !== GONE;
   }
@@ -155,7 +169,7 @@ export class NameNode {
     return this.isGood(node) && !others.includes(node);
   }
 
-  /** Holders of the other copies of a block, in the order of their places. */
+  /** Returns the nodes that store the other replicas of the same block, in slot order. */
   private othersOf(slot: number): NodeId[] {
     const first = slot - (slot % this.copies);
     const others: NodeId[] = [];
@@ -164,7 +178,10 @@ export class NameNode {
     return others;
   }
 
-  /** Counts what is missing after nodes came back or died, and the blocks that these deaths leave with one copy or none. */
+  /**
+   * Rebuilds the re-replication queues after nodes fail or recover. Also counts the blocks that the failure
+   * of the nodes in `died` left at risk or lost.
+   */
   private survey(died: readonly NodeId[] = []): void {
     const { copies } = this;
     this.lacking = Array.from({ length: copies + 1 }, () => []);
@@ -191,7 +208,7 @@ export class NameNode {
     if (live < this.needed && live + hits >= this.needed) this.lost++;
   }
 
-  /** Notices nodes that have been silent for too long, and copies that do not come. */
+  /** Detects dead nodes, and expires stalled re-replications and writes. */
   look(context: BlockContext): void {
     const { deadAfter, copyTimeout } = context.settings;
     const now = context.localTime();
@@ -212,7 +229,10 @@ export class NameNode {
     this.release(context);
   }
 
-  /** An operator takes a node out: its blocks are copied to others first. Too few nodes may not be left. */
+  /**
+   * Starts decommissioning a node, which first re-replicates its blocks. Does nothing if too few nodes would
+   * remain.
+   */
   decommission(node: NodeId, context: BlockContext): void {
     let others = 0;
     for (let other = 1; other < this.isUp.length; other++) if (other !== node && this.isGood(other)) others++;
@@ -224,7 +244,7 @@ export class NameNode {
     this.release(context);
   }
 
-  /** Nodes that hold nothing more may go. */
+  /** Finishes decommissioning the nodes that have been drained. */
   private release(context: BlockContext): void {
     for (let node = 1; node < this.service.length; node++) {
       if (this.service[node] !== LEAVING || this.held[node] > 0) continue;
@@ -236,11 +256,15 @@ export class NameNode {
     }
   }
 
-  /** A client's node asks where a new block goes: first to itself, if it holds blocks. */
+  /**
+   * Allocates the pipeline for a new block. The first replica goes on the writer, if the writer is a data
+   * node.
+   */
   place(asked: { id: number; attempt: number }, writer: NodeId, context: BlockContext): void {
     const key = asked.id * context.nodes + writer;
     const known = this.writing.get(key);
-    // The network repeated the question: another answer would leave the first chain unprotected.
+    // Ignore a duplicate request. A second pipeline would replace the first, whose nodes could then be
+    // decommissioned mid-write.
     if (known?.attempt === asked.attempt) return;
     const chain: NodeId[] = [];
     if (writer < this.isUp.length && this.isGood(writer)) chain.push(writer);
@@ -259,7 +283,9 @@ export class NameNode {
     context.send(writer, { kind: "placed", id: asked.id, attempt: asked.attempt, chain });
   }
 
-  /** A block is written; false where this write is unknown, so that the client must begin it again. */
+  /**
+   * Commits a written block. Returns false if the write is unknown, in which case the client must restart it.
+   */
   close(
     { id, attempt, stored }: { id: number; attempt: number; stored: readonly NodeId[] },
     writer: NodeId,
@@ -283,7 +309,10 @@ export class NameNode {
     return true;
   }
 
-  /** The nearest copy of a block for a reader: its own, one on its rack, any; after a failure any. */
+  /**
+   * Picks a replica for a reader. A first attempt prefers the local node, then the local rack. A retry picks
+   * at random.
+   */
   find(key: number, isFirst: boolean, reader: NodeId, context: BlockContext): NodeId {
     const blocks = this.places / this.copies;
     if (blocks === 0) return NO_NODE;
@@ -298,7 +327,10 @@ export class NameNode {
     return live[context.random.integer(live.length)];
   }
 
-  /** A heartbeat: the node lives, has made copies, and may be ordered to send others. */
+  /**
+   * Handles a heartbeat: marks the node alive, records its new replicas, and schedules more re-replication
+   * from it.
+   */
   hear(from: NodeId, beat: Extract<BlockMessage, { kind: "beat" }>, context: BlockContext): void {
     const { settings } = context;
     if (from >= this.isUp.length) return;
@@ -316,7 +348,10 @@ export class NameNode {
     }
   }
 
-  /** A congested node cannot report progress on packets that still wait at its link, so the name node does. */
+  /**
+   * Reports progress on behalf of a congested node, whose own reports cannot cover packets still queued at
+   * its link.
+   */
   private keepWritesAlive(node: NodeId, context: BlockContext): void {
     for (const [key, { chain, attempt }] of this.writing) {
       if (!chain.includes(node)) continue;
@@ -325,7 +360,7 @@ export class NameNode {
     }
   }
 
-  /** Restarts the timeout of a copy or a write. */
+  /** Resets the timeout of a re-replication or a write. */
   progress({ purpose, id, client }: Transfer, context: BlockContext): void {
     const known = purpose === "copy" ? this.copying.get(id) : this.writing.get(id * context.nodes + client);
     if (known !== undefined) known.at = context.localTime();
@@ -336,7 +371,7 @@ export class NameNode {
     if (order?.target !== from) return;
     this.copying.delete(block);
     const dead = this.holders[order.slot];
-    // Its node has come back: the new copy is one too many.
+    // The original node has recovered, so the new replica is redundant.
     if (this.isGood(dead)) return;
     if (this.isUp[dead] === 0 && dead !== NO_NODE)
       context.observed?.("repairTime", context.localTime() - this.heard[dead]);
@@ -349,7 +384,10 @@ export class NameNode {
     if (this.service[dead] === LEAVING) this.release(context);
   }
 
-  /** Orders a node to send a copy of the scarcest block that it holds; false where there is none. */
+  /**
+   * Tells `source` to re-replicate the most under-replicated block that it stores. Returns false if there is
+   * none.
+   */
   private order(source: NodeId, context: BlockContext): boolean {
     const { copies, holders, needed } = this;
     for (let live = needed; live < this.lacking.length; live++) {
@@ -380,7 +418,7 @@ export class NameNode {
     return false;
   }
 
-  /** Whether a new copy leaves a block on one rack although it could be on two. */
+  /** Counts a violation if a new replica leaves a block in one rack when it could span two. */
   private judge(target: NodeId, holders: Int32Array, place: number): void {
     const rack = this.rackOf(target);
     const others = holders.filter((node, i) => i !== place && node !== NO_NODE);
@@ -389,6 +427,9 @@ export class NameNode {
   }
 }
 
-/** Whether a copy in this rack leaves the copies on more than one. */
+/**
+ * Whether a block spans more than one rack after adding a replica in `rack`. Always true for the first
+ * replica.
+ */
 export const otherRack = (rack: number, others: readonly number[]): boolean =>
   others.length === 0 || others.some((other) => other !== rack);

@@ -1,12 +1,20 @@
 /**
- * A scheduler of jobs, as in MapReduce and Spark: tasks in waves over slots, second attempts of slow tasks, and lost work made again.
+ * A batch job scheduler in the style of MapReduce and Spark, with task slots, speculative execution of
+ * stragglers, and recomputation of lost outputs.
  *
- * Source      Dean and Ghemawat, OSDI 2004, §3; Spark, TaskSetManager.scala, DAGScheduler.scala and its page on configuration
- * Promises    each task's output comes from one attempt at this task, whatever workers fail; a job ends with its last task
- * Assumes     a worker's outputs are gone with it, except those of a last stage; running tasks have read their input
- * Leaves out  where data is, transfers between stages, tasks that fail by themselves, a scheduler that survives its own crash
+ * Source: Dean and Ghemawat, OSDI 2004, §3; Spark's TaskSetManager.scala, DAGScheduler.scala, and
+ * configuration guide.
  *
- * Node 0 is the scheduler, and all others are workers. One operation is one job.
+ * Promises: Each task's output comes from exactly one attempt at that task, even if workers fail. A job
+ * finishes when its last task does.
+ *
+ * Assumes: A failed worker loses its outputs, except those of a final stage. A running task has already read
+ * its input.
+ *
+ * Leaves out: Data locality, shuffle traffic between stages, task failures other than worker loss, and
+ * scheduler recovery.
+ *
+ * Node 0 is the scheduler, and the rest are workers. Each operation submits one job.
  */
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
@@ -95,7 +103,7 @@ export type JobMessage =
       readonly ticket: number;
       readonly stage: number;
       readonly task: number;
-      /** When the scheduler started that sends this. */
+      /** The sending scheduler's start time, which identifies its incarnation. */
       readonly scheduler: number;
     }
   | { readonly kind: "stop"; readonly ticket: number; readonly scheduler: number }
@@ -104,24 +112,24 @@ export type JobMessage =
       readonly ticket: number;
       readonly task: number;
       readonly scheduler: number;
-      /** false: it was called off. */
+      /** False if the attempt was canceled. */
       readonly isDone: boolean;
     }
   | {
       readonly kind: "beat";
       readonly since: number;
       readonly scheduler: number;
-      /** Attempts that the worker has. */
+      /** Tickets of the attempts that are running or queued at the worker. */
       readonly held: readonly number[];
     };
 
 export interface JobRules {
-  /** The attempt that a worker reports on. */
+  /** Returns the attempt that a worker's report refers to. */
   attemptOf(
     open: ReadonlyMap<number, Attempt>,
     ran: { readonly ticket: number; readonly task: number },
   ): Attempt | undefined;
-  /** Whether an attempt that has ended may write the output of its task. */
+  /** Whether a finished attempt may commit its task's output. */
   mayCommit(task: Task): boolean;
 }
 export const jobRules: JobRules = {
@@ -131,11 +139,11 @@ export const jobRules: JobRules = {
 export type JobContext = Context<JobSchedulerSettings, JobMessage, JobRules>;
 type JobNode = JobMaster | JobWorker;
 
-/** Seconds of slots that a job needs without slow attempts and repetitions. */
+/** Returns a job's mean work in slot-seconds, excluding stragglers and repeated attempts. */
 const workOf = ({ stages, launch }: JobSchedulerSettings): number =>
   stages.reduce((sum, { tasks, duration }) => sum + tasks * (launch + distributionFrom(duration).mean), 0);
 
-/** Fills in an example of a job, and times that suit its tasks. */
+/** Fills in a sample job if none is given, and derives the heartbeat and timeout from the task durations. */
 function derive(given: JobSchedulerSettings, { nodes, longestRtt }: SystemFacts): JobSchedulerSettings {
   const workers = Math.max(1, nodes - 1);
   const duration = exponential(0.01).spec;
@@ -176,7 +184,9 @@ const sum = (nodes: readonly Counts[], name: string): number =>
   nodes.reduce((all, counts) => all + (counts[name] ?? 0), 0);
 
 /**
- * A scheduler of jobs, with workers, on any network.
+ * A batch job scheduler in the style of MapReduce and Spark, with stages, task slots, stragglers, and
+ * speculative execution.
+ *
  * @example jobScheduler({ network: network.lan({ nodes: 4, rtt: 0 }) }).settings.slowerThan; // => 1.5
  */
 export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, object, JobRules> = {

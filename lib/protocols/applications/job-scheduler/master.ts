@@ -1,7 +1,8 @@
 /**
- * The scheduler of jobs: it hands tasks to free slots, starts second attempts of slow ones, and repeats the work of lost workers.
+ * The scheduler role. It assigns tasks to free slots, launches speculative attempts for stragglers, and
+ * reruns the work of lost workers.
  *
- * Jobs are served first come, first served, and an earlier stage before a later one: its lost outputs are made again first.
+ * Jobs run in FIFO order. Within a job, earlier stages take priority, so lost outputs are recomputed first.
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -14,14 +15,14 @@ type Beat = Extract<JobMessage, { kind: "beat" }>;
 
 export class JobMaster {
   readonly role = "scheduler";
-  /** When it started: what it sent before a crash does not count any more. */
+  /** Start time of this incarnation. Reports addressed to an earlier incarnation are ignored. */
   readonly since: number;
   readonly open = new Map<number, Attempt>();
-  /** Jobs that run, the oldest first, and those in their start-up. */
+  /** Running jobs, oldest first, and jobs that are still starting up. */
   readonly jobs: Job[] = [];
   private readonly starting = new Fifo<Job>();
   private readonly workers: WorkerRecord[];
-  /** Workers with a free slot, the longest free first; some may be out of date. */
+  /** One entry per free slot, longest idle first. Entries for lost workers may be stale. */
   private readonly free = new Fifo<NodeId>();
   private freeSlots = 0;
   private numbers = 0;
@@ -46,7 +47,7 @@ export class JobMaster {
     return this.freeSlots;
   }
 
-  /** Whether a task could start at once. */
+  /** Whether any task is ready to run. */
   get isTaskWaiting(): boolean {
     return this.nextStage() !== null;
   }
@@ -83,7 +84,7 @@ export class JobMaster {
     else if (this.starting.length === 1) context.setTimer("start", startUp);
   }
 
-  /** The start-up of a job is over. */
+  /** Starts the job whose start-up delay has just ended. */
   start(context: JobContext): void {
     if (this.starting.length === 0) return;
     const now = context.localTime();
@@ -96,7 +97,7 @@ export class JobMaster {
     this.assign(context);
   }
 
-  /** Notes which stages can start now for the first time. */
+  /** Records the start time of each stage that has just become ready. */
   private openStages(job: Job, now: number): void {
     for (const stage of job.stages)
       if (Number.isNaN(stage.startedAt) && stage.canStart) stage.startedAt = now;
@@ -108,18 +109,18 @@ export class JobMaster {
     return null;
   }
 
-  /** Gives waiting tasks to free slots. */
+  /** Assigns waiting tasks to free slots. */
   private assign(context: JobContext): void {
     while (this.freeSlots > 0) {
       const stage = this.nextStage();
       if (stage === null) return;
-      // Nobody waits for this job any more: its slots are for others.
+      // The client has given up on this job, so free its slots.
       if (context.isAwaited?.(stage.job.operation) === false) {
         this.drop(stage.job, context);
         continue;
       }
       const task = stage.waiting.shift();
-      // A second attempt may have ended well after the first one was lost.
+      // The task may have finished or restarted since it was requeued.
       if (task.isDone || task.attempts > 0) continue;
       const since = Math.max(task.waitsSince, stage.startedAt);
       context.observed?.("slotWait", Math.max(0, context.localTime() - since));
@@ -127,7 +128,7 @@ export class JobMaster {
     }
   }
 
-  /** A worker with a free slot, if possible another one than `but`; −1: there is none. */
+  /** Claims a free slot on any worker other than `but`. Returns that worker, or −1 if there is none. */
   private takeFree(but: NodeId): NodeId {
     for (let tries = this.free.length; tries > 0; tries--) {
       const worker = this.free.shift();
@@ -166,7 +167,7 @@ export class JobMaster {
     });
   }
 
-  /** Looks for tasks that take much longer than the others, and starts a second attempt in a free slot. */
+  /** Finds stragglers and launches a speculative attempt for each on another worker. */
   look(context: JobContext): void {
     if (this.jobs.length === 0) return;
     const { doneShare, slowerThan, lookEvery } = context.settings;
@@ -189,7 +190,7 @@ export class JobMaster {
     context.setTimer("look", lookEvery);
   }
 
-  /** An attempt has ended, or was called off. */
+  /** Handles a report that an attempt has finished or was canceled. */
   ran(ran: Ran, context: JobContext): void {
     if (ran.scheduler !== this.since) return;
     const attempt = context.rules.attemptOf(this.open, ran);
@@ -252,14 +253,14 @@ export class JobMaster {
     this.workers[worker].open.delete(attempt);
   }
 
-  /** A task whose attempt brought nothing waits for a slot again, unless another attempt is in hand. */
+  /** Puts a task back in the queue, unless it is finished or another attempt is still running. */
   private requeue(task: Task, context: JobContext): void {
     if (task.isDone || task.attempts > 0 || !this.jobs.includes(task.stage.job)) return;
     task.waitsSince = context.localTime();
     task.stage.waiting.push(task);
   }
 
-  /** A worker reports. */
+  /** Handles a worker's heartbeat. */
   beat(from: NodeId, { since, scheduler, held }: Beat, context: JobContext): void {
     const worker = this.workers[from];
     const now = context.localTime();
@@ -270,20 +271,20 @@ export class JobMaster {
     }
     worker.beatAt = now;
     if (!worker.isUp) {
-      // What it still runs was given to others.
+      // The worker was declared lost, and its tasks have been reassigned.
       for (const ticket of scheduler === this.since ? held : [])
         context.send(from, { kind: "stop", ticket, scheduler: this.since });
       worker.isUp = true;
       for (let slot = 0; slot < context.settings.slots; slot++) this.release(from);
     }
-    // Orders and answers that got lost.
+    // Recover from lost `run` or `ran` messages.
     const timeout = adaptiveTimeout(context.settings.deadAfter, context);
     for (const attempt of worker.open)
       if (now - attempt.began > timeout && !held.includes(attempt.ticket)) this.giveUp(attempt, context);
     this.assign(context);
   }
 
-  /** Looks for workers that are silent. */
+  /** Detects workers whose heartbeats have stopped. */
   watch(context: JobContext): void {
     const { heartbeat, deadAfter } = context.settings;
     const now = context.localTime();
@@ -303,7 +304,7 @@ export class JobMaster {
     this.requeue(attempt.task, context);
   }
 
-  /** A worker is gone, with its attempts and the outputs on its disk. */
+  /** Marks a worker as lost, and reschedules its attempts and the outputs that were on its disk. */
   private lose(node: NodeId, context: JobContext): void {
     const worker = this.workers[node];
     if (!worker.isUp) return;

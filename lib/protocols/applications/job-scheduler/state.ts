@@ -1,8 +1,8 @@
-/** Jobs as their scheduler sees them: stages that wait for others, tasks, and attempts at tasks. */
+/** The scheduler's view of jobs, stages, tasks, and task attempts. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { Fifo } from "../../balancing/fifo.ts";
 
-/** One try of a task in a slot of a worker. */
+/** One execution of a task in a worker's slot. */
 export interface Attempt {
   readonly ticket: number;
   readonly task: Task;
@@ -11,40 +11,40 @@ export interface Attempt {
 }
 
 export interface Task {
-  /** Unique in a run of the scheduler. */
+  /** Unique within one incarnation of the scheduler. */
   readonly id: number;
   readonly stage: Stage;
-  /** Its place in the stage: the part of the data that it works on. */
+  /** Index within the stage, which is also the data partition that the task processes. */
   readonly number: number;
-  /** The number of its output: another one whenever the output was lost. */
+  /** ID of the task's output. A new ID is assigned whenever the output is lost. */
   output: number;
   isDone: boolean;
-  /** Attempts in hand. */
+  /** Number of attempts in progress. */
   attempts: number;
-  /** The worker that holds the output, and how long that attempt took. */
+  /** The worker that stores the output, and the duration of the attempt that produced it. */
   holder: NodeId;
   seconds: number;
-  /** When it began to wait for a slot. */
+  /** The time at which the task was last requeued. */
   waitsSince: number;
 }
 
 export class Stage {
   readonly job: Job;
-  /** Its place in the job. */
+  /** Index within the job. */
   readonly number: number;
-  /** Stages whose output it reads, and stages that read its output. */
+  /** The stages that this one depends on, and the stages that depend on it. */
   readonly after: readonly Stage[];
   readonly readers: Stage[] = [];
   readonly tasks: Task[] = [];
   readonly waiting = new Fifo<Task>();
-  /** Attempts in hand, the oldest first. */
+  /** Attempts in progress, oldest first. */
   readonly open = new Map<number, Attempt>();
-  /** Tasks without an output. */
+  /** Number of tasks that have no output yet. */
   left = 0;
-  /** When its first task could start; NaN before. */
+  /** The time at which the stage became ready to run, or NaN until then. */
   startedAt = Number.NaN;
   hasEnded = false;
-  /** Times of successful attempts, in ascending order. */
+  /** Durations of successful attempts, in ascending order. */
   private readonly times: number[] = [];
 
   constructor(job: Job, number: number, after: readonly Stage[]) {
@@ -54,18 +54,21 @@ export class Stage {
     for (const stage of after) stage.readers.push(this);
   }
 
-  /** Whether everything that it reads exists. */
+  /** Whether all of the stage's inputs are available. */
   get canStart(): boolean {
     for (const stage of this.after) if (stage.left > 0) return false;
     return true;
   }
 
-  /** Whether a later stage still needs its outputs. The last stage writes to storage that survives a worker. */
+  /**
+   * Whether a later stage still needs this stage's outputs. A final stage writes to storage that survives
+   * worker loss.
+   */
   get isRead(): boolean {
     return this.readers.some(({ left }) => left > 0);
   }
 
-  /** Median time of the successful attempts; NaN before the first. */
+  /** Median duration of the successful attempts, or NaN if there are none. */
   get medianTime(): number {
     return this.times[this.times.length >> 1] ?? Number.NaN;
   }
@@ -84,13 +87,13 @@ export class Stage {
 export interface Job {
   readonly operation: Operation;
   readonly stages: Stage[];
-  /** When its start-up is over. */
+  /** The time at which the start-up delay ends. */
   readonly startsAt: number;
 }
 
-/** What the scheduler knows of a worker. */
+/** The scheduler's view of a worker. */
 export interface WorkerRecord {
-  /** When its process started, by its own clock: another number means that it was restarted. */
+  /** Start time of the worker's process, on its own clock. A change means that the worker restarted. */
   since: number;
   beatAt: number;
   isUp: boolean;

@@ -1,4 +1,7 @@
-/** A worker: slots, each of which runs one attempt at a time. An attempt that is no longer needed ends at once. */
+/**
+ * The worker role. Each slot runs one task attempt at a time, and a canceled attempt frees its slot
+ * immediately.
+ */
 import { drawFrom } from "../../../core/data-settings.ts";
 import { Fifo } from "../../balancing/fifo.ts";
 import { lotsOf } from "../../lots.ts";
@@ -11,7 +14,7 @@ interface Running {
   readonly began: number;
 }
 
-/** The name of a slot's timer. */
+/** Returns the name of a slot's timer. */
 const timer = (slot: number): string => (slot === 0 ? "ended" : `ended/${slot}`);
 const clock = (context: JobContext): number => context.runTime?.() ?? context.localTime();
 
@@ -20,9 +23,9 @@ export class JobWorker {
   private readonly since: number;
   private readonly slots: (Running | null)[];
   private readonly waiting = new Fifo<Run>();
-  /** How many times longer everything takes here. */
+  /** Slowdown factor for every attempt on this worker. */
   private readonly slowness: number;
-  /** The start of the scheduler whose orders it follows. */
+  /** Start time of the scheduler incarnation that this worker follows. */
   private scheduler = Number.NEGATIVE_INFINITY;
 
   constructor(context: JobContext) {
@@ -39,7 +42,7 @@ export class JobWorker {
     return this.slots.reduce((sum, slot) => sum + (slot === null ? 0 : 1), 0);
   }
 
-  /** Reports that it is up, and which attempts it has. */
+  /** Sends a heartbeat that lists the running and queued attempts. */
   beat(context: JobContext): void {
     const held = this.slots.flatMap((slot) => (slot === null ? [] : [slot.run.ticket]));
     for (let left = this.waiting.length; left > 0; left--) {
@@ -54,7 +57,7 @@ export class JobWorker {
   take(run: Run, context: JobContext): void {
     if (run.scheduler < this.scheduler) return;
     if (run.scheduler > this.scheduler) {
-      // The scheduler was restarted and knows nothing of earlier attempts.
+      // The scheduler has restarted and no longer knows about the earlier attempts.
       this.stopAll(context);
       this.scheduler = run.scheduler;
     }
@@ -75,7 +78,7 @@ export class JobWorker {
     else context.setWorkTimer(timer(slot), seconds);
   }
 
-  /** An attempt ends, by itself or because it is called off. */
+  /** Ends a finished or canceled attempt, and starts the next one in the queue. */
   end(slot: number, isDone: boolean, context: JobContext): void {
     const running = this.slots[slot];
     if (running === null) return;
@@ -90,7 +93,7 @@ export class JobWorker {
     context.send(0, { kind: "ran", ticket, task, scheduler, isDone });
   }
 
-  /** Calls off an attempt that another one has made useless. */
+  /** Cancels a running or queued attempt. */
   stop(ticket: number, context: JobContext): void {
     const slot = this.slots.findIndex((running) => running?.run.ticket === ticket);
     if (slot >= 0) {

@@ -1,30 +1,31 @@
 /**
- * Follows every batch of the replicated log from its producer to a consumer, to count lost and repeated records.
+ * Tracks every batch in the replicated log from producer to consumer, in order to count lost and duplicated
+ * records.
  *
- * A batch is lost when no copy of it can reach a consumer any more: its producer will not resend it, no message
- * carries it, and no replica that can become the leader holds it. No node can know this, so the audit uses the
- * oracle. The protocol never reads the audit.
+ * A batch is lost when it can no longer reach a consumer: its producer will not resend it, no message in
+ * flight carries it, and no electable replica stores it. No single node can determine this, so the audit uses
+ * the simulator's oracle. The protocol's behavior never depends on the audit.
  */
 import type { Oracle } from "../../../simulation/oracle.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Batch, Leadership, LogMessage, LogNode } from "./state.ts";
 
-/** Minimum time between two periodic searches for lost batches, in seconds. */
+/** Minimum interval between periodic searches for lost batches, in seconds. */
 const SEARCH_INTERVAL = 1;
 
 interface Tracked {
   readonly batch: Batch;
   readonly partition: number;
-  /** Number of its records that clients believe to be written. */
+  /** Number of the batch's records that were acknowledged to clients. */
   confirmed: number;
 }
 
 type Holder = Pick<LogNode, "replicas" | "outboxes">;
 
 export class RecordAudit {
-  /** Number of confirmed records in lost batches, as of the last search. */
+  /** Number of acknowledged records in lost batches, as of the last search. */
   lostRecords = 0;
-  // A batch is in at most one of these maps, by id. It leaves them when it is consumed.
+  // Keyed by batch ID. A batch is in at most one of these maps, and is removed once it is consumed.
   private readonly uncommitted = new Map<number, Tracked>();
   private readonly unread = new Map<number, Tracked>();
   private readonly lost = new Map<number, Tracked>();
@@ -51,7 +52,7 @@ export class RecordAudit {
     this.uncommitted.set(batch.id, { batch, partition, confirmed: 0 });
   }
 
-  /** Notes that clients were informed that this many records of the batch are written. */
+  /** Records how many of a batch's records have been acknowledged to clients. */
   confirmed({ id }: Batch, records: number): void {
     const tracked = this.uncommitted.get(id) ?? this.unread.get(id);
     if (tracked !== undefined) tracked.confirmed = records;
@@ -62,7 +63,7 @@ export class RecordAudit {
     if (tracked !== undefined && this.hasConsumers) this.unread.set(id, tracked);
   }
 
-  /** Returns false if a consumer has processed the batch before. */
+  /** Marks a batch as consumed. Returns false if it had already been consumed. */
   consumed({ id }: Batch): boolean {
     return (this.take(this.unread, id) ?? this.recover(id)) !== undefined;
   }
@@ -77,7 +78,7 @@ export class RecordAudit {
     const statuses = this.holders.map((_, node) => this.oracle.status(node));
     const isUp = (node: NodeId): boolean => statuses[node] === "running" || statuses[node] === "paused";
     for (const node of statuses.keys()) if (!isUp(node)) this.abandonUnsent(node);
-    // A replica that restarts leaves the in-sync set, unless it is the last member.
+    // A restarted replica is removed from the in-sync set, unless it is the last member.
     const electable = this.leaderships.map(({ inSync }) =>
       inSync.some(isUp) ? inSync.filter(isUp) : inSync.filter((node) => statuses[node] !== "gone"),
     );
@@ -87,7 +88,7 @@ export class RecordAudit {
         (node) => this.holders[node].replicas.get(partition)?.stored.indexOf(id) !== undefined,
       );
     const suspects = [...this.uncommitted.values()].filter((tracked) => !isHeld(tracked));
-    // Every in-sync replica has the committed batches.
+    // Every in-sync replica has the committed batches, so they can be lost only if no replica is electable.
     if (electable.some((nodes) => nodes.length === 0))
       for (const tracked of this.unread.values()) if (!isHeld(tracked)) suspects.push(tracked);
     if (suspects.length === 0) return;
@@ -114,7 +115,9 @@ export class RecordAudit {
     this.abandon(operations);
   }
 
-  /** Takes back a loss. This is rare: a crashed leader may be elected again after its followers have failed, too. */
+  /**
+   * Reverses a recorded loss. This is rare, but a crashed leader can be reelected if its followers fail too.
+   */
   private recover(id: number): Tracked | undefined {
     const tracked = this.take(this.lost, id);
     this.lostRecords -= tracked?.confirmed ?? 0;
@@ -132,7 +135,7 @@ export class RecordAudit {
     for (const { operations } of this.holders[node]?.outboxes ?? []) this.abandon(operations);
   }
 
-  /** Records that no consumer will ever see are not a backlog. */
+  /** Stops waiting for records that no consumer will ever see, so that they do not count as backlog. */
   private abandon(operations: readonly Operation[]): void {
     for (const { id } of operations) this.oracle.abandon("untilConsumed", id);
   }

@@ -1,4 +1,7 @@
-/** Brokers of the replicated log: leaders append and count, followers fetch. */
+/**
+ * The broker role of the replicated log. Leaders append batches and advance the high watermark. Followers
+ * fetch from them.
+ */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
   type Ctx,
@@ -26,7 +29,7 @@ export const newReplica = (stored = new StoredLog()): Replica => ({
   truncated: 0,
 });
 
-/** A broker learns who leads a partition now. */
+/** Applies a partition's new leader, epoch, or in-sync replica set (ISR). */
 export function follow(node: LogNode, partition: number, known: Leadership, ctx: Ctx): void {
   const replica = node.replicas.get(partition);
   if (replica === undefined) return;
@@ -69,10 +72,10 @@ function cut(partition: number, replica: Replica, end: number, ctx: Ctx): void {
 }
 
 /**
- * Requests the next batches from the leader, which also acknowledges all earlier ones.
+ * Requests the next batches from the leader, which implicitly acknowledges all earlier ones.
  *
- * A repeated request (`again`) gets an empty response, which follows any batches that are still in transit. If it
- * arrives without them, they were lost, and the follower sends a new request.
+ * A repeated request (`again`) gets an empty response, which travels behind any batches still in transit. If
+ * the empty response arrives first, the batches were lost, and the follower sends a new request.
  */
 export function fetch(node: LogNode, partition: number, replica: Replica, again: boolean, ctx: Ctx): void {
   const { leader } = node.leaderships[partition];
@@ -81,18 +84,21 @@ export function fetch(node: LogNode, partition: number, replica: Replica, again:
   const offset = stored.log.end;
   if (!again) replica.request++;
   replica.fetchedAt = ctx.localTime();
-  ctx.barrier(); // it acknowledges what is on the disk
+  ctx.barrier(); // A fetch acknowledges earlier batches, so they must be durable.
   const last = stored.epochAt(offset - 1);
   ctx.send(leader, { kind: "fetch", partition, epoch, offset, last, request: replica.request, again });
 }
 
-/** A follower asks: it has everything before its offset, unless the logs part earlier (KIP-101). */
+/**
+ * Handles a follower's fetch. The follower has everything before `offset`, unless its log has diverged
+ * (KIP-101).
+ */
 export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, ctx: Ctx): void {
   const { partition, epoch, offset, last, again } = message;
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead === null || epoch !== replica.epoch) return;
   const { stored, lead } = replica;
-  // The follower lacks batches that the leader has dropped, or its log diverges among them.
+  // The follower needs batches that the leader has deleted, or its log diverges within the deleted range.
   if (offset < stored.log.first || last < stored.pastEpoch) {
     ctx.send(from, { kind: "reset", partition, epoch, first: stored.log.first, last: stored.pastEpoch });
     return;
@@ -109,7 +115,10 @@ export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, 
   serve(partition, replica, from, puller, again, ctx);
 }
 
-/** When a follower last had everything: Kafka's rule, so that one that always lags a little behind is in sync. */
+/**
+ * Updates a follower's progress. As in Kafka, a follower counts as caught up if it reaches the log end offset
+ * as of its previous fetch, so a small constant lag does not remove it from the ISR.
+ */
 function take(
   lead: Lead,
   from: NodeId,
@@ -131,7 +140,7 @@ function take(
   else if (offset >= puller.end) puller.caughtUp = Math.max(puller.caughtUp, puller.fetchedAt);
   puller.offset = Math.max(offset, puller.offset);
   puller.request = request;
-  // A repeated request gets no batches, so the follower cannot be expected to reach the current end with it.
+  // A repeated request returns no batches, so it must not raise the offset that the follower has to reach.
   if (!again) Object.assign(puller, { end, fetchedAt: now });
   return puller;
 }
@@ -143,20 +152,24 @@ function join(node: LogNode, partition: number, replica: Replica, from: NodeId, 
   if (ctx.rules.hasEnough(offset, replica, lead)) alter(node, partition, lead, [...lead.inSync, from], ctx);
 }
 
-/** Asks the controller for another in-sync set. Until it answers, whoever is in either set must have a batch (KIP-497). */
+/**
+ * Proposes a new ISR to the controller. Until it replies, a commit needs every replica in both sets
+ * (KIP-497).
+ */
 function alter(node: LogNode, partition: number, lead: Lead, inSync: readonly NodeId[], ctx: Ctx): void {
   const { epoch, version } = node.leaderships[partition];
   lead.asked = inSync;
   ctx.send(controllerOf(ctx), { kind: "alter", partition, epoch, version, inSync });
 }
 
-/** Every half of the lag limit: who has not caught up for the whole of it leaves the in-sync set. */
+/** Removes followers from the ISR if they have not caught up within `lagLimit`. Runs twice per `lagLimit`. */
 export function shrink(node: LogNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [partition, { lead }] of node.replicas) {
     if (lead === null) continue;
     if (lead.asked !== null) {
-      // One question at a time: the controller may have agreed to the last one, and its answer got lost (KIP-497).
+      // Resend the pending proposal first. The controller may have accepted it in a reply that was lost
+      // (KIP-497).
       alter(node, partition, lead, lead.asked, ctx);
       continue;
     }
@@ -168,7 +181,10 @@ export function shrink(node: LogNode, ctx: Ctx): void {
   }
 }
 
-/** What every in-sync replica has is committed: producers are answered, consumers may read it. */
+/**
+ * Advances the high watermark over batches that every in-sync replica has, then notifies producers and the
+ * consumer.
+ */
 export function advance(node: LogNode, partition: number, replica: Replica, ctx: Ctx): void {
   const { stored, lead, high } = replica;
   if (lead === null) return;
@@ -214,7 +230,10 @@ function serve(
 const acceptsWrites = ({ inSync }: Lead, { settings }: Ctx): boolean =>
   settings.acks !== "all" || inSync.length >= settings.minInSync;
 
-/** Repeats the acknowledgment of a batch, if it is due. Returns false if the log does not have the batch. */
+/**
+ * Handles a duplicate batch by acknowledging it again, if `acks` is satisfied. Returns false if the batch is
+ * not in the log.
+ */
 function acknowledgeAgain(
   replica: Replica,
   partition: number,
@@ -230,7 +249,7 @@ function acknowledgeAgain(
   return true;
 }
 
-/** Handles a producer's question about an overdue batch. */
+/** Handles a producer's probe for a batch whose acknowledgment is overdue. */
 export function onProbe(
   node: LogNode,
   { partition, id, attempt }: Message<"probe">,
@@ -276,13 +295,16 @@ export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx
   const { partition, epoch, offset, asked, last, end } = message;
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
-  // A second copy of the answer comes when the log may be whole again.
+  // Ignore a duplicate response, which may arrive after the log has been repaired.
   if (replica.stored.log.end !== offset || replica.stored.epochAt(offset - 1) !== asked) return;
   cut(partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
   fetch(node, partition, replica, false, ctx);
 }
 
-/** The leader has dropped what would come next: the follower goes on after that. */
+/**
+ * Restarts a follower's log at the leader's log start offset, because the leader has deleted the batches
+ * before it.
+ */
 export function onReset(node: LogNode, { partition, epoch, first, last }: Message<"reset">, ctx: Ctx): void {
   const replica = node.replicas.get(partition);
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
@@ -294,7 +316,7 @@ export function onReset(node: LogNode, { partition, epoch, first, last }: Messag
   fetch(node, partition, replica, false, ctx);
 }
 
-/** Handles a consumer's fetch request. A repeated one gets no batches, as for followers. */
+/** Handles a consumer's fetch request. As with followers, a repeated request returns no batches. */
 export function onPoll(node: LogNode, message: Message<"poll">, from: NodeId, ctx: Ctx): void {
   const { partition, offset, keep, request, again } = message;
   const replica = node.replicas.get(partition);
@@ -308,7 +330,7 @@ export function onPoll(node: LogNode, message: Message<"poll">, from: NodeId, ct
   feed(partition, replica, ctx);
 }
 
-/** Sends committed batches to the waiting consumer: as many as fit into `fetchBytes`, and at least one. */
+/** Sends committed batches to the waiting consumer, up to `fetchBytes` but always at least one. */
 function feed(partition: number, { stored, lead, high }: Replica, ctx: Ctx): void {
   if (lead === null || lead.consumer < 0) return;
   const from = Math.max(lead.wanted, stored.log.first);

@@ -1,11 +1,14 @@
-/** A consumer of the replicated log: it fetches batches, processes them poll by poll, and commits its offsets. */
+/**
+ * The consumer role of the replicated log. It fetches batches, processes them one poll at a time, and commits
+ * offsets.
+ */
 import { type Ctx, controllerOf, type LogNode, type Message, type Reader } from "./state.ts";
 
-/** Handles the coordinator's list of the partitions that this consumer owns. */
+/** Handles a partition assignment from the group coordinator. */
 export function onShares(node: LogNode, message: Message<"shares">, ctx: Ctx): void {
   if (message.start !== node.start || message.serial <= node.sharesSerial) return;
   node.sharesSerial = message.serial;
-  // A consumer rejoins only between two polls.
+  // A consumer can rejoin the group only between polls.
   const mustWait =
     node.queue.length > 0 && (message.rejoin !== null || message.shares.some(({ isOver }) => isOver));
   node.deferredShares = mustWait ? message : null;
@@ -13,7 +16,7 @@ export function onShares(node: LogNode, message: Message<"shares">, ctx: Ctx): v
 }
 
 function applyShares(node: LogNode, { shares, rejoin }: Message<"shares">, ctx: Ctx): void {
-  // The coordinator took these partitions away while it considered this consumer dead.
+  // Drop partitions that the coordinator reassigned while it considered this consumer dead.
   for (const partition of node.readers.keys())
     if (!shares.some((share) => share.partition === partition)) node.readers.delete(partition);
   for (const { partition, offset, grant, isOver } of shares) {
@@ -66,7 +69,7 @@ export function poll(node: LogNode, reader: Reader, again: boolean, ctx: Ctx): v
     });
 }
 
-/** Buffers a fetch response, in polls of at most `pollRecords` records. */
+/** Buffers a fetch response, split into polls of at most `pollRecords` records. Batches are never split. */
 export function onPolled(
   node: LogNode,
   { partition, from, entries, request }: Message<"polled">,
@@ -95,7 +98,10 @@ export function onPolled(
   if (wasIdle) work(node, ctx);
 }
 
-/** Starts the next poll. Like Kafka's consumer, it fetches ahead when it takes a partition's last buffered records. */
+/**
+ * Starts processing the next poll. Like Kafka's consumer, prefetches when it takes a partition's last
+ * buffered records.
+ */
 function work(node: LogNode, ctx: Ctx): void {
   const { queue, readers } = node;
   while (queue.length > 0 && readers.get(queue[0].reader.partition) !== queue[0].reader) queue.shift();
@@ -109,13 +115,13 @@ function work(node: LogNode, ctx: Ctx): void {
   workOnNext(queue[0], ctx);
 }
 
-/** Works on the records of the poll's next request. */
+/** Processes the records of the next client request in the current poll. */
 function workOnNext({ entries, left }: LogNode["queue"][number], ctx: Ctx): void {
   const { work, recordsPerRequest } = ctx.settings;
   ctx.work("worked", left.length === 0 ? 0 : work * recordsPerRequest, entries);
 }
 
-/** Finishes the records of one request, and the poll if they were its last. */
+/** Finishes one client request's records. After the last ones, completes the poll. */
 export function worked(node: LogNode, ctx: Ctx): void {
   const [job] = node.queue;
   if (job === undefined) return;

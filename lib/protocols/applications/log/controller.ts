@@ -1,8 +1,10 @@
 /**
- * The controller of the replicated log: it detects dead brokers, elects leaders, and keeps the in-sync sets.
+ * The controller of the replicated log. It detects dead brokers, elects partition leaders, and maintains the
+ * in-sync replica sets.
  *
- * It stands for a quorum of dedicated controllers, whose own consensus is not simulated. Its state belongs to no
- * node and survives every fault. A broker sends and receives its messages, so that they cross the network.
+ * It represents a quorum of dedicated controllers, whose consensus protocol is not simulated. Its state
+ * belongs to no node and survives every fault. One broker sends and receives on its behalf, so that its
+ * messages cross the network.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { heartbeatOfMember, newGroup, releasePartitions, watchGroup } from "./group.ts";
@@ -26,7 +28,7 @@ const CHECKS_PER_SESSION = 8;
 export const watchInterval = ({ brokerSession, consumerSession }: Settings): number =>
   Math.min(brokerSession, consumerSession) / CHECKS_PER_SESSION;
 
-/** Returns the leaderships of a new log. */
+/** Returns each partition's initial leader and in-sync replica set. */
 export const firstLeaderships = (settings: Settings): Leadership[] =>
   Array.from({ length: settings.partitions }, (_, partition) => {
     const inSync = replicasOf(partition, settings);
@@ -62,7 +64,7 @@ function elect(controller: Controller, partition: number, inSync: readonly NodeI
   set(controller, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
 }
 
-/** Removes a dead or restarted broker as leader, and from every in-sync set of which it is not the last member. */
+/** Removes a dead or restarted broker as leader, and from each in-sync set unless it is the last member. */
 function expire(controller: Controller, id: NodeId, ctx: Ctx): void {
   for (const [partition, { leader, inSync }] of controller.leaderships.entries()) {
     const others = inSync.filter((other) => other !== id);
@@ -107,12 +109,13 @@ export function onAlter({ controller }: LogNode, message: Message<"alter">, from
     sendMetadata(controller, from, ctx);
     return;
   }
-  // A rejection also gets a new version. Otherwise, the leader would keep waiting for the dead replica.
+  // Bump the version even when rejecting the change. Otherwise, the leader would keep waiting for the dead
+  // replica.
   const addsDeadReplica = inSync.some((id) => !known.inSync.includes(id) && !isUp(controller, id, ctx));
   set(controller, partition, addsDeadReplica ? {} : { inSync }, ctx);
 }
 
-/** Expires the sessions of silent brokers and consumers. */
+/** Expires the sessions of brokers and consumers that have stopped sending heartbeats. */
 export function watch({ controller }: LogNode, ctx: Ctx): void {
   for (let id = 0; id < ctx.settings.brokers; id++)
     if (!isUp(controller, id, ctx)) expire(controller, id, ctx);

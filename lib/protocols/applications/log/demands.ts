@@ -1,4 +1,4 @@
-/** A lower bound on the demand for the log's busiest consumer. */
+/** A lower bound on the utilization of the log's busiest consumer. */
 import type { Demand, OfferedLoad } from "../../../simulation/capacity.ts";
 
 interface Consuming {
@@ -9,8 +9,11 @@ interface Consuming {
 }
 
 /**
- * A partition has one consumer, so some consumer owns at least ⌈used partitions / consumers⌉ of the partitions that
- * receive records. Keys go to partitions modulo their number. With skewed keys, some consumer gets the hottest one.
+ * Returns the demand on the busiest consumer.
+ *
+ * Each partition has one consumer, so some consumer owns at least ⌈active partitions / consumers⌉ of the
+ * partitions that receive records. A key's partition is the key modulo the partition count. With skewed keys,
+ * some consumer handles at least the hottest key.
  */
 export function consumerDemand(
   settings: Consuming,

@@ -1,10 +1,10 @@
 /**
- * The coordinator of the consumer group, which is part of the controller.
+ * The consumer group coordinator, which is part of the controller.
  *
- * As in Kafka's classic group protocol, members learn of a rebalance from the reply to their next heartbeat, and
+ * As in Kafka's classic group protocol, members learn of a rebalance from their next heartbeat response, and
  * no partition is assigned until every member has rejoined. In an eager rebalance, members give up all their
- * partitions when they rejoin. In a cooperative one, they give up only those that move. Kafka needs a second
- * round for these, which is left out.
+ * partitions when they rejoin. In a cooperative rebalance, they give up only the partitions that move.
+ * Kafka's second round for those partitions is not modeled.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
@@ -36,12 +36,15 @@ export function newGroup(ctx: Ctx): Group {
   };
 }
 
-/** Takes all partitions from a dead or restarted consumer. Their uncommitted records will be read again. */
+/**
+ * Revokes all partitions of a dead or restarted consumer. Records after the committed offsets will be read
+ * again.
+ */
 export function releasePartitions({ owners }: Group, id: NodeId): void {
   for (const [partition, owner] of owners.entries()) if (owner === id) owners[partition] = -1;
 }
 
-/** Removes silent members, and starts a rebalance if any partition must move. */
+/** Removes members whose sessions have expired, and starts a rebalance if any partition must move. */
 export function watchGroup(controller: Controller, ctx: Ctx): void {
   const { group } = controller;
   const members: NodeId[] = [];
@@ -63,7 +66,7 @@ export function watchGroup(controller: Controller, ctx: Ctx): void {
   grant(controller, ctx);
 }
 
-/** Spreads the partitions over the members, and moves as few as possible. */
+/** Spreads the partitions over the members while moving as few as possible. */
 function stickyAssignment(before: readonly NodeId[], members: readonly NodeId[]): NodeId[] {
   const most = Math.ceil(before.length / members.length);
   const counts = members.map(() => 0);
@@ -81,7 +84,7 @@ function stickyAssignment(before: readonly NodeId[], members: readonly NodeId[])
   });
 }
 
-/** Assigns the partitions without an owner, once every member has rejoined. */
+/** Assigns the unowned partitions, once every member has rejoined. */
 function grant(controller: Controller, ctx: Ctx): void {
   const { group } = controller;
   const { owners, offsets } = group;
@@ -98,7 +101,7 @@ function grant(controller: Controller, ctx: Ctx): void {
   for (const id of receivers) sendShares(controller, id, ctx);
 }
 
-/** Sends a consumer the partitions that it owns, and marks those that it must give up. */
+/** Sends a consumer its assignment, marking the partitions that it must give up. */
 function sendShares({ group, sessions }: Controller, to: NodeId, ctx: Ctx): void {
   const { owners, targets, offsets, isStopping } = group;
   const shares = owners.flatMap((owner, partition): Share[] => {
@@ -111,7 +114,7 @@ function sendShares({ group, sessions }: Controller, to: NodeId, ctx: Ctx): void
 }
 
 export function heartbeatOfMember(controller: Controller, id: NodeId, ctx: Ctx): void {
-  // A member that has restarted or returned need not wait for the next periodic check.
+  // Let a restarted or reconnected member rejoin without waiting for the next periodic check.
   if (!controller.group.owners.includes(id)) watchGroup(controller, ctx);
   sendShares(controller, id, ctx);
 }

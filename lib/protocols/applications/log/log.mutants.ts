@@ -1,4 +1,4 @@
-/** The replicated log with one rule broken at a time. */
+/** Mutants of the replicated log. Each one breaks a single rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { log } from "./log.ts";

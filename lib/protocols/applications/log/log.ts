@@ -1,15 +1,21 @@
 /**
- * A replicated log for producers and consumers, as Kafka keeps one.
+ * A Kafka-style partitioned, replicated log, with producers, brokers, and a consumer group.
  *
- * Source      Kreps, Narkhede, Rao, "Kafka: a Distributed Messaging System for Log Processing", NetDB 2011; Kafka's design pages,
- *             "Replication"; KIP-101 (leader epochs), KIP-497 (in-sync sets), KIP-429 (cooperative rebalancing)
- * Promises    with acks=all a record that was answered is kept and read, as long as an in-sync replica keeps its disk; consumers
- *             work on every record at least once
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged
- * Leaves out  failures of the controller quorum, several batches in one request, compaction, transactions
+ * Source: Kreps, Narkhede, and Rao, "Kafka: a Distributed Messaging System for Log Processing", NetDB 2011;
+ * Kafka's design documentation, "Replication"; KIP-101 (leader epochs), KIP-497 (ISR changes), and KIP-429
+ * (cooperative rebalancing).
  *
- * Followers fetch, and their next fetch acknowledges. A batch is committed once every in-sync replica has it: a maximum, not a
- * majority. With a disk in the system, brokers flush each batch; Kafka leaves that to the operating system, as a system without a disk.
+ * Promises: With acks=all, an acknowledged record is kept and delivered as long as one in-sync replica keeps
+ * its disk. Consumers process every record at least once.
+ *
+ * Assumes: Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged.
+ *
+ * Leaves out: Failures of the controller quorum, multiple batches per request, compaction, and transactions.
+ *
+ * Followers fetch from the leader, and each fetch acknowledges the batches before it. A batch commits once
+ * every in-sync replica (ISR) has it, so commit latency depends on the slowest of them, not on a majority. If
+ * the system has a disk, brokers flush every batch. Kafka by default leaves flushing to the operating system,
+ * which corresponds to a system without a disk.
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -116,13 +122,13 @@ function boot(ctx: Ctx, disk: Disk | null): LogNode {
   if (consumes) ctx.setTimer("commit", settings.commitInterval);
   ctx.setTimer("resend", settings.resend);
   sendHeartbeat(node, ctx);
-  // The members of a group send their heartbeats at different times, so they learn of a rebalance one by one.
+  // Stagger the group members' heartbeats, so that they learn of a rebalance one at a time.
   const phase = consumes && settings.consumers > 1 ? ctx.random.uniform() : 1;
   ctx.setTimer("beat", phase * settings.heartbeatInterval);
   return node;
 }
 
-/** Returns a node's counts. Node 0 also reports the lost records of the whole log. */
+/** Returns a node's counters. Node 0 also reports the lost records for the whole log. */
 function countsOf({ id, counts, audit, lostAtStart }: LogNode): Counts {
   if (id > 0) return { ...counts };
   audit.search();
@@ -191,7 +197,8 @@ const messages: Handlers["messages"] = {
   joined: onJoined,
   alive: onAlive,
   metadata(node, { start, all }, _from, ctx) {
-    // What was meant for an earlier start may call a node leader that has lost the end of its log.
+    // Ignore metadata meant for an earlier incarnation. It could make this node the leader after it has lost
+    // the end of its log.
     if (start !== node.start) return;
     const before = node.leaderships;
     node.leaderships = all.map((one, i) => (one.version > before[i].version ? one : before[i]));
@@ -256,7 +263,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   },
 };
 
-/** A moment: records are committed again in every partition. */
+/** Recovery condition: every partition has committed more than five batches since the fault. */
 function writesGoOn(atFault: readonly LogNode[]) {
   const ends = highs(atFault);
   return (nodes: readonly LogNode[]): boolean => highs(nodes).every((high, i) => high > (ends[i] ?? 0) + 5);
@@ -267,7 +274,10 @@ const highs = (nodes: readonly LogNode[]): number[] =>
   );
 
 /**
- * A log whose partitions are led by brokers, copied by followers that fetch, written by producers in batches and read by consumers.
+ * A Kafka-style message queue: a partitioned log with batching producers, in-sync replicas (ISR), and a
+ * consumer group. Runs measure produce latency, consumer lag, rebalance pauses, and lost or duplicated
+ * records.
+ *
  * @example log({ network: network.lan({ nodes: 5, rtt: ms(0.5) }), linger: ms(5) }).settings.replicas; // => 3
  */
 export const log: Handlers = {

@@ -1,13 +1,15 @@
-/** A producer of the replicated log. It runs on every node that receives client requests. */
+/** The producer role of the replicated log. It runs on every node that receives client requests. */
 import { type NodeId, type Operation, timerIn } from "../../../simulation/protocol.ts";
 import type { Batch, Ctx, LogNode, Message, Outbox, Unacknowledged } from "./state.ts";
 
-/** A send queue shorter than this many seconds is a rounding error. */
+/** A send queue backlog below this many seconds is a rounding error and counts as empty. */
 const DRAINED = 1e-9;
 
 export const newOutbox = (): Outbox => ({ operations: [], bytes: 0, isDue: false, sent: new Map() });
 
-/** A client's records join the batch of their partition. A read asks the leader how far it has committed. */
+/**
+ * Handles a client request. A write joins its partition's batch. A read fetches the leader's high watermark.
+ */
 export function request(node: LogNode, operation: Operation, ctx: Ctx): void {
   const { partitions, linger, batchSize, consumers } = ctx.settings;
   const partition = operation.key % partitions;
@@ -31,14 +33,16 @@ const inFlightTo = (node: LogNode, to: NodeId): number => {
   return count;
 };
 
-/** Sends what is full, or has waited for long enough, while few enough batches are on their way to the leader. */
+/**
+ * Sends a partition's batches that are full or have lingered long enough, subject to the `inFlight` limit.
+ */
 export function ship(node: LogNode, partition: number, ctx: Ctx): void {
   const { acks, batchSize, linger, inFlight, recordsPerRequest } = ctx.settings;
   const outbox = node.outboxes[partition];
   const { leader } = node.leaderships[partition];
   while (outbox.isDue && outbox.operations.length > 0 && leader >= 0) {
     if (acks !== "none" && inFlightTo(node, leader) >= inFlight) return;
-    // Without acknowledgments, only the socket holds a producer back.
+    // Without acknowledgments, the socket is the only source of backpressure.
     if (acks === "none" && leader !== node.id && ctx.backlog() > DRAINED) {
       ctx.setTimer(timerIn(partition, "linger"), ctx.backlog());
       return;
@@ -57,7 +61,7 @@ export function ship(node: LogNode, partition: number, ctx: Ctx): void {
   }
 }
 
-/** As many records as fit, one at least. */
+/** Builds a batch of at most `most` bytes from the outbox. It always takes at least one operation. */
 function fill(node: LogNode, outbox: Outbox, most: number): Batch {
   const { operations } = outbox;
   let [bytes, count] = [0, 0];
@@ -71,7 +75,7 @@ function answer(node: LogNode, batch: Batch, ctx: Ctx): void {
   const { recordsPerRequest } = ctx.settings;
   let confirmed = 0;
   for (const operation of batch.operations) {
-    // A client that has timed out does not believe that its records are written.
+    // A client that has already timed out never sees this acknowledgment.
     if (ctx.isAwaited?.(operation) !== false) confirmed += recordsPerRequest;
     ctx.reply(operation, operation.id);
   }
@@ -86,16 +90,17 @@ export function onProduced(node: LogNode, { partition, id }: Message<"produced">
   if (one === undefined) return;
   sent.delete(id);
   answer(node, one.batch, ctx);
-  // The next partition goes first, so that all of a broker have their turn.
+  // Start with the next partition, so that partitions on the same broker share the in-flight limit fairly.
   const { partitions } = ctx.settings;
   for (let next = 1; next <= partitions; next++) ship(node, (partition + next) % partitions, ctx);
 }
 
 /**
- * Sends unacknowledged batches to a new leader, and probes the current leader for overdue ones.
+ * Resends unacknowledged batches to a new leader, and probes the current leader for overdue ones.
  *
- * A late batch may still be in transit, and TCP would resend it only if it was lost. The probe follows the batch
- * on the same link, so a leader that lacks the batch when the probe arrives will not get it.
+ * An overdue batch may still be in transit, and TCP would resend it only if it had been lost. The probe
+ * follows the batch on the same link, so if the leader lacks the batch when the probe arrives, the batch was
+ * lost.
  */
 export function resend(node: LogNode, ctx: Ctx): void {
   const now = ctx.localTime();

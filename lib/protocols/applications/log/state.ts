@@ -1,4 +1,4 @@
-/** Messages and state of the replicated log. Offsets count batches. */
+/** Messages and state of the replicated log. Offsets count batches, not records. */
 import { UsageError } from "../../../core/errors.ts";
 import { IdSet } from "../../../core/id-set.ts";
 import { SlidingLog } from "../../../core/sliding-log.ts";
@@ -10,35 +10,35 @@ import type { Settings } from "./settings.ts";
 
 /** Records that a producer sends together. */
 export interface Batch {
-  /** The id of its first operation: the same however often it is sent. */
+  /** ID of the batch's first operation. It stays the same across retries. */
   readonly id: number;
   readonly operations: readonly Operation[];
   readonly bytes: number;
   readonly producer: NodeId;
 }
 export interface Entry {
-  /** Epoch of the leader that appended it. */
+  /** Epoch of the leader that appended the batch. */
   readonly epoch: number;
   readonly batch: Batch;
 }
 
-/** Who leads a partition, by the controller. */
+/** A partition's leader and in-sync replica set (ISR), as decided by the controller. */
 export interface Leadership {
-  /** −1: no replica that may lead is up. */
+  /** −1 if no eligible replica is up. */
   readonly leader: NodeId;
   readonly epoch: number;
-  /** Grows with every change, that of the in-sync set too. */
+  /** Increases with every change to the leader or the ISR. */
   readonly version: number;
   readonly inSync: readonly NodeId[];
 }
 
-/** What a consumer of the group owns, and from where it reads. */
+/** A partition assigned to a consumer, and the offset to start reading from. */
 export interface Share {
   readonly partition: number;
   readonly offset: number;
-  /** Number of the grant: later ones are greater. */
+  /** Increases each time the partition is assigned. */
   readonly grant: number;
-  /** The consumer must stop reading, and say how far it came. */
+  /** True if the partition is being revoked. The consumer must stop reading and commit its offset. */
   readonly isOver: boolean;
 }
 
@@ -60,7 +60,7 @@ export type LogMessage =
   | Of<"written", { epoch: number; end: number }>
   | Of<"alter", { epoch: number; version: number; inSync: readonly NodeId[] }>
   | Of<"poll", { readonly offset: number; readonly keep: number; request: number; again: boolean }>
-  /** `request` identifies the repeated request that an empty response belongs to. */
+  /** In an empty response, `request` identifies the repeated request that it replies to. */
   | Of<"polled", { readonly from: number; readonly entries: readonly Entry[]; request: number }>
   | Of<"commit", { readonly offset: number; readonly done: number; readonly grant: number; isLast: boolean }>
   | { readonly kind: "alive"; readonly start: number; readonly knows: number }
@@ -69,7 +69,7 @@ export type LogMessage =
   | {
       readonly kind: "shares";
       readonly start: number;
-      /** Increases with every list, so that a consumer can ignore stale ones. */
+      /** Increases with every assignment message, so that a consumer can ignore stale ones. */
       readonly serial: number;
       /** The generation that the consumer must join, or null if it need not rejoin. */
       readonly rejoin: number | null;
@@ -77,10 +77,10 @@ export type LogMessage =
     };
 export type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kind: Kind }>;
 
-/** The batches of one partition as a broker holds them, in memory or on its disk. */
+/** A broker's log for one partition, in memory or on disk. */
 export class StoredLog {
   log = new SlidingLog<Entry>(0);
-  /** Batches before the first one that is kept: their ids, and the epoch of the last. */
+  /** The IDs of deleted batches, kept for deduplication, and the epoch of the last one. */
   past = new IdSet();
   pastEpoch = -1;
   private ids = new Map<number, number>();
@@ -106,7 +106,7 @@ export class StoredLog {
     this.log.dropBefore(to);
   }
 
-  /** Everything before `first` was dropped elsewhere. */
+  /** Empties the log and restarts it at offset `first`. `epoch` belongs to the batch before that offset. */
   reset(first: number, epoch: number): void {
     this.log = new SlidingLog<Entry>(first);
     this.ids = new Map();
@@ -117,7 +117,7 @@ export class StoredLog {
     return this.log.get(index) as Entry;
   }
 
-  /** The index of a batch; −1 if it was dropped, undefined if it is unknown. */
+  /** Returns a batch's offset, −1 if the batch has been deleted, or undefined if it is unknown. */
   indexOf(id: number): number | undefined {
     return this.ids.get(id) ?? (this.past.has(id) ? -1 : undefined);
   }
@@ -126,7 +126,7 @@ export class StoredLog {
     return index < this.log.first ? this.pastEpoch : this.at(index).epoch;
   }
 
-  /** Index after the last entry of an epoch or an earlier one. */
+  /** Returns the offset just past the last entry whose epoch is at most `epoch`. */
   endOf(epoch: number): number {
     let end = this.log.end;
     while (end > this.log.first && this.at(end - 1).epoch > epoch) end--;
@@ -146,39 +146,42 @@ export class StoredLog {
   }
 }
 
-/** Another node that fetches from a leader. */
+/** A leader's record of one follower's replication progress. */
 export interface Puller {
   offset: number;
   waits: boolean;
-  /** Number of its latest fetch request. */
+  /** Sequence number of the follower's latest fetch request. */
   request: number;
-  /** When it last had everything, and the leader's end and the time at its last fetch. */
+  /**
+   * The time at which the follower was last caught up, followed by the log end offset and time at its last
+   * fetch.
+   */
   caughtUp: number;
   end: number;
   fetchedAt: number;
 }
 export interface Lead {
-  /** Own batches that are durable. */
+  /** The offset up to which the leader's own log is durable. */
   written: number;
-  /** The end of the log when it began to lead. */
+  /** The log end offset at the time that this broker became leader. */
   readonly since: number;
   readonly pullers: Map<NodeId, Puller>;
-  /** In-sync replicas by the controller, and those that it was asked for. */
+  /** The ISR that the controller has confirmed, and the pending proposal, if any. */
   inSync: readonly NodeId[];
   asked: readonly NodeId[] | null;
-  /** A consumer waits for batches, from this offset on; −1: none. */
+  /** The consumer with a pending fetch (−1 if none), and the offset that it requested. */
   consumer: NodeId;
   wanted: number;
-  /** Consumers may read again from here on. */
+  /** The group's committed offset. Batches from here on are retained because they may be read again. */
   keep: number;
 }
 export interface Replica {
   readonly stored: StoredLog;
-  /** Batches before it are committed: the high watermark. */
+  /** The high watermark. All batches before it are committed. */
   high: number;
   epoch: number;
   lead: Lead | null;
-  /** Number of the latest fetch request. A repeated request keeps its number. */
+  /** Sequence number of the latest fetch request. A repeated request keeps its number. */
   request: number;
   fetchedAt: number;
   truncated: number;
@@ -186,7 +189,7 @@ export interface Replica {
 
 export interface Unacknowledged {
   readonly batch: Batch;
-  /** When the batch or a probe for it was last sent. */
+  /** The time at which the batch, or a probe for it, was last sent. */
   at: number;
   to: NodeId;
   /** Number of times that the batch was resent. */
@@ -202,12 +205,12 @@ export interface Outbox {
 export interface Reader {
   readonly partition: number;
   readonly grant: number;
-  /** Where another consumer would begin: committed, and known to be. */
+  /** The committed offset, as confirmed by the coordinator. Another consumer would resume from here. */
   offset: number;
-  /** Batches that were taken, and those that are done. */
+  /** The offsets up to which batches have been fetched and processed. */
   position: number;
   done: number;
-  /** Number of the latest fetch request. A repeated request keeps its number. */
+  /** Sequence number of the latest fetch request. A repeated request keeps its number. */
   request: number;
   askedAt: number;
   /** True while fetched records of this partition wait to be processed. */
@@ -227,11 +230,14 @@ export interface Group {
   /** True during an eager rebalance, in which no consumer reads until all have stopped. */
   isStopping: boolean;
   serial: number;
-  /** Number of batches that a consumer committed without processing them, and that the next one skips. */
+  /**
+   * Number of batches whose offsets were committed before processing, and that the next owner therefore
+   * skipped.
+   */
   skipped: number;
 }
 export interface Session {
-  /** Identifies the node's current process. */
+  /** Identifies the node's current incarnation. */
   readonly start: number;
   readonly heardAt: number;
 }
@@ -245,7 +251,7 @@ export interface Controller {
 export type Disk = Map<number, StoredLog>;
 export interface LogNode {
   readonly id: NodeId;
-  /** Identifies this process among the node's restarts. It is 0 for the first. */
+  /** Identifies this incarnation of the node. It is 0 until the first restart. */
   readonly start: number;
   leaderships: readonly Leadership[];
   readonly replicas: Map<number, Replica>;
@@ -256,11 +262,11 @@ export interface LogNode {
     readonly reader: Reader;
     readonly end: number;
     readonly entries: readonly Entry[];
-    /** Ids of the requests that the running poll has yet to work on, the next one last. */
+    /** IDs of the client requests that the current poll has yet to process, in reverse order. */
     left: number[];
   }[];
   sharesSerial: number;
-  /** A rebalance that waits for the end of the current poll. */
+  /** An assignment that is deferred until the current poll ends. */
   deferredShares: Message<"shares"> | null;
   // All nodes share these two objects.
   readonly controller: Controller;
@@ -283,15 +289,18 @@ export type LogRecord =
   | { kind: "cut"; partition: number; end: number }
   | { kind: "reset"; partition: number; first: number; last: number };
 
-/** The decisions that safety depends on. */
+/** The rules that safety depends on. Mutants override them. */
 export interface LogRules {
-  /** Where a follower cuts its log before it asks a new leader; Infinity: it asks first where their logs part. */
+  /**
+   * Returns the offset to which a follower truncates before fetching from a new leader. With Infinity, it
+   * truncates only after the leader reports where their logs diverge.
+   */
   cutFirst(replica: Replica): number;
-  /** Whether a replica that is up may lead. */
+  /** Whether a live replica may be elected leader. */
   mayLead(node: NodeId, leadership: Leadership): boolean;
-  /** Whether a follower has enough to join the in-sync set. */
+  /** Whether a follower has replicated enough to join the ISR. */
   hasEnough(offset: number, replica: Replica, lead: Lead): boolean;
-  /** The offset that a consumer commits. */
+  /** Returns the offset that a consumer commits. */
   committable(reader: Reader): number;
 }
 export type Ctx = Context<Settings, LogMessage, LogRules>;
@@ -310,7 +319,10 @@ export function oracleOf({ oracle }: Ctx): Oracle {
   return oracle;
 }
 
-/** Returns the broker that carries the controller's messages: the last running one that reaches the most nodes. */
+/**
+ * Returns the broker that carries the controller's messages: the running broker that can reach the most
+ * nodes, with ties going to the highest ID.
+ */
 export function controllerOf(ctx: Ctx): NodeId {
   const oracle = oracleOf(ctx);
   const reach = oracle.reach();
@@ -320,7 +332,7 @@ export function controllerOf(ctx: Ctx): NodeId {
   return host;
 }
 
-/** Whether the controller has heard from a node within its session. Slow transfers that delay heartbeats extend it. */
+/** Whether a node's session is still valid. The timeout is extended when slow transfers delay heartbeats. */
 export const isAlive = ({ sessions }: Controller, id: NodeId, session: number, ctx: Ctx): boolean =>
   oracleOf(ctx).time() - sessions[id].heardAt <= adaptiveTimeout(session, ctx);
 

@@ -1,17 +1,19 @@
 /**
- * A controller that measures load and capacity and sets the shares anew every `controlInterval`.
+ * An adaptive weighted-random policy that recomputes its weights every `controlInterval` from measured load
+ * and capacity.
  *
- * Own composition: the arrivals of the last interval and each server's mean service, as told with its answers, go through the
- * best fixed split (Tantawi and Towsley 1985). It knows no speed in advance. Measures are averaged over intervals, and
- * every server keeps a share of `FLOOR` of an equal one: who gets nothing is never measured again.
+ * The design is Protolab's own. It feeds the measured arrival rate and each server's mean service time, as
+ * reported in replies, into the optimal static split (Tantawi and Towsley 1985). Server speeds need not be
+ * known in advance. Measurements are smoothed across intervals. Every server keeps a minimum weight, because
+ * one that got no traffic would never be measured again.
  */
 import { AliasTable } from "../../../core/alias-table.ts";
 import type { PolicyKind } from "./policy.ts";
 import { bestShares } from "./split.ts";
 
-/** Share of an equal share that every server keeps. */
+/** Minimum weight of a server, as a fraction of an equal share. */
 const FLOOR = 0.02;
-/** Weight of the last interval in the averages. */
+/** Weight of the latest interval in the moving averages. */
 const WEIGHT = 0.3;
 
 export const controller: PolicyKind = {
@@ -23,7 +25,7 @@ export const controller: PolicyKind = {
     const { controlInterval, dispatchers } = view.settings;
     const spent = new Float64Array(view.servers);
     const served = new Float64Array(view.servers);
-    /** Mean service of each server; 0 while unknown. */
+    /** Mean service time of each server, or 0 if it is not known yet. */
     const service = new Float64Array(view.servers);
     let arrived = 0;
     let rate = 0;
@@ -50,7 +52,8 @@ export const controller: PolicyKind = {
         return view.members[shares.draw(view.random)];
       },
       answered: (server, _latency, seconds) => learn(server, seconds),
-      // The slowest services are the first to be given up: without them a slow server would pass for a fast one.
+      // Count timed-out attempts too. They are the slowest, so ignoring them would make a slow server look
+      // fast.
       answeredLate: learn,
       control() {
         const now = arrived / controlInterval;
@@ -59,7 +62,7 @@ export const controller: PolicyKind = {
         for (let server = 0; server < view.servers; server++) {
           if (served[server] === 0) continue;
           const mean = spent[server] / served[server];
-          // Few services say little: an interval counts by how many it saw.
+          // Give less weight to an interval with few samples.
           const weight = service[server] === 0 ? 1 : WEIGHT * Math.min(1, served[server] / 100);
           service[server] += weight * (mean - service[server]);
           spent[server] = 0;

@@ -1,8 +1,9 @@
 /**
- * The least loaded of d servers chosen at random.
+ * Power of two choices, generalized to d: picks the least loaded of d randomly sampled servers.
  *
- * Mitzenmacher, "The power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3; Vvedenskaya,
- * Dobrushin and Karpelevich 1996. Ties go to the one drawn first, which is one of them at random.
+ * Source: Mitzenmacher, "The power of two choices in randomized load balancing", IEEE TPDS 12(10), 2001, §3;
+ * Vvedenskaya, Dobrushin, and Karpelevich 1996. Ties go to the server sampled first, which breaks them
+ * randomly.
  */
 import type { PolicyKind } from "./policy.ts";
 

@@ -1,8 +1,9 @@
 /**
- * The server of the request's key: what caches and sessions want, and what a hot key punishes.
+ * Routes each request by a hash of its key. This suits caches and sticky sessions, but a hot key overloads
+ * one server.
  *
- * Jump consistent hash (Lamping and Veach, arXiv:1406.2294, 2014). While a server is out, its keys go where their next
- * hash says, each to another place, and nobody else's keys move.
+ * Uses jump consistent hash (Lamping and Veach, arXiv:1406.2294, 2014). While a server is out of rotation,
+ * its keys are rehashed across the other servers, and no other keys move.
  */
 
 import { jumpBucket } from "../../sharding/placement/jump.ts";

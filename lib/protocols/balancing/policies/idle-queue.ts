@@ -1,8 +1,10 @@
 /**
- * Join-idle-queue: a server that falls idle tells one dispatcher at random; a dispatcher that knows none sends at random.
+ * Join-Idle-Queue (JIQ). A server that becomes idle registers with one random dispatcher. A dispatcher routes
+ * to a registered server if it has one, and to a random server otherwise.
  *
- * Lu, Xie, Kliot, Geller, Larus and Greenberg, "Join-Idle-Queue", Performance Evaluation 68(11), 2011, §2. A report is not
- * withdrawn when its server gets a job by chance from elsewhere; one of this dispatcher's own does take it off the list.
+ * Source: Lu, Xie, Kliot, Geller, Larus, and Greenberg, "Join-Idle-Queue", Performance Evaluation 68(11),
+ * 2011, §2. A registration ends only when its own dispatcher uses it. It is not withdrawn if another
+ * dispatcher happens to send the server a job.
  */
 import { Fifo } from "../fifo.ts";
 import type { PolicyKind } from "./policy.ts";

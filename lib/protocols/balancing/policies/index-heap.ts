@@ -1,10 +1,16 @@
-/** A binary heap of servers by a column of keys: the least in O(1), a changed key in O(log n). */
+/**
+ * A binary min-heap of server indexes, ordered by an external array of keys. Finding the minimum takes O(1),
+ * and raising its key takes O(log n).
+ */
 
 export class IndexHeap {
   private readonly key: Float64Array;
   private order: number[] = [];
 
-  /** @param key by server; the caller may change keys of servers outside the heap only, or rebuild */
+  /**
+   * @param key each server's key; after changing the key of a server in the heap, the caller must call
+   *   `rebuild`
+   */
   constructor(key: Float64Array) {
     this.key = key;
   }
@@ -22,7 +28,7 @@ export class IndexHeap {
     for (let at = (this.order.length >> 1) - 1; at >= 0; at--) this.sink(at);
   }
 
-  /** Adds to the key of the least. */
+  /** Increases the smallest key and restores the heap order. */
   raiseLeast(by: number): void {
     this.key[this.order[0]] += by;
     this.sink(0);

@@ -1,4 +1,4 @@
-/** The index of balancing policies: one line each. */
+/** The registry of load-balancing policies. */
 import { unknownName } from "../../../core/errors.ts";
 import { controller } from "./controller.ts";
 import { dChoices } from "./d-choices.ts";
@@ -14,7 +14,7 @@ import { shortestQueue } from "./shortest-queue.ts";
 import { staticSplit } from "./static-split.ts";
 import { weightedRoundRobin } from "./weighted-round-robin.ts";
 
-/** Every policy. */
+/** All built-in load-balancing policies. */
 export const policies: readonly PolicyKind[] = [
   random,
   roundRobin,
@@ -30,7 +30,7 @@ export const policies: readonly PolicyKind[] = [
   controller,
 ];
 
-/** The policy of a name; an unknown name is an error with the nearest known one. */
+/** Looks up a policy by name. For an unknown name, throws an error that suggests the closest match. */
 export function policyNamed(name: string): PolicyKind {
   const found = policies.find((policy) => policy.name === name);
   if (found === undefined)

@@ -1,8 +1,9 @@
 /**
- * The server with the fewest requests of this dispatcher outstanding.
+ * Least connections: picks the server with the fewest outstanding requests from this dispatcher.
  *
- * What nginx's least_conn and Envoy's LEAST_REQUEST over all hosts do. With one dispatcher it is join-the-shortest-queue as
- * seen one network delay away; several dispatchers do not see one another's requests.
+ * This matches nginx's least_conn, and Envoy's LEAST_REQUEST over all hosts. With one dispatcher, it is
+ * join-the-shortest-queue with information that is one network delay old. Multiple dispatchers do not see
+ * each other's requests.
  */
 import { leastOf } from "./levels.ts";
 import type { PolicyKind } from "./policy.ts";

@@ -1,8 +1,9 @@
 /**
- * The least loaded by a bulletin board that servers renew every `reportInterval`.
+ * Picks the least loaded server according to load reports that servers send every `reportInterval`.
  *
- * Mitzenmacher, "How useful is old information?", IEEE TPDS 11(1), 2000, §3: with old information the least loaded is
- * where everybody goes until the next report, and random is better. `countOwn` adds what this dispatcher has sent since.
+ * Source: Mitzenmacher, "How useful is old information?", IEEE TPDS 11(1), 2000, §3. With stale reports, all
+ * requests herd onto the same server until the next report, and random routing does better. `countOwn`
+ * mitigates this by adding the requests that this dispatcher has sent since the report.
  */
 import { leastOf } from "./levels.ts";
 import type { PolicyKind } from "./policy.ts";

@@ -1,8 +1,10 @@
 /**
- * Servers sorted by load, where loads are small whole numbers: a step up or down in O(1), one of the least in O(1).
+ * Keeps servers sorted by load, a small integer. Changing a load by one and picking a least loaded server
+ * both take O(1).
  *
- * Servers of one load stand together; a server that goes one up changes places with the last of its level and moves
- * the border. Ties are broken at random: by number would fill the first servers (and a herd would always meet there).
+ * Servers with equal load are contiguous in an array. To move up a level, a server swaps with the last one in
+ * its level, and the boundary shifts. Ties are broken at random, because breaking them by index would send
+ * every dispatcher to the same first servers.
  */
 import type { RandomStream } from "../../../core/random.ts";
 import type { Policy, View } from "./policy.ts";
@@ -11,7 +13,7 @@ class Levels {
   private order = new Int32Array(0);
   private readonly place: Int32Array;
   private readonly level: Int32Array;
-  /** Where the first server of at least each level stands. */
+  /** For each level, the index of the first server with at least that load. */
   private start: number[] = [];
 
   constructor(servers: number) {
@@ -30,14 +32,14 @@ class Levels {
     });
   }
 
-  /** Moves a server to a level, one step at a time. */
+  /** Moves a server to a new load level, one step at a time. */
   set(server: number, load: number): void {
     if (this.place[server] < 0) return;
     while (this.level[server] < load) this.up(server);
     while (this.level[server] > load) this.down(server);
   }
 
-  /** One of the least loaded. */
+  /** Returns a random server among those with the lowest load. */
   least(random: RandomStream): number {
     const border = this.start[this.level[this.order[0]] + 1] ?? this.order.length;
     return this.order[border === 1 ? 0 : random.integer(border)];
@@ -64,7 +66,7 @@ class Levels {
   }
 }
 
-/** The policy that takes one of the least loaded, by whatever `load` means. */
+/** Creates a policy that picks a server with the lowest `view.load`. */
 export function leastOf(view: View): Policy {
   const levels = new Levels(view.servers);
   levels.rebuild(view.members, view.load);

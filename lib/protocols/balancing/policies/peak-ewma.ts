@@ -1,8 +1,10 @@
 /**
- * Two choices by expected delay: the latency lately seen, times the requests outstanding and one.
+ * Peak EWMA: power of two choices by expected delay, which is the recent latency × (outstanding requests +
+ * 1).
  *
- * Finagle's peak EWMA (Twitter, finagle-core, PeakEwma.scala, 2015): the average decays over `decay` seconds, but a latency
- * above it is taken over at once: slow to trust, quick to doubt. A server never tried has cost 0 and is tried first.
+ * Source: Twitter's Finagle (finagle-core, PeakEwma.scala, 2015). The moving average decays over `decay`
+ * seconds, but jumps immediately to any higher latency. A server that has never been tried has a cost of 0,
+ * so it is preferred.
  */
 import type { PolicyKind } from "./policy.ts";
 

@@ -1,4 +1,4 @@
-/** What a balancing policy is: one choice at a time, from what its dispatcher knows. */
+/** The interface between a dispatcher and its load-balancing policy. */
 import type { RandomStream } from "../../../core/random.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import type { BalancerSettings } from "../balancer-settings.ts";
@@ -7,59 +7,74 @@ type OfServers = "workers" | "checkInterval" | "checkFall" | "checkRise";
 type OfConnections = "abort" | "reconnects" | "redispatch";
 type OfScaling = "autoscaler" | "scaleTolerance" | "scaleWindow" | "metricAge";
 
-/** Settings that a policy may read: all except those of a server's inside, its health and connections, and the newer ones of the autoscaler. */
+/**
+ * The balancer settings that a policy may read. Excludes those for workers, health checks, connection
+ * handling, and autoscaler internals.
+ */
 export type PolicySettings = Omit<BalancerSettings, OfServers | OfConnections | OfScaling>;
 
-/** What a dispatcher knows. Servers are numbered from 0 here. */
+/** A dispatcher's view of the servers, as seen by its policy. Servers are indexed from 0, not by node ID. */
 export interface View {
   readonly settings: PolicySettings;
-  /** The policy's own random numbers: other policies meet the same arrivals and services. */
+  /**
+   * The policy's own random stream. It is separate so that all policies see the same arrivals and service
+   * times.
+   */
   readonly random: RandomStream;
   readonly servers: number;
-  /** Servers that may be chosen, in no order; never empty when a choice is asked for. */
+  /** The servers in rotation, in no particular order. Never empty when `choose` is called. */
   readonly members: readonly number[];
   /**
-   * Requests at each server as far as the dispatcher knows: those it sent and that are not answered (`own`), or the
-   * length that the server last told (`reported`).
+   * Each server's load as the dispatcher sees it: its outstanding requests (`information: "own"`), or the
+   * queue length that the server last reported (`"reported"`).
    */
   readonly load: Int32Array;
-  /** Those it sent and that are not answered, whatever `load` is. */
+  /** This dispatcher's outstanding requests at each server, regardless of `information`. */
   readonly outstanding: Int32Array;
   isMember(server: number): boolean;
-  /** Known speed of a server; 1 is the speed at which service times are stated. */
+  /** Returns a server's configured speed. Service times are stated for speed 1. */
   speed(server: number): number;
-  /** The dispatcher's clock in seconds. */
+  /** Returns the dispatcher's local time in seconds. */
   now(): number;
 }
 
-/** A policy at one dispatcher. Everything but `choose` is told after the fact. */
+/**
+ * A load-balancing policy at one dispatcher. `choose` picks a server, and the other methods are optional
+ * notifications.
+ */
 export interface Policy {
   choose(operation: Operation): number;
-  /** `load` of a server has changed. */
+  /** Called when a server's `load` changes. */
   loaded?(server: number): void;
-  /** A server has answered after `latency` seconds, `spent` of them serving. */
+  /** Called when a server replies after `latency` seconds, of which `spent` was service time. */
   answered?(server: number, latency: number, spent: number): void;
-  /** A server has served, in `spent` seconds, an attempt that the dispatcher had given up. */
+  /**
+   * Called when a server finishes an attempt that had already timed out. `spent` is its service time in
+   * seconds.
+   */
   answeredLate?(server: number, spent: number): void;
-  /** The dispatcher has given up waiting for a server after so many seconds. */
+  /** Called when an attempt times out after `waited` seconds. */
   gaveUp?(server: number, waited: number): void;
-  /** A server says that it has nothing to do. */
+  /** Called when a server reports that it is idle. */
   idle?(server: number): void;
-  /** `members` has changed. */
+  /** Called when `members` changes. */
   membersChanged?(): void;
   /** Called every `controlInterval`. */
   control?(): void;
 }
 
-/** A policy by name. */
+/** A named load-balancing policy, with a factory that creates its instance for each dispatcher. */
 export interface PolicyKind {
   readonly name: string;
   readonly source: string;
-  /** What `load` must be: nothing is read, what the dispatcher sent, what servers report, or as the user says. */
+  /**
+   * The load signal that the policy needs: none, the dispatcher's own count, server reports, or either one,
+   * as set by `information`.
+   */
   readonly reads: "nothing" | "own" | "reported" | "either";
-  /** Settings that this policy alone reads. */
+  /** The settings that only this policy reads. */
   readonly settings: readonly (keyof PolicySettings)[];
-  /** True where an idle server must tell one dispatcher. */
+  /** True if a server must notify one dispatcher whenever it becomes idle. */
   readonly hearsIdle?: boolean;
   create(view: View): Policy;
 }

@@ -1,8 +1,8 @@
 /**
- * Each request to a server at random.
+ * Sends each request to a uniformly random server.
  *
- * A Poisson stream split at random is Poisson at every server, so each is M/M/1 (Kleinrock, Queueing Systems vol. 1, 1975,
- * §2.7 and §3.2).
+ * Randomly splitting a Poisson stream gives Poisson arrivals at every server, so with exponential service
+ * each is an M/M/1 queue (Kleinrock, Queueing Systems vol. 1, 1975, §2.7 and §3.2).
  */
 import type { PolicyKind } from "./policy.ts";
 

@@ -1,8 +1,9 @@
 /**
- * Servers in turn.
+ * Round robin: sends requests to the servers in turn.
  *
- * Every server gets each n-th request: Erlang-n gaps, less varied than exponential ones, so E_n/M/1 (Kleinrock 1975,
- * §6.4). Several dispatchers begin at different servers, or all would send to the same one at first.
+ * Each server gets every nth request. With Poisson arrivals, its interarrival times are Erlang-n, which vary
+ * less than exponential ones, so it is an E_n/M/1 queue (Kleinrock 1975, §6.4). Each dispatcher starts at a
+ * random server, so that they do not all hit the same one first.
  */
 import type { PolicyKind } from "./policy.ts";
 

@@ -1,8 +1,9 @@
 /**
- * Join the shortest queue: every server tells every dispatcher its length after each change.
+ * Join the shortest queue (JSQ). Every server reports its queue length to every dispatcher after each change.
  *
- * The best that can be done from lengths alone with exponential service (Winston, J. Applied Probability 14(1), 1977), for
- * two messages a request and dispatcher. What is told is one network delay old.
+ * With exponential service, this is optimal among policies that see only queue lengths (Winston, J. Applied
+ * Probability 14(1), 1977). It costs two extra messages per request per dispatcher, and the reports are one
+ * network delay old.
  */
 import { leastOf } from "./levels.ts";
 import type { PolicyKind } from "./policy.ts";

@@ -1,27 +1,32 @@
 /**
- * The best fixed shares of a Poisson stream over servers of unequal speed.
+ * Computes the optimal static split of a Poisson stream across servers of different speeds.
  *
- * Tantawi and Towsley, "Optimal static load balancing in distributed computer systems", J. ACM 32(2), 1985, §4: at the
- * optimum the marginal delay μ/(μ − λ)² is equal on all servers used. Found here by bisection on it; the models have a
- * closed form of their own, so that the two are held against one another.
+ * Source: Tantawi and Towsley, "Optimal static load balancing in distributed computer systems", J. ACM 32(2),
+ * 1985, §4. At the optimum, the marginal delay μ/(μ − λ)² is equal at all servers that receive traffic. This
+ * module finds it by bisection. The analytical model uses a closed form instead, so each checks the other.
  */
 
-/** Arrivals a server takes at a marginal delay of `price`: μ − √(μ/price), none where an empty one is dearer. */
+/**
+ * Returns the arrival rate at which a server's marginal delay equals `price`: μ − √(μ/price), or 0 if even an
+ * idle server exceeds it.
+ */
 const taken = (rate: number, price: number): number => Math.max(0, rate - Math.sqrt(rate / price));
 
 const HALVINGS = 100;
 
 /**
- * Shares of the servers, adding up to 1.
+ * Returns the fraction of traffic to send to each server. The fractions sum to 1.
  *
- * @param rates service rates; where they do not suffice for the arrivals, shares are in proportion to them
+ * @param rates service rates; if their sum cannot sustain the arrivals, the fractions are proportional to
+ *   them
  */
 export function bestShares(rates: ArrayLike<number>, arrivals: number): Float64Array {
   const list = Array.from(rates);
   const capacity = list.reduce((sum, rate) => sum + rate, 0);
   if (!(arrivals < capacity * 0.999)) return Float64Array.from(list, (rate) => rate / capacity);
   const total = (price: number): number => list.reduce((sum, rate) => sum + taken(rate, price), 0);
-  let low = 1 / Math.max(...list); // the fastest begins to be used here
+  // The marginal delay at which the fastest server starts to receive traffic.
+  let low = 1 / Math.max(...list);
   let high = 2 * low;
   while (total(high) < arrivals) high *= 2;
   for (let i = 0; i < HALVINGS; i++) {

@@ -1,7 +1,8 @@
 /**
- * At random by fixed shares: those that are best for the speeds known and the arrivals planned for.
+ * Weighted random routing, with fixed weights that are optimal for the known server speeds and `plannedRate`.
  *
- * Tantawi and Towsley, J. ACM 32(2), 1985. Below some load the slowest servers get nothing at all.
+ * Source: Tantawi and Towsley, J. ACM 32(2), 1985. At low load, the slowest servers receive no traffic at
+ * all.
  */
 import { AliasTable } from "../../../core/alias-table.ts";
 import type { PolicyKind } from "./policy.ts";
@@ -18,7 +19,7 @@ export const staticSplit: PolicyKind = {
       new AliasTable(
         bestShares(
           view.members.map((server) => view.speed(server) / serviceTime),
-          plannedRate, // of all dispatchers together: each splits its part in the same way
+          plannedRate, // The total over all dispatchers, since each uses the same weights.
         ),
       );
     let shares = table();

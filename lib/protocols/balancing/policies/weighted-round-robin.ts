@@ -1,9 +1,9 @@
 /**
- * Servers in turn, in proportion to their speed.
+ * Weighted round robin: servers take turns in proportion to their speed.
  *
- * Stride scheduling (Waldspurger and Weihl, MIT/LCS/TM-528, 1995): each server has a pass that grows by 1/speed when it is
- * chosen, and the least pass is next. Shares are exact within one request, and turns as even as can be: no bursts to the
- * fast server, as giving each its weight in a row would make.
+ * Uses stride scheduling (Waldspurger and Weihl, MIT/LCS/TM-528, 1995). Each server has a pass value that
+ * grows by 1/speed whenever it is picked, and the lowest pass goes next. Shares are exact to within one
+ * request. Turns are interleaved evenly, so a fast server does not receive its whole weight in one burst.
  */
 import { IndexHeap } from "./index-heap.ts";
 import type { PolicyKind } from "./policy.ts";
@@ -16,7 +16,7 @@ export const weightedRoundRobin: PolicyKind = {
   create(view) {
     const pass = new Float64Array(view.servers);
     const heap = new IndexHeap(pass);
-    // First turns spread over the stride, in an order of chance: or equal servers would go by number.
+    // Start each server at a random point in its stride. Otherwise, equal servers would go in index order.
     for (let server = 0; server < view.servers; server++)
       pass[server] = view.random.uniform() / view.speed(server);
     heap.rebuild(view.members);
@@ -27,7 +27,8 @@ export const weightedRoundRobin: PolicyKind = {
         return server;
       },
       membersChanged() {
-        // Who comes back begins where the others are, instead of catching up on what it missed.
+        // A returning server starts level with the others, instead of catching up on the turns that it
+        // missed.
         const from = heap.size > 0 ? pass[heap.least] : 0;
         for (const server of view.members)
           if (pass[server] < from) pass[server] = from + view.random.uniform() / view.speed(server);

@@ -1,8 +1,8 @@
 /**
- * The atomic register with one rule broken at a time.
+ * Mutants of the ABD atomic register. Each one breaks a single rule.
  *
- * Sources: Attiya, Bar-Noy & Dolev, JACM 42(1), 1995, §3 (a reader tells others what it has read); Lynch & Shvartsman, FTCS 1997,
- * §3 (many writers: a round for the greatest tag first, ties told apart by the writer).
+ * Sources: Attiya, Bar-Noy & Dolev, JACM 42(1), 1995, §3 (readers write back); Lynch & Shvartsman, FTCS 1997,
+ * §3 (with multiple writers, a write first queries the highest tag, and writer IDs break ties).
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -23,7 +23,7 @@ const mutant = (id: string, name: string, source: string, patch: Partial<AbdRule
 export const abdMutants: readonly Mutant[] = [
   mutant("Q1", "read-without-write-back", ONE_WRITER, { mustWriteBack: () => false }),
   mutant("Q2", "write-without-tag-query", MANY, {
-    // A count of the writer's own says nothing of the others'.
+    // Derives the tag from the writer alone, ignoring the tags of other writers.
     written: ({ id, key, bytes, client }) => ({ key, count: 1 + client, value: id, bytes }),
   }),
   mutant("Q3", "no-writer-id-tie-break", MANY, {

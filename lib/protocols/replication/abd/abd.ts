@@ -1,16 +1,22 @@
 /**
- * The atomic register of Attiya, Bar-Noy and Dolev, for many writers: two rounds with a majority for whatever is asked.
+ * The multi-writer ABD atomic register. Every operation takes two round trips to a majority of the replicas.
  *
- * Source      Attiya, Bar-Noy & Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 42(1), 1995; many writers as
- *             in Lynch & Shvartsman, "Robust emulation of shared memory using dynamic quorum-acknowledged broadcasts", FTCS 1997
- * Promises    each key is an atomic register while a majority of the replicas is up: no leader, no timeout that safety rests on
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; a client
- *             that asks for a write again, at another node, has it written again
- * Leaves out  changing the replicas (Lynch & Shvartsman's RAMBO); quorums other than majorities
+ * Source: Attiya, Bar-Noy & Dolev, "Sharing Memory Robustly in Message-Passing Systems", JACM 42(1), 1995.
+ * The multi-writer version follows Lynch & Shvartsman, "Robust emulation of shared memory using dynamic
+ * quorum-acknowledged broadcasts", FTCS 1997.
  *
- * The first round finds out the greatest tag that a majority knows, the second stores a value at a majority: the own one under a
- * greater tag, or, after a read, the one that was read, so that no later read can miss it. A tag is a count and the operation
- * that wrote: every operation is a writer of its own, which needs no memory of what a node wrote before it crashed.
+ * Promises: Each key is an atomic register, available while a majority of the replicas is up. There is no
+ * leader, and safety does not depend on timeouts.
+ *
+ * Assumes: Nodes crash and recover, and persisted records are durable. Messages may be lost, duplicated, or
+ * reordered, but not forged. A write that a client retries at another node is applied again.
+ *
+ * Leaves out: Reconfiguration (Lynch & Shvartsman's RAMBO) and quorums other than majorities.
+ *
+ * Phase 1 queries a majority for the highest tag. Phase 2 stores a value at a majority. A write stores its
+ * own value under a higher tag. A read writes back the value that it found, so that no later read can miss
+ * it. A tag consists of a counter and the ID of the write operation. Because each operation acts as a
+ * separate writer, a node does not need to remember its writes across a crash.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -39,7 +45,7 @@ const parameters = {
 
 type Settings = ValuesOf<typeof parameters>;
 
-/** What a replica holds of a key. The tag is `count`, and among equals `value`, the id of the operation that wrote it. */
+/** A replica's state for one key. Tags are ordered by `count`, then by `value` (the ID of the write). */
 export interface Cell {
   readonly key: number;
   readonly count: number;
@@ -48,37 +54,37 @@ export interface Cell {
 }
 
 export type AbdMessage =
-  /** The first round of a write: which tag is the greatest? */
+  /** Phase 1 of a write: requests the replica's tag. */
   | { readonly kind: "askTag"; readonly id: number; readonly key: number }
   | { readonly kind: "tag"; readonly id: number; readonly cell: Cell | null }
-  /** That of a read: the value, too. */
+  /** Phase 1 of a read: requests the replica's tag and value. */
   | { readonly kind: "get"; readonly id: number; readonly key: number }
   | { readonly kind: "found"; readonly id: number; readonly cell: Cell | null }
-  /** The second round of both. */
+  /** Phase 2 of both reads and writes. */
   | { readonly kind: "put"; readonly id: number; readonly cell: Cell }
   | { readonly kind: "stored"; readonly id: number }
-  /** To itself, once a cell is durable. */
+  /** Sent by a replica to itself once a cell is durable. */
   | { readonly kind: "kept"; readonly cell: Cell };
 
-/** An operation in one of its rounds. */
+/** The coordinator's state for an operation in progress. */
 export interface Pending {
   readonly operation: Operation;
-  /** What the round asks, and who has answered: a replica that answers twice counts once. */
+  /** The current phase's request, and the replicas that have replied. Duplicate replies count once. */
   question: AbdMessage;
   answered: NodeId[];
-  /** The greatest that the first round has been told of, and whether all said the same. */
+  /** The cell with the highest tag seen in phase 1, and whether all replies had the same tag. */
   newest: Cell | null;
   agreed: boolean;
-  /** Looks since the round began. */
+  /** Number of retransmission timer ticks since the current phase began. */
   looks: number;
 }
 
 interface AbdNode {
   readonly cells: Map<number, Cell>;
-  /** Keys whose cell is on its way to the disk. */
+  /** Cells that are not yet durable, by key. */
   readonly unkept: Map<number, Cell>;
   readonly pending: Map<number, Pending>;
-  // What has happened, for measures and `sometimes`.
+  // Counters for metrics and `sometimes` assertions.
   reads: number;
   writtenBack: number;
   disagreements: number;
@@ -87,23 +93,23 @@ interface AbdNode {
 
 type Ctx = Context<Settings, AbdMessage, AbdRules>;
 
-/** What atomicity rests on. */
+/** The rules that atomicity depends on. Mutants override them. */
 export interface AbdRules {
-  /** Tags are in one order, whoever made them. */
+  /** Compares tags. The order must be total, even across writers. */
   isNewer(cell: Cell, than: Cell | null | undefined): boolean;
-  /** Whether an answer of the first round replaces what is known from those before. */
+  /** Whether a phase 1 reply replaces the newest cell seen so far. */
   adopts(cell: Cell, newest: Cell | null): boolean;
-  /** What a write stores, after the greatest tag that its first round found. */
+  /** Returns the cell that a write stores, given the newest cell found in phase 1. */
   written(operation: Operation, newest: Cell | null): Cell;
-  /** Any two majorities meet. */
+  /** Returns the quorum size. Any two quorums must intersect. */
   answersNeeded(settings: Settings): number;
-  /** Whether a read must store what it returns before it does. */
+  /** Whether a read must write back its result before returning. */
   mustWriteBack(pending: Pending, settings: Settings): boolean;
-  /** What a replica has told of must outlive its crash. */
+  /** Persists a cell, so that an acknowledged value survives a crash. */
   keep(cell: Cell, ctx: Ctx): void;
 }
 
-/** Of a key that was never written. */
+/** The tag of a key that has never been written. */
 const NOTHING = { count: 0, value: -1 } as const;
 
 const isNewer: AbdRules["isNewer"] = (cell, than) => {
@@ -121,7 +127,7 @@ export const abdRules: AbdRules = {
   keep: (cell, ctx) => ctx.persist(cell),
 };
 
-/** Begins a round. */
+/** Starts a phase by sending its request to every replica. */
 function askAll(pending: Pending, question: AbdMessage, ctx: Ctx): void {
   pending.question = question;
   pending.answered = [];
@@ -129,7 +135,7 @@ function askAll(pending: Pending, question: AbdMessage, ctx: Ctx): void {
   for (let replica = 0; replica < ctx.settings.replicas; replica++) ctx.send(replica, question);
 }
 
-/** Asks those again that have not answered for long. */
+/** Resends each overdue request to the replicas that have not replied. */
 function askAgain(node: AbdNode, ctx: Ctx): void {
   const { patience, replicas } = ctx.settings;
   if (node.pending.size === 0) return;
@@ -158,14 +164,14 @@ function answer(node: AbdNode, { operation, newest }: Pending, ctx: Ctx): void {
 
 function request(node: AbdNode, operation: Operation, ctx: Ctx): void {
   const { id, key, kind } = operation;
-  if (node.pending.has(id)) return; // it is being asked for until there is an answer
+  if (node.pending.has(id)) return; // Already in progress. The timer retransmits it until it completes.
   if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.patience, "adaptive");
   const question: AbdMessage = kind === "read" ? { kind: "get", id, key } : { kind: "askTag", id, key };
   const pending = { operation, question, answered: [], newest: null, agreed: true, looks: 0 };
   node.pending.set(id, pending);
   askAll(pending, question, ctx);
 }
-/** An answer of the first round. */
+/** Handles a phase 1 reply. Once a quorum has replied, starts phase 2 or completes the read. */
 function found(node: AbdNode, id: number, cell: Cell | null, from: NodeId, ctx: Ctx): void {
   const pending = node.pending.get(id);
   if (pending === undefined || pending.question.kind === "put") return;
@@ -187,7 +193,7 @@ function found(node: AbdNode, id: number, cell: Cell | null, from: NodeId, ctx: 
   }
   askAll(pending, { kind: "put", id, cell: pending.newest as Cell }, ctx);
 }
-/** An answer of the second. */
+/** Handles a phase 2 acknowledgment. */
 function stored(node: AbdNode, id: number, from: NodeId, ctx: Ctx): void {
   const pending = node.pending.get(id);
   if (pending?.question.kind === "put" && isAnswered(pending, from, ctx)) answer(node, pending, ctx);
@@ -195,13 +201,13 @@ function stored(node: AbdNode, id: number, from: NodeId, ctx: Ctx): void {
 
 type Abd = Protocol<typeof parameters, AbdNode, AbdMessage, Map<number, Cell>, AbdRules>;
 
-/** What a replica answers. */
+/** Message handlers for the replica role. */
 const replica: Pick<Abd["messages"], "askTag" | "get" | "put" | "kept"> = {
   askTag(node, { id, key }, from, ctx) {
     ctx.send(from, { kind: "tag", id, cell: node.cells.get(key) ?? null });
   },
   get(node, { id, key }, from, ctx) {
-    // A read that does not write back relies on what it is told to be held.
+    // A read may skip the write-back, so reply only once the value is durable.
     if (ctx.settings.writeBack !== "always" && node.unkept.has(key)) ctx.barrier();
     ctx.send(from, { kind: "found", id, cell: node.cells.get(key) ?? null });
   },
@@ -220,7 +226,8 @@ const replica: Pick<Abd["messages"], "askTag" | "get" | "put" | "kept"> = {
 };
 
 /**
- * Replicas that keep every key as an atomic register, without a leader.
+ * The ABD protocol: leaderless quorum replication that makes each key an atomic (linearizable) register.
+ *
  * @example abd({ network: network.lan({ nodes: 5, rtt: ms(1) }), writeBack: "if needed" }).settings.replicas; // => 5
  */
 export const abd: Abd = {

@@ -1,8 +1,8 @@
 /**
- * Chain replication, and CRAQ, with one rule broken at a time.
+ * Mutants of chain replication and CRAQ. Each one breaks a single rule.
  *
- * Sources: van Renesse & Schneider, OSDI 2004, §3 (invariants, failures of head, tail and others, new tails); Terrace & Freedman,
- * ATC 2009, §2.3 (clean and dirty objects).
+ * Sources: van Renesse & Schneider, OSDI 2004, §3 (invariants, server failures, and adding a tail); Terrace &
+ * Freedman, ATC 2009, §2.3 (clean and dirty objects).
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

@@ -1,15 +1,22 @@
 /**
- * Chain replication: updates go from the head to the tail, queries are answered by the tail alone.
+ * Chain replication. Updates flow from the head to the tail, and only the tail serves queries.
  *
- * Source      van Renesse & Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI 2004
- * Promises    every object is linearizable, while one server of its chain is left; an update is done once
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; persisted records are durable; clocks that
- *             drift within `clockDriftBound`; a master that does not fail for good: the last node, alone, where the paper has a
- *             replicated one. While it is down nobody is replaced, and leases run out.
- * Leaves out  copying a chain's objects in parts: a new tail gets them in one message
+ * Source: van Renesse & Schneider, "Chain Replication for Supporting High Throughput and Availability", OSDI
+ * 2004.
  *
- * The parts: `chain-state` what there is, and the rules · `chain-server` updates, and changes of the chain · `chain-queries`
- * queries · `chain-master` the master. Any node may be asked: it passes a request on to whom it is for, as a client's library does.
+ * Promises: Every object is linearizable as long as one server in its chain survives. Each update is
+ * applied once.
+ *
+ * Assumes: Nodes crash and recover, and persisted records are durable. Messages may be lost, duplicated, or
+ * reordered, but not forged. Clock drift stays within `clockDriftBound`. The master always recovers. Unlike
+ * the paper's replicated master, it is a single node (the last one). While it is down, leases expire and
+ * failed servers are not replaced.
+ *
+ * Leaves out: Incremental state transfer. A new tail receives all of the chain's objects in one message.
+ *
+ * Any node accepts requests and forwards them to the right server, as a client library would. See `state.ts`
+ * for types and rules, `server.ts` for updates and reconfiguration, `queries.ts` for queries, and `master.ts`
+ * for the master.
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
@@ -54,18 +61,18 @@ import {
 
 export type ChainProtocol = Protocol<typeof parameters, ChainNode, ChainMessage, ChainDisk, ChainRules>;
 
-/** How often a request is passed on among servers that do not agree on the chain. */
+/** Limits forwarding when servers disagree about the chain's configuration. */
 const MOST_HOPS = 5;
 
 const chainOf = (node: ChainNode, { key }: Operation): Chain => node.chains[key % node.chains.length];
 
-/** Whom a request is for. */
+/** Returns the server that should handle an operation. */
 function serverOf(node: ChainNode, operation: Operation, ctx: Ctx): NodeId {
   const chain = chainOf(node, operation);
   return operation.kind === "write" ? headOf(chain) : ctx.rules.queried(chain, ctx);
 }
 
-/** A request is passed on to whom it is for, or joins the work of this server. */
+/** Queues a request if this server should handle it, and forwards it otherwise. */
 function ask(node: ChainNode, message: Ask, from: NodeId, ctx: Ctx): void {
   const { operation, hops } = message;
   const { queryTime, updateTime } = ctx.settings;
@@ -74,7 +81,7 @@ function ask(node: ChainNode, message: Ask, from: NodeId, ctx: Ctx): void {
   else if (hops < MOST_HOPS) ctx.send(to, { kind: "ask", operation, hops: hops + 1 });
 }
 
-/** Does what has come, once the server has done the work for all that came before. */
+/** Adds a message to the server's FIFO work queue, with a service time of `seconds`. */
 function take(node: ChainNode, message: Served, seconds: number, from: NodeId, ctx: Ctx): void {
   if (seconds === 0 && node.jobs.length === 0) {
     serve(node, message, from, ctx);
@@ -101,7 +108,7 @@ function serve(node: ChainNode, message: Served, from: NodeId, ctx: Ctx): void {
   }
   const { operation } = message;
   const copy = node.copies.get(chainOf(node, operation).id);
-  // The chain may have changed meanwhile.
+  // The chain may have been reconfigured while the request was queued.
   if (serverOf(node, operation, ctx) !== ctx.self) ask(node, message, from, ctx);
   else if (copy === undefined) return;
   else if (operation.kind === "write") update(node, copy, operation, ctx);
@@ -135,7 +142,7 @@ const messages: ChainProtocol["messages"] = {
     acknowledged(node, copy, settled, ctx);
     release(node, ctx);
   },
-  // After the updates before it, or those would be sent again.
+  // Queue behind earlier updates. Otherwise, the reply would report them as missing and they would be resent.
   sync: (node, message, from, ctx) => take(node, message, 0, from, ctx),
   has(node, { chain, last, sent }, _from, ctx) {
     const copy = copyOf(node, chain, ctx);
@@ -200,7 +207,7 @@ function boot(ctx: Ctx, disk: ChainDisk | null): ChainNode {
   return node;
 }
 
-/** Updates come to a server only from before it (Update Propagation Invariant, §3): nobody knows more than its predecessor. */
+/** Checks the Update Propagation Invariant (§3): no server has applied more updates than its predecessor. */
 function historiesArePrefixes(nodes: readonly ChainNode[], changed?: ChainNode): boolean {
   for (const { copies } of changed === undefined ? nodes : [changed])
     for (const { chain } of copies.values()) {
@@ -215,7 +222,7 @@ function historiesArePrefixes(nodes: readonly ChainNode[], changed?: ChainNode):
   return true;
 }
 
-/** Bytes of a message: values and copies of chains are what is long. */
+/** Returns the size of a message in bytes: the header, plus any written value or snapshot. */
 function bytes(message: ChainMessage, { headerBytes, volumeBytes }: Settings): number {
   if (message.kind === "snapshot") return headerBytes + volumeBytes + message.machine.bytes;
   const carries =
@@ -233,7 +240,9 @@ function recordBytes(record: ChainRecord, { headerBytes, volumeBytes }: Settings
 }
 
 /**
- * Chains of servers, and a master on the last node: updates enter at the head, queries go to the tail.
+ * Chain replication: writes enter at the head of a chain, and the tail serves reads. The last node is the
+ * master, which reconfigures chains after failures.
+ *
  * @example chain({ network: network.lan({ nodes: 4, rtt: ms(1) }) }).settings.replicas; // => 3
  */
 export const chain: ChainProtocol = {

@@ -1,19 +1,23 @@
 /**
- * CRAQ: chain replication whose queries any server of the chain answers.
+ * CRAQ: chain replication in which every server in the chain serves queries.
  *
- * Source      Terrace & Freedman, "Object Storage on CRAQ: High-throughput chain replication for read-mostly workloads", ATC 2009
- * Promises    as chain replication: every object is linearizable while one server of its chain is left
- * Assumes     as chain replication (`chain.ts`)
- * Leaves out  weaker reads (§2.4); chains over several data centers (§3.1); copying a chain's objects in parts
+ * Source: Terrace & Freedman, "Object Storage on CRAQ: High-throughput chain replication for read-mostly
+ * workloads", ATC 2009.
  *
- * A server answers for an object that is clean by itself. Of one that is dirty it holds several versions, and asks the tail which of
- * them is committed (§2.3). So reads scale with the servers while writes are few, and with writes fall back to one short question.
+ * Promises and Assumes: The same as for chain replication (see `chain.ts`).
+ *
+ * Leaves out: Weaker read consistency (§2.4), chains that span data centers (§3.1), and incremental state
+ * transfer.
+ *
+ * A server reads a clean object locally. For a dirty object, which has uncommitted versions, it sends a
+ * version query to the tail (§2.3). Read throughput therefore scales with the chain's length when writes are
+ * rare. Under heavy writes, each read costs the tail one small message.
  */
 import { partOf } from "../../../simulation/own-measures.ts";
 import { type ChainProtocol, chain } from "./chain.ts";
 import { busiestServer, type Chain, type ChainRules, type Ctx, chainRules, checkBy } from "./state.ts";
 
-/** The server itself where it belongs to the chain; else one by the node's number, so that others spread their queries. */
+/** Picks this node if it is in the chain. Otherwise, picks a member by node ID to spread the queries. */
 function anyOf({ members }: Chain, { self }: Ctx): number {
   return members.includes(self) ? self : members[self % members.length];
 }
@@ -21,7 +25,8 @@ function anyOf({ members }: Chain, { self }: Ctx): number {
 export const craqRules: ChainRules = { ...chainRules, queried: anyOf };
 
 /**
- * Chains of servers, all of which answer queries, and a master on the last node.
+ * CRAQ: chain replication in which every server in a chain serves reads. The last node is the master.
+ *
  * @example craq({ network: network.lan({ nodes: 4, rtt: ms(1) }), replicas: 2 }).settings.servers; // => 3
  */
 export const craq: ChainProtocol = {

@@ -1,20 +1,21 @@
 /**
- * The master of the chains: leases, and who belongs to which chain.
+ * The chain replication master, which grants leases and manages chain membership.
  *
- * The paper takes servers for fail-stop, and a master that sees when one halts (van Renesse and Schneider 2004, §3). Here a server
- * halts by itself when it has not heard from the master for as long as its lease, and the master waits for longer than that.
+ * The paper assumes fail-stop servers whose failures the master can detect (van Renesse and Schneider 2004,
+ * §3). This implementation uses leases instead. A server stops serving when its lease expires, and the master
+ * waits longer than the lease before removing it.
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { type Chain, type ChainNode, type Ctx, type MasterNode, NOBODY } from "./state.ts";
 
 export const newMaster = (ctx: Ctx): MasterNode => ({
-  // Nobody is taken for silent that could not be heard.
+  // Give every server a full timeout, since the master could not receive heartbeats before it started.
   heard: new Array<number>(ctx.settings.servers).fill(ctx.localTime()),
   fresh: new Array<boolean>(ctx.settings.servers).fill(true),
 });
 
-/** A server, or a node that only passes requests on, asks. */
+/** Handles a lease renewal. Replies with the chains that changed after epoch `known`. */
 export function renew(
   node: ChainNode,
   master: MasterNode,
@@ -32,7 +33,7 @@ export function renew(
   ctx.send(from, { kind: "renewed", at, known: node.known, chains });
 }
 
-/** Makes new chains known, once they are written down. */
+/** Persists new chain configurations, then broadcasts them. */
 function order(node: ChainNode, chains: readonly Chain[], ctx: Ctx): void {
   if (chains.length === 0) return;
   for (const chain of chains) node.chains[chain.id] = chain;
@@ -40,11 +41,14 @@ function order(node: ChainNode, chains: readonly Chain[], ctx: Ctx): void {
   ctx.broadcast({ kind: "renewed", at: Number.NEGATIVE_INFINITY, known: NOBODY, chains });
 }
 
-/** The chain without those that have halted, and with one more where there is room. */
+/**
+ * Removes failed servers from a chain. If the chain is then too short, picks the least loaded server to join
+ * it.
+ */
 function mended(chain: Chain, isUp: (server: NodeId) => boolean, ctx: Ctx, load: readonly number[]): Chain {
   const { replicas } = ctx.settings;
   const up = chain.members.filter(isUp);
-  // Where all are silent one of them will be back: it alone knows what was written.
+  // If all members are down, keep them and wait for one to recover. No other server has the data.
   const members = up.length === 0 ? chain.members : up;
   let joining = chain.joining !== NOBODY && isUp(chain.joining) ? chain.joining : NOBODY;
   if (joining === NOBODY && members.length < replicas)
@@ -54,7 +58,7 @@ function mended(chain: Chain, isUp: (server: NodeId) => boolean, ctx: Ctx, load:
   return { ...chain, members, joining };
 }
 
-/** Looks who is silent. */
+/** Detects failed servers and reconfigures their chains. Runs once per heartbeat interval. */
 export function watch(node: ChainNode, master: MasterNode, ctx: Ctx): void {
   const { settings } = ctx;
   ctx.setTimer("heartbeat", settings.heartbeatInterval);
@@ -82,7 +86,7 @@ export function watch(node: ChainNode, master: MasterNode, ctx: Ctx): void {
   order(node, changed, ctx);
 }
 
-/** Whoever joins has all: it is the tail from now on. */
+/** Makes the joining server the new tail, now that it has caught up. */
 export function promote(node: ChainNode, { id, epoch }: Chain, ctx: Ctx): void {
   const chain = node.chains[id];
   if (chain.epoch !== epoch || chain.joining === NOBODY) return;

@@ -1,4 +1,4 @@
-/** Queries at a server of a chain: when one may be answered, and by which version. */
+/** Query handling in chain replication and CRAQ: which version a read returns, and when it may reply. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { type Chain, type ChainNode, type Copy, type Ctx, NOBODY, type Read, tailOf } from "./state.ts";
 
@@ -7,23 +7,23 @@ function answer({ operation, value, asker }: Read, ctx: Ctx): void {
   else ctx.send(asker, { kind: "version", operation, value });
 }
 
-/** Asks the master for a lease, and for what has changed. */
+/** Sends the master a lease renewal, which also fetches configuration changes. */
 export function askMaster(node: ChainNode, ctx: Ctx): void {
   ctx.send(ctx.nodes - 1, { kind: "renew", at: ctx.localTime(), known: node.known });
 }
 
 /**
- * A query at the tail, or with `apportioned` queries at any server.
+ * Handles a query at the tail or, in CRAQ, at any server.
  *
- * The value is that of now; it is told once the update that wrote it is settled, and once it is sure that this server had not been
- * removed from the chain by now.
+ * The value is read immediately. The reply waits until the update that wrote the value is committed and a
+ * lease proves that this server was still in the chain at the time of the read.
  */
 export function query(node: ChainNode, copy: Copy, operation: Operation, asker: NodeId, ctx: Ctx): void {
   const { chain, machine, settled } = copy;
   const { key } = operation;
   const need = ctx.rules.needed(copy, key);
   if (!copy.isTail) {
-    // The versions of a dirty object are here; which of them is committed the tail knows (Terrace and Freedman 2009, §2.3).
+    // The object is dirty. Only the tail knows which version is committed (Terrace and Freedman 2009, §2.3).
     if (need > settled) {
       node.dirtyReads++;
       ctx.send(tailOf(chain), { kind: "askVersion", operation, asker: ctx.self });
@@ -40,7 +40,7 @@ export function query(node: ChainNode, copy: Copy, operation: Operation, asker: 
   if (!ctx.rules.mayServe(node, read, ctx)) askMaster(node, ctx);
 }
 
-/** Answers what has waited long enough. */
+/** Replies to waiting reads whose update is committed and whose lease check passes. */
 export function release(node: ChainNode, ctx: Ctx): void {
   if (node.reads.length === 0) return;
   const { reads } = node;
@@ -52,7 +52,7 @@ export function release(node: ChainNode, ctx: Ctx): void {
   }
 }
 
-/** Queries that waited for a chain that is another now: they go where they belong. */
+/** Reroutes the reads that were waiting on a chain that has been reconfigured. */
 export function askAnew(node: ChainNode, chain: Chain, ctx: Ctx): void {
   const { reads } = node;
   if (reads.length === 0) return;

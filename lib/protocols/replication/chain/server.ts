@@ -1,8 +1,9 @@
 /**
- * A server of a chain: what it does with updates and queries, and when the chain changes.
+ * Update propagation and reconfiguration at a chain server.
  *
- * A copy's history is a prefix of its predecessor's (the paper's Update Propagation Invariant, §3): so whoever becomes tail has all
- * that was answered, and whoever becomes head knows of every update that anybody after it does.
+ * Each server's history is a prefix of its predecessor's (the Update Propagation Invariant, §3 of the paper).
+ * A new tail therefore has every acknowledged update, and a new head has every update that any later server
+ * has.
  */
 import { SlidingLog } from "../../../core/sliding-log.ts";
 import { ValueStore } from "../../../core/value-store.ts";
@@ -23,13 +24,12 @@ import {
   type Update,
 } from "./state.ts";
 
-/** Of a copy that is still to come. */
+/** Marks a sequence number as unset. */
 const NOTHING = -1;
 
 /**
- * A server's copy of a chain.
- *
- * @param disk what its disk has of it, and null for a server that starts for the first time
+ * Creates a server's replica of a chain.
+ * @param disk the replica's durable state, or null if the server is starting for the first time
  */
 export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy {
   const log = new SlidingLog<Operation>(disk?.log.first ?? 1);
@@ -52,29 +52,29 @@ export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy
     acked: log.first - 1,
     settled: log.first - 1,
     linked: disk === null,
-    // The master may have been told that whoever joins has all: nothing is answered without it any more.
-    // How much that is it must say first.
+    // Before the crash, this server may have reported to the master that a joining server had caught up.
+    // After a restart, it must sync with that server before committing anything more.
     waitsFrom: disk === null ? NOTHING : Number.POSITIVE_INFINITY,
     missing: NOTHING,
     patience: new Patience(2),
   };
 }
 
-/** Asks the successor what it has. */
+/** Sends the successor a request for its last sequence number. */
 export function sync(copy: Copy, ctx: Ctx): void {
   if (copy.next === NOBODY) return;
   ctx.barrier();
   ctx.send(copy.next, { kind: "sync", chain: copy.chain, sent: copy.last });
 }
 
-/** Goes by what the master has ordered. */
+/** Adopts a chain configuration from the master, unless it is stale. */
 export function adopt(node: ChainNode, chain: Chain, ctx: Ctx): void {
   const before = node.chains[chain.id];
   if (chain.epoch <= before.epoch) return;
   node.chains[chain.id] = chain;
   const { members, joining } = chain;
   const belongs = members.includes(ctx.self) || joining === ctx.self;
-  // Who was removed may know of updates that nobody else does: it begins anew.
+  // A server that was removed may hold updates that no other server has, so it must rejoin with empty state.
   const anew = belongs && (joining === ctx.self ? before.joining !== ctx.self : !node.copies.has(chain.id));
   ctx.rules.keep({ kind: "chains", chains: [chain], anew }, ctx);
   if (anew) node.copies.set(chain.id, newCopy(chain, ctx.self, emptyCopy(chain.epoch)));
@@ -94,14 +94,17 @@ export function adopt(node: ChainNode, chain: Chain, ctx: Ctx): void {
   askAnew(node, chain, ctx);
 }
 
-/** The own copy of a chain, if whoever speaks of it and this server mean the same one. */
+/**
+ * Adopts `chain` if it is newer, then returns the local replica. Returns null if there is none or `chain` is
+ * stale.
+ */
 export function copyOf(node: ChainNode, chain: Chain, ctx: Ctx): Copy | null {
   adopt(node, chain, ctx);
   const copy = node.copies.get(chain.id);
   return copy !== undefined && ctx.rules.isCurrent(copy.chain, chain) ? copy : null;
 }
 
-/** Applies the next update, writes it down and passes it on as it came. */
+/** Applies the next update, persists it, and forwards it to the successor. */
 function apply(_node: ChainNode, copy: Copy, update: Update, ctx: Ctx): void {
   const { seq, operation } = update;
   copy.last = seq;
@@ -113,12 +116,12 @@ function apply(_node: ChainNode, copy: Copy, update: Update, ctx: Ctx): void {
   if (copy.isTail || copy.next === NOBODY) tellStored(copy, ctx);
 }
 
-/** Tells itself, once all that it has applied by now is durable. */
+/** Sends this server a `stored` message, which arrives once all applied updates are durable. */
 function tellStored({ chain, life, last }: Copy, ctx: Ctx): void {
   ctx.send(ctx.self, { kind: "stored", id: chain.id, life, seq: last });
 }
 
-/** What is settled by now is answered, if this is the tail, and told to the predecessor. */
+/** Advances the commit point and acknowledges it to the predecessor. The tail also replies to clients. */
 export function settle(node: ChainNode, copy: Copy, ctx: Ctx): void {
   const { chain, log, isTail, previous } = copy;
   const upTo = ctx.rules.settled(copy);
@@ -126,7 +129,7 @@ export function settle(node: ChainNode, copy: Copy, ctx: Ctx): void {
     for (let seq = copy.settled + 1; isTail && seq <= upTo; seq++) {
       const operation = log.get(seq);
       if (operation === undefined) continue;
-      // One name for all chains: its slots tell them apart.
+      // All chains share one claim name, so the slot number encodes the chain ID.
       ctx.claim("update", seq * node.chains.length + chain.id, operation.id);
       ctx.reply(operation, operation.id);
     }
@@ -136,27 +139,28 @@ export function settle(node: ChainNode, copy: Copy, ctx: Ctx): void {
   log.dropBefore(1 + (copy.next === NOBODY ? copy.settled : copy.acked));
 }
 
-/** The successor has told up to where all is settled after it. */
+/** Handles the successor's acknowledgment of all updates up to `settled`. */
 export function acknowledged(node: ChainNode, copy: Copy, settled: number, ctx: Ctx): void {
   if (settled > copy.acked) copy.acked = settled;
   settle(node, copy, ctx);
   tellCaughtUp(node, copy, ctx);
 }
 
-/** Tells the master, until it has made a tail of whoever joins. */
+/** Notifies the master if the joining server has caught up. Repeats until the master promotes that server. */
 export function tellCaughtUp(_node: ChainNode, copy: Copy, ctx: Ctx): void {
   const { chain } = copy;
   if (chain.joining === NOBODY || !copy.isTail || !ctx.rules.hasCaughtUp(copy)) return;
   ctx.send(ctx.nodes - 1, { kind: "caughtUp", chain });
 }
 
-/** The successor has told what it has: it gets the rest, or all where the rest is not kept. */
+/** Sends the successor the updates after `last`, or a snapshot if the log no longer has them. */
 export function resend(copy: Copy, last: number, sent: number, ctx: Ctx): void {
   const { chain, log, next } = copy;
   const isKept = last + 1 >= log.first;
-  // A member has all that it has acknowledged: it said so before.
+  // Only a joining server can need a snapshot. A member has every update it acknowledged, so its reply is
+  // stale.
   if (next === NOBODY || (!isKept && chain.joining !== next)) return;
-  // It is slow, and nothing is lost.
+  // The successor is slow but has lost nothing.
   if (copy.linked && last >= sent) return;
   copy.linked = isKept;
   ctx.barrier();
@@ -171,9 +175,9 @@ export function resend(copy: Copy, last: number, sent: number, ctx: Ctx): void {
     ctx.send(next, { kind: "update", chain, seq, operation: log.get(seq) as Operation, first });
 }
 
-/** A client's update at the head. */
+/** Handles a client's update at the head. */
 export function update(node: ChainNode, copy: Copy, operation: Operation, ctx: Ctx): void {
-  // What is asked for again is done once.
+  // Deduplicate client retries.
   if (!copy.machine.applied.mayHave(operation.id))
     apply(
       node,
@@ -181,18 +185,21 @@ export function update(node: ChainNode, copy: Copy, operation: Operation, ctx: C
       { kind: "update", chain: copy.chain, seq: copy.last + 1, operation, first: copy.settled + 1 },
       ctx,
     );
-  // One that is under way is answered by the tail.
+  // If the original is still in flight, the tail will reply.
   else if (!isUnderWay(copy, operation)) ctx.reply(operation, operation.id);
 }
 
-/** Whether an update that this server has applied is not settled yet. */
+/** Whether an update that this server has applied is still uncommitted. */
 function isUnderWay({ latest, log, settled }: Copy, { id, key }: Operation): boolean {
   for (let seq = settled + 1, last = latest.get(key); seq <= last; seq++)
     if (log.get(seq)?.id === id) return true;
   return false;
 }
 
-/** An update from the predecessor: the next one, one that is here already, or one before which some are missing. */
+/**
+ * Handles an update from the predecessor: applies it if it is next, acknowledges a duplicate, or reports a
+ * gap.
+ */
 export function follow(node: ChainNode, copy: Copy, update: Update, from: NodeId, ctx: Ctx): void {
   const { chain, last } = copy;
   const { seq } = update;
@@ -205,7 +212,7 @@ export function follow(node: ChainNode, copy: Copy, update: Update, from: NodeId
   }
 }
 
-/** All of a chain at once. */
+/** Installs a snapshot of the chain's objects. */
 export function install(node: ChainNode, copy: Copy, last: number, machine: StateMachine, ctx: Ctx): void {
   const { chain, life } = copy;
   if (last > copy.last) {
@@ -219,7 +226,7 @@ export function install(node: ChainNode, copy: Copy, last: number, machine: Stat
   ctx.send(copy.previous, { kind: "has", chain, last: copy.last, sent: last });
 }
 
-/** Looks whether updates get on; where they do not, the successor is asked what it has. */
+/** Syncs with each successor that has stopped making progress or whose state is unknown. */
 export function look(node: ChainNode, ctx: Ctx): void {
   const [backlog, interval] = [ctx.backlog(), ctx.settings.heartbeatInterval];
   for (const copy of node.copies.values()) {

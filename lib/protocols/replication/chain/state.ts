@@ -1,4 +1,4 @@
-/** Chain replication: its settings, what is sent and kept, and the rules that it rests on. */
+/** Settings, messages, state, and safety rules for chain replication. */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { SlidingLog } from "../../../core/sliding-log.ts";
@@ -41,7 +41,9 @@ export type Settings = ValuesOf<typeof parameters>;
 
 export const NOBODY = -1;
 
-/** A chain as the master has ordered it: from head to tail, and who is to be the next tail. */
+/**
+ * A chain configuration from the master. `members` runs from head to tail. `joining` is the next tail, or −1.
+ */
 export interface Chain {
   readonly id: number;
   readonly epoch: number;
@@ -53,7 +55,7 @@ interface OfChain {
   readonly chain: Chain;
 }
 
-/** A request on its way to the server that it is for; passed on so often. */
+/** A client request being routed to its server. `hops` counts the times it has been forwarded. */
 export interface Ask {
   readonly kind: "ask";
   readonly operation: Operation;
@@ -64,7 +66,7 @@ export interface Update extends OfChain {
   readonly kind: "update";
   readonly seq: number;
   readonly operation: Operation;
-  /** Those before it are settled at whoever sends it. */
+  /** The sender's first uncommitted sequence number. */
   readonly first: number;
 }
 
@@ -73,21 +75,28 @@ export interface Sync extends OfChain {
   readonly sent: number;
 }
 
-/** What takes its turn at a server. */
+/** Messages that go through a server's work queue. */
 export type Served = Ask | Update | Sync;
 
 export type ChainMessage =
   | Ask
   | Update
-  /** All up to there has reached the tail (van Renesse and Schneider 2004, §3). */
+  /**
+   * Acknowledges that all updates up to `settled` have reached the tail (van Renesse and Schneider 2004, §3).
+   */
   | (OfChain & { readonly kind: "ack"; readonly settled: number })
-  /** To a successor that is new or silent, and its answer: of those up to `sent` what is after `last` is lost. */
+  /**
+   * `sync` probes a new or unresponsive successor. Its `has` reply means that updates in (`last`, `sent`]
+   * were lost.
+   */
   | Sync
   | (OfChain & { readonly kind: "has"; readonly last: number; readonly sent: number })
   | (OfChain & { readonly kind: "snapshot"; readonly last: number; readonly machine: StateMachine })
-  /** To itself, once an update is durable; `life` tells copies of a chain apart. */
+  /**
+   * Sent by a server to itself once an update is durable. `life` identifies the incarnation of the replica.
+   */
   | { readonly kind: "stored"; readonly id: number; readonly life: number; readonly seq: number }
-  /** To the master and back: a lease, and chains that have changed since. */
+  /** Lease renewal. The master's reply includes the chains that changed after epoch `known`. */
   | { readonly kind: "renew"; readonly at: number; readonly known: number }
   | {
       readonly kind: "renewed";
@@ -96,52 +105,58 @@ export type ChainMessage =
       readonly chains: readonly Chain[];
     }
   | (OfChain & { readonly kind: "caughtUp" })
-  /** Of CRAQ: which version of a key is committed? (Terrace and Freedman 2009, §2.3) */
+  /** CRAQ's version query for the committed version of a key (Terrace and Freedman 2009, §2.3). */
   | { readonly kind: "askVersion"; readonly operation: Operation; readonly asker: NodeId }
   | { readonly kind: "version"; readonly operation: Operation; readonly value: number };
 
 export type Ctx = Context<Settings, ChainMessage, ChainRules>;
 
-/** A server's copy of a chain's objects. */
+/** A server's replica of one chain's objects. */
 export interface Copy {
   chain: Chain;
-  /** This server's place in it: who is before it and after it, −1 for nobody, and whether it is the tail. */
+  /** This server's predecessor and successor (−1 if none), and whether it is the tail. */
   previous: NodeId;
   next: NodeId;
   isTail: boolean;
   life: number;
   machine: StateMachine;
-  /** Updates that the successor is not known to have passed on to the tail: `Sent` of the paper. */
+  /** Updates not yet known to have reached the tail. The paper calls this list `Sent`. */
   log: SlidingLog<Operation>;
-  /** The last update applied, and at a tail the last of them on its disk. */
+  /** The last sequence number applied and, at the tail, the last one that is durable. */
   last: number;
   stored: number;
-  /** Up to where the successor has told that all is settled, and up to where it is here. */
+  /** The highest sequence number that the successor has acknowledged, and this server's commit point. */
   acked: number;
   settled: number;
-  /** Whether it is known what the successor has. */
+  /** Whether this server has synced with its successor and may forward updates to it. */
   linked: boolean;
-  /** Of a tail whose successor joins: that has all once it has this update, and those after wait for it; −1 while none do. */
+  /**
+   * At a tail with a joining successor, the update that the successor needs in order to be caught up. Later
+   * updates commit only once the successor acknowledges them. −1 if commits do not wait for it.
+   */
   waitsFrom: number;
-  /** The update after which one was missing when the predecessor was told so. */
+  /**
+   * The value of `last` when a gap was most recently reported to the predecessor. Suppresses duplicate
+   * reports.
+   */
   missing: number;
   readonly patience: Patience;
-  /** By key, its last update. */
+  /** The sequence number of the latest update to each key. */
   latest: ValueStore;
 }
 
-/** A query that waits: for an update to be settled, or for the master to say that this server still counts. */
+/** A query that is waiting for an update to commit or for a lease renewal. */
 export interface Read {
   readonly operation: Operation;
   readonly value: number;
   readonly chain: Chain;
   readonly need: number;
   readonly at: number;
-  /** A node that has asked for the version; −1 for a client. */
+  /** The server that sent the version query, or −1 for a client's query. */
   readonly asker: NodeId;
 }
 
-/** Work of a server, in the order in which it came. */
+/** An entry in a server's FIFO work queue. */
 export interface Job {
   readonly seconds: number;
   readonly message: Served;
@@ -149,7 +164,10 @@ export interface Job {
 }
 
 export interface MasterNode {
-  /** By server: when it was heard last; and whether it was since the master last looked. */
+  /**
+   * For each server, the time of its last heartbeat, and whether one has arrived since the last failure
+   * check.
+   */
   readonly heard: number[];
   readonly fresh: boolean[];
 }
@@ -157,16 +175,16 @@ export interface MasterNode {
 export interface ChainNode {
   readonly id: NodeId;
   readonly master: MasterNode | null;
-  /** By number: the chains as far as this node knows. */
+  /** This node's view of each chain, indexed by chain ID. */
   readonly chains: Chain[];
   readonly copies: Map<number, Copy>;
-  /** The newest epoch up to which the master has told of all. */
+  /** The epoch up to which this node has received every configuration change. */
   known: number;
-  /** When the newest question to the master was sent that it has answered, by the own clock. */
+  /** Start of the lease: the local time at which the latest acknowledged renewal was sent. */
   confirmedAt: number;
   reads: Read[];
   readonly jobs: Job[];
-  // What has happened, for measures and `sometimes`.
+  // Counters for metrics and `sometimes` assertions.
   removals: number;
   joins: number;
   takenOver: number;
@@ -174,21 +192,24 @@ export interface ChainNode {
   dirtyReads: number;
 }
 
-/** What the order of updates, and the freshness of reads, rest on. */
+/** The rules that update order and read freshness depend on. Mutants override them. */
 export interface ChainRules {
-  /** Only the chain of now is served: who was removed has no say. */
+  /** Whether a message belongs to the current configuration. This check fences off removed servers. */
   isCurrent(mine: Chain, theirs: Chain): boolean;
-  /** Up to where updates are settled: all after this server have them. */
+  /** Returns the commit point: the highest sequence number that every later server in the chain has. */
   settled(copy: Copy): number;
-  /** Whether a server that asked the master then may answer queries now. */
+  /** Whether the server's lease allows it to reply to this read. */
   mayServe(node: ChainNode, read: Read, ctx: Ctx): boolean;
-  /** Whom a query is for. */
+  /** Returns the server that should handle a query. */
   queried(chain: Chain, ctx: Ctx): NodeId;
-  /** The update that must be settled before what a server has of a key may be told: until then the object is dirty. */
+  /**
+   * Returns the update that must commit before the local value of `key` may be returned. Until then, the
+   * object is dirty.
+   */
   needed(copy: Copy, key: number): number;
-  /** Whether the master may take a server for halted that it has not heard for so long. */
+  /** Whether the master may declare a server failed after `silence` seconds without a heartbeat. */
   isHalted(silence: number, settings: Settings): boolean;
-  /** Whether a new tail holds all that was ever answered. */
+  /** Whether the joining server has every committed update. */
   hasCaughtUp(copy: Copy): boolean;
   keep(record: ChainRecord, ctx: Ctx): void;
 }
@@ -196,7 +217,7 @@ export interface ChainRules {
 export const headOf = ({ members }: Chain): NodeId => members[0];
 export const tailOf = ({ members }: Chain): NodeId => members[members.length - 1];
 
-/** A server's place: of one that is joining, after the tail. */
+/** Returns a server's position in a chain. A joining server comes after the tail. */
 export function placeIn(
   { members, joining }: Chain,
   self: NodeId,
@@ -210,7 +231,7 @@ export const chainRules: ChainRules = {
   isCurrent: (mine, theirs) => mine.epoch === theirs.epoch,
   settled({ next, isTail, stored, acked, waitsFrom }) {
     const isLast = next === NOBODY || (isTail && waitsFrom < 0);
-    return isLast ? stored : acked; // what was passed on was on the disk before
+    return isLast ? stored : acked; // Updates are durable before they are forwarded.
   },
   mayServe: ({ confirmedAt }, { at }, ctx) =>
     confirmedAt >= at || ctx.localTime() < confirmedAt + ctx.settings.lease,
@@ -222,9 +243,9 @@ export const chainRules: ChainRules = {
   keep: (record, ctx) => ctx.persist(record),
 };
 
-/** What reaches a disk. */
+/** A record that a node persists. */
 export type ChainRecord =
-  /** `anew`: what the disk holds of them is void, as they have it no longer or not yet. */
+  /** New configurations. If `anew` is true, the stored replicas of these chains are discarded. */
   | { readonly kind: "chains"; readonly chains: readonly Chain[]; readonly anew: boolean }
   | Update
   | {
@@ -246,7 +267,7 @@ export interface ChainDisk {
   readonly copies: Map<number, DiskCopy>;
 }
 
-/** Of a chain that is still to be copied. */
+/** Returns the durable state of a replica that is waiting for a snapshot. */
 export const emptyCopy = (life: number): DiskCopy => ({
   life,
   machine: new StateMachine(true),
@@ -277,7 +298,7 @@ export function storeRecord({ chains, copies }: ChainDisk, record: ChainRecord):
   copy.log.dropBefore(record.first);
 }
 
-/** The chains as they begin: each on the servers from its own number on. */
+/** Returns the initial chains. Chain i uses consecutive servers, starting at server i. */
 export const firstChains = ({ chains, replicas, servers }: Settings): Chain[] =>
   Array.from({ length: chains }, (_, id) => ({
     id,
@@ -298,7 +319,10 @@ export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): 
   };
 }
 
-/** Utilisation of the busiest server at least: the heads do all updates; the tails apply them, and answer all queries where no other server does. */
+/**
+ * Returns a lower bound on the utilization of the busiest server. Heads execute every update, and tails apply
+ * them. If `onlyTails` is true, tails also serve every query.
+ */
 export function busiestServer(
   { servers, replicas, chains, queryTime, updateTime, applyTime }: Settings,
   { rates, reads, keys }: ServedLoad,

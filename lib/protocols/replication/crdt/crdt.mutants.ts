@@ -1,7 +1,8 @@
 /**
- * Conflict-free replicated data types with one rule broken at a time.
+ * Mutants of the conflict-free replicated data types (CRDTs). Each one breaks a single rule.
  *
- * Source: Shapiro et al., INRIA RR-7506, 2011: a merge must be a least upper bound (§2.3), so idempotent, commutative and associative.
+ * Source: Shapiro et al., INRIA RR-7506, 2011. A merge must compute a least upper bound (§2.3), so it must be
+ * idempotent, commutative, and associative.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
@@ -34,7 +35,7 @@ export const crdtMutants: readonly Mutant[] = [
   ),
   mutant("D2", "merge-not-idempotent", "§2.3", { isHeld: () => false }, { semantics: "set" }),
   mutant("D3", "remove-without-tags", "§3.3.5", { isRemoved: () => false }, { semantics: "set" }),
-  // Of two writes in one second each replica keeps its own.
+  // If two replicas write within the same second, each keeps its own value.
   mutant(
     "D4",
     "whole-seconds-without-tie-break",

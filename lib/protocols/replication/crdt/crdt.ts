@@ -1,12 +1,18 @@
 /**
- * Replicas that answer at once and tell one another later: counters, sets and registers that always merge.
+ * State-based CRDTs: counters, sets, and registers. Replicas reply immediately and converge through gossip.
  *
- * Source: Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types", SSS 2011, §2 (state-based: a replica
- * sends its state now and then, the receiver merges); only what has changed since the receiver's last word: Almeida, Shoker and
+ * Source: Shapiro, Preguiça, Baquero, and Zawirski, "Conflict-free replicated data types", SSS 2011, §2. Each
+ * replica periodically sends its state to a peer, which merges it. Deltas follow Almeida, Shoker, and
  * Baquero, "Delta state replicated data types", JPDC 111, 2018, §4.2.
- * Promises: strong eventual consistency: replicas that have seen the same updates are in the same state. It is checked in every run.
- * Assumes: persisted records are durable; clients ask for an update once, for a second time would count.
- * Leaves out: deltas smaller than a key; sparing the sender what came from it (Enes et al., ICDE 2019); joining and leaving.
+ *
+ * Promises: Strong eventual consistency, meaning that replicas that have seen the same updates have the
+ * same state. Every run checks this.
+ *
+ * Assumes: Persisted records are durable. Clients do not retry updates, because a retry would be applied
+ * twice.
+ *
+ * Leaves out: Deltas smaller than a key, avoiding back-propagation of deltas (Enes et al., ICDE 2019), and
+ * membership changes.
  */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { total } from "../../../simulation/own-measures.ts";
@@ -65,17 +71,17 @@ type States = readonly (readonly [key: number, state: KeyState])[];
 
 export type CrdtMessage =
   | { readonly kind: "states"; readonly states: States; readonly upTo: number }
-  /** Of deltas: everything up to there has been merged. */
+  /** Acknowledges all changes up to `upTo`. Sent only when `deltas` is on. */
   | { readonly kind: "merged"; readonly upTo: number };
 
 export interface CrdtNode {
   readonly states: Map<number, KeyState>;
-  /** By key: when it last changed, as numbers that only ever rise. */
+  /** The change number of each key's latest change. Change numbers increase monotonically. */
   readonly changes: Map<number, number>;
   lastChange: number;
-  /** By replica: up to which change it has everything. */
+  /** The highest change number that each peer has acknowledged. */
   readonly acknowledged: Map<NodeId, number>;
-  /** Keys of which it and another each had what the other lacked. */
+  /** Number of merges of concurrent updates, where each side had an update that the other lacked. */
   crossed: number;
   /** Bytes sent to other replicas. */
   sent: number;
@@ -88,7 +94,10 @@ function typeOf({ call }: Operation, { counter, set }: Settings): TypeName {
   return call.semantics.name === "set" ? `${set}-set` : `${counter}-counter`;
 }
 
-/** The next number of its changes: above those that it gave before a crash, for acknowledgements may still come. */
+/**
+ * Allocates a change number. It is based on the clock so that it exceeds those issued before a crash, which
+ * peers may still acknowledge.
+ */
 function nextChange(node: Pick<CrdtNode, "lastChange">, ctx: Ctx): number {
   node.lastChange = Math.max(node.lastChange + 1, Math.floor(1e6 * ctx.localTime()));
   return node.lastChange;
@@ -119,7 +128,9 @@ function tagOf(state: KeyState, { id, bytes, call }: Operation, ctx: Ctx): Tag {
   };
 }
 
-/** Place of a register's content in the order of its writers, who are ordered by time and then by number; 0 of one never written. */
+/**
+ * Returns a register's version, ordered by write time and then by origin, or 0 if it has never been written.
+ */
 function versionOf(state: KeyState | undefined, { nodes }: Ctx): number {
   const tag = state?.content[0];
   return typeof tag === "object" ? tag.time * nodes + tag.origin + 1 : 0;
@@ -145,7 +156,8 @@ function request(node: CrdtNode, operation: Operation, ctx: Ctx): void {
 }
 
 function send(node: CrdtNode, to: NodeId, message: CrdtMessage, ctx: Ctx): void {
-  // What a crash could still take back must not get about: its origin would give the same number to another update.
+  // Send only durable state. Otherwise, after a crash, this node could reuse a sequence number that peers
+  // have seen.
   ctx.barrier();
   ctx.send(to, message);
   node.sent += bytes(message, ctx.settings);
@@ -180,7 +192,10 @@ const ofStates = (states: States): number => states.reduce((sum, [, state]) => s
 const bytes = (message: CrdtMessage, { headerBytes }: Pick<Settings, "headerBytes">): number =>
   headerBytes + (message.kind === "states" ? ofStates(message.states) : 0);
 
-/** Whether replicas that have seen the same updates are in the same state: all of them, or one beside the others. */
+/**
+ * Checks that replicas that have seen the same updates have the same state. If `changed` is given, compares
+ * only that replica with the others.
+ */
 function equalUpdatesEqualStates(nodes: readonly CrdtNode[], changed?: CrdtNode): boolean {
   return (changed === undefined ? nodes : [changed]).every((one, i) =>
     (changed === undefined ? nodes.slice(i + 1) : nodes).every((other) => {
@@ -193,7 +208,7 @@ function equalUpdatesEqualStates(nodes: readonly CrdtNode[], changed?: CrdtNode)
   );
 }
 
-/** Keys of which replicas have not seen the same updates. */
+/** Counts the keys for which replicas have seen different updates. */
 function divergentKeys(nodes: readonly CrdtNode[]): number {
   const keys = new Set(nodes.flatMap(({ states }) => [...states.keys()]));
   return [...keys].filter((key) =>
@@ -206,7 +221,9 @@ function divergentKeys(nodes: readonly CrdtNode[]): number {
   ).length;
 }
 
-/** A moment: every replica that is up has all updates that any had at the fault. */
+/**
+ * Recovery condition: every live replica has all the updates that any replica had at the time of the fault.
+ */
 function replicasAgree(atFault: readonly CrdtNode[]) {
   const known = atFault.flatMap(({ states }) => [...states]);
   return (nodes: readonly CrdtNode[]): boolean =>
@@ -214,7 +231,9 @@ function replicasAgree(atFault: readonly CrdtNode[]) {
 }
 
 /**
- * Replicas of counters, sets and registers that answer at once and converge.
+ * Conflict-free replicated data types (CRDTs): counters, sets, and registers whose replicas reply immediately
+ * and converge through gossip.
+ *
  * @example crdt({ network: network.lan({ nodes: 3, rtt: ms(1) }), set: "LWW", deltas: true }).settings.gossip; // => 0.1
  */
 export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number, KeyState>, CrdtRules> = {

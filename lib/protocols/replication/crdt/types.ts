@@ -1,44 +1,51 @@
 /**
- * Data types whose replicas can always be merged: counters, sets and a register.
+ * The convergent data types: G-counter, PN-counter, OR-set, LWW-set, and LWW register.
  *
- * Source: Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data Types",
- * INRIA RR-7506, 2011: registers §3.2, counters §3.1, sets §3.3. The observed-remove set keeps no removed tags: what the other
- * has seen and does not have was removed (Bieniusa et al., "An optimized conflict-free replicated set", INRIA RR-8083, 2012, §3).
+ * Source: Shapiro, Preguiça, Baquero, and Zawirski, "A comprehensive study of Convergent and Commutative
+ * Replicated Data Types", INRIA RR-7506, 2011 (counters §3.1, registers §3.2, sets §3.3). The OR-set has no
+ * tombstones. If a replica has seen a tag but no longer holds it, the tag was removed (Bieniusa et al., "An
+ * optimized conflict-free replicated set", INRIA RR-8083, 2012, §3).
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 
-/** An update, told apart by its origin and its number there: what sets and registers hold. */
+/** An update held in a set or register, uniquely identified by `origin` and `number`. */
 export interface Tag {
   readonly origin: NodeId;
-  /** Of the updates of this key that its origin made, from 1. */
+  /** Sequence number among the origin's updates to this key, starting at 1. */
   readonly number: number;
-  /** Microseconds of the origin's wall clock, and above all that it had seen of the key. */
+  /**
+   * The origin's wall-clock time in microseconds, raised if necessary to exceed every timestamp held for the
+   * key.
+   */
   readonly time: number;
-  /** The member, or the value. */
+  /** The set element or register value. */
   readonly value: number;
-  /** False for a member that is out, which only sets of the last writer keep. */
+  /** False for a removal. Only LWW-sets store such tombstones. */
   readonly isIn: boolean;
   readonly bytes: number;
 }
 
-/** What a replica has of a key. Never changed, so that messages, disks and nodes share it. */
+/** A replica's state for one key. It is immutable, so messages, disks, and nodes can share it. */
 export interface KeyState {
   readonly type: TypeName;
-  /** By origin: how many of its updates are in the content. */
+  /** Version vector: the number of updates from each origin that the content reflects. */
   readonly clock: readonly number[];
-  /** Tags in the order of `byTag`, or a counter's numbers: equal contents have equal parts. */
+  /**
+   * Tags sorted with `byTag`, or a counter's totals. The order is canonical, so contents can be compared
+   * element by element.
+   */
   readonly content: readonly (Tag | number)[];
 }
 
-/** What decides whether replicas converge, and to what. */
+/** The merge rules that convergence depends on. Mutants override them. */
 export interface CrdtRules {
-  /** Of two totals of one origin: the one that has more of its updates in it. */
+  /** Merges two totals from the same origin by picking the one that reflects more updates. */
   joinedTotal(mine: number, theirs: number): number;
-  /** Whether a replica has a tag already. */
+  /** Whether a replica already holds a tag. */
   isHeld(tag: Tag, state: KeyState): boolean;
-  /** Whether a replica that lacks a tag had seen it: then it was removed there. */
+  /** Whether a replica that lacks a tag has seen it before, which means that the tag was removed. */
   isRemoved(tag: Tag, state: KeyState): boolean;
-  /** Which of two writers is the last. */
+  /** Whether `tag` beats `than` under last-writer-wins. */
   isLater(tag: Tag, than: Tag): boolean;
 }
 
@@ -46,18 +53,18 @@ export const crdtRules: CrdtRules = {
   joinedTotal: (mine, theirs) => Math.max(mine, theirs),
   isHeld: (tag, { content }) => content.includes(tag),
   isRemoved: ({ origin, number }, { clock }) => number <= (clock[origin] ?? 0),
-  // Two of one time: any order will do that is the same everywhere.
+  // Any tie-break works, as long as all replicas use the same one.
   isLater: (tag, than) => tag.time > than.time || (tag.time === than.time && tag.origin > than.origin),
 };
 
 export type TypeName = "register" | "G-counter" | "PN-counter" | "OR-set" | "LWW-set";
 
-/** Rules of one type. */
+/** The operations of one CRDT. */
 interface DataType {
-  /** The content after an update; the same one where nothing changes. */
+  /** Returns the content after an update, or the same array if nothing changes. */
   updated(state: KeyState, operation: Operation, tag: Tag, rules: CrdtRules): KeyState["content"];
   merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyState["content"];
-  /** As its semantics have it: a total, members in order; of a register the value, −1 for none. */
+  /** Returns a counter's total, a set's sorted elements, or a register's value (−1 if never written). */
   read(state: KeyState): unknown;
 }
 
@@ -65,14 +72,17 @@ const byTag = (a: Tag | number, b: Tag | number): number =>
   (a as Tag).origin - (b as Tag).origin || (a as Tag).number - (b as Tag).number;
 const tagsOf = ({ content }: KeyState): readonly Tag[] => content as readonly Tag[];
 
-/** Of tags with the same value the last writer's. */
+/** Adds `tag` to `tags`. If it conflicts with an existing tag, keeps only the later of the two. */
 function withLast(tags: readonly Tag[], tag: Tag, isRival: (other: Tag) => boolean, rules: CrdtRules) {
   const rival = tags.find(isRival);
   if (rival === tag || (rival !== undefined && !rules.isLater(tag, rival))) return tags;
   return [...tags.filter((other) => other !== rival), tag].sort(byTag);
 }
 
-/** One total for each origin, which alone changes it; where there are decrements, those in the second half. */
+/**
+ * A counter with one total per origin. A PN-counter (`signs` = 2) stores each origin's decrements after its
+ * increments.
+ */
 const counter = (signs: 1 | 2): DataType => ({
   updated(state, { call }, { origin }) {
     const by = call === undefined ? 0 : Number(call.apply(0)[0]);
@@ -101,7 +111,7 @@ const counter = (signs: 1 | 2): DataType => ({
 const membersOf = (tags: readonly Tag[]): number[] =>
   [...new Set(tags.map(({ value }) => value))].sort((a, b) => a - b);
 
-/** A remove takes out the tags that it has seen, so that an add at the same time wins. */
+/** An add-wins set. A remove deletes only the tags that it has observed, so a concurrent add survives. */
 const observedRemoveSet: DataType = {
   updated(state, _operation, tag) {
     const others = tagsOf(state).filter(({ value }) => value !== tag.value);
@@ -119,7 +129,7 @@ const observedRemoveSet: DataType = {
   read: (state) => membersOf(tagsOf(state)),
 };
 
-/** Keeps the last word on every member, in or out. */
+/** A last-writer-wins set, which keeps the latest add or remove of each element. */
 const lastWriterSet: DataType = {
   updated: (state, _operation, tag, rules) =>
     withLast(tagsOf(state), tag, ({ value }) => value === tag.value, rules),
@@ -146,10 +156,10 @@ export const dataTypes: Readonly<Record<TypeName, DataType>> = {
   "LWW-set": lastWriterSet,
 };
 
-/** A key that nobody has touched. */
+/** Returns the state of a key that has never been updated. */
 export const untouched = (type: TypeName): KeyState => ({ type, clock: [], content: [] });
 
-/** Both replicas' updates: the very state of one of them where the other has nothing new. */
+/** Merges two states. Returns one of the arguments itself if the other adds nothing to it. */
 export function merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyState {
   if (mine === theirs) return mine;
   const content = dataTypes[mine.type].merged(mine, theirs, rules);
@@ -163,20 +173,20 @@ export function merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyS
 const isSame = (a: KeyState["content"], b: KeyState["content"]): boolean =>
   a.length === b.length && a.every((part, i) => part === b[i]);
 
-/** Whether one state has every update of another. */
+/** Whether `state` reflects every update in the second state. */
 export const hasSeen = (state: KeyState | undefined, { clock }: KeyState): boolean =>
   clock.every((updates, origin) => updates <= (state?.clock[origin] ?? 0));
 
-/** Strong eventual consistency: who has the same updates has the same content. */
+/** Checks strong eventual consistency: states with the same updates must have the same content. */
 export function areConsistent(a: KeyState, b: KeyState): boolean {
   if (a === b || !hasSeen(a, b) || !hasSeen(b, a)) return true;
   return isSame(a.content, b.content);
 }
 
-/** Bytes of a number; a tag has four besides its value. */
+/** Size of a number in bytes. A tag takes four numbers plus its value. */
 const NUMBER = 8;
 
-/** Size on the wire and on disks. */
+/** Returns the size of a state in bytes, on the wire or on disk. */
 export const stateBytes = ({ clock, content }: KeyState): number =>
   content.reduce<number>(
     (sum, part) => sum + (typeof part === "number" ? NUMBER : 4 * NUMBER + part.bytes),

@@ -1,11 +1,12 @@
 /**
- * Who coordinates an operation of `dynamo-store`: asks the key's homes, and others in the place of those that are silent.
+ * The request coordinator of `dynamo-store`. It sends each operation to the key's replicas ("homes" in the
+ * code), and to fallback nodes for replicas that do not respond.
  *
- * A node that keeps no copy of the key forwards the request to a home. It numbers the version of a write itself, so that a write that is
- * forwarded to a second home, because the first one does not answer, stays one write.
+ * A node that is not a replica of the key forwards the request to one that is. It assigns a write's version
+ * before forwarding, so the write keeps the same version if it has to be forwarded to a second replica.
  *
- * Source: DeCandia et al., "Dynamo", SOSP 2007, §4.5 (get and put; forwarding), §4.6 (sloppy quorum: the first N healthy nodes of the preference
- * list; a hint says whom a write was meant for) and §4.8.2 (who does not answer is taken to be down by whoever asked).
+ * Source: DeCandia et al., "Dynamo", SOSP 2007, §4.5 (get, put, and forwarding), §4.6 (sloppy quorums and
+ * hinted handoff), and §4.8.2 (each node decides locally that an unresponsive peer is down).
  */
 
 import { LimitError } from "../../../core/errors.ts";
@@ -30,15 +31,15 @@ import {
 } from "./versions.ts";
 
 export type DynamoMessage =
-  /** For a home; at another node it is a hint. */
+  /** A write intended for the replica `home`. Any other node stores it as a hint. */
   | { readonly kind: "put"; readonly id: number; readonly home: NodeId; readonly cell: Siblings }
   | { readonly kind: "get"; readonly id: number; readonly home: NodeId; readonly key: number }
   | { readonly kind: "stored"; readonly id: number; readonly home: NodeId }
   | { readonly kind: "found"; readonly id: number; readonly home: NodeId; readonly cell: Siblings | null }
-  /** A request that came to a node without a copy of its key, for a home to coordinate; and the home's answer. */
+  /** `forward` passes a request to a replica of its key for coordination. `done` returns the result. */
   | { readonly kind: "forward"; readonly operation: Operation; readonly cell: Siblings | null }
   | { readonly kind: "done"; readonly id: number; readonly cell: Siblings | null }
-  /** Hints for whom they were meant for; without any it asks whether that node is back. */
+  /** Delivers hints to their intended replica. With no cells, it probes whether that node has recovered. */
   | { readonly kind: "handOff"; readonly cells: readonly Siblings[] }
   | { readonly kind: "handedOff"; readonly versions: ReadonlyMap<number, number> }
   | RepairMessage;
@@ -57,28 +58,28 @@ export interface DynamoSettings {
   readonly headerBytes: number;
 }
 
-/** What decides which versions stay and which answers count. */
+/** The rules for merging versions and counting quorums. Mutants override them. */
 export interface DynamoRules extends RepairRules {
-  /** For which node's answer one counts; null for nobody's. */
+  /** Returns the replica that a reply counts for in the quorum, or null if the reply does not count. */
   countsFor(home: NodeId, from: NodeId, settings: Pick<DynamoSettings, "sloppy">): NodeId | null;
 }
 
 interface Pending {
   readonly operation: Operation;
-  /** The node that forwarded the request; null if it came from a client. */
+  /** The node that forwarded the request, or null if it came directly from a client. */
   readonly forwarder: NodeId | null;
-  /** The node that asks the homes: this one, or the home that the request was forwarded to. */
+  /** The node that contacts the replicas: this node, or the replica that it forwarded the request to. */
   coordinator: NodeId;
   readonly since: number;
-  /** Whose answers have come, by the home that each counts for. */
+  /** The replicas that have replied, either directly or through a fallback node. */
   readonly answered: NodeId[];
-  /** By home: who was asked in its place; null as long as nobody was. */
+  /** The fallback node chosen for each unresponsive replica. Null until one is needed. */
   standIns: Map<NodeId, NodeId> | null;
-  /** What a write stores; all that a read was told of. */
+  /** For a write, the cell to store. For a read, the merge of all replies so far. */
   cell: Siblings | null;
 }
 
-/** A write that was acknowledged last: so many nodes must have it. */
+/** A node's most recently acknowledged write, which `writesAreHeld` checks. */
 export interface Acknowledged {
   readonly key: number;
   readonly version: Version;
@@ -88,13 +89,16 @@ export interface DynamoNode extends RepairedNode {
   readonly self: NodeId;
   readonly settings: DynamoSettings & { readonly nodes: number };
   readonly cells: Map<number, Siblings>;
-  /** By home and key: what is kept for nodes that did not answer. */
+  /** Hinted writes, by intended replica and then by key. */
   readonly hints: Map<NodeId, Map<number, Siblings>>;
   readonly pending: Map<number, Pending>;
-  /** What was heard of each key, and which part of it clients were told: these have seen it when they write. */
+  /**
+   * For each key, the versions that this node knows of, and the version vector that it has returned to
+   * clients. That vector is the causal context of their next write.
+   */
   readonly heard: Map<number, Siblings>;
   readonly told: Map<number, Siblings["seen"]>;
-  /** Nodes that have let the patience pass. */
+  /** Nodes that timed out and are presumed down. */
   readonly silent: Set<NodeId>;
   readonly origin: number;
   last: number;
@@ -115,11 +119,14 @@ export type CountName =
 
 type Ctx = Context<DynamoSettings, DynamoMessage, DynamoRules>;
 
-/** The nodes that a key is kept at: as many as there are replicas, from one of the ring on. */
+/** Returns a key's preference list: `replicas` consecutive nodes on the ring. */
 export const homesOf = (key: number, { nodes, replicas }: { nodes: number; replicas: number }): NodeId[] =>
   Array.from({ length: replicas }, (_, i) => (key + i) % nodes);
 
-/** The first healthy node after the homes that does not stand in for another yet; else the home itself. */
+/**
+ * Picks a fallback for `home`: the first healthy node past the preference list that this operation is not
+ * already using for another replica. Returns `home` if there is none.
+ */
 function standInFor(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): NodeId {
   pending.standIns ??= new Map();
   const { operation, standIns } = pending;
@@ -141,8 +148,8 @@ function ask(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): void {
 }
 
 /**
- * With more siblings of a key a run ends: a write carries every version that no client here has seen, so that writes which arrive faster
- * than they are answered make each other longer, without end.
+ * The run aborts if a key has more siblings than this. Each write carries every version that local clients
+ * have not seen, so under overload the writes grow without bound.
  */
 const MAX_SIBLINGS = 2000;
 
@@ -150,11 +157,14 @@ const overloaded = (ctx: Ctx): string =>
   `dynamo-store: siblings of a key must be <= ${MAX_SIBLINGS}, got more at ${ctx.localTime().toPrecision(4)} s: ` +
   "writes arrive faster than they are answered, and each carries all versions that no client has seen";
 
-/** A new version in the place of all that the clients here have seen, beside what they have not. */
+/**
+ * Creates the cell for a write. The new version supersedes those that local clients have seen and is
+ * concurrent with the rest.
+ */
 function written(node: DynamoNode, { id, key, bytes }: Operation, ctx: Ctx): Siblings {
   const heard = node.heard.get(key);
   const told = node.told.get(key);
-  // Above all that it replaces, so that the last writer is never one whose write had been seen.
+  // Exceed every known version number, so that under last-writer-wins a write never loses to one it has seen.
   const above = heard === undefined ? 0 : heard.versions[heard.versions.length - 1].number / ctx.nodes;
   node.last = Math.max(node.last, Math.floor(above), Math.floor(1e6 * ctx.wallTime()) - 1) + 1;
   const number = node.last * ctx.nodes + ctx.self;
@@ -171,7 +181,10 @@ function written(node: DynamoNode, { id, key, bytes }: Operation, ctx: Ctx): Sib
   return cell;
 }
 
-/** The node itself if it may coordinate the request, else the first home that answers; itself again if none does. */
+/**
+ * Returns this node if it may coordinate the request, otherwise the first healthy replica. If no replica is
+ * healthy, falls back to this node.
+ */
 function coordinatorFor(node: DynamoNode, { key, kind }: Operation, ctx: Ctx): NodeId {
   const { coordinator } = ctx.settings;
   if (coordinator === "any" || (coordinator === "home for writes" && kind === "read")) return ctx.self;
@@ -203,7 +216,7 @@ export function forward(node: DynamoNode, message: Of<"forward">, from: NodeId, 
   begin(node, { answered: [], ...message, ...asked, standIns: null }, ctx);
 }
 
-/** A node that has not answered for that long is taken to be down, and others are asked. */
+/** Handles request timeouts: marks unresponsive nodes as down and retries with other nodes. */
 export function impatient(node: DynamoNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
   const now = ctx.localTime();
@@ -216,7 +229,7 @@ export function impatient(node: DynamoNode, ctx: Ctx): void {
       pending.coordinator = coordinatorFor(node, pending.operation, ctx);
       begin(node, pending, ctx);
     }
-    // Its client has given up: it was tried once more, so that hints are left.
+    // The client has given up. Drop the request only after the retry above, which leaves hints behind.
     if (ctx.isAwaited?.(pending.operation) === false) node.pending.delete(id);
   }
   if (node.pending.size > 0) ctx.setTimer("impatient", patience, "adaptive");
@@ -236,7 +249,7 @@ type Of<Kind extends DynamoMessage["kind"]> = Extract<DynamoMessage, { kind: Kin
 export const stored = (node: DynamoNode, { id, home }: Of<"stored">, from: NodeId, ctx: Ctx): void =>
   answered(node, id, home, from, ctx);
 
-/** An answer to a write, or to a read whose cell has been noted. */
+/** Counts a reply toward the quorum, and completes the operation once the quorum is reached. */
 function answered(node: DynamoNode, id: number, home: NodeId, from: NodeId, ctx: Ctx): void {
   node.silent.delete(from);
   const pending = node.pending.get(id);
@@ -251,7 +264,7 @@ function answered(node: DynamoNode, id: number, home: NodeId, from: NodeId, ctx:
   else ctx.send(forwarder, { kind: "done", id, cell: operation.kind === "read" ? cell : null });
 }
 
-/** The home that a request was forwarded to has finished it. */
+/** Handles the result of a forwarded request. */
 export function done(node: DynamoNode, { id, cell }: Of<"done">, from: NodeId, ctx: Ctx): void {
   node.silent.delete(from);
   const pending = node.pending.get(id);
@@ -260,7 +273,7 @@ export function done(node: DynamoNode, { id, cell }: Of<"done">, from: NodeId, c
   finish(node, pending.operation, pending.operation.kind === "read" ? cell : pending.cell, ctx);
 }
 
-/** Answers a client, and notes what the clients here have now seen. */
+/** Replies to the client and updates the causal context of local clients. */
 function finish(node: DynamoNode, operation: Operation, cell: Siblings | null, ctx: Ctx): void {
   if (cell !== null) {
     node.told.set(cell.key, joinedSeen(node.told.get(cell.key), cell.seen));
@@ -270,7 +283,7 @@ function finish(node: DynamoNode, operation: Operation, cell: Siblings | null, c
   if (operation.kind === "read") {
     node.counts.answeredReads++;
     node.counts.siblingsRead += cell?.versions.length ?? 0;
-    // Siblings are as new as the newest of them, which is the value that clients get.
+    // The client receives the newest sibling, so staleness is measured from that version.
     ctx.reply(operation, cell?.value ?? -1, 1 + (cell?.versions.at(-1)?.number ?? -1));
     return;
   }
@@ -288,7 +301,7 @@ export function found(node: DynamoNode, message: Of<"found">, from: NodeId, ctx:
   answered(node, id, home, from, ctx);
 }
 
-/** Versions that a replica dropped though nobody who wrote since had seen them. */
+/** Counts lost updates: versions that a merge dropped although no later writer had seen them. */
 export function overwritten(cell: Siblings, before: Siblings | undefined, now: Siblings): number {
   if (before === undefined || now === before) return 0;
   const given =
@@ -300,8 +313,8 @@ export function overwritten(cell: Siblings, before: Siblings | undefined, now: S
 }
 
 /**
- * Whether the last write that each node has acknowledged is at as many replicas as were promised: of a strict quorum at homes, of a
- * sloppy one there or as a hint for them. Nodes that are down may have it.
+ * Checks that each node's last acknowledged write is on at least W replicas. With a sloppy quorum, hints
+ * count too. Nodes that are down are assumed to have the write.
  */
 export function writesAreHeld(nodes: readonly DynamoNode[]): boolean {
   return nodes.every(({ acknowledged, settings }) => {

@@ -1,5 +1,5 @@
 /**
- * Dynamo's store with one rule broken at a time.
+ * Mutants of the Dynamo store. Each one breaks a single rule.
  *
  * Sources: DeCandia et al., "Dynamo", SOSP 2007; Preguiça et al., "Dotted version vectors", 2010.
  */
@@ -10,7 +10,7 @@ import { dynamoRules, dynamoStore } from "./dynamo-store.ts";
 import { type Siblings, siblings } from "./versions.ts";
 
 const DYNAMO = "DeCandia et al., Dynamo, SOSP 2007";
-/** Added to a version's number: that of a later moment. */
+/** Offset that makes a version number look more recent. */
 const LATER = 1e7;
 
 const mutant = (
@@ -29,7 +29,7 @@ const mutant = (
   nodes: 5,
 });
 
-/** Versions that look as if they had been written now. */
+/** Gives every version in a cell a later timestamp, as if it had just been written. */
 const restamped = (cell: Siblings): Siblings =>
   siblings(
     cell.key,

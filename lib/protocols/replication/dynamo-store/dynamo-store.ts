@@ -1,13 +1,18 @@
 /**
- * Dynamo: a store that stays up. Sloppy quorums, hinted handoff, siblings or the last writer, read repair, anti-entropy.
+ * A Dynamo-style key-value store with sloppy quorums, hinted handoff, read repair, and anti-entropy.
+ * Conflicts are kept as siblings or resolved by last-writer-wins.
  *
- * Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, §4.3–§4.8. Of `quorum-store` it has the
- * repairs and how versions are taken over.
- * Promises: an acknowledged write is on W disks, at homes of its key or as hints for them; with `conflicts: "siblings"` no version is
- * dropped that the writers of those left had not seen.
- * Assumes: persisted records are durable; clients ask for a write once, for a second version would be its own sibling. Clients beside a
- * node share what it has told them.
- * Leaves out: deletes, so tombstones; virtual nodes; Merkle trees, by which anti-entropy would tell fewer versions; joining and leaving.
+ * Source: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, §4.3–§4.8. The
+ * repair code is shared with `quorum-store`.
+ *
+ * Promises: An acknowledged write is on W disks, either at the key's replicas or as hints for them. With
+ * `conflicts: "siblings"`, a version is dropped only if the writer of a surviving version had seen it.
+ *
+ * Assumes: Persisted records are durable. Clients do not retry writes, because a retry would become a sibling
+ * of the original. All clients of a node share one causal context.
+ *
+ * Leaves out: Deletes and tombstones, virtual nodes, Merkle trees (which would reduce anti-entropy traffic),
+ * and membership changes.
  */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { majority } from "../../../core/system.ts";
@@ -88,7 +93,7 @@ type Settings = ValuesOf<typeof parameters>;
 type Ctx = Context<Settings, DynamoMessage, DynamoRules>;
 type Of<Kind extends DynamoMessage["kind"]> = Extract<DynamoMessage, { kind: Kind }>;
 
-/** What a disk holds, and the records that it is made of: a cell, a hint, or that hints have been delivered. */
+/** A node's durable state. Each disk record is a cell, a hint, or a note that hints were delivered. */
 interface Disk {
   readonly cells: Map<number, Siblings>;
   readonly hints: Map<NodeId, Map<number, Siblings>>;
@@ -107,7 +112,10 @@ export const dynamoRules: DynamoRules = {
   countsFor: (home, from, { sloppy }) => (sloppy || from === home ? home : null),
 };
 
-/** Takes a cell in, and counts what is lost by it: at the first home of its key, or once for each replica. */
+/**
+ * Merges a cell into the local store and returns whether the store changed. Every replica counts the updates
+ * it drops in `dropped`, but only the key's first replica counts them in `lost`.
+ */
 function takeCounted(node: DynamoNode, cell: Cell, ctx: Parameters<typeof take>[2]): boolean {
   const [before, now] = take(node, cell, ctx) as [Siblings | undefined, Siblings];
   const dropped = overwritten(cell as Siblings, before, now);
@@ -129,7 +137,7 @@ function put(node: DynamoNode, { id, home, cell }: Of<"put">, from: NodeId, ctx:
     ctx.persist({ home, cell: hint } satisfies DiskRecord);
     node.counts.hinted++;
   }
-  // It came before, and may be on its way to the disk.
+  // This is a duplicate, but the original may not be durable yet.
   if (!isNew) ctx.barrier();
   ctx.send(from, { kind: "stored", id, home });
 }
@@ -139,7 +147,7 @@ function get(node: DynamoNode, { id, home, key }: Of<"get">, from: NodeId, ctx: 
   ctx.send(from, { kind: "found", id, home, cell: cells?.get(key) ?? null });
 }
 
-/** Tries to deliver what is kept for others, and asks after those that were silent. */
+/** Sends stored hints to their replicas, and probes the nodes that are presumed down. */
 function handoff(node: DynamoNode, ctx: Ctx): void {
   ctx.setTimer("handoff", ctx.settings.handoff, "adaptive");
   for (const home of new Set([...node.hints.keys(), ...node.silent]))
@@ -161,14 +169,14 @@ function handedOff(node: DynamoNode, { versions }: Of<"handedOff">, from: NodeId
   ctx.persist({ home: from, delivered: versions } satisfies DiskRecord);
 }
 
-/** A hint that has changed since is still to be delivered. */
+/** Deletes delivered hints. A hint that has changed since it was sent is kept for the next handoff. */
 function forgetDelivered(hints: Disk["hints"], { home, delivered }: HandedOff): void {
   const kept = hints.get(home);
   for (const [key, version] of delivered) if (kept?.get(key)?.version === version) kept.delete(key);
   if (kept?.size === 0) hints.delete(home);
 }
 
-/** Compares with a node that shares keys with this one. */
+/** Starts an anti-entropy exchange with a random node that shares keys with this one. */
 function compare(node: DynamoNode, ctx: Ctx): void {
   const { replicas } = ctx.settings;
   ctx.setTimer("antiEntropy", ctx.settings.antiEntropy);
@@ -180,7 +188,7 @@ function compare(node: DynamoNode, ctx: Ctx): void {
 
 const repairs = repairMessagesBy<DynamoNode>((node, cell, ctx) => {
   takeCounted(node, cell, ctx);
-  // One write has one version, whoever passes it on.
+  // Check that a write keeps its version number as it is passed between nodes.
   for (const { value, number } of (cell as Siblings).versions) ctx.claim("version", value, number);
 });
 
@@ -189,7 +197,7 @@ const bytes = (message: DynamoMessage, { headerBytes }: Pick<Settings, "headerBy
   return headerBytes + (message.kind === "get" || message.kind === "stored" ? 0 : bytesOf(message as never));
 };
 
-/** What is sent to mend replicas is counted where it arrives. */
+/** Wraps a handler to count the bytes it receives as repair traffic. */
 const counting =
   <Message extends DynamoMessage>(
     handler: (node: DynamoNode, message: Message, from: NodeId, ctx: Ctx) => void,
@@ -226,7 +234,10 @@ const agree = (nodes: readonly DynamoNode[], key: number): boolean => {
   return homes.every(({ cells }) => cells.get(key)?.version === homes[0].cells.get(key)?.version);
 };
 
-/** A moment: every home that is up has, of each key, what any node had at the fault, or what came in its place. */
+/**
+ * Recovery condition: every live replica has each version of its keys that existed at the time of the fault,
+ * or a version that supersedes it.
+ */
 function replicasAgree(atFault: readonly DynamoNode[]) {
   const known = atFault.flatMap(({ cells, hints }) =>
     [cells, ...hints.values()].flatMap((held) => [...held.values()]),
@@ -281,8 +292,9 @@ function derive(given: Settings, { nodes, longestRtt, write: writing }: SystemFa
 }
 
 /**
- * Dynamo's store: it answers as long as enough nodes can be reached, no matter which, and repairs differing replicas
- * later.
+ * A Dynamo-style key-value store with sloppy quorums and hinted handoff. It stays available as long as enough
+ * nodes of any kind are reachable, and repairs divergent replicas later.
+ *
  * @example dynamoStore({ network: network.lan({ nodes: 5, rtt: ms(1) }), conflicts: "last writer wins" }).settings.replicas; // => 3
  */
 export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage, Disk, DynamoRules> = {

@@ -1,30 +1,37 @@
 /**
- * What `dynamo-store` holds of a key: versions, and which others their writers had seen.
+ * Versions, siblings, and version vectors for `dynamo-store`.
  *
- * Source: DeCandia et al., "Dynamo", SOSP 2007, §4.4 (version vectors); Preguiça et al., "Dotted version vectors: logical clocks for
- * optimistic replication", arXiv:1011.5808, 2010, §4: each version has a number of its own beside the vector of what had been seen, so
- * that two writes through one coordinator at the same time are not taken for one after the other.
+ * Source: DeCandia et al., "Dynamo", SOSP 2007, §4.4 (version vectors); Preguiça et al., "Dotted version
+ * vectors: logical clocks for optimistic replication", arXiv:1011.5808, 2010, §4. Each version has its own
+ * number (the dot) in addition to the vector. Without it, two concurrent writes through the same coordinator
+ * would appear to be ordered.
  */
 import type { Cell, RepairRules } from "../quorum-store-repair.ts";
 
-/** One value that was written. */
+/** One written value. */
 export interface Version {
-  /** Its coordinator, as it is from one start to the next: after a crash it has forgotten what it had seen. */
+  /**
+   * The incarnation of the node that created it. A restarted node is a new origin because it has lost its
+   * causal context.
+   */
   readonly origin: number;
-  /** Rising at each origin, and nobody else's. */
+  /** Unique across all origins, and increasing at each one. */
   readonly number: number;
   readonly value: number;
   readonly bytes: number;
 }
 
-/** Origins, each followed by the number up to which every version of it has been seen: a few, so looked through faster than a map. */
+/**
+ * A version vector, flattened into pairs of origin and highest number seen. Vectors are short, so a linear
+ * scan is faster than a map.
+ */
 export type Seen = readonly number[];
 
-/** A key: its siblings in the order of their numbers, and all that they and their predecessors had seen. */
+/** The state of a key: its siblings, sorted by number, and the version vector of their causal history. */
 export interface Siblings extends Cell {
   readonly versions: readonly Version[];
   readonly seen: Seen;
-  /** Of several only the last writer's is kept. */
+  /** Whether conflicts are resolved by last-writer-wins. */
   readonly lastWins: boolean;
 }
 
@@ -36,16 +43,16 @@ function lastSeen(seen: Seen, origin: number): number {
 export const hasSeen = (seen: Seen | undefined, { origin, number }: Version): boolean =>
   seen !== undefined && lastSeen(seen, origin) >= number;
 
-/** Whether a cell has a version, or what its writer or a later one had put in its place. */
+/** Whether a cell contains `version` or a version that supersedes it. */
 export const covers = (cell: Siblings | undefined, version: Version): boolean => hasSeen(cell?.seen, version);
 
-/** Whether one vector has all of another. */
+/** Whether the vector `seen` dominates or equals `other`. */
 function includesAll(seen: Seen, other: Seen): boolean {
   for (let i = 0; i < other.length; i += 2) if (lastSeen(seen, other[i]) < other[i + 1]) return false;
   return true;
 }
 
-/** All that either has seen. */
+/** Merges two version vectors by taking the maximum for each origin. */
 export function joinedSeen(a: Seen | undefined, b: Seen): Seen {
   if (a === undefined || a === b || includesAll(b, a)) return b;
   if (includesAll(a, b)) return a;
@@ -58,12 +65,12 @@ export function joinedSeen(a: Seen | undefined, b: Seen): Seen {
   return joined;
 }
 
-/** Bytes of an entry of a version vector. */
+/** Size of a version vector entry in bytes. */
 const ENTRY = 16;
 
 /**
- * A cell of versions, which are in the order of their numbers. Other versions give it another number: one version gives its own, so that
- * the last writer's is the greatest.
+ * Builds a cell from versions sorted by number. The cell's `version` is the sum of their numbers, so it
+ * changes when the siblings do. With a single version, the last writer's cell has the highest `version`.
  */
 export function siblings(
   key: number,
@@ -83,7 +90,10 @@ export function siblings(
   return { key, versions, seen, lastWins, version, value: versions[versions.length - 1].value, bytes };
 }
 
-/** Whether a version is one of these, which are in the order of their numbers: under overload a key has thousands. */
+/**
+ * Whether `version` is in a list sorted by number. Uses binary search because an overloaded key can have
+ * thousands of siblings.
+ */
 export function isAmong(versions: readonly Version[], version: Version): boolean {
   let [from, to] = [0, versions.length];
   while (from < to) {
@@ -94,11 +104,14 @@ export function isAmong(versions: readonly Version[], version: Version): boolean
   return versions[from] === version;
 }
 
-/** Whether a cell has put nothing in the place of a version: it has it, or has not seen it. */
+/**
+ * Whether a cell has not superseded `version`, meaning that it either contains the version or has never seen
+ * it.
+ */
 export const isUnreplaced = (version: Version, { versions, seen }: Siblings): boolean =>
   !hasSeen(seen, version) || isAmong(versions, version);
 
-/** Versions that are not among others. Both are in the order of their numbers, so that one pass is enough. */
+/** Returns the `versions` that are not in `others`. Both lists must be sorted by number. */
 export function missingFrom(others: readonly Version[], versions: readonly Version[]): Version[] {
   let place = 0;
   return versions.filter((version) => {
@@ -107,7 +120,7 @@ export function missingFrom(others: readonly Version[], versions: readonly Versi
   });
 }
 
-/** What both have left, each version once and in the order of their numbers. */
+/** Returns the versions that neither cell has superseded, sorted by number and without duplicates. */
 function concurrent(a: Siblings, b: Siblings): readonly Version[] {
   const left: Version[] = [];
   for (let [i, j] = [0, 0]; i < a.versions.length || j < b.versions.length; ) {
@@ -133,11 +146,11 @@ const lastOf = (versions: readonly Version[]): readonly Version[] =>
     [],
   );
 
-/** What is left of two cells: all siblings, or the last writer's version. */
+/** Merges two cells, keeping either all concurrent siblings or only the last writer's version. */
 export const joined: RepairRules["joined"] = (given, before) => {
   if (!before || given === before) return given;
   const [cell, held] = [given, before] as [Siblings, Siblings];
-  // Who has seen all that the other has, has what is left of it.
+  // If one vector dominates, its cell is already the merged result.
   if (includesAll(held.seen, cell.seen)) return held;
   if (includesAll(cell.seen, held.seen)) return cell;
   const left = concurrent(cell, held);

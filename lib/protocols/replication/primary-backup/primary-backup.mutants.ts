@@ -1,4 +1,4 @@
-/** Primary and backups with one rule broken at a time. */
+/** Mutants of primary-backup replication. Each one breaks a single rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { primaryBackup } from "./primary-backup.ts";
@@ -14,7 +14,7 @@ const mutant = (id: string, name: string, source: string, patch: Partial<Primary
   name,
   source,
   kind: "safety",
-  // Where all backups hold a write, any of them may be promoted.
+  // In synchronous mode, every backup has every write, so promoting the wrong one would be harmless.
   settings: { mode: "semi-synchronous" },
   protocol: erased({ ...primaryBackup, rules: { ...primaryBackupRules, ...patch } }),
 });

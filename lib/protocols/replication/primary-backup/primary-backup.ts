@@ -1,17 +1,24 @@
 /**
- * Primary and backups: one node takes all writes and copies them to the others.
+ * Primary-backup replication. One node accepts all writes and replicates them to the others.
  *
- * Source      Alsberg and Day, "A Principle for Resilient Sharing of Distributed Resources", ICSE 1976; Budhiraja, Marzullo,
- *             Schneider and Toueg, "The Primary-Backup Approach", in Mullender (ed.), Distributed Systems, 1993, §8.2
- * Promises    linearizable, where a quorum holds a write before it is answered and the primary answers the reads; else how old
- *             reads are, and which share of the acknowledged writes a failover loses, is measured
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; clocks drift within a bound
- * Leaves out  taking a backup that is down out of the group: synchronous writes wait for it
+ * Source: Alsberg and Day, "A Principle for Resilient Sharing of Distributed Resources", ICSE 1976;
+ * Budhiraja, Marzullo, Schneider, and Toueg, "The Primary-Backup Approach", in Mullender (ed.), Distributed
+ * Systems, 1993, §8.2.
  *
- * A primary copies what its own disk holds, as PostgreSQL and MySQL do: the writes of primary and backup follow each other.
- * A backup that hears nothing for a while is promoted if a majority hears nothing either and none of them holds more, as by
- * Redis Sentinel and in MongoDB. The old primary answers nobody once its lease has run out (Gray and Cheriton, SOSP 1989).
- * Whoever holds writes that the new one lacks takes over its whole state, as Redis does (PSYNC); they are lost.
+ * Promises: Linearizability, if a quorum stores each write before it is acknowledged and the primary serves
+ * all reads. Otherwise, the run measures read staleness and the fraction of acknowledged writes lost in
+ * failovers.
+ *
+ * Assumes: Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged. Clock
+ * drift is bounded.
+ *
+ * Leaves out: Removing a failed backup from the group. Synchronous writes block until it recovers.
+ *
+ * As in PostgreSQL and MySQL, the primary replicates a write only once it is durable locally, so the two disk
+ * writes are sequential. As in Redis Sentinel and MongoDB, a backup is promoted if a majority has lost
+ * contact with the primary and none of that majority has a longer history. The old primary stops replying
+ * when its lease expires (Gray and Cheriton, SOSP 1989). A node with writes that the new primary lacks
+ * discards them in a full resynchronization, as in Redis (PSYNC).
  */
 
 import { DomainError } from "../../../core/errors.ts";
@@ -55,18 +62,21 @@ type Handlers = Protocol<
   PrimaryBackupRules
 >;
 
-/** An epoch above another that only this node can lead. */
+/** Returns an epoch greater than `above` that only this node can use. */
 const nextEpoch = (above: number, { self, nodes }: Ctx): number =>
   (Math.floor(above / nodes) + 1) * nodes + self;
 
 const takeForPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void => {
-  // What was learned of another's heartbeats says nothing of this one's.
+  // Heartbeat statistics from the previous primary do not apply to the new one.
   if (primary !== node.primary) node.watch = newWatch(ctx.settings);
   node.primary = primary;
   node.heardAt = ctx.localTime();
 };
 
-/** Whether a message is of the newest primary that this node knows of. */
+/**
+ * Follows the sender as primary and returns true, unless its epoch is stale. A stale sender is sent the newer
+ * epoch.
+ */
 const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx): boolean => {
   if (epoch < node.promised) {
     ctx.send(from, { kind: "newer", epoch: node.promised });
@@ -81,17 +91,23 @@ const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx):
   return true;
 };
 
-/** Seconds that the detector trusts the primary still; the failover timeout holds besides, for the primary's lease rests on it. */
+/**
+ * Returns the seconds until the failure detector suspects the primary. The failover timeout must also expire,
+ * because the primary's lease depends on it.
+ */
 const trustLeft = ({ watch }: PrimaryBackupNode, now: number, { detector }: Settings): number =>
   detector === "fixed-timeout" ? Number.NEGATIVE_INFINITY : watch.until - now;
 
-/** Returns the seconds for which slow transfers still explain the primary's silence. */
+/** Returns the seconds for which slow transfers could still explain the primary's silence. */
 const graceLeft = ({ heardAt }: PrimaryBackupNode, now: number, ctx: Ctx): number => {
   const timeout = adaptiveTimeout(ctx.settings.failoverTimeout, ctx);
   return timeout > ctx.settings.failoverTimeout ? heardAt + timeout - now : Number.NEGATIVE_INFINITY;
 };
 
-/** The detector hears a beat. All that it asks of numbers is that they tell when one was sent. */
+/**
+ * Feeds a heartbeat to the failure detector. The sequence number is derived from the send time, which is all
+ * that the detector uses it for.
+ */
 const hearBeat = (node: PrimaryBackupNode, sent: number, ctx: Ctx): void => {
   const { settings } = ctx;
   const sequence = sent / settings.heartbeatInterval;
@@ -105,7 +121,7 @@ const stand = (node: PrimaryBackupNode, above: number, ctx: Ctx): void => {
   ctx.broadcast({ kind: "stand", epoch: node.standing, past: { epoch: node.epoch, end: node.end } });
 };
 
-/** Writes that this former primary has answered and the new one has not. */
+/** Counts the writes that this former primary acknowledged but the new primary lacks. */
 const countLost = (node: PrimaryBackupNode, next: History["machine"]): void => {
   for (let index = node.log.first; index <= node.end; index++) {
     const { id } = node.log.get(index) as Operation;
@@ -120,7 +136,7 @@ const timers: Handlers["timers"] = {
   watch(node, ctx) {
     const { failoverTimeout } = ctx.settings;
     const now = ctx.localTime();
-    // Each waits a little longer than the others, so that one is promoted before the next one asks.
+    // Add jitter, so that one backup is usually promoted before the next starts an election.
     const later = ctx.random.uniform() * (failoverTimeout / 2);
     const trust = Math.max(trustLeft(node, now, ctx.settings), graceLeft(node, now, ctx));
     const isDue = node.lead === null && trust <= 0 && ctx.rules.isSilent(node, now, ctx.settings);
@@ -171,7 +187,7 @@ const messages: Handlers["messages"] = {
       advance(node, lead, ctx);
     }
     if (sent !== null && end >= lead.since.end) confirm(node, lead, from, sent, ctx);
-    // A beat that left before the last repair says nothing about that repair.
+    // Ignore replies to heartbeats sent before the last repair, which cannot reflect it.
     if (!lacks || sent === null || sent < lead.repairedAt[from]) return;
     lead.repairedAt[from] = ctx.localTime();
     repair(node, from, end, ctx);
@@ -208,7 +224,8 @@ const messages: Handlers["messages"] = {
   },
   newer(node, { epoch }, _from, ctx) {
     if (epoch <= Math.max(node.promised, node.standing)) return;
-    // Somebody voted for a primary that was never made, or is one now: whoever holds most is asked again.
+    // Some node has promised a higher epoch, possibly to a candidate that lost. Run again with a higher
+    // epoch, so that the most up-to-date node can still win.
     const stands = node.lead !== null || node.standing >= 0;
     stepDown(node);
     if (stands) stand(node, epoch, ctx);
@@ -219,7 +236,7 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
   const common = deriveCommon(settings, facts);
   const { mode } = settings;
   const acks = mode === "synchronous" ? facts.nodes - 1 : mode === "asynchronous" ? 0 : settings.acks;
-  // Where a detector decides, the timeout is only the lease's.
+  // With an adaptive failure detector, this timeout only has to cover the lease, so it can be shorter.
   const beats = settings.detector === "fixed-timeout" ? 5 : 2;
   const failoverTimeout = settings.failoverTimeout || beats * common.heartbeatInterval;
   const { detectionTimeout: _, ...filled } = deriveDetector({
@@ -280,7 +297,10 @@ function request(node: PrimaryBackupNode, operation: Operation, ctx: Ctx): void 
   else if (node.primary >= 0) ctx.send(node.primary, { kind: "ask", operation });
 }
 
-/** A moment: all that are up follow one primary and have what any had at the fault, unless that was lost. */
+/**
+ * Recovery condition: all live nodes are in the same epoch and have every write that existed at the time of
+ * the fault, except those lost in a failover.
+ */
 function replicasAgree(atFault: readonly PrimaryBackupNode[]) {
   const epoch = Math.max(...atFault.map((node) => node.epoch));
   const end = Math.max(...atFault.map((node) => (node.epoch === epoch ? node.end : 0)));
@@ -302,7 +322,8 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
 };
 
 /**
- * One primary that copies its writes to backups: synchronous, semi-synchronous or asynchronous.
+ * Primary-backup replication with automatic failover, in synchronous, semi-synchronous, or asynchronous mode.
+ *
  * @example primaryBackup({ network: network.lan({ nodes: 3, rtt: ms(1) }), mode: "asynchronous" }).settings.acks; // => 0
  */
 export const primaryBackup: Protocol<

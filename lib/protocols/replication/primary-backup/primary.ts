@@ -1,4 +1,4 @@
-/** What the primary of `primary-backup` does: takes writes in, copies them out, answers. */
+/** The primary role of `primary-backup`: accepts writes, replicates them, and replies to clients. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
   applyUpTo,
@@ -11,7 +11,10 @@ import {
   versionAt,
 } from "./state.ts";
 
-/** A primary, or who would be one, is a backup: all that it holds counts. */
+/**
+ * Turns a primary or candidate into a backup. A backup applies its whole log, including unacknowledged
+ * writes.
+ */
 export const stepDown = (node: PrimaryBackupNode): void => {
   node.standing = -1;
   if (node.lead === null) return;
@@ -39,7 +42,7 @@ export const beginLead = (node: PrimaryBackupNode, since: Position, contact: num
 
 export const beat = (node: PrimaryBackupNode, { since, held }: Lead, ctx: Ctx): void => {
   const { epoch } = node;
-  // Later writes still wait for the disk, and the beat would overtake them.
+  // Advertise only durable writes. The heartbeat would overtake those that are still waiting for the disk.
   const end = held[node.id];
   const least = Math.min(...held);
   dropHeld(node, least);
@@ -81,7 +84,7 @@ const answer = (node: PrimaryBackupNode, lead: Lead, id: number, ctx: Ctx): void
   lead.waiting.delete(id);
   const value = operation.kind === "read" ? node.machine.values.get(operation.key) : id;
   if (operation.kind === "write" && node.answered.addNew(id)) node.acknowledged++;
-  // A write that was asked for again may have been taken in by another primary: its place is not known here.
+  // A retried write may have been accepted by an earlier primary, in which case its index is unknown here.
   const isPlaced = operation.kind === "read" || waiting.index > 0;
   const end = operation.kind === "read" ? node.applied : waiting.index;
   const seen = isPlaced ? versionAt({ epoch: node.epoch, end }) : 0;
@@ -89,7 +92,7 @@ const answer = (node: PrimaryBackupNode, lead: Lead, id: number, ctx: Ctx): void
   else ctx.send(origin, { kind: "answer", operation, value, seen });
 };
 
-/** Applies and answers what enough nodes hold, the primary among them. */
+/** Applies and acknowledges the writes that are stored on the primary and on enough backups. */
 export const advance = (node: PrimaryBackupNode, lead: Lead, ctx: Ctx): void => {
   const needed = ctx.rules.copiesNeeded(ctx.settings) + 1;
   while (node.applied < lead.held[node.id]) {
@@ -101,7 +104,7 @@ export const advance = (node: PrimaryBackupNode, lead: Lead, ctx: Ctx): void => 
   }
 };
 
-/** A backup has answered a beat: whoever waited to know that this is still the primary is answered. */
+/** Handles a heartbeat reply: extends the lease, then replies to the operations that were waiting for it. */
 export const confirm = (node: PrimaryBackupNode, lead: Lead, from: NodeId, sent: number, ctx: Ctx): void => {
   lead.contact[from] = Math.max(lead.contact[from], sent);
   const others = lead.contact.filter((_, peer) => peer !== node.id).sort((a, b) => b - a);

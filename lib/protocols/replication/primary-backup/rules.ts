@@ -1,4 +1,4 @@
-/** The rules of `primary-backup` on which its safety rests. */
+/** The safety rules of `primary-backup`. */
 import type { PrimaryBackupRules, Settings } from "./state.ts";
 
 const leaseOf = ({ failoverTimeout, clockDriftBound: drift }: Settings): number =>

@@ -1,4 +1,4 @@
-/** What a node of `primary-backup` holds, on its disk and besides, and what nodes tell one another. */
+/** Settings, messages, and durable and volatile state for `primary-backup`. */
 import type { IdSet } from "../../../core/id-set.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
 import { SlidingLog } from "../../../core/sliding-log.ts";
@@ -64,29 +64,32 @@ export const parameters = {
 export type Settings = ValuesOf<typeof parameters>;
 export type Ctx = Context<Settings, PrimaryBackupMessage, PrimaryBackupRules>;
 
-/** Where a history stands: writes are numbered from 1, and those of one epoch come from one primary. */
+/** A position in the write history. Writes are numbered from 1, and each epoch has one primary. */
 export interface Position {
   readonly epoch: number;
   readonly end: number;
 }
 
 export type PrimaryBackupMessage =
-  /** To the primary, from the node that was asked; and back. */
+  /** A client request forwarded to the primary, and the primary's reply. */
   | { readonly kind: "ask"; readonly operation: Operation }
   | { readonly kind: "answer"; readonly operation: Operation; readonly value: number; readonly seen: number }
   | { readonly kind: "copy"; readonly epoch: number; readonly index: number; readonly write: Operation }
   | {
       readonly kind: "beat";
       readonly epoch: number;
-      /** What the primary held when it was promoted. */
+      /** The primary's position when it was promoted. */
       readonly since: Position;
       readonly end: number;
-      /** The primary's clock. */
+      /** Send time on the primary's clock. */
       readonly sent: number;
-      /** Up to here all nodes hold all. */
+      /** The highest index that every node has stored. */
       readonly held: number;
     }
-  /** `end` −1: of another history. `sent` is the beat's that it answers. */
+  /**
+   * Reports replication progress. `end` is −1 if the backup's history has diverged. `sent` echoes the
+   * heartbeat being acknowledged, if any.
+   */
   | {
       readonly kind: "have";
       readonly epoch: number;
@@ -105,7 +108,7 @@ export type PrimaryBackupMessage =
   | { readonly kind: "vote"; readonly epoch: number }
   | { readonly kind: "newer"; readonly epoch: number };
 
-/** What a disk keeps. */
+/** A record that a node persists. */
 export type PrimaryBackupRecord =
   | { readonly kind: "epoch"; readonly promised: number; readonly epoch: number; readonly start: number }
   | { readonly kind: "write"; readonly index: number; readonly write: Operation; readonly held: number }
@@ -117,22 +120,22 @@ export type PrimaryBackupRecord =
       readonly machine: StateMachine;
     };
 
-/** Writes in the order of the primaries they came from. */
+/** A node's write history and the state machine built from it. */
 export interface History {
-  /** No message of an epoch below is heeded. */
+  /** Messages from epochs below this one are rejected. */
   promised: number;
-  /** Of the primary whose writes it holds, and the last write before its first. */
+  /** The epoch that this history belongs to, and the index of the last write before that epoch. */
   epoch: number;
   start: number;
-  /** The last write up to which none is missing. */
+  /** Index of the last write that has no gap before it. */
   end: number;
-  /** Writes that some node may lack. */
+  /** Writes that some node may still need. */
   log: SlidingLog<Operation>;
   applied: number;
   machine: StateMachine;
 }
 
-/** Of a group that has just begun: the first primary leads by an epoch of its own. */
+/** Returns the history of a new group. The first epoch is the initial primary's node ID. */
 export const emptyHistory = ({ initialLeader }: Settings): History => ({
   promised: initialLeader,
   epoch: initialLeader,
@@ -150,13 +153,13 @@ export const copyHistory = (history: History): History => {
   return { promised, epoch, start, end, applied, machine: machine.copy(), log: copy };
 };
 
-/** Indices of one epoch. */
+/** Number of versions reserved for each epoch. */
 const EPOCH = 2 ** 32;
 
-/** A position as one number above 0: the writes of a later primary come after those of an earlier one. */
+/** Encodes a position as a positive version number, ordered by epoch and then by index. */
 export const versionAt = ({ epoch, end }: Position): number => epoch * EPOCH + end + 1;
 
-/** Takes in a write, whichever comes first. */
+/** Adds a write to the log. Writes may arrive out of order. */
 export function takeWrite(history: History, index: number, write: Operation): void {
   const { log } = history;
   if (index <= history.end) return;
@@ -171,14 +174,14 @@ export function applyUpTo(history: History, index: number): void {
 export const dropHeld = ({ log, applied }: History, held: number): void =>
   log.dropBefore(Math.min(held, applied) + 1);
 
-/** Goes on in another epoch with what it holds; what came out of turn was of the old one. */
+/** Moves a history to a new epoch. Discards writes beyond a gap, because they belong to the old epoch. */
 export function enterEpoch(history: History, epoch: number, start: number): void {
   history.epoch = epoch;
   history.start = start;
   history.log.truncateFrom(history.end + 1);
 }
 
-/** Holds what another node held, and nothing of its own. */
+/** Replaces a history with another node's snapshot. */
 export function takeState(history: History, state: Extract<PrimaryBackupRecord, { kind: "state" }>): void {
   const { epoch, start, end, machine } = state;
   history.promised = Math.max(history.promised, epoch);
@@ -190,7 +193,7 @@ export function takeState(history: History, state: Extract<PrimaryBackupRecord, 
   history.log = new SlidingLog(end + 1);
 }
 
-/** A record has reached the disk. */
+/** Applies a persisted record to the disk state. */
 export function storeRecord(disk: History, record: PrimaryBackupRecord): void {
   if (record.kind === "state") takeState(disk, record);
   else if (record.kind === "epoch") {
@@ -203,60 +206,60 @@ export function storeRecord(disk: History, record: PrimaryBackupRecord): void {
   }
 }
 
-/** An operation that the primary has not answered. */
+/** An operation that is waiting for the primary's reply. */
 export interface Waiting {
   readonly operation: Operation;
   readonly origin: NodeId;
-  /** Of a write, its number; 0 of what waits for no copies. */
+  /** The write's log index, or 0 if the operation does not wait for replication. */
   readonly index: number;
   readonly since: number;
 }
 
-/** What only a primary knows. */
+/** State that only the primary keeps. */
 export interface Lead {
   readonly since: Position;
-  /** By node: the last write that it holds; −1 of one whose history is another. */
+  /** Index of the last write that each node has stored, or −1 if it is unknown or the node has diverged. */
   readonly held: number[];
-  /** By node: when the last beat was sent that it has answered. */
+  /** Send time of the latest heartbeat that each node has acknowledged. */
   readonly contact: number[];
-  /** By node, when missing writes were last resent to it. */
+  /** The time at which missing writes were last resent to each node. */
   readonly repairedAt: number[];
-  /** When it was surely the only primary. */
+  /** Start of the lease: the latest time at which this node is known to have been the only primary. */
   confirmedAt: number;
   readonly waiting: Map<number, Waiting>;
 }
 
 export interface PrimaryBackupNode extends History {
   readonly id: NodeId;
-  /** Whom it takes for the primary. */
+  /** The node that this one believes is the primary. */
   primary: NodeId;
   heardAt: number;
-  /** What the detector goes by. */
+  /** Failure detector state. */
   watch: Watch;
-  /** The epoch for which it asks to be promoted; −1 for none. */
+  /** The epoch in which this node is a candidate, or −1. */
   standing: number;
   votes: Set<NodeId>;
   lead: Lead | null;
-  /** Writes that it has answered as the primary: only for counting, and so a crash leaves them. */
+  /** Writes that this node acknowledged as primary. Used only for metrics, so it survives crashes. */
   answered: IdSet;
   timesLed: number;
   acknowledged: number;
   lost: number;
-  /** Whole states taken over. */
+  /** Number of full resynchronizations. */
   copied: number;
 }
 
-/** On what the promises rest. */
+/** The rules that safety depends on. Mutants override them. */
 export interface PrimaryBackupRules {
-  /** Backups that must hold a write before it is answered. */
+  /** Returns the number of backups that must store a write before it is acknowledged. */
   copiesNeeded(settings: Settings): number;
-  /** Whether a primary may still answer what it was asked at `since`. */
+  /** Whether the primary's lease allows it to reply to a request that arrived at `since`. */
   mayAnswer(lead: Lead, since: number, now: number, settings: Settings): boolean;
-  /** Whether a candidate has all that a voter has. */
+  /** Whether a candidate's history is at least as up to date as the voter's. */
   hasAll(candidate: Position, voter: Position): boolean;
-  /** Whether a voter has heard nothing of a primary for so long that none can be answering. */
+  /** Whether the primary has been silent for so long that its lease must have expired. */
   isSilent(node: PrimaryBackupNode, now: number, settings: Settings): boolean;
-  /** Whether what a node holds is the beginning of what the primary held when it was promoted. */
+  /** Whether a node's history is a prefix of the primary's history at the time of its promotion. */
   isPrefix(held: Position, since: Position): boolean;
   savePromise(node: PrimaryBackupNode, ctx: Ctx): void;
 }

@@ -1,4 +1,4 @@
-/** Sentinels and replicas with one rule broken at a time. */
+/** Mutants of Redis Sentinel. Each one breaks a single rule. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { sentinel, sentinelRules } from "./sentinel.ts";
@@ -6,7 +6,7 @@ import type { SentinelRules } from "./state.ts";
 
 const MANUAL = "Redis documentation, High availability with Redis Sentinel";
 
-/** Failovers that are quick enough for several in ten seconds. */
+/** Short timeouts that allow several failovers in ten seconds. */
 export const quickFailovers = { downAfter: 0.1, failoverTimeout: 0.2, quorum: 1 } as const;
 
 const mutant = (id: string, name: string, source: string, patch: Partial<SentinelRules>): Mutant => ({

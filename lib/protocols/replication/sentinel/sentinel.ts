@@ -1,14 +1,21 @@
 /**
- * A primary whose replicas copy it, and sentinels that replace it: Redis Sentinel.
+ * Redis Sentinel: asynchronous primary-replica replication, with separate sentinel nodes that perform
+ * failover.
  *
- * Source      Redis 7.0, src/sentinel.c and src/replication.c; Redis documentation, "High availability with Redis Sentinel"
- * Promises    one primary for each epoch; once the sentinels have appointed another, all servers follow it
- * Assumes     crash-recovery nodes; messages lost, repeated, reordered, never forged; servers keep an append-only file
- * Leaves out  partial resynchronisation: a replica that lacks a write is sent all data; priorities of replicas; clients' libraries,
- *             which ask a sentinel for the primary: here the contacted node names it
+ * Source: Redis 7.0, src/sentinel.c and src/replication.c; Redis documentation, "High availability with Redis
+ * Sentinel".
  *
- * The primary answers before any replica has a write. One that is cut off does not know it, and goes on answering: these writes are
- * lost when it follows the new primary (`lostWrites`). `minReplicas` makes it stop.
+ * Promises: At most one primary per epoch. After a failover, all servers follow the new primary.
+ *
+ * Assumes: Nodes crash and recover. Messages may be lost, duplicated, or reordered, but not forged. Servers
+ * keep an append-only file.
+ *
+ * Leaves out: Partial resynchronization (a replica that misses a write gets a full copy), replica priorities,
+ * and primary discovery in client libraries (the contacted node redirects the client instead).
+ *
+ * The primary acknowledges a write before any replica has it. A partitioned primary keeps accepting writes,
+ * and loses them when it rejoins as a replica (see the `lostWrites` metric). Set `minReplicas` to make it
+ * stop accepting them.
  */
 import { DomainError } from "../../../core/errors.ts";
 import { majority } from "../../../core/system.ts";
@@ -77,7 +84,7 @@ function store(disk: Durable, record: SentinelRecord): void {
   Object.assign(disk, kept, kind === "data" ? { machine: record.machine.copy() } : {});
 }
 
-/** Whether two servers that are equally far in one history hold the same values. */
+/** Checks that two servers with the same history and offset have the same values. */
 function isSameCopy(a: ServerNode, b: ServerNode): boolean {
   if (a.history < 0 || a.history !== b.history || a.offset !== b.offset) return true;
   const [values, others] = [a.machine.values.entries(), b.machine.values.entries()];
@@ -87,14 +94,16 @@ function isSameCopy(a: ServerNode, b: ServerNode): boolean {
   );
 }
 
-/** A moment: every server that is up follows one primary, and has its data. */
+/** Recovery condition: all live servers follow the same primary and have synchronized with it. */
 const replicasAgree = () => (nodes: readonly SentinelNode[]) =>
   serversOf(nodes).every(
     ({ primary, history }, _, [first]) => primary === first.primary && history === first.history,
   );
 
 /**
- * A primary with replicas, and sentinels that replace it when it is down, as in Redis.
+ * Redis Sentinel: a primary with asynchronous replicas, plus sentinel nodes that monitor it and perform
+ * failover.
+ *
  * @example sentinel({ network: network.lan({ nodes: 6, rtt: ms(1) }) }).settings.servers; // => 3
  */
 export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage, Durable, SentinelRules> = {

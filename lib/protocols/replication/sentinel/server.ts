@@ -1,4 +1,4 @@
-/** A server of `sentinel`: the primary answers at once and copies afterwards; a replica takes what comes. */
+/** The Redis server role of `sentinel`. The primary replies immediately and replicates asynchronously. */
 
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
@@ -6,11 +6,11 @@ import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { versionAt } from "../primary-backup/state.ts";
 import type { Ctx, Durable, SentinelMessage, ServerNode } from "./state.ts";
 
-/** Seconds between two reports of a replica (Redis 7.0, src/replication.c, replicationCron). */
+/** Seconds between a replica's offset reports (Redis 7.0, src/replication.c, replicationCron). */
 const REPORT = 1;
 const NEVER = Number.NEGATIVE_INFINITY;
 const HISTORIES = 2 ** 31;
-/** Of a replica that has been sent to another primary: it has none of its data yet. */
+/** The history of a replica that has switched to a new primary but has not yet synchronized with it. */
 const NO_HISTORY = -1;
 
 type Said<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
@@ -70,7 +70,7 @@ function lead(node: ServerNode, history: number, ctx: Ctx): void {
 const keepRole = ({ epoch, order, primary, history, era }: ServerNode, ctx: Ctx): void =>
   ctx.persist({ kind: "role", epoch, order, primary, history, era, vote: -1 });
 
-/** Whether enough replicas have reported lately. */
+/** Whether at least `minReplicas` replicas have reported within `maxLag`. */
 function mayWrite({ reports, id }: ServerNode, ctx: Ctx): boolean {
   const { minReplicas, maxLag } = ctx.settings;
   if (minReplicas === 0) return true;
@@ -90,7 +90,7 @@ export function serve(node: ServerNode, operation: Operation, ctx: Ctx): void {
   else ctx.refuse(operation, null);
 }
 
-/** The answer waits for nothing: neither for replicas nor for the disk. */
+/** Applies a write and acknowledges it without waiting for the replicas or the disk. */
 function write(node: ServerNode, operation: Operation, ctx: Ctx): void {
   const { history, era } = node;
   const offset = ++node.offset;
@@ -117,7 +117,9 @@ export function copy(node: ServerNode, message: Said<"copy">, from: NodeId, ctx:
   ctx.persist({ kind: "write", offset, write });
 }
 
-/** A replica with other data, or that has missed a write, is sent everything. */
+/**
+ * Handles a replica's offset report. Starts a full resynchronization if it has diverged or missed a write.
+ */
 export function held(node: ServerNode, message: Said<"held">, from: NodeId, ctx: Ctx): void {
   if (!isPrimary(node)) return;
   const { id, history, offset, era, machine, reports, answered } = node;
@@ -125,7 +127,7 @@ export function held(node: ServerNode, message: Said<"held">, from: NodeId, ctx:
   const isHere = message.history === history;
   const now = ctx.localTime();
   Object.assign(report, { at: now, offset: isHere ? message.offset : -1 });
-  // Redis does not resynchronize a replica whose writes are merely still in transit.
+  // Redis does not resynchronize a replica whose writes are still in transit.
   const timeout = adaptiveTimeout(REPORT, ctx);
   if (timeout === REPORT || now - report.checkedAt >= timeout) {
     if (report.offset < report.due)

@@ -1,4 +1,4 @@
-/** What the nodes of `sentinel` keep and send: servers with their data, and the sentinels that watch them. */
+/** Settings, messages, and state for the servers and sentinels of `sentinel`. */
 import type { ValuesOf } from "../../../core/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -46,50 +46,56 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-/** Everything that a server holds. */
+/** A server's data set and replication position. */
 export interface Data {
-  /** The primary gives its data a number when it is appointed or restarts: offsets are comparable within a history. */
+  /**
+   * Replication ID, which a primary regenerates when it is promoted or restarts. Offsets are comparable only
+   * within one history.
+   */
   history: number;
-  /** Number of the last write, and the epoch of the primary that took it. */
+  /** Offset of the last write, and the epoch of the primary that accepted it. */
   offset: number;
   era: number;
   machine: StateMachine;
 }
 
 export type SentinelMessage =
-  /** A write of the primary, to its replicas. */
+  /** A write replicated from the primary. */
   | { readonly kind: "copy"; readonly history: number; readonly offset: number; readonly write: Operation }
-  /** How far a replica is; and everything, for one that lacks something. */
+  /** `held` reports a replica's offset. `data` is a full resynchronization. */
   | { readonly kind: "held"; readonly history: number; readonly offset: number }
   | ({ readonly kind: "data" } & Data)
-  /** A sentinel asks a server whether it lives, and what it is. */
+  /** Sentinels monitor servers with Redis's PING and INFO commands. */
   | { readonly kind: "ping" }
   | { readonly kind: "pong" }
   | { readonly kind: "info" }
   | {
       readonly kind: "role";
-      /** The server that it follows; of the primary, itself. */
+      /** The primary that the server follows, or its own ID if it is the primary. */
       readonly primary: NodeId;
       readonly epoch: number;
       readonly offset: number;
     }
-  /** And orders it to be the primary, or to follow it. `order` is the epoch of the sentinel: newer orders count. */
+  /**
+   * Failover commands from a sentinel. `order` is the sentinel's epoch, which lets servers ignore stale
+   * commands.
+   */
   | { readonly kind: "promote"; readonly epoch: number }
   | { readonly kind: "follow"; readonly primary: NodeId; readonly epoch: number; readonly order: number }
-  /** Is the primary down, and may this candidate replace it (−1: there is none)? */
+  /** Redis's is-master-down-by-addr query. It also requests a vote for `candidate`, unless that is −1. */
   | { readonly kind: "ask"; readonly epoch: number; readonly candidate: NodeId }
   | { readonly kind: "opinion"; readonly isDown: boolean; readonly epoch: number; readonly vote: NodeId }
-  /** Who the primary is, as decided in an epoch. */
+  /** Announces the current primary and the epoch in which it was promoted (`since`). */
   | {
       readonly kind: "hello";
       readonly primary: NodeId;
       readonly since: number;
       readonly epoch: number;
     }
-  /** A machine has closed the connection of a process that was killed. */
+  /** The peer's operating system closed the connection because the process was killed. */
   | { readonly kind: "closed" };
 
-/** What a disk keeps: of a server its data and role, of a sentinel its vote and who the primary is. */
+/** Durable state. A server stores its data and role. A sentinel stores its vote and the current primary. */
 export interface Durable extends Data {
   epoch: number;
   order: number;
@@ -103,17 +109,17 @@ export type SentinelRecord =
   | ({ readonly kind: "role" } & Omit<Durable, "offset" | "machine">);
 
 export interface SentinelRules {
-  /** Whether a sentinel that has voted in one epoch may vote in another. */
+  /** Whether a sentinel that last voted in epoch `voted` may vote in the requested epoch. */
   mayVote(voted: number, asked: number): boolean;
-  /** Whether a replica may take a write in: the next one. */
+  /** Whether the write at `offset` is the next one that a replica may apply. */
   isNext(held: number, offset: number): boolean;
-  /** Votes that a sentinel needs to replace the primary, its own included. */
+  /** Returns the number of votes that a sentinel needs to lead a failover, including its own. */
   votesNeeded(sentinels: number, quorum: number): number;
 }
 
 export type Ctx = Context<Settings, SentinelMessage, SentinelRules>;
 
-/** A write that the primary has answered and some replica may lack. */
+/** An acknowledged write that some replica may not have yet. */
 interface Answered {
   readonly id: number;
   readonly offset: number;
@@ -122,14 +128,19 @@ interface Answered {
 export interface ServerNode extends Data {
   readonly kind: "server";
   readonly id: NodeId;
-  /** Whom it follows; itself as the primary. */
+  /** The primary that this server follows, or its own ID if it is the primary. */
   primary: NodeId;
-  /** In which its primary was appointed, and of the last order that it has heeded. */
+  /**
+   * The epoch in which its primary was promoted, and the epoch of the last sentinel command that it accepted.
+   */
   epoch: number;
   order: number;
-  /** Of the primary, by server: when it last reported, how far it was, what it must have by the next check, and the last check. */
+  /**
+   * The primary's record of each replica: the time and offset of its last report, the offset that it must
+   * reach by the next check, and the time of the last check.
+   */
   readonly reports: { at: number; offset: number; due: number; checkedAt: number }[];
-  /** Only for counting. */
+  /** Used only to count lost writes. */
   answered: Answered[];
   timesLed: number;
   acknowledged: number;
@@ -137,23 +148,26 @@ export interface ServerNode extends Data {
   copied: number;
 }
 
-/** A server as a sentinel sees it. */
+/** A sentinel's view of one server. */
 export interface Watched {
-  /** When the first ping was sent that is not answered yet; NaN: all are. */
+  /** Send time of the oldest outstanding ping, or NaN if there is none. */
   silentSince: number;
   pingedAt: number;
   answeredAt: number;
-  /** Its connection is closed, and when it was last opened again. */
+  /** Whether the connection is closed, and the time of the last reconnection. */
   isClosed: boolean;
   openedAt: number;
   askedAt: number;
-  /** What it last said of itself, and since when this is not what it should be (NaN: it is). */
+  /**
+   * The offset and time of the last INFO reply, and the time since which the server has reported an
+   * unexpected role (NaN if its role is as expected).
+   */
   offset: number;
   toldAt: number;
   strangeSince: number;
 }
 
-/** Another sentinel's opinion, and when it came. */
+/** Another sentinel's latest report on the primary, with its vote and the time of arrival. */
 export interface Opinion {
   isDown: boolean;
   at: number;
@@ -165,17 +179,17 @@ export interface WatcherNode {
   readonly kind: "sentinel";
   readonly id: NodeId;
   readonly servers: Watched[];
-  /** By node. */
+  /** Indexed by the other sentinel's node ID. */
   readonly opinions: Map<NodeId, Opinion>;
-  /** The primary, and the epoch in which it was appointed. */
+  /** The current primary, and the epoch in which it was promoted. */
   primary: NodeId;
   since: number;
-  /** The newest epoch that it has heard of; its last vote and the epoch of that. */
+  /** The highest epoch seen, this sentinel's last vote, and the epoch of that vote. */
   epoch: number;
   vote: NodeId;
   votedIn: number;
   isDown: boolean;
-  /** Of an attempt to replace the primary: how far it is. */
+  /** Stage of the failover that this sentinel is attempting. */
   stage: "none" | "election" | "choice" | "order" | "promotion";
   attempt: number;
   startedAt: number;

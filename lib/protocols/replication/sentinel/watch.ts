@@ -1,26 +1,27 @@
 /**
- * A sentinel of `sentinel`: asks the servers whether they live, and replaces the primary.
+ * The sentinel role of `sentinel`, which monitors the servers and performs failover.
  *
- * After Redis 7.0, src/sentinel.c: everything happens in rounds, 10 to 19 a second (`sentinelTimer`), one step of a failover a round
- * (`sentinelFailoverStateMachine`). So a failover takes about five rounds once enough sentinels take the primary to be down.
+ * This follows Redis 7.0, src/sentinel.c. All work happens on timer ticks, 10 to 19 per second
+ * (`sentinelTimer`), and a failover advances one step per tick (`sentinelFailoverStateMachine`). A failover
+ * therefore takes about five ticks once a quorum of sentinels considers the primary down.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Ctx, Durable, Opinion, SentinelMessage, Watched, WatcherNode } from "./state.ts";
 
-/** Seconds between pings, at most; between questions to other sentinels; and between greetings. */
+/** Seconds between pings (at most), between is-master-down queries, and between hello messages. */
 const [PING, ASK, HELLO] = [1, 1, 2];
-/** Seconds between questions to a server what it is: usually, and while the primary is being replaced. */
+/** Seconds between INFO requests, normally and during a failover. */
 const [INFO, INFO_SOON] = [10, 1];
-/** Seconds after which an answer of a replica or a sentinel is too old to count. */
+/** Seconds for which a reply from a replica or another sentinel remains valid. */
 const OLD = 5;
-/** Seconds for which an election may last, and by which a sentinel puts its own off when it votes for another. */
+/** The election timeout, and the maximum random delay that desynchronizes sentinels, both in seconds. */
 const [ELECTION, DESYNC] = [10, 1];
-/** Seconds for which a server may call itself something else than the sentinels do. */
+/** Seconds for which a server may report an unexpected role before a sentinel reconfigures it. */
 const STRANGE = 4 * HELLO;
 
 type Said<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
 
-/** Rounds have no fixed rhythm, so that sentinels do not stay in step. */
+/** Schedules the next tick. The interval is random so that sentinels do not run in lockstep. */
 const nextRound = (ctx: Ctx): void => ctx.setTimer("round", 1 / (10 + ctx.random.integer(10)));
 
 export function newWatcher(ctx: Ctx, disk: Durable | null): WatcherNode {
@@ -57,7 +58,10 @@ export function newWatcher(ctx: Ctx, disk: Durable | null): WatcherNode {
   };
 }
 
-/** What must survive: a vote counts once, and the primary stays who it is. */
+/**
+ * Persists the vote and the current primary, so that a restarted sentinel neither votes twice nor reverts a
+ * failover.
+ */
 const keep = ({ since, votedIn, primary, vote }: WatcherNode, ctx: Ctx): void =>
   ctx.persist({ kind: "role", epoch: since, order: votedIn, primary, vote, history: 0, era: 0 });
 
@@ -92,13 +96,16 @@ export function round(node: WatcherNode, ctx: Ctx): void {
   nextRound(ctx);
 }
 
-/** Silent for too long, or reporting for too long that it is no primary. */
+/**
+ * Whether a server is subjectively down (SDOWN): it has been unresponsive, or in the wrong role, for too
+ * long.
+ */
 const isDown = ({ silentSince, isClosed, answeredAt, strangeSince }: Watched, now: number, after: number) =>
   now - silentSince > after ||
   (Number.isNaN(silentSince) && isClosed && now - answeredAt > after) ||
   now - strangeSince > after + 2 * INFO;
 
-/** Pings a server, and asks what it is. A closed connection is opened again, once a second, and begins with a ping. */
+/** Sends PING and INFO to a server when they are due. Reopens a closed connection at most once per second. */
 function keepInTouch(node: WatcherNode, server: Watched, id: NodeId, now: number, ctx: Ctx): void {
   const every = Math.min(PING, ctx.settings.downAfter);
   if (server.isClosed) {
@@ -110,7 +117,8 @@ function keepInTouch(node: WatcherNode, server: Watched, id: NodeId, now: number
   }
   if (now - server.answeredAt > every && now - server.pingedAt > every / 2) ping(server, id, now, ctx);
   const isUrgent = node.stage !== "none" && id !== node.primary;
-  // As Redis counts: since its last answer. So a server that can be reached again is asked at once.
+  // As in Redis, the interval runs from the last reply, so a server is queried as soon as it is reachable
+  // again.
   if (now - server.toldAt <= (isUrgent ? INFO_SOON : INFO) || now - server.askedAt <= INFO_SOON) return;
   server.askedAt = now;
   ctx.send(id, { kind: "info" });
@@ -130,7 +138,7 @@ export function pong(server: Watched, now: number): void {
 const ask = ({ stage, epoch, id }: WatcherNode, sentinel: NodeId, ctx: Ctx): void =>
   ctx.send(sentinel, { kind: "ask", epoch, candidate: stage === "none" ? -1 : id });
 
-/** Votes once in an epoch, and then stands back for a while itself. */
+/** Votes at most once per epoch. A vote for another sentinel postpones this one's own failover attempt. */
 function voteFor(node: WatcherNode, epoch: number, candidate: NodeId, ctx: Ctx): void {
   node.epoch = Math.max(node.epoch, epoch);
   if (!ctx.rules.mayVote(node.votedIn, epoch) || node.epoch > epoch) return;
@@ -156,7 +164,7 @@ const enter = (node: WatcherNode, stage: WatcherNode["stage"], ctx: Ctx): void =
   node.stageSince = ctx.localTime();
 };
 
-/** Whether a majority, and as many as the quorum, have voted for this sentinel. */
+/** Whether this sentinel has votes from a majority and from at least `quorum` sentinels. */
 function isElected(node: WatcherNode, ctx: Ctx): boolean {
   const votes = [...node.opinions.values()]
     .filter(({ epoch }) => epoch === node.attempt)
@@ -172,7 +180,7 @@ function isElected(node: WatcherNode, ctx: Ctx): boolean {
   return count(node.id) + own >= ctx.rules.votesNeeded(ctx.nodes - servers, quorum);
 }
 
-/** The replica that lives and holds most; −1 for none. */
+/** Returns the healthy replica with the highest offset, or −1 if there is none. */
 function bestReplica({ servers, primary }: WatcherNode, ctx: Ctx): NodeId {
   const now = ctx.localTime();
   let best = -1;
@@ -188,7 +196,7 @@ function bestReplica({ servers, primary }: WatcherNode, ctx: Ctx): NodeId {
   return best;
 }
 
-/** One step a round. */
+/** Advances the failover state machine by one step. */
 function advance(node: WatcherNode, ctx: Ctx): void {
   const { failoverTimeout } = ctx.settings;
   const now = ctx.localTime();
@@ -222,7 +230,7 @@ export function hearRole(node: WatcherNode, message: Said<"role">, from: NodeId,
   else if (now - server.strangeSince > STRANGE && !node.isDown) lead(node, from, ctx);
 }
 
-/** Orders a server to follow the primary. */
+/** Tells a server to replicate from the current primary. */
 function lead({ primary, since, epoch }: WatcherNode, id: NodeId, ctx: Ctx): void {
   if (id !== primary) ctx.send(id, { kind: "follow", primary, epoch: since, order: epoch });
 }
@@ -230,7 +238,7 @@ function lead({ primary, since, epoch }: WatcherNode, id: NodeId, ctx: Ctx): voi
 function appoint(node: WatcherNode, primary: NodeId, since: number, ctx: Ctx): void {
   Object.assign(node, { primary, since, isDown: false });
   node.opinions.clear();
-  // It forgets what the servers said of themselves, and asks again.
+  // Discard the roles that servers reported earlier, and force new INFO requests.
   for (const server of node.servers)
     Object.assign(server, { strangeSince: Number.NaN, toldAt: Number.NEGATIVE_INFINITY });
   enter(node, "none", ctx);

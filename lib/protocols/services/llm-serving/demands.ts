@@ -1,14 +1,14 @@
-/** A lower bound on the demand for the GPUs that serve a language model. */
+/** A lower bound on GPU utilization for LLM serving. */
 import { meanOf } from "../../../core/distributions.ts";
 import type { Demand, OfferedLoad } from "../../../simulation/capacity.ts";
 import type { LlmSettings } from "./llm-serving.ts";
 
-/** Requests are practically never truncated if their mean length is at most this fraction of the KV cache. */
+/** Truncation is negligible if the mean request length is at most this fraction of the KV cache. */
 const FITS = 0.1;
 
 /**
- * Counts the GPU time that no batching can save: reading the prompt, and each token's share of a full step. It ignores
- * the cost of the KV cache, and of prompts that may be cached.
+ * Returns the GPU demand that batching cannot remove: prefill, plus each output token's share of a full
+ * batch. It ignores the cost of reading the KV cache, and the prefill of prompts that may be cached.
  */
 export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[] {
   const { requests, servers, memory, questions, mostRunning, stepBase, stepRequest, promptToken } = settings;

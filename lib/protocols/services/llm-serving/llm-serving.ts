@@ -1,12 +1,18 @@
 /**
- * Serving a language model: a router and servers that batch continuously.
+ * LLM inference serving: a router in front of GPU servers that use continuous batching.
  *
- * Source      Yu et al., OSDI 2022 (Orca); Kwon et al., SOSP 2023 (vLLM)
- * Promises    every request is answered once; a server never holds more tokens than its memory
- * Assumes     a step takes a fixed time, more for each request, each token in memory and each token of a prompt that it reads
- * Leaves out  blocks of memory (tokens are counted one by one), speculative decoding, prompts and answers on separate servers
+ * Source: Yu et al., OSDI 2022 (Orca); Kwon et al., SOSP 2023 (vLLM).
  *
- * Node 0 is the router, the others are servers. One operation is one request; its answer is complete with the last token.
+ * Promises: Every request gets exactly one reply. A server never exceeds its KV cache capacity.
+ *
+ * Assumes: The time of a step (one forward pass) is a constant plus linear terms for the batch size, the
+ * tokens in the KV cache, and the prompt tokens being prefilled.
+ *
+ * Leaves out: KV cache paging (memory is counted in tokens), speculative decoding, and disaggregated prefill
+ * and decode.
+ *
+ * Node 0 is the router, and the rest are servers. Each operation is one request, which completes with its
+ * last output token.
  */
 import { drawFrom } from "../../../core/data-settings.ts";
 import { distributionFrom, exponential } from "../../../core/distributions.ts";
@@ -23,7 +29,7 @@ import { type LlmRequest, LlmServer } from "./server.ts";
 const FIT = "fitted to measured steps of Llama-3.1-8B on an RTX PRO 6000, vLLM 0.19";
 const SMALL_GPU = "default of `vllm serve` on smaller GPUs, vllm/engine/arg_utils.py";
 
-/** Times of a token are far below a microsecond. */
+/** Defines a step time setting whose default was fitted to measurements. */
 const tiny = (meaning: string, fallback: number): SettingWithDefault => timeSetting(meaning, fallback, FIT);
 
 const parameters = {
@@ -92,26 +98,29 @@ export type LlmMessage =
   | { readonly kind: "done"; readonly asked: Operation; readonly tokens: number };
 export type LlmContext = Context<LlmSettings, LlmMessage>;
 
-/** The router: what it has sent to each server and has not been answered. */
+/** Router state. `requests` and `tokens` count the outstanding work at each server. */
 interface Router {
   readonly role: "router";
   readonly requests: number[];
   readonly tokens: number[];
   next: number;
   asked: number;
-  /** Tokens of questions that are asked again. */
+  /** Token count of each repeated question, so that it has the same length every time. */
   readonly lengths: Map<number, number>;
-  /** Servers that were sent a prefix. */
+  /** The servers that each prefix has been routed to. */
   readonly homes: Map<number, readonly number[]>;
 }
 
 interface RoutedRequest {
-  /** −1: none. */
+  /** The shared prefix's ID, or −1 if there is none. */
   readonly prefix: number;
   readonly request: LlmRequest;
 }
 
-/** A server that is this much busier than the idlest loses its prefixes to it. */
+/**
+ * Prefix routing spills a prefix over to the least busy server once all its servers have more than this many
+ * extra requests.
+ */
 const MOST_AHEAD = 8;
 
 function drawn(router: Router, asked: Operation, context: LlmContext): RoutedRequest {
@@ -124,14 +133,17 @@ function drawn(router: Router, asked: Operation, context: LlmContext): RoutedReq
   const prefix = settings.prefixes === 0 ? -1 : random.integer(settings.prefixes);
   const parts = prefix < 0 ? [] : sharedParts(router, prefix, prompt, context);
   const shared = parts.reduce((sum, part) => sum + part.tokens, 0);
-  // Longer than the memory is cut, as a model does at its largest length.
+  // Truncate a request that exceeds the KV cache, as a model does at its maximum context length.
   const whole = Math.min(parts.length > 1 ? shared + 1 : prompt + shared, memory - 1);
   const length = Math.min(answer, memory - whole);
   const progress = { read: 0, answered: 0, now: 0, first: 0, wasEvicted: false };
   return { prefix, request: { asked, prompt: whole, answer: length, parts, shared, ...progress } };
 }
 
-/** The prefix, and the question after it if that is asked again. The last token of a prompt is always read. */
+/**
+ * Returns a prompt's cacheable parts: the prefix and, if questions repeat, the question. The last prompt
+ * token is always recomputed.
+ */
 function sharedParts(
   { lengths }: Router,
   prefix: number,
@@ -167,7 +179,10 @@ const sum = (nodes: readonly Counts[], name: string): number =>
   nodes.reduce((all, counts) => all + (counts[name] ?? 0), 0);
 
 /**
- * Servers of a language model behind a router, on any network.
+ * LLM inference serving in the style of vLLM, with continuous batching, a KV cache, prefix caching, and a
+ * router in front of the GPU servers. Runs measure time to first token (TTFT), time between tokens, and token
+ * throughput.
+ *
  * @example llmServing({ network: network.lan({ nodes: 3, rtt: 0 }) }).settings.stepTokens; // => 2048
  */
 export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMessage> = {
@@ -178,7 +193,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   assumes: "a step takes a fixed time, and more for each request and token",
   leavesOut: "blocks of memory, speculative decoding, separate servers for prompts",
   latencyTitle: "time to the whole answer",
-  // An answer of six times the mean length, by steps of twice their least time.
+  // Allow for an output six times the mean length, at twice the minimum step time.
   stay: ({ answer, stepBase }) => 12 * distributionFrom(answer).mean * stepBase,
   demands: gpuDemand,
   hardware: (settings) =>

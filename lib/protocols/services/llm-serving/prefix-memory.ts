@@ -1,11 +1,12 @@
 /**
- * Parts of prompts in the memory of a server: read once, and held once however many requests use them.
+ * A server's prefix cache. A shared part of a prompt is prefilled once and stored once, however many requests
+ * use it.
  *
- * A prompt may begin with a shared prefix, and the question after it may be asked again. Parts that no request uses are dropped, least
- * recently used first, questions before their prefix. Source: vLLM, "Automatic Prefix Caching".
+ * A prompt can have two shared parts: a prefix and a repeated question. Unused parts are evicted in LRU
+ * order, and a question is evicted before its prefix. Source: vLLM, "Automatic Prefix Caching".
  */
 
-/** A part of a prompt that others may share. */
+/** A part of a prompt that other requests may share. */
 export interface SharedPart {
   readonly id: number;
   readonly tokens: number;
@@ -13,13 +14,13 @@ export interface SharedPart {
 
 interface Held {
   readonly tokens: number;
-  /** Tokens of it that have been read. */
+  /** Number of its tokens that have been prefilled. */
   read: number;
   users: number;
 }
 
 export class PrefixMemory {
-  /** Tokens of parts that running requests use: these cannot be dropped. */
+  /** Number of tokens in parts that running requests use, which cannot be evicted. */
   pinned = 0;
   private tokens = 0;
   private readonly parts = new Map<number, Held>();
@@ -29,7 +30,7 @@ export class PrefixMemory {
     return this.parts.size;
   }
 
-  /** Tokens at the beginning of a prompt that need not be read again. */
+  /** Returns the number of leading prompt tokens that are cached and need no prefill. */
   found(prompt: readonly SharedPart[]): number {
     let found = 0;
     for (const { id, tokens } of prompt) {
@@ -40,7 +41,9 @@ export class PrefixMemory {
     return found;
   }
 
-  /** Tokens of memory that a request needs for its shared parts, unless running requests hold them. */
+  /**
+   * Returns the KV cache tokens that a request's shared parts need, excluding parts that are already pinned.
+   */
   needed(prompt: readonly SharedPart[]): number {
     let needed = 0;
     for (const { id, tokens } of prompt) if (!this.parts.get(id)?.users) needed += tokens;
@@ -59,7 +62,7 @@ export class PrefixMemory {
     }
   }
 
-  /** A request has read its prompt as far as this. */
+  /** Records that a request has prefilled the first `read` tokens of its prompt. */
   reached(prompt: readonly SharedPart[], read: number): void {
     let left = read;
     for (const { id, tokens } of prompt) {
@@ -77,7 +80,7 @@ export class PrefixMemory {
     }
   }
 
-  /** Drops what no request uses until the rest fits into so many tokens. */
+  /** Evicts unused parts until the cache fits in `room` tokens. */
   shrink(room: number): void {
     if (this.tokens <= room) return;
     for (const [id, { tokens, users }] of this.parts) {

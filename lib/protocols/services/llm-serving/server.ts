@@ -1,39 +1,44 @@
 /**
- * A server of a language model with continuous batching: requests join and leave between steps, and long prompts are read in pieces.
+ * An LLM server with continuous batching and chunked prefill. Requests join and leave the batch between
+ * steps.
  *
- * Follows vLLM's scheduler. A running request whose next chunk does not fit preempts the newest running requests, possibly
- * itself. A waiting request is admitted only if its whole prompt fits (`scheduler_reserve_full_isl`), and never in a step
- * that preempted a request.
+ * It follows vLLM's scheduler. If a running request's next chunk does not fit in the KV cache, the newest
+ * running requests are preempted, possibly including that request. A waiting request is admitted only if its
+ * whole prompt fits (`scheduler_reserve_full_isl`), and never in a step that preempted a request.
  *
- * Source: Yu et al., OSDI 2022 (Orca), §4; Kwon et al., SOSP 2023 (vLLM), §4.5; vLLM, v1/core/sched/scheduler.py.
+ * Source: Yu et al., OSDI 2022 (Orca), §4; Kwon et al., SOSP 2023 (vLLM), §4.5; vLLM,
+ * v1/core/sched/scheduler.py.
  */
 import type { Operation } from "../../../simulation/protocol.ts";
 import type { LlmContext, LlmSettings } from "./llm-serving.ts";
 import { PrefixMemory, type SharedPart } from "./prefix-memory.ts";
 
-/** A request at a server. */
+/** A request and its progress at a server. */
 export interface LlmRequest {
   readonly asked: Operation;
   readonly prompt: number;
   readonly answer: number;
-  /** Parts at the beginning of its prompt that it shares with others, and their tokens together. */
+  /** The shared parts at the start of the prompt, and their total length in tokens. */
   readonly parts: readonly SharedPart[];
   readonly shared: number;
-  /** Tokens in the server's memory, and tokens answered. */
+  /** Number of its tokens in the KV cache, and the number of output tokens generated. */
   read: number;
   answered: number;
-  /** Tokens that the step under way reads for it. */
+  /** Number of its tokens scheduled in the current step. */
   now: number;
-  /** When it got its first token. */
+  /** The time at which its first output token was generated. */
   first: number;
-  /** True if it was preempted, and must recompute its tokens. */
+  /** True if the request was preempted and must recompute its tokens. */
   wasEvicted?: boolean;
 }
 
-/** Number of tokens that must be in the KV cache before a request can produce its next token. */
+/** Returns the number of tokens that must be in the KV cache before a request can generate its next token. */
 const lengthOf = ({ prompt, answered }: LlmRequest): number => prompt + answered;
 
-/** Memory that a request needs for its next `tokens` tokens. Its shared prefix is already reserved. */
+/**
+ * Returns the KV cache space that a request needs for its next `tokens` tokens. Its shared prefix is already
+ * reserved.
+ */
 const growthOf = ({ read, shared }: LlmRequest, tokens: number): number =>
   Math.max(0, read + tokens - Math.max(read, shared));
 
@@ -41,9 +46,11 @@ export class LlmServer {
   readonly role = "server";
   readonly waiting: LlmRequest[] = [];
   running: LlmRequest[] = [];
-  /** Tokens that running requests look back at; a shared prefix counts for each of them. */
+  /**
+   * Total context length of the running requests. A shared prefix counts once for each request that uses it.
+   */
   used = 0;
-  /** Tokens of running requests in memory, without shared prefixes. */
+  /** KV cache tokens held by running requests, excluding shared prefixes. */
   private own = 0;
   readonly prefixes = new PrefixMemory();
   private isBusy = false;
@@ -54,7 +61,7 @@ export class LlmServer {
     if (!this.isBusy) this.begin(context);
   }
 
-  /** Ends a step: each request that has been read to its end gets a token. */
+  /** Finishes a step. Each scheduled request whose prefill is complete generates one token. */
   end(context: LlmContext): void {
     this.isBusy = false;
     const now = context.localTime();
@@ -83,7 +90,7 @@ export class LlmServer {
     context.send(0, { kind: "done", asked: request.asked, tokens: request.prompt + request.answer });
   }
 
-  /** Begins the next step: one token for each request that answers, then prompts up to the limit of tokens. */
+  /** Schedules the next step within the token budget: running requests first, then waiting ones. */
   private begin(context: LlmContext): void {
     const { settings } = context;
     let budget = settings.stepTokens;
@@ -128,7 +135,7 @@ export class LlmServer {
     return this.held + this.prefixes.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
   }
 
-  /** Moves the first waiting request into the batch. It skips the part of its prefix that is cached. */
+  /** Moves the first waiting request into the batch, skipping the cached part of its prefix. */
   private admit(): LlmRequest {
     const next = this.waiting.shift() as LlmRequest;
     next.read = this.prefixes.found(next.parts);
@@ -155,7 +162,7 @@ export class LlmServer {
     return this.own + this.prefixes.pinned;
   }
 
-  /** A request gives back its memory; its prefix stays until there is no room for it. */
+  /** Frees a request's KV cache. Its prefix stays cached until the space is needed. */
   private leave({ read, parts, shared }: LlmRequest): void {
     this.used -= read;
     this.own -= Math.max(0, read - shared);

@@ -1,5 +1,6 @@
 /**
- * An Alertmanager: it collects alerts in groups, notifies at intervals, and asks a log shared with its peers whether they have done so.
+ * An Alertmanager instance. It groups alerts, sends notifications periodically, and deduplicates them using a
+ * notification log shared with its peers.
  *
  * Source: Alertmanager, dispatch/dispatch.go and notify/notify.go (DedupStage).
  */
@@ -8,23 +9,25 @@ import type { MonitoringContext, MonitoringMessage } from "./monitoring.ts";
 type Alert = Extract<MonitoringMessage, { kind: "alert" }>;
 type Logged = Extract<MonitoringMessage, { kind: "logged" }>;
 
-/** An alert as it is known here, and until when: a monitor that is gone sends no end. */
+/** A received alert and its expiry time. Alerts must expire because a crashed monitor never resolves them. */
 interface Held {
   readonly alert: Alert;
   readonly until: number;
 }
 
-/** Alerts that are notified together. */
+/** Alerts that are sent together in one notification. */
 interface Group {
   readonly alerts: Map<number, Held>;
   hasFlushed: boolean;
-  /** What it had when it was last due, while it waits for the peers before this one to notify first. */
+  /** The alerts as of the last flush, held while lower-numbered peers get the first chance to notify. */
   waiting: { readonly firing: readonly Held[]; readonly ended: readonly Held[] } | null;
-  /** It came due again meanwhile. */
+  /** True if another flush came due during that wait. */
   isLate: boolean;
 }
 
-/** Timers of Go that start anew each round are late by so much: 80.011 s for 16 rounds of 5 s, measured. */
+/**
+ * Drift in seconds of a Go timer that is reset every round. In a measurement, 16 rounds of 5 s took 80.011 s.
+ */
 const LAG = 0.0007;
 
 export class AlertManager {
@@ -45,11 +48,11 @@ export class AlertManager {
       ? context.localTime() + 4 * Math.max(resendDelay, evaluationInterval)
       : Number.NEGATIVE_INFINITY;
     group.alerts.set(alert.target, { alert, until });
-    // An alert older than the wait has been waited for elsewhere.
+    // An alert that is already older than `groupWait` flushes the group immediately.
     if (!group.hasFlushed && alert.age > groupWait) context.setTimer(timer("flush", key), 0);
   }
 
-  /** A group is due: now and after each interval. */
+  /** Flushes a group and schedules its next flush. */
   flush(key: number, context: MonitoringContext): void {
     const group = this.groups.get(key);
     if (group === undefined) return;
@@ -72,7 +75,7 @@ export class AlertManager {
     else this.notify(key, context);
   }
 
-  /** Sends the notification that was due, unless the shared log shows that a peer has sent it. */
+  /** Sends the pending notification, unless the notification log shows that a peer has already sent it. */
   notify(key: number, context: MonitoringContext): void {
     const group = this.groups.get(key);
     if (group === undefined || group.waiting === null) return;
@@ -96,17 +99,17 @@ export class AlertManager {
     }
   }
 
-  /** A peer has notified. */
+  /** Records a peer's notification in the log. */
   learn(logged: Logged, context: MonitoringContext): void {
     this.log.set(logged.key, { ...logged, at: context.localTime() });
   }
 
-  /** Sends the log of notifications to a peer that has restarted. */
+  /** Sends the notification log to a peer that has restarted. */
   greet(peer: number, context: MonitoringContext): void {
     for (const logged of this.log.values()) context.send(peer, logged);
   }
 
-  /** Groups without alerts are forgotten: the next alert waits for `groupWait` again. */
+  /** Deletes empty groups, so that a group's next alert waits for `groupWait` again. */
   tidy(context: MonitoringContext): void {
     for (const [key, { alerts, waiting }] of this.groups) {
       if (alerts.size > 0 || waiting !== null) continue;
@@ -116,16 +119,19 @@ export class AlertManager {
   }
 }
 
-/** Node 0 is the monitor, node 1 the receiver of notifications; the managers and the targets follow. */
+/**
+ * Node 0 is the monitor and node 1 receives notifications. The Alertmanagers come next, followed by the
+ * targets.
+ */
 export const RECEIVER = 1;
 export const FIRST_MANAGER = 2;
 
-/** Timers of a group or of a target, as `timerSets` numbers them. */
+/** Returns the timer name for one group or target, following the `timerSets` convention. */
 export const timer = (name: string, set: number): string => (set === 0 ? name : `${name}/${set}`);
 
 const targets = (held: readonly Held[]): number[] => held.map(({ alert }) => alert.target);
 
-/** Whether a group has something to tell that its last notification did not: `needsUpdate` of the DedupStage. */
+/** Whether a group needs a new notification. This mirrors `needsUpdate` in Alertmanager's DedupStage. */
 export function isNews(
   entry: Logged | undefined,
   firing: readonly number[],

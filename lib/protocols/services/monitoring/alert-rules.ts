@@ -1,11 +1,14 @@
-/** The monitor: it reads each target, evaluates a rule on the last reading, and sends alerts. Source: Prometheus, rules/alerting.go. */
+/**
+ * The monitor role (Prometheus). It scrapes each target, evaluates an alerting rule on the latest sample, and
+ * sends alerts. Source: Prometheus, rules/alerting.go.
+ */
 import { FIRST_MANAGER, timer } from "./alert-manager.ts";
 import type { MonitoringContext } from "./monitoring.ts";
 
 interface Rule {
-  /** The problem that the last reading showed; 0: none, or no reading. */
+  /** ID of the problem in the latest sample, or 0 if the target was healthy or the scrape failed. */
   reading: number;
-  /** Whether it is true, since when, and of which problem. */
+  /** Whether the rule's condition holds, since when, and for which problem. */
   isTrue: boolean;
   since: number;
   problem: number;
@@ -14,12 +17,12 @@ interface Rule {
   sentAt: number;
 }
 
-/** Times are compared in milliseconds there. */
+/** Tolerance for time comparisons, because Prometheus rounds to milliseconds. */
 const TICK = 0.0005;
 
 export class AlertRules {
   readonly role = "monitor";
-  /** The first node that it watches. */
+  /** Node ID of the first target. */
   readonly first: number;
   private readonly rules: Rule[];
 
@@ -36,7 +39,7 @@ export class AlertRules {
       sentAt: 0,
     };
     this.rules = Array.from({ length: targets }, (_, set) => {
-      // Phases come from hashes of names there.
+      // Use random offsets. Prometheus derives them from hashes of the target and group names.
       context.setTimer(timer("scrape", set), scrapeInterval * context.random.uniform());
       context.setTimer(timer("evaluate", set), evaluationInterval * context.random.uniform());
       return { ...nothing };
@@ -66,7 +69,8 @@ export class AlertRules {
       return;
     }
     if (!rule.isTrue) Object.assign(rule, { isTrue: true, since: now });
-    // A problem that is there takes the place of a false reading before it.
+    // While the alert is pending, track the latest sample, so that a real problem replaces an earlier false
+    // positive.
     if (!rule.isFiring) rule.problem = rule.reading;
     if (!rule.isFiring && now - rule.since >= hold - TICK) {
       Object.assign(rule, { isFiring: true, firedAt: now });

@@ -1,13 +1,20 @@
 /**
- * Monitoring: the delay of alerts, missed problems and false alerts.
+ * A Prometheus and Alertmanager pipeline, for measuring time to alert, missed incidents, and false alerts.
  *
- * Source      Prometheus, rules/alerting.go and config/config.go; Alertmanager, dispatch/dispatch.go and notify/notify.go
- * Promises    a problem that lasts for longer than all waits together is notified, while monitor and managers are up, unless an
- *             earlier alert of its target is still unresolved
- * Assumes     one rule per target, true while the target's last reading shows a problem; loops with phases of their own
- * Leaves out  queries over a window, such as rate[5m]; silences and inhibition; what a mail or a phone adds; how peers find their places
+ * Source: Prometheus, rules/alerting.go and config/config.go; Alertmanager, dispatch/dispatch.go and
+ * notify/notify.go.
  *
- * Node 0 monitors, node 1 is notified, the next ones are the managers, and all others are watched.
+ * Promises: While the monitor and the Alertmanagers are up, a problem that outlasts the sum of all delays
+ * triggers a notification, unless an earlier alert for the same target is still unresolved.
+ *
+ * Assumes: Each target has one rule, which is true while its latest sample shows a problem. The scrape and
+ * evaluation loops have independent offsets.
+ *
+ * Leaves out: Range queries such as rate[5m], silences and inhibition, email and pager delivery time, and
+ * peer discovery.
+ *
+ * Node 0 is the monitor and node 1 receives notifications. The Alertmanagers come next, and all other nodes
+ * are targets.
  */
 import { drawFrom } from "../../../core/data-settings.ts";
 import { exponential, uniform } from "../../../core/distributions.ts";
@@ -23,7 +30,7 @@ import { AlertRules } from "./alert-rules.ts";
 const PROMETHEUS = "Prometheus, config/config.go and cmd/prometheus/main.go";
 const ALERTMANAGER = "Alertmanager, dispatch/route.go and cmd/alertmanager/main.go";
 
-/** A time between two rounds of a loop. */
+/** Defines a setting for a positive time interval. */
 const period = (meaning: string, fallback: number, source: string): SettingWithDefault => ({
   dimension: "time",
   above: 0,
@@ -76,7 +83,7 @@ const parameters = {
 
 export type MonitoringSettings = ValuesOf<typeof parameters>;
 
-/** A notification of one group, with the problems whose alerts are firing and those whose alerts have resolved. */
+/** A notification for one group, listing the problems whose alerts are firing or resolved. */
 interface Page {
   readonly kind: "page";
   readonly group: number;
@@ -86,14 +93,14 @@ interface Page {
 
 export type MonitoringMessage =
   | { readonly kind: "scrape" }
-  /** The number of the problem, below 0 where there is none; 0: all is well. */
+  /** A scrape result: a problem ID, 0 if the target is healthy, or a negative ID for a false positive. */
   | { readonly kind: "reading"; readonly problem: number }
   | {
       readonly kind: "alert";
       readonly target: number;
       readonly problem: number;
       readonly isFiring: boolean;
-      /** Seconds since it began to fire. */
+      /** Seconds since the alert started firing. */
       readonly age: number;
     }
   | Page
@@ -105,16 +112,16 @@ export type MonitoringMessage =
       readonly at: number;
     }
   | { readonly kind: "joined" }
-  /** The receiver has read the notification. */
+  /** Informs a target that its problem was notified. Used only for metrics. */
   | { readonly kind: "seen"; readonly problem: number };
 
 const rules = { isNews };
 export type MonitoringContext = Context<MonitoringSettings, MonitoringMessage, typeof rules>;
 
-/** What is watched. */
+/** A monitored target. */
 interface Target {
   readonly role: "target";
-  /** Number of its current problem, 0 without one, and whether a notification of it was read. */
+  /** ID of the current problem (0 if healthy), and whether the receiver has been notified of it. */
   problem: number;
   isSeen: boolean;
   problems: number;
@@ -122,11 +129,11 @@ interface Target {
   missed: number;
 }
 
-/** The receiver of notifications; `known` maps each problem to whether it still lasts, as far as notified. */
+/** The receiver of notifications. `known` maps each notified problem to whether it is still firing. */
 interface Receiver {
   readonly role: "receiver";
   readonly known: Map<number, boolean>;
-  /** By group, the time of its last notification. */
+  /** Time of the last notification for each group. */
   readonly lastPage: Map<number, number>;
   pages: number;
   repeated: number;
@@ -136,7 +143,7 @@ interface Receiver {
 
 export type MonitoringNode = AlertRules | Receiver | AlertManager | Target;
 
-/** Problems are numbered by target, so that every node can tell whose one is. */
+/** Number of problem IDs reserved for each target, so that an ID identifies its target. */
 const MOST_PROBLEMS = 1e8;
 const targetOf = (problem: number): number => Math.floor(Math.abs(problem) / MOST_PROBLEMS);
 const watched = (context: MonitoringContext): number =>
@@ -156,7 +163,10 @@ function changeHealth(node: Target, context: MonitoringContext): void {
   }
 }
 
-/** Records a notification. It is a repeat if it has no news and the group's repeat interval has not elapsed. */
+/**
+ * Records a notification. It counts as a duplicate if nothing has changed and `repeatInterval` has not
+ * elapsed.
+ */
 function read(node: Receiver, page: Page, context: MonitoringContext): void {
   const now = context.localTime();
   const last = node.lastPage.get(page.group) ?? Number.NEGATIVE_INFINITY;
@@ -175,7 +185,8 @@ function read(node: Receiver, page: Page, context: MonitoringContext): void {
   for (const problem of page.ended) {
     const wasFiring = node.known.get(problem);
     if (wasFiring === false) continue;
-    // An alert that flaps between two notifications resolves under a number that was never notified. That is news too.
+    // An alert that flaps between two notifications resolves with an ID that was never notified. That also
+    // counts as a change.
     news++;
     node.known.set(problem, false);
     if (wasFiring) context.ended?.("endDelay", problem);
@@ -186,7 +197,9 @@ function read(node: Receiver, page: Page, context: MonitoringContext): void {
 }
 
 /**
- * Prometheus and its Alertmanagers on any network.
+ * A Prometheus and Alertmanager alerting pipeline. Runs measure time to alert, missed incidents, false
+ * alerts, and duplicate pages.
+ *
  * @example monitoring({ network: network.lan({ nodes: 4, rtt: 0 }) }).settings.groupWait; // => 30
  */
 export const monitoring: Protocol<
@@ -246,7 +259,7 @@ export const monitoring: Protocol<
     return { role: "target", problem: 0, isSeen: false, problems: 0, falseOnes: 0, missed: 0 };
   },
   ready: () => true,
-  /** Clients have nothing to ask: an answer only shows that the node is up. */
+  /** There is no client workload. A reply only shows that the node is up. */
   request: (_node, operation, context) =>
     context.reply(operation, operation.kind === "write" ? operation.id : -1),
   timers: {
@@ -329,7 +342,7 @@ export const monitoring: Protocol<
   },
 };
 
-/** A manager looks for groups without alerts so often, in seconds (dispatch/dispatch.go). */
+/** Seconds between an Alertmanager's sweeps for empty groups (dispatch/dispatch.go). */
 const TIDY = 30;
-/** Each target has timers of its own. */
+/** Limit on the number of nodes, because each target needs its own set of timers. */
 const MOST_TARGETS = 1000;

@@ -1,4 +1,4 @@
-/** Multi-Raft, right itself, over a log that is not: the bugs are those of Raft's own list. */
+/** Mutants of Multi-Raft. Each runs the correct routing layer over one of Raft's mutants. */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { raftMutants } from "../../consensus/raft/raft.mutants.ts";

@@ -1,14 +1,18 @@
 /**
- * Multi-Raft: keys spread over many groups, each a log of its own whose leader stands on another node.
+ * Multi-Raft. Keys are sharded across many consensus groups, whose leaders are spread over the nodes.
  *
- * Source      Huang et al., "TiDB: A Raft-based HTAP Database", VLDB 2020, §3; gateways: Taft et al., "CockroachDB: The Resilient
- *             Geo-Distributed SQL Database", SIGMOD 2020, §2
- * Promises    every key is linearizable
- * Assumes     what the log of the groups assumes
- * Leaves out  splitting and moving groups, and heartbeats shared by the groups of two nodes; each group sends its own
+ * Source: Huang et al., "TiDB: A Raft-based HTAP Database", VLDB 2020, §3. Gateways follow Taft et al.,
+ * "CockroachDB: The Resilient Geo-Distributed SQL Database", SIGMOD 2020, §2.
  *
- * Any node takes a client's operation in and asks the leader of the key's group, perhaps itself. Group g stands on the nodes from
- * g on, and the first of them leads it while nothing fails.
+ * Promises: Every key is linearizable.
+ *
+ * Assumes: The same as the groups' consensus protocol.
+ *
+ * Leaves out: Splitting and moving groups, and coalescing heartbeats across groups.
+ *
+ * Any node accepts a client's operation and forwards it to the leader of the key's group, which may be the
+ * node itself. Group g runs on consecutive nodes starting at node g, and its first member leads it until
+ * something fails.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/parameters.ts";
@@ -50,17 +54,17 @@ export type MultiRaftMessage =
   | PartAnswer
   | { readonly kind: "askGroup"; readonly operation: Operation }
   | ({ readonly kind: "answered" } & Answered)
-  /** Whoever was asked does not lead the group; `leader` may. */
+  /** A redirect from a node that is not the group's leader. `leader` is a hint. */
   | { readonly kind: "elsewhere"; readonly operation: Operation; readonly leader: NodeId | null };
 
 type Said<Kind extends MultiRaftMessage["kind"]> = Extract<MultiRaftMessage, { kind: Kind }>;
 type Ctx = Context<Settings, MultiRaftMessage>;
 
 interface MultiRaftNode extends Holder {
-  /** What this node was asked by clients, by the operation's id. */
+  /** Client requests that this node has forwarded as a gateway, by operation ID. */
   readonly calls: Calls<MultiRaftMessage>;
   readonly groups: readonly Group[];
-  /** Who asked for what this node's groups are at, by the operation's id. */
+  /** The gateway that sent each operation now in progress in this node's groups, by operation ID. */
   readonly askers: Map<number, NodeId>;
   served: number;
   sentOn: number;
@@ -99,7 +103,10 @@ function turnedAway(node: MultiRaftNode, m: Said<"turnedAway">, _from: NodeId, c
   ctx.send(askerOf(node, operation, ctx), { kind: "elsewhere", operation, leader });
 }
 
-/** A group that answers twice, to one that asked twice, tells itself the second time: it has no such question open. */
+/**
+ * Removes and returns the gateway waiting for an operation. For a duplicate reply there is none, so this
+ * returns the node itself, which ignores the reply.
+ */
 function askerOf({ askers }: MultiRaftNode, { id }: Operation, { self }: Ctx): NodeId {
   const asker = askers.get(id) ?? self;
   askers.delete(id);
@@ -149,7 +156,7 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
     answered,
     elsewhere: (node, { operation, leader }, _from, ctx) => node.calls.redirected(operation.id, leader, ctx),
   },
-  // The value of a write goes to its group, that of a read comes from there.
+  // A write carries its value in the request, and a read carries it in the reply.
   bytes: (message, { headerBytes }) =>
     headerBytes +
     (message.kind === "elsewhere" || (message.operation.kind === "read") === (message.kind === "askGroup")
@@ -164,7 +171,7 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
   measures: { busiestShare: busiestShare("served") },
 };
 
-/** Multi-Raft over some logs: those that are shipped, or a mutant's. */
+/** Builds Multi-Raft over a choice of consensus protocols: the built-in ones, or a mutant. */
 export const multiRaftOver = (
   logs: readonly AnyProtocol[],
 ): Protocol<typeof parameters, MultiRaftNode, MultiRaftMessage, SharedDisk<object>> =>
@@ -180,7 +187,9 @@ export const multiRaftOver = (
   });
 
 /**
- * Groups of any shipped log, each with its own keys and leader; any node takes operations in.
+ * Multi-Raft sharding, as in TiDB and CockroachDB: each shard is a consensus group with its own leader. Any
+ * node accepts requests, and the groups can run any built-in log protocol.
+ *
  * @example multiRaft({ network: network.lan({ nodes: 5, rtt: ms(1) }), groups: 20 }).settings.replicas; // => 3
  */
 export const multiRaft = multiRaftOver(LOGS);

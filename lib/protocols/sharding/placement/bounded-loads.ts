@@ -1,10 +1,12 @@
 /**
- * Consistent hashing with bounded loads: a key goes to the first node clockwise that is not full.
+ * Consistent hashing with bounded loads. A key goes to the first node clockwise that is not full.
  *
- * Source: Mirrokni, Thorup and Zadimoghaddam, "Consistent hashing with bounded loads", SODA 2018 (arXiv 1608.01350), §1:
- * with m keys on n nodes each holds at most ⌈cm/n⌉ of them, c = 1 + ε. Who is pushed on depends on the order in which
- * keys come (with one point a node only the loads do not, as in linear probing); here keys come in the order of their
- * numbers, so that the placement is a pure function of the population and the nodes.
+ * Source: Mirrokni, Thorup, and Zadimoghaddam, "Consistent hashing with bounded loads", SODA 2018 (arXiv
+ * 1608.01350), §1. With m keys on n nodes, each node holds at most ⌈cm/n⌉ keys, where c = 1 + ε.
+ *
+ * Which keys overflow depends on the insertion order. (With one point per node, the loads do not, as in
+ * linear probing.) Keys are inserted in numerical order, so the placement is a pure function of the keys and
+ * nodes.
  */
 import { DomainError, refuseUnknown, show } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
@@ -12,23 +14,24 @@ import type { Key } from "./key-hash.ts";
 import { checkedCount, type Placement } from "./placement.ts";
 import { Ring } from "./ring.ts";
 
-/** What a placement with bounded loads is built from. */
+/** Options for `placements.boundedLoads`. */
 export interface BoundedLoadsOptions {
   readonly nodes: readonly NodeId[];
-  /** The population: keys 0 … keys − 1. */
+  /** Number of keys. The keys are 0 … keys − 1. */
   readonly keys: number;
-  /** c: no node holds more than ⌈c·keys/n⌉ keys; > 1, default 1.25. */
+  /** The load factor c: no node holds more than ⌈c·keys/n⌉ keys. Must be > 1. Defaults to 1.25. */
   readonly factor?: number;
-  /** Places of each node on the ring; default 1, as in the paper. */
+  /** Number of points (virtual nodes) per node on the ring. Defaults to 1, as in the paper. */
   readonly points?: number;
   readonly seed?: number;
 }
 
 /**
- * The first node clockwise of a key that is not refused: the paper's rule for loads that change from request to request.
+ * Finds the first node clockwise from a key that accepts it. This is the bounded-loads rule for loads that
+ * change with each request.
  *
- * @param refuses given the place of a node in `ring.nodes`
- * @returns the place in `ring.nodes`, or −1 when all refuse
+ * @param refuses given a node's index in `ring.nodes`, returns true if that node is full
+ * @returns the node's index in `ring.nodes`, or −1 if every node is full
  */
 export function firstAccepting(ring: Ring, key: Key, refuses: (place: number) => boolean): number {
   const first = ring.pointOf(key);
@@ -39,14 +42,14 @@ export function firstAccepting(ring: Ring, key: Key, refuses: (place: number) =>
   return -1;
 }
 
-/** A population of keys on a ring of full and not yet full nodes; what `boundedLoads` gives. */
+/** A placement by consistent hashing with bounded loads, as returned by `placements.boundedLoads`. */
 export class BoundedLoads implements Placement {
   readonly name = "bounded loads";
   readonly keys: number;
   readonly factor: number;
-  /** Keys that a node may hold, ⌈c·keys/n⌉. */
+  /** Maximum number of keys per node, ⌈c·keys/n⌉. */
   readonly capacity: number;
-  /** Keys that are not where plain consistent hashing would have them. */
+  /** Number of keys that are not on the node that plain consistent hashing would pick. */
   readonly displaced: number;
   readonly ring: Ring;
   private readonly holders: Int32Array;
@@ -64,10 +67,11 @@ export class BoundedLoads implements Placement {
     this.displaced = this.fill();
   }
 
-  /** Places all keys; returns how many were pushed on. */
+  /** Places all keys and returns how many were displaced. */
   private fill(): number {
     const { ring, capacity, holders, loads } = this;
-    // From a point whose node is full the way leads on: each walk shortens the way for later ones (disjoint sets).
+    // Skip the points of full nodes using union-find with path halving, so that each walk shortens later
+    // ones.
     const onward = Int32Array.from({ length: ring.size }, (_, point) => point);
     const settle = (start: number): number => {
       let point = start;
@@ -95,7 +99,10 @@ export class BoundedLoads implements Placement {
     return this.ring.nodes;
   }
 
-  /** @throws DomainError for a key outside the population */
+  /**
+   * Returns the node that owns a key.
+   * @throws DomainError if the key is not an integer in 0 … keys − 1
+   */
   owner(key: Key): NodeId {
     if (typeof key !== "number" || !Number.isInteger(key) || key < 0 || key >= this.keys)
       throw new DomainError(
@@ -123,9 +130,9 @@ export class BoundedLoads implements Placement {
 }
 
 /**
- * Consistent hashing with bounded loads for a population of keys.
+ * Places a fixed set of keys by consistent hashing with bounded loads.
  *
- * @throws DomainError for a factor that is not above 1
+ * @throws DomainError if `factor` is not greater than 1
  * @example
  * placements.boundedLoads({ nodes: [0, 1], keys: 100, factor: 1.1 }).capacity; // => 56
  */

@@ -1,28 +1,30 @@
 /**
- * Jump consistent hash: a key jumps from bucket to bucket, as far as a chain of random numbers takes it below n.
+ * Jump consistent hash. A key jumps through a pseudorandom, increasing sequence of buckets, and lands in the
+ * last one below n.
  *
- * Source: Lamping and Veach, "A fast, minimal memory, consistent hash algorithm", arXiv 1406.2294 (2014), figure 1. No
- * memory, expected steps below ln n + 1, shares equal but for a step's 31 bits (2e-7 at 1000 nodes); but buckets are
- * numbered, so only the last node can go.
+ * Source: Lamping and Veach, "A fast, minimal memory, consistent hash algorithm", arXiv 1406.2294 (2014),
+ * figure 1. It needs no memory and fewer than ln n + 1 steps on average. Shares are equal up to the 31-bit
+ * resolution of a step (2e-7 at 1000 nodes). Buckets are numbered consecutively, so only the last node can be
+ * removed.
  */
 import { DomainError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
 import { hashKey, type Key } from "./key-hash.ts";
 import { checkedNodes, checkedSeed, nodesWith, nodesWithout, type Placement } from "./placement.ts";
 
-/** The multiplier 2862933555777941757 of the paper's generator, in halves and quarters. */
+/** The paper's multiplier, 2862933555777941757, split into 32-bit halves and 16-bit quarters. */
 const HIGH = 0x27bb2ee6 | 0;
 const LOW = 0x87b0b0fd | 0;
 const LOW_TOP = 0x87b0;
 const LOW_BOTTOM = 0xb0fd;
 const TWO_31 = 2147483648;
-/** The upper half of a key's 64 bits is a hash with another seed. */
+/** Seed offset for the hash that supplies the upper 32 bits of a key. */
 const UPPER = 0x85ebca6b;
 
 /**
- * The bucket of a 64-bit key, given in two 32-bit halves, among 0 … buckets − 1.
+ * Returns the jump consistent hash bucket (0 … buckets − 1) for a 64-bit key, given as two 32-bit halves.
  *
- * The paper's own arithmetic modulo 2^64, in 32-bit steps and exact doubles.
+ * It reproduces the paper's arithmetic modulo 2^64 exactly, using 32-bit operations and doubles.
  *
  * @example
  * jumpBucket(0, 256, 1024); // => 520
@@ -33,7 +35,8 @@ export function jumpBucket(upper: number, lower: number, buckets: number): numbe
   let bucket = 0;
   for (let next = 0; next < buckets; ) {
     bucket = next;
-    // key = key·multiplier + 1: the lower product in four parts, of which only the carry into the upper half is kept.
+    // Compute key = key·multiplier + 1. The product of the low halves is split into four parts to get its
+    // carry into the high half.
     const top = low >>> 16;
     const bottom = low & 0xffff;
     const middle = top * LOW_BOTTOM + bottom * LOW_TOP + ((bottom * LOW_BOTTOM) >>> 16);
@@ -69,7 +72,7 @@ class Jump implements Placement {
     return new Jump(nodesWith("jump", this.nodes, node), this.seed);
   }
 
-  /** Only the last node can go: a gap in the numbers of the buckets would move keys of all the later ones (§2). */
+  /** Removes the last node. Removing any other would renumber the later buckets and move their keys (§2). */
   without(node: NodeId): Placement {
     const left = nodesWithout("jump", this.nodes, node);
     const last = this.nodes[this.nodes.length - 1];
@@ -82,7 +85,7 @@ class Jump implements Placement {
 }
 
 /**
- * Jump consistent hash over the nodes in their order.
+ * Places keys by jump consistent hash, with the nodes as buckets in the given order.
  *
  * @example
  * placements.jump({ nodes: [0, 1] }).with(2).nodes; // => [0, 1, 2]

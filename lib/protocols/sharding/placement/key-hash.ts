@@ -1,20 +1,21 @@
 /**
- * The hash of keys and nodes: xxHash32 (Collet 2012, specification 0.2.0 in Cyan4973/xxHash/doc), from js-xxhash.
+ * Hashes keys and nodes with xxHash32 (Collet 2012, specification 0.2.0 in Cyan4973/xxHash/doc), using
+ * js-xxhash.
  *
- * A published function with reference vectors, and not the random streams' own: where a key lies must not depend on
- * how this project draws its random numbers, and anybody must be able to compute it again. A whole number is hashed
- * as its 8 little-endian bytes, a text as its UTF-8 bytes.
+ * This is a published function with test vectors, so placements are independent of Protolab's random number
+ * generator and can be reproduced elsewhere. An integer is hashed as 8 little-endian bytes, and a string as
+ * UTF-8.
  */
 import { xxHash32 } from "js-xxhash";
 import { DomainError, show } from "../../../core/errors.ts";
 
-/** What is placed: a number from 0 to 2^53 − 1, or a text. */
+/** A key to place: an integer from 0 to 2^53 − 1, or a string. */
 export type Key = number | string;
 
-// A copy: reading an imported binding in a hot loop costs as much as the hash of a short key.
+// A local alias. In a hot loop, reading an imported binding costs as much as hashing a short key.
 const hash = xxHash32;
 const TWO_32 = 4294967296;
-/** Keeps positions of nodes from being the positions of the keys of the same numbers. */
+/** Keeps a node from hashing to the same position as the key with the same number. */
 const NODE_SALT = 0x9e3779b9;
 const bytes = new Uint8Array(8);
 
@@ -26,10 +27,10 @@ function writeWord(at: number, word: number): void {
 }
 
 /**
- * The hash of a key: a whole number from 0 to 2^32 − 1.
+ * Hashes a key with xxHash32, returning an integer from 0 to 2^32 − 1.
  *
- * @param seed a whole number from 0 to 2^32 − 1; other seeds are other hash functions
- * @throws DomainError for a key that is neither a whole number >= 0 nor a text
+ * @param seed an integer from 0 to 2^32 − 1; each seed gives a different hash function
+ * @throws DomainError if the key is neither a string nor an integer >= 0
  * @example
  * hashKey("", 0); // => 0x02cc5d05
  */
@@ -42,7 +43,7 @@ export function hashKey(key: Key, seed = 0): number {
   return hash(bytes, seed);
 }
 
-/** The hash of a node's i-th point, from 0 to 2^32 − 1. */
+/** Hashes one of a node's points to an integer from 0 to 2^32 − 1. */
 export function hashNode(node: number, index: number, seed: number): number {
   writeWord(0, node);
   writeWord(4, index);

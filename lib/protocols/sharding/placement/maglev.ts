@@ -1,19 +1,24 @@
 /**
- * Maglev hashing: nodes take turns to claim their next preferred free entry of a look-up table of prime size.
+ * Maglev hashing. Nodes take turns claiming their next preferred free entry in a lookup table of prime size
+ * M.
  *
- * Source: Eisenbud et al., "Maglev: a fast and reliable software network load balancer", NSDI 2016, §3.4, pseudo-code 1.
- * Node i prefers the entries (offset + j·skip) mod M. Nodes differ by one entry at most; when a node goes, somewhat
- * more than its entries change hands (§5.3). The paper asks for M > 100 n for shares within 1 %.
+ * Source: Eisenbud et al., "Maglev: a fast and reliable software network load balancer", NSDI 2016, §3.4,
+ * pseudocode 1. A node's preference order is (offset + j·skip) mod M. Entry counts differ by at most one
+ * between nodes. Removing a node reassigns slightly more entries than it owned (§5.3). The paper recommends M
+ * > 100 n to keep shares within 1% of each other.
  */
 import { DomainError, refuseUnknown, show } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
 import { hashKey, hashNode, type Key } from "./key-hash.ts";
 import { checkedNodes, checkedSeed, nodesWith, nodesWithout, type Placement } from "./placement.ts";
 
-/** What a Maglev table is built from. */
+/** Options for `placements.maglev`. */
 export interface MaglevOptions {
   readonly nodes: readonly NodeId[];
-  /** Entries of the table, a prime above the number of nodes; default 65537, the paper's small size. */
+  /**
+   * Size of the lookup table, a prime greater than the number of nodes. Defaults to 65537, the paper's
+   * smaller size.
+   */
   readonly size?: number;
   readonly seed?: number;
 }
@@ -24,7 +29,7 @@ function isPrime(n: number): boolean {
   return true;
 }
 
-/** The table: the place in `nodes` of each entry's node. */
+/** Builds the lookup table. Each entry is an index into `nodes`. */
 function populated(nodes: readonly NodeId[], size: number, seed: number): Int32Array {
   const next = Float64Array.from(nodes, (node) => hashNode(node, 0, seed) % size);
   const skip = Float64Array.from(nodes, (node) => (hashNode(node, 1, seed) % (size - 1)) + 1);
@@ -44,7 +49,7 @@ function populated(nodes: readonly NodeId[], size: number, seed: number): Int32A
   }
 }
 
-/** A Maglev table; what `maglev` gives. */
+/** A placement by Maglev hashing, as returned by `placements.maglev`. */
 export class Maglev implements Placement {
   readonly name = "maglev";
   readonly nodes: readonly NodeId[];
@@ -67,7 +72,7 @@ export class Maglev implements Placement {
     return this.nodes[this.table[hashKey(key, this.seed) % this.size]];
   }
 
-  /** The node of an entry of the table, 0 … size − 1. */
+  /** Returns the node at table entry `i` (0 … size − 1). */
   entry(i: number): NodeId {
     return this.nodes[this.table[i]];
   }
@@ -88,9 +93,9 @@ export class Maglev implements Placement {
 }
 
 /**
- * Maglev hashing.
+ * Places keys by Maglev hashing.
  *
- * @throws DomainError for a size that is not a prime above the number of nodes
+ * @throws DomainError if `size` is not a prime greater than the number of nodes
  * @example
  * placements.maglev({ nodes: [0, 1, 2], size: 7 }).shares().map((share) => share >= 2 / 7 && share <= 3 / 7); // => [true, true, true]
  */

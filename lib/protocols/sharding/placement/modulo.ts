@@ -1,8 +1,9 @@
 /**
- * Modulo: hash(key) mod n. Balanced, and useless when n changes: nearly every key moves.
+ * Modulo placement: hash(key) mod n. It is well balanced, but nearly every key moves when n changes.
  *
- * Source: the scheme that Karger, Lehman, Leighton, Panigrahy, Levine and Lewin, "Consistent hashing and random trees",
- * STOC 1997, §1, set out to replace. From n to n + 1 nodes a share n/(n + 1) of the keys moves.
+ * Going from n to n + 1 nodes moves a fraction n/(n + 1) of the keys. Consistent hashing was designed to
+ * replace this scheme (Karger, Lehman, Leighton, Panigrahy, Levine, and Lewin, "Consistent hashing and random
+ * trees", STOC 1997, §1).
  */
 import type { NodeId } from "../../../core/system.ts";
 import { hashKey, type Key } from "./key-hash.ts";
@@ -29,7 +30,7 @@ class Modulo implements Placement {
     return this.nodes[hashKey(key, this.seed) % this.nodes.length];
   }
 
-  /** The owner and the nodes that follow it. */
+  /** Returns the owner and the nodes that follow it in `nodes`. */
   replicas(key: Key, count: number): NodeId[] {
     const n = this.nodes.length;
     checkedCount("modulo", "replicas", count, n);
@@ -51,9 +52,9 @@ class Modulo implements Placement {
 }
 
 /**
- * hash(key) mod n over the nodes in their order.
+ * Places keys by hash(key) mod n, with the nodes in the given order.
  *
- * @throws DomainError for nodes that are not different whole numbers >= 0
+ * @throws DomainError unless the nodes are distinct integers >= 0
  * @example
  * placements.modulo({ nodes: [0, 1, 2, 3] }).shares(); // => [0.25, 0.25, 0.25, 0.25]
  */

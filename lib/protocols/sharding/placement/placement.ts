@@ -1,29 +1,41 @@
 /**
- * Placement: which node owns a key, as a pure value. Adding or removing a node gives a new placement, and what differs
- * between the two is what must move.
+ * The interface shared by all key placement algorithms. Placements are immutable. Adding or removing a node
+ * returns a new placement, and the keys whose owners differ between the two are the ones that must move.
  */
 import { DomainError, show } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
 import type { Key } from "./key-hash.ts";
 
-/** Where keys belong. */
+/** An immutable mapping from keys to the nodes that own them. */
 export interface Placement {
-  /** The algorithm, in the field's word. */
+  /** The algorithm's common name. */
   readonly name: string;
-  /** The nodes, in the order in which they were given. */
+  /** The nodes, in the order given. */
   readonly nodes: readonly NodeId[];
   owner(key: Key): NodeId;
-  /** The share of uniformly hashed keys that each node owns, in the order of `nodes`; they add up to 1. */
+  /**
+   * Returns the fraction of uniformly hashed keys that each node owns, in the order of `nodes`. The fractions
+   * sum to 1.
+   */
   shares(): readonly number[];
-  /** With one node more. @throws DomainError when it is there already */
+  /**
+   * Returns a placement with a node added.
+   * @throws DomainError if the node is already present
+   */
   with(node: NodeId): Placement;
-  /** With one node less. @throws DomainError when it is not there, or the last */
+  /**
+   * Returns a placement with a node removed.
+   * @throws DomainError if the node is not present or is the only one
+   */
   without(node: NodeId): Placement;
-  /** Different nodes for the copies of a key, its owner first; absent where the algorithm defines none. */
+  /**
+   * Returns `count` distinct nodes for a key's replicas, starting with its owner. Absent if the algorithm
+   * defines no replicas.
+   */
   replicas?(key: Key, count: number): NodeId[];
 }
 
-/** The nodes if they are whole numbers, all different, and at least one. */
+/** Validates that `nodes` is a nonempty list of distinct node IDs, and returns a copy. */
 export function checkedNodes(where: string, nodes: readonly NodeId[]): readonly NodeId[] {
   if (!Array.isArray(nodes) || nodes.length === 0)
     throw new DomainError(`${where}: nodes must be a list of at least 1 node, got ${show(nodes)}`);
@@ -35,27 +47,27 @@ export function checkedNodes(where: string, nodes: readonly NodeId[]): readonly 
   return [...nodes];
 }
 
-/** The seed of a placement's hash. */
+/** Validates that a hash seed is an unsigned 32-bit integer. */
 export function checkedSeed(where: string, seed: number): number {
   if (!Number.isInteger(seed) || seed < 0 || seed > 0xffffffff)
     throw new DomainError(`${where}: seed must be an integer >= 0 and < 2^32, got ${show(seed)}`);
   return seed;
 }
 
-/** A count among 1 … limit. */
+/** Validates that `count` is an integer from 1 to `limit`. */
 export function checkedCount(where: string, name: string, count: number, limit: number): number {
   if (!Number.isInteger(count) || count < 1 || count > limit)
     throw new DomainError(`${where}: ${name} must be an integer >= 1 and <= ${limit}, got ${show(count)}`);
   return count;
 }
 
-/** The nodes and one more. */
+/** Returns `nodes` with a node appended. Throws if it is already present. */
 export function nodesWith(where: string, nodes: readonly NodeId[], node: NodeId): NodeId[] {
   if (nodes.includes(node)) throw new DomainError(`${where}: node must be new, got ${node}`);
   return [...nodes, node];
 }
 
-/** The nodes but one. */
+/** Returns `nodes` without the given node. Throws if it is not present. */
 export function nodesWithout(where: string, nodes: readonly NodeId[], node: NodeId): NodeId[] {
   if (!nodes.includes(node))
     throw new DomainError(`${where}: node must be one of ${nodes.join(", ")}, got ${show(node)}`);

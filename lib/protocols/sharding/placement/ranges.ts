@@ -1,16 +1,17 @@
 /**
- * Range sharding: a sorted map of boundaries, each range with an owner; ranges split, merge and move.
+ * Range sharding: a sorted list of key ranges, each with an owner. Ranges can be split, merged, and moved.
  *
- * Source: Chang et al., "Bigtable", OSDI 2006, §5 (tablets); Corbett et al., "Spanner", OSDI 2012, §2.1. Neighbouring
- * keys stay together, so scans touch few nodes; but so do hot neighbours, and balance is the work of whoever splits and
- * moves. Every change of an owner raises the range's epoch: a node that serves with an old epoch is no owner any more.
+ * Source: Chang et al., "Bigtable", OSDI 2006, §5 (tablets); Corbett et al., "Spanner", OSDI 2012, §2.1.
+ * Adjacent keys stay together, so scans touch few nodes. Adjacent hot keys also stay together, so balancing
+ * the load takes explicit splits and moves. Each change of owner increments the range's epoch, which fences
+ * off the previous owner.
  */
 import { DomainError, show } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
 import type { Key } from "./key-hash.ts";
 import { checkedCount, checkedNodes, nodesWith, nodesWithout, type Placement } from "./placement.ts";
 
-/** Keys `first` … `end` − 1 and who owns them, since the `epoch`-th change of hands. */
+/** The keys `first` … `end` − 1 and their owner. `epoch` increases with each change of owner. */
 export interface KeyRange {
   readonly first: number;
   readonly end: number;
@@ -18,11 +19,11 @@ export interface KeyRange {
   readonly epoch: number;
 }
 
-/** The map from ranges of keys to nodes; what `ranges` gives. Every change gives a new map. */
+/** An immutable map from key ranges to nodes, as returned by `placements.ranges`. */
 export class RangeMap implements Placement {
   readonly name = "ranges";
   readonly nodes: readonly NodeId[];
-  /** All ranges in order, without gaps: from 0 to the number of keys. */
+  /** The ranges in order. They cover all keys, starting from 0, with no gaps. */
   readonly ranges: readonly KeyRange[];
   private readonly firsts: Float64Array;
 
@@ -36,7 +37,7 @@ export class RangeMap implements Placement {
     return this.ranges[this.ranges.length - 1].end;
   }
 
-  /** The place in `ranges` of the range that holds a key, by bisection. */
+  /** Returns the index in `ranges` of the range that contains a key, using binary search. */
   rangeOf(key: Key): number {
     if (typeof key !== "number" || !Number.isInteger(key) || key < 0 || key >= this.keys)
       throw new DomainError(`ranges: key must be an integer >= 0 and < ${this.keys}, got ${show(key)}`);
@@ -60,7 +61,10 @@ export class RangeMap implements Placement {
     return this.nodes.map((node) => (held.get(node) ?? 0) / this.keys);
   }
 
-  /** Cuts a range in two at a key, which becomes the first of the upper one; the owner stays. A no-op at a boundary. */
+  /**
+   * Splits a range so that the key `at` starts the upper half. The owner is unchanged. Does nothing if `at`
+   * is already a boundary.
+   */
   split(at: number): RangeMap {
     const i = this.rangeOf(at);
     const range = this.ranges[i];
@@ -71,7 +75,10 @@ export class RangeMap implements Placement {
     ]);
   }
 
-  /** Joins the range of a key with the next one. @throws DomainError when there is none, or it is another node's */
+  /**
+   * Merges the range that contains `at` with the next range.
+   * @throws DomainError if there is no next range or it has a different owner
+   */
   merge(at: number): RangeMap {
     const i = this.rangeOf(at);
     const [left, right] = [this.ranges[i], this.ranges[i + 1]];
@@ -82,7 +89,7 @@ export class RangeMap implements Placement {
     return this.replaced(i, 2, [{ ...left, end: right.end, epoch: Math.max(left.epoch, right.epoch) }]);
   }
 
-  /** Gives the range of a key to a node: the next epoch. */
+  /** Moves the range that contains `at` to another node and increments its epoch. */
   move(at: number, to: NodeId): RangeMap {
     if (!this.nodes.includes(to))
       throw new DomainError(`ranges: node must be one of ${this.nodes.join(", ")}, got ${show(to)}`);
@@ -92,7 +99,7 @@ export class RangeMap implements Placement {
     return this.replaced(i, 1, [{ ...range, owner: to, epoch: range.epoch + 1 }]);
   }
 
-  /** A node that comes takes the last 1/(n + 1) of every range: all shares of it stay equal, nothing else moves. */
+  /** Adds a node, which takes the last 1/(n + 1) of every range. No other keys move. */
   with(node: NodeId): RangeMap {
     const nodes = nodesWith("ranges", this.nodes, node);
     const n = nodes.length;
@@ -108,7 +115,7 @@ export class RangeMap implements Placement {
     return new RangeMap(nodes, cut);
   }
 
-  /** The ranges of a node that goes are dealt out in equal parts to all others. */
+  /** Removes a node and divides each of its ranges equally among the other nodes. */
   without(node: NodeId): RangeMap {
     const nodes = nodesWithout("ranges", this.nodes, node);
     if (nodes.length === 0) throw new DomainError(`ranges: nodes must be at least 1, got 0`);
@@ -123,7 +130,7 @@ export class RangeMap implements Placement {
   }
 }
 
-/** A stretch of keys in as many nearly equal ranges as there are nodes; those without a key are left out. */
+/** Divides the keys `first` … `end` − 1 into one nearly equal range per node, omitting empty ranges. */
 function equalParts(first: number, end: number, nodes: readonly NodeId[], epoch: number): KeyRange[] {
   const cut = (i: number): number => first + Math.floor(((end - first) * i) / nodes.length);
   return nodes
@@ -131,7 +138,7 @@ function equalParts(first: number, end: number, nodes: readonly NodeId[], epoch:
     .filter((range) => range.end > range.first);
 }
 
-/** Neighbours of one owner and epoch as one range. */
+/** Merges adjacent ranges that have the same owner and epoch. */
 function joined(ranges: readonly KeyRange[]): KeyRange[] {
   const list: KeyRange[] = [];
   for (const range of ranges) {
@@ -144,9 +151,9 @@ function joined(ranges: readonly KeyRange[]): KeyRange[] {
 }
 
 /**
- * Keys 0 … keys − 1 in equal ranges, one for each node.
+ * Places the keys 0 … keys − 1 in equal contiguous ranges, one per node.
  *
- * @throws DomainError when there are fewer keys than nodes
+ * @throws DomainError if there are fewer keys than nodes
  * @example
  * placements.ranges({ nodes: [0, 1], keys: 100 }).split(75).move(75, 0).shares(); // => [0.75, 0.25]
  */

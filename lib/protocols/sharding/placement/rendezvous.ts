@@ -1,10 +1,11 @@
 /**
- * Rendezvous hashing (highest random weight): every node scores every key, the highest score owns it.
+ * Rendezvous hashing (highest random weight). Each node gets a score for a key, and the node with the highest
+ * score owns it.
  *
- * Source: Thaler and Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM Trans. Networking 6(1),
- * 1998, §3; weights w by the score −w/ln u after Schindelhauer and Schomaker, "Weighted distributed hash tables",
- * SPAA 2005, §3 (the logarithmic method): a node is then the highest with probability w/Σw, exactly. Nothing moves but
- * to a node that comes and from one that goes; a look-up costs O(n).
+ * Source: Thaler and Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM Trans.
+ * Networking 6(1), 1998, §3. Weights use the score −w/ln u from Schindelhauer and Schomaker, "Weighted
+ * distributed hash tables", SPAA 2005, §3 (the logarithmic method), so a node wins with probability exactly
+ * w/Σw. Keys move only to an added node or from a removed one. A lookup takes O(n).
  */
 import { DomainError, refuseUnknown, show } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
@@ -20,15 +21,18 @@ import {
 
 const TWO_32 = 4294967296;
 
-/** What rendezvous hashing is built from. */
+/** Options for `placements.rendezvous`. */
 export interface RendezvousOptions {
   readonly nodes: readonly NodeId[];
-  /** A weight > 0 for each node, in the order of `nodes`; default all alike. */
+  /** A positive weight for each node, in the order of `nodes`. Defaults to equal weights. */
   readonly weights?: readonly number[];
   readonly seed?: number;
 }
 
-/** The last step of xxHash32, which makes every bit depend on every other: one to one on 32-bit words. */
+/**
+ * The avalanche step of xxHash32: a bijection on 32-bit words in which every output bit depends on every
+ * input bit.
+ */
 function mixed(word: number): number {
   let h = Math.imul(word ^ (word >>> 15), 0x85ebca77);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae3d);
@@ -52,7 +56,7 @@ class Rendezvous implements Placement {
   readonly nodes: readonly NodeId[];
   private readonly seed: number;
   private readonly weights: readonly number[] | null;
-  /** A hash of each node, mixed with a key's for its score. */
+  /** Each node's hash, which is mixed with a key's hash to get the score. */
   private readonly words: Int32Array;
 
   constructor({ nodes, weights, seed = 0 }: RendezvousOptions) {
@@ -82,7 +86,7 @@ class Rendezvous implements Placement {
     return this.nodes[best];
   }
 
-  /** The nodes of the highest scores. */
+  /** Returns the `count` nodes with the highest scores. */
   replicas(key: Key, count: number): NodeId[] {
     checkedCount("rendezvous", "replicas", count, this.nodes.length);
     const hash = hashKey(key, this.seed);
@@ -99,7 +103,7 @@ class Rendezvous implements Placement {
     return weights.map((weight) => weight / sum);
   }
 
-  /** A node that comes has the mean weight of those there. */
+  /** Adds a node. In a weighted placement, it gets the mean weight of the existing nodes. */
   with(node: NodeId): Placement {
     const nodes = nodesWith("rendezvous", this.nodes, node);
     if (this.weights === null) return new Rendezvous({ nodes, seed: this.seed });
@@ -116,9 +120,9 @@ class Rendezvous implements Placement {
 }
 
 /**
- * Rendezvous hashing, plain or weighted.
+ * Places keys by rendezvous hashing, optionally weighted.
  *
- * @throws DomainError for weights that are not as many as the nodes, or not > 0
+ * @throws DomainError unless there is exactly one positive weight per node
  * @example
  * placements.rendezvous({ nodes: [0, 1], weights: [1, 3] }).shares(); // => [0.25, 0.75]
  */

@@ -1,9 +1,10 @@
 /**
- * Consistent hashing: each node stands at `points` places of a ring, and owns the keys between a place and the one before.
+ * Consistent hashing. Each node has `points` positions on a ring, and owns the arc that ends at each of them.
  *
- * Source: Karger et al., "Consistent hashing and random trees", STOC 1997, §4; several places a node ("virtual nodes")
- * after Stoica et al., "Chord", SIGCOMM 2001, §6.2, and DeCandia et al., "Dynamo", SOSP 2007, §4.2. A share has standard
- * deviation √((n − 1)/(kn + 1)) of its mean; a node that comes takes 1/(n + 1) on average, and nothing else moves.
+ * Source: Karger et al., "Consistent hashing and random trees", STOC 1997, §4. Virtual nodes follow Stoica et
+ * al., "Chord", SIGCOMM 2001, §6.2, and DeCandia et al., "Dynamo", SOSP 2007, §4.2. With n nodes and k points
+ * each, a node's share has a relative standard deviation of √((n − 1)/(kn + 1)). A new node takes 1/(n + 1)
+ * of the keys on average, and no other keys move.
  */
 import { refuseUnknown } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/system.ts";
@@ -17,28 +18,31 @@ import {
   type Placement,
 } from "./placement.ts";
 
-/** Points of all nodes together, at most. */
+/** Maximum total number of points on a ring. */
 const MOST_POINTS = 2 ** 24;
 const TWO_32 = 4294967296;
 
-/** What a ring is built from. */
+/** Options for `placements.ring`. */
 export interface RingOptions {
   readonly nodes: readonly NodeId[];
-  /** Places of each node on the ring; default 100. */
+  /** Number of points (virtual nodes) per node. Defaults to 100. */
   readonly points?: number;
   readonly seed?: number;
 }
 
-/** A ring with its points in order; what `ring` gives. */
+/** A consistent hashing ring, as returned by `placements.ring`. */
 export class Ring implements Placement {
   readonly name = "ring";
   readonly nodes: readonly NodeId[];
   readonly points: number;
   readonly seed: number;
-  /** Where the points stand, ascending, and the place in `nodes` of each one's node. */
+  /** The points' positions in ascending order, and the index in `nodes` of each point's node. */
   private readonly positions: Uint32Array;
   private readonly holders: Int32Array;
-  /** First point at or after the start of each of 2^k equal arcs: a look-up needs one step or two. */
+  /**
+   * For each of 2^k equal arcs, the first point at or after its start. This index cuts a lookup to one or two
+   * steps.
+   */
   private readonly starts: Uint32Array;
   private readonly shift: number;
 
@@ -55,7 +59,7 @@ export class Ring implements Placement {
     this.stand();
   }
 
-  /** Sorts the points into equal arcs, of which each holds about one, and orders the few within an arc. */
+  /** Computes the points and sorts them with a bucket sort. Each arc holds about one point. */
   private stand(): void {
     const { nodes, points, seed, positions, holders, starts, shift } = this;
     const total = positions.length;
@@ -72,7 +76,7 @@ export class Ring implements Placement {
     ends.set(starts);
     for (let i = 0; i < total; i++) {
       const arc = drawn[i] >>> shift;
-      // Equal positions stay in the order of the nodes: only a greater one makes room.
+      // The insertion is stable, so points at the same position stay in node order.
       let at = ends[arc]++;
       for (; at > starts[arc] && positions[at - 1] > drawn[i]; at--) {
         positions[at] = positions[at - 1];
@@ -83,12 +87,12 @@ export class Ring implements Placement {
     }
   }
 
-  /** The number of the first point at or after the hash of a key. */
+  /** Returns the index of the first point at or after a key's hash. */
   pointOf(key: Key): number {
     return this.pointAt(hashKey(key, this.seed));
   }
 
-  /** The number of the first point at or after a position, from 0 to 2^32 − 1. */
+  /** Returns the index of the first point at or after a ring position (0 to 2^32 − 1). */
   pointAt(h: number): number {
     const positions = this.positions;
     const total = positions.length;
@@ -97,7 +101,7 @@ export class Ring implements Placement {
     return i === total ? 0 : i;
   }
 
-  /** The place in `nodes` of the node at a point; points are numbered clockwise, from 0, round and round. */
+  /** Returns the index in `nodes` of a point's node. Points are numbered clockwise from 0 and wrap around. */
   holderAt(point: number): number {
     return this.holders[point % this.holders.length];
   }
@@ -111,7 +115,7 @@ export class Ring implements Placement {
     return this.nodes[this.holders[this.pointOf(key)]];
   }
 
-  /** The owner and the next other nodes clockwise (Dynamo's preference list, §4.3). */
+  /** Returns the owner and the next distinct nodes clockwise (Dynamo's preference list, §4.3). */
   replicas(key: Key, count: number): NodeId[] {
     checkedCount("ring", "replicas", count, this.nodes.length);
     const found: NodeId[] = [];
@@ -146,9 +150,9 @@ export class Ring implements Placement {
 }
 
 /**
- * Consistent hashing on a ring with virtual nodes.
+ * Places keys by consistent hashing on a ring with virtual nodes.
  *
- * @throws DomainError when points is not a whole number >= 1, or points × nodes is above 2^24
+ * @throws DomainError if `points` is not an integer >= 1, or if points × nodes exceeds 2^24
  * @example
  * placements.ring({ nodes: [7], points: 10 }).owner("any key"); // => 7
  */

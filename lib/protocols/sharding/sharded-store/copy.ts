@@ -1,18 +1,20 @@
 /**
- * A move of positions from one server to another: copy while serving, copy again what was written, stop, hand over.
+ * Live migration of a shard between servers. The source copies data while serving, recopies the keys written
+ * meanwhile, then stops serving and hands over.
  *
- * Source: Clark et al., "Live migration of virtual machines", NSDI 2005, §3 (pre-copy). Nothing rests on the order, the
- * number or the age of what arrives: the target takes over only when it holds every key in the version at which the
- * source stopped, and says what it lacks otherwise. So either end may crash and begin again at any moment.
+ * Source: Clark et al., "Live migration of virtual machines", NSDI 2005, §3 (pre-copy). Safety does not
+ * depend on messages arriving in order, once, or on time. The target takes over only when it has every key at
+ * the version at which the source stopped. Otherwise, it reports the missing data. Either side may therefore
+ * crash and restart at any point.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { Cell, Handover, Migrate, ShardContext } from "./messages.ts";
 import type { ServerNode, Waiting } from "./server.ts";
 
-/** Rounds of copying what was written meanwhile before the source stops all the same. */
+/** Maximum number of rounds of recopying dirty keys before the source stops serving anyway. */
 const MOST_ROUNDS = 8;
 
-/** A stretch of positions that is copied in one message, or keys written since. */
+/** The data sent in one chunk: a range of positions, or a batch of dirty keys. */
 interface Part {
   readonly bytes: number;
   readonly keys: readonly number[];
@@ -20,9 +22,9 @@ interface Part {
 
 export class OutgoingMove {
   readonly order: Migrate;
-  /** The source serves these positions no more. */
+  /** True once the source has stopped serving the shard. */
   handingOver = false;
-  /** Written since they were copied. */
+  /** Dirty keys: those written since they were last copied. */
   rewritten = new Set<number>();
   readonly parked: Waiting[] = [];
   private readonly server: ServerNode;
@@ -42,14 +44,19 @@ export class OutgoingMove {
     return position >= this.order.first && position < this.order.end;
   }
 
-  /** Seconds until the copy's timer should fire: the next chunk's turn, or the end of patience. */
+  /**
+   * Seconds until the copy timer should fire, either to send the next rate-limited chunk or to retransmit.
+   */
   get pause(): number {
     const { copyRate, chunkBytes, copyRetry } = this.server.settings;
     if (copyRate === 0 || this.handingOver) return copyRetry;
     return Math.min(copyRetry, (8 * chunkBytes) / copyRate);
   }
 
-  /** Sends what may be sent now, and stops serving when all is copied. */
+  /**
+   * Sends as many chunks as the window and rate limit allow. Starts the handover once everything has been
+   * copied.
+   */
   advance(context: ShardContext): void {
     if (this.handingOver) {
       this.handOver(context);
@@ -85,7 +92,7 @@ export class OutgoingMove {
     if (this.flying.delete(part) && (!this.handingOver || this.flying.size === 0)) this.advance(context);
   }
 
-  /** Sends what the target says it lacks; the hand-over goes out again when it has arrived. */
+  /** Resends the data that the target reports missing, and then repeats the handover. */
   repair(parts: readonly number[], keys: readonly number[], context: ShardContext): void {
     this.parts ??= partsOf(this.server, this.order);
     for (const key of keys) this.rewritten.add(key);
@@ -93,7 +100,7 @@ export class OutgoingMove {
     if (parts.length === 0) this.handOver(context);
   }
 
-  /** A paced copy sends one chunk in the time that its rate allows for one. */
+  /** Applies the `copyRate` limit. Returns true, and takes the slot, if a chunk may be sent now. */
   private isTurn(context: ShardContext): boolean {
     const now = context.localTime();
     const { chunkBytes, copyRate } = this.server.settings;
@@ -109,7 +116,7 @@ export class OutgoingMove {
     this.flying.add(number);
     this.lastSent = context.localTime();
     this.server.counts.sentBytes += bytes;
-    context.barrier(); // a value that a crash could take back must not leave
+    context.barrier(); // Send only durable values, which a crash cannot roll back.
     context.send(this.order.to, {
       kind: "chunk",
       epoch: this.order.epoch,
@@ -141,12 +148,12 @@ export class OutgoingMove {
   }
 }
 
-/** Those of some keys that have a cell. */
+/** Returns the cells for the given keys, skipping keys that have never been written. */
 function cellsOf({ cells }: { readonly cells: ReadonlyMap<number, Cell> }, keys: readonly number[]): Cell[] {
   return keys.flatMap((key) => cells.get(key) ?? []);
 }
 
-/** The written values at the positions of a move. */
+/** Returns the cells of all written keys in a range of positions. */
 function writtenIn(server: ServerNode, { first, end }: Pick<Migrate, "first" | "end">): Cell[] {
   const cells: Cell[] = [];
   for (const cell of server.cells.values()) {
@@ -156,7 +163,10 @@ function writtenIn(server: ServerNode, { first, end }: Pick<Migrate, "first" | "
   return cells;
 }
 
-/** Cuts a move into chunks: as many positions as fill one, and the keys among them that hold more than their first value. */
+/**
+ * Splits a shard into chunks of about `chunkBytes`. Each chunk lists only those of its keys that have been
+ * written.
+ */
 function partsOf(server: ServerNode, { first, end }: Migrate): Part[] {
   const { layout, settings } = server;
   const cuts = [first];
@@ -181,7 +191,7 @@ function partsOf(server: ServerNode, { first, end }: Migrate): Part[] {
   return bytesOf.map((size, i) => ({ bytes: size, keys: keys[i] }));
 }
 
-/** Keys written since they were copied, as many in a chunk as fill it. */
+/** Packs dirty keys into chunks. */
 function rewrittenParts(keys: ReadonlySet<number>, settings: ServerNode["settings"]): Part[] {
   const { chunkBytes, valueBytes } = settings;
   const each = Math.max(1, Math.floor(chunkBytes / valueBytes));
@@ -194,7 +204,10 @@ function rewrittenParts(keys: ReadonlySet<number>, settings: ServerNode["setting
   return parts;
 }
 
-/** The target's side: take over when everything is there, say what is not otherwise. */
+/**
+ * Handles a handover at the target. Takes ownership if all data has arrived, and otherwise reports the
+ * missing parts.
+ */
 export function handOver(server: ServerNode, message: Handover, from: NodeId, context: ShardContext): void {
   const { first, end, epoch, manifest, cells } = message;
   const piece = { first, end, owner: server.self, epoch };
@@ -229,7 +242,7 @@ export function handOver(server: ServerNode, message: Handover, from: NodeId, co
   context.send(0, { kind: "taken", piece });
 }
 
-/** The source's side: the target has it all, so the values go. Returns their keys. */
+/** Finishes a migration at the source by deleting the migrated values. Returns their keys. */
 export function confirm(server: ServerNode, out: OutgoingMove): number[] {
   const { epoch } = out.order;
   server.outgoing = server.outgoing.filter((move) => move !== out);

@@ -1,19 +1,22 @@
-/** What a crash leaves of a node of the store. */
+/** The durable state of a sharded store node. */
 import { IdSet } from "../../../core/id-set.ts";
 import type { DurableState } from "../../../simulation/protocol.ts";
 import type { Piece } from "../shard-map.ts";
 import type { Cell, Migrate, ShardRecord } from "./messages.ts";
 import type { ShardedStoreSettings } from "./settings.ts";
 
-/** A node's disk: values, which writes are in them, changes of hands in their order, and the monitor's plans. */
+/**
+ * A node's disk: its values, the IDs of applied writes, its ownership changes, and the monitor's migration
+ * plans.
+ */
 export interface ShardDisk {
   readonly cells: Map<number, Cell>;
   readonly applied: IdSet;
-  /** What this node took and gave, oldest first. */
+  /** The shards that this node has acquired or given away, oldest first. */
   readonly changes: Piece[];
-  /** What it gave and nobody has confirmed yet, by epoch. */
+  /** Shards handed over but not yet confirmed by the target, by epoch. */
   readonly leaving: Map<number, Piece>;
-  /** The monitor's moves that are not done, by epoch, and the ones that are. */
+  /** The monitor's pending migrations by epoch, and its completed ones. */
   readonly planned: Map<number, Migrate>;
   readonly done: Piece[];
   lastEpoch: number;

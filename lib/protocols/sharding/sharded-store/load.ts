@@ -1,21 +1,25 @@
 /**
- * Watching and evening out the load: what servers count, and which move the monitor makes of it.
+ * Load-based rebalancing: the load reports that servers send, and the monitor's choice of which shard to
+ * move.
  *
- * Source: Adya et al., "Slicer", OSDI 2016, §4.4 (weighted moves: split what is hot, join what is cold, move from the hottest
- * to the coolest); Chang et al., "Bigtable", OSDI 2006, §5 (ranges are split when they have grown).
+ * Source: Adya et al., "Slicer", OSDI 2016, §4.4 (split hot ranges, merge cold ones, and move load from the
+ * hottest server to the coldest); Chang et al., "Bigtable", OSDI 2006, §5 (ranges split as they grow).
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import type { PieceLoad } from "./messages.ts";
 import type { ServerNode } from "./server.ts";
 
-/** Neighbours whose requests together are less than this share of a server's are joined. */
+/**
+ * Adjacent shards are merged in a load report if together they get less than this fraction of the server's
+ * requests.
+ */
 const COLD = 0.02;
 
 type Hits = readonly (readonly [position: number, count: number])[];
 
 /**
- * The requests at each stretch of a server since its last report. Neighbours are reported as one where both are cold: what
- * was split when it was hot moves as a whole again.
+ * Returns the request count of each of a server's shards since its last report. Adjacent cold shards are
+ * reported as one, so a range that was split while hot can move as a unit again.
  */
 export function loadsOf({ map, touched, self }: ServerNode): PieceLoad[] {
   const hits: Hits = [...touched].sort(([a], [b]) => a - b);
@@ -38,7 +42,7 @@ export function loadsOf({ map, touched, self }: ServerNode): PieceLoad[] {
 
 const sumOf = (hits: Hits): number => hits.reduce((sum, [, count]) => sum + count, 0);
 
-/** The cut that comes nearest to halves. */
+/** Finds the split point that divides the requests most evenly. */
 function parted(hits: Hits, first: number): Pick<PieceLoad, "count" | "left" | "middle"> {
   const count = sumOf(hits);
   let [left, middle, sum] = [0, first, 0];
@@ -52,7 +56,7 @@ function parted(hits: Hits, first: number): Pick<PieceLoad, "count" | "left" | "
   return { count, left, middle };
 }
 
-/** A stretch of positions that is better off at another server. */
+/** A range of positions to move to another server. */
 export interface PlannedMove {
   readonly first: number;
   readonly end: number;
@@ -60,8 +64,8 @@ export interface PlannedMove {
 }
 
 /**
- * The move that evens out the hottest and the coolest server best, or null when the hottest is within `imbalance` of the
- * mean, or is so by one position, which no move can cool.
+ * Returns the move that best balances the hottest and coldest servers. Returns null if the hottest is within
+ * `imbalance` of the mean, or if no move would help, as with a single hot key.
  */
 export function planMove(
   loads: ReadonlyMap<NodeId, readonly PieceLoad[]>,
@@ -78,7 +82,7 @@ export function planMove(
   if (totals.length < 2 || hot.load <= (1 + imbalance) * mean) return null;
   const gap = hot.load - cold.load;
   let best: PlannedMove | null = null;
-  // Worth a move: the larger of the two is lower afterwards, by a tenth of the gap at least.
+  // A move is worthwhile only if it lowers the higher of the two loads by at least a tenth of the gap.
   let miss = 0.4 * gap;
   const consider = (first: number, end: number, load: number): void => {
     const off = Math.abs(load - gap / 2);

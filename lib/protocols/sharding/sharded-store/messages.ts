@@ -1,4 +1,4 @@
-/** What routers, servers and the monitor of a sharded store say to one another, and what they write down. */
+/** The messages and disk records of the sharded store's routers, servers, and monitor. */
 
 import type { IdSet } from "../../../core/id-set.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -6,25 +6,25 @@ import type { Piece } from "../shard-map.ts";
 import type { ShardRules } from "./rules.ts";
 import type { ShardedStoreSettings } from "./settings.ts";
 
-/** A stored value; the version counts the writes of its key. Never changed once made. */
+/** An immutable stored value. `version` counts the writes to its key. */
 export interface Cell {
   readonly key: number;
   readonly value: number;
   readonly version: number;
 }
 
-/** A request on its way to the server that a router takes for the owner, since the change of hands `epoch`. */
+/** A request from a router to the server that it believes has owned the shard since `epoch`. */
 export interface Ask {
   readonly kind: "ask";
   readonly operation: Operation;
-  /** Those of its keys that are asked for. */
+  /** The operation's keys that fall in this shard. */
   readonly keys: readonly number[];
-  /** The router's number of the request. */
+  /** The router's ID for this request. */
   readonly ticket: number;
   readonly epoch: number;
 }
 
-/** Hand positions over to a server: a change of hands with an epoch of its own. */
+/** The monitor's command to migrate a range to the server `to`. Each migration has a unique epoch. */
 export interface Migrate {
   readonly kind: "migrate";
   readonly first: number;
@@ -33,7 +33,7 @@ export interface Migrate {
   readonly to: NodeId;
 }
 
-/** Part of the data of a move: a stretch of its positions, or values written since those were sent. */
+/** One chunk of a migration: a range of positions, or values written since their range was sent. */
 export interface Chunk {
   readonly kind: "chunk";
   readonly epoch: number;
@@ -42,28 +42,31 @@ export interface Chunk {
   readonly bytes: number;
 }
 
-/** The source serves these positions no more: here is what was written last, and what the target must hold. */
+/**
+ * Sent once the source has stopped serving. Carries the last dirty values and lists the data that the target
+ * must have.
+ */
 export interface Handover {
   readonly kind: "handover";
   readonly first: number;
   readonly end: number;
   readonly epoch: number;
-  /** Parts that the target must have. */
+  /** Number of chunks that the target must have received. */
   readonly parts: number;
   readonly cells: readonly Cell[];
-  /** Every written key with its version. */
+  /** Every written key, with its version. */
   readonly manifest: readonly Cell[];
-  /** Writes that were applied, so that one asked again is not applied again. */
+  /** IDs of the applied writes, so that the target can deduplicate retries. */
   readonly applied: IdSet;
   readonly bytes: number;
 }
 
-/** How many requests a server had at a piece, and the position that parts them best. */
+/** A shard's request count, and the split point (`middle`) that divides those requests most evenly. */
 export interface PieceLoad {
   readonly first: number;
   readonly end: number;
   readonly count: number;
-  /** Requests at positions below `middle`; 0 where the piece is one position. */
+  /** Number of requests to positions below `middle`. It is 0 if the shard has no useful split point. */
   readonly left: number;
   readonly middle: number;
 }
@@ -74,11 +77,14 @@ export type ShardMessage =
       readonly kind: "answer";
       readonly ticket: number;
       readonly value: number;
-      /** Of the key, when it was answered. */
+      /** The key's version at the time of the reply. */
       readonly version: number;
       readonly bytes: number;
     }
-  /** Wrong server, or an old epoch: this is the newer map of those positions. */
+  /**
+   * Rejects a request that reached the wrong server or had a stale epoch. `piece` is the server's entry for
+   * that shard.
+   */
   | { readonly kind: "moved"; readonly ticket: number; readonly piece: Piece }
   | Migrate
   | Chunk
@@ -101,7 +107,7 @@ export type ShardRecord =
       readonly version: number;
       readonly bytes: number;
     }
-  /** A chunk, in a file of its own until the hand-over makes it part of the store. */
+  /** A chunk stored in a staging file until the handover adds it to the store. */
   | { readonly kind: "staged"; readonly bytes: number }
   | { readonly kind: "gave"; readonly piece: Piece }
   | {

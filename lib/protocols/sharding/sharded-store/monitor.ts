@@ -1,8 +1,9 @@
 /**
- * The monitor: keeps the map, decides on moves, and says so until they are done.
+ * The monitor role. It keeps the authoritative shard map, plans migrations, and resends each command until it
+ * completes.
  *
- * Every move has an epoch of its own, durable before anybody hears of it, so that two moves of one epoch cannot be. A move
- * is never taken back: either end may be down for a while, and it goes on when both are up.
+ * Each migration's epoch is persisted before it is announced, so no two migrations share one. Migrations are
+ * never aborted. If either side is down, the migration resumes when both are up again.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { layoutOf, type ShardLayout } from "../shard-layout.ts";
@@ -14,16 +15,19 @@ import type { ShardRules } from "./rules.ts";
 
 export class MonitorNode {
   readonly map: ShardMap;
-  /** Moves not done, in the order of their epochs. */
+  /** Pending migrations, in epoch order. */
   readonly planned: Map<number, Migrate>;
   lastEpoch: number;
-  /** Times of the first plan and of the last move that was done, by the monitor's clock; −1 before. */
+  /** Local times of the first planned migration and the last completed one, or −1 if there is none yet. */
   firstPlan = -1;
   lastDone = -1;
   done = 0;
   private readonly rules: ShardRules;
   private readonly layout: ShardLayout;
-  /** Loads by server, and reports since the map last changed; the first of them counts from before. */
+  /**
+   * Each server's latest load report, and its number of reports since the map last changed. The first such
+   * report still includes load from before the change.
+   */
   private readonly loads = new Map<NodeId, readonly PieceLoad[]>();
   private readonly reports = new Map<NodeId, number>();
 
@@ -44,7 +48,9 @@ export class MonitorNode {
     this.reports.set(from, (this.reports.get(from) ?? 0) + 1);
   }
 
-  /** Looks at the loads, when they are all known and nothing moves. */
+  /**
+   * Plans a rebalancing move, provided that no migration is pending and every server has sent a fresh report.
+   */
   plan(context: ShardContext): void {
     const { settings } = context;
     context.setTimer("plan", settings.planInterval);
@@ -54,7 +60,10 @@ export class MonitorNode {
     if (move !== null) this.order(move.first, move.end, move.to, context);
   }
 
-  /** A move of positions of one owner, written down and ordered. */
+  /**
+   * Persists and starts a migration. Does nothing if the range has several owners or overlaps a pending
+   * migration.
+   */
   order(first: number, end: number, to: NodeId, context: ShardContext): void {
     const { owner } = this.map.at(first);
     if (owner === to || !this.map.ownsAll(owner, first, end)) return;
@@ -67,7 +76,7 @@ export class MonitorNode {
     context.setTimer("order", context.settings.copyRetry);
   }
 
-  /** Another number of servers: everything goes where the placement wants it with so many. */
+  /** Reshards to a new number of servers, moving every range to the owner that the placement assigns it. */
   resize(servers: number, context: ShardContext): void {
     const wanted = new ShardMap(this.layout.pieces(servers));
     let first = 0;
@@ -79,7 +88,7 @@ export class MonitorNode {
     }
   }
 
-  /** Says again what is to be moved. */
+  /** Resends the commands for the active migrations. */
   remind(context: ShardContext): void {
     let left = context.settings.moves;
     for (const move of this.planned.values()) {
@@ -97,7 +106,7 @@ export class MonitorNode {
     this.done++;
     this.lastDone = context.localTime();
     this.reports.clear();
-    // Of the moves that wait, the one that may go now.
+    // Start the queued migration that now fits within the `moves` limit.
     let left = context.settings.moves;
     for (const move of this.planned.values())
       if (left-- === 1) context.send(this.map.at(move.first).owner, move);

@@ -1,7 +1,9 @@
 /**
- * A router: takes clients' requests, sends each to whom its map says, and learns a newer map from who refuses.
+ * The router role. It routes client requests using its cached shard map, and updates the map when a server
+ * rejects a stale route.
  *
- * With a front cache it is the only door: it answers what it holds itself, one request at a time.
+ * With a front cache, there is a single router and all requests must go through it. It serves cache hits
+ * itself, one at a time.
  */
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
@@ -15,26 +17,29 @@ import type { ShardRules } from "./rules.ts";
 
 interface Pending extends Part {
   readonly asked: number;
-  /** Epoch of the route by which it was asked last. */
+  /** Epoch of the route that the request was last sent on. */
   readonly epoch: number;
 }
 
-/** A read that the front cache answers, with the value it had when the read came. */
+/** A read that hit in the front cache, with the value that was cached when it arrived. */
 interface Hit {
   readonly operation: Operation;
   readonly value: number;
 }
 
-/** A router that restarts must not take answers to its former self's requests for its own. */
+/**
+ * Tickets include a random incarnation number, so that a restarted router ignores replies to its earlier
+ * requests.
+ */
 const INCARNATIONS = 2 ** 20;
 
 export class RouterNode {
   readonly map: ShardMap;
-  /** Asked and not answered, the one asked longest ago first. */
+  /** Requests waiting for a reply, least recently sent first. */
   readonly pending = new Map<number, Pending>();
   readonly counts = { requests: 0, asked: 0, parts: 0, redirects: 0, again: 0 };
   readonly front: FrontCache | null;
-  /** Hits that wait for the front's worker, the one in hand first. */
+  /** Cache hits queued for the router's worker. The first is in service. */
   private readonly hits = new Fifo<Hit>();
   private readonly layout: ShardLayout;
   private readonly rules: ShardRules;
@@ -52,12 +57,12 @@ export class RouterNode {
 
   request(operation: Operation, context: ShardContext): void {
     if (this.front === null && context.settings.frontKeys > 0) {
-      context.refuse(operation, 0); // past the front cache nobody goes
+      context.refuse(operation, 0); // Redirect the client, because no request may bypass the front cache.
       return;
     }
     this.counts.requests++;
     const keys = keysRead(operation);
-    const front = keys.length === 1 ? this.front : null; // scans go past the cache
+    const front = keys.length === 1 ? this.front : null; // Scans are not cached.
     const value = front?.look(operation);
     if (value !== undefined) {
       this.hit({ operation, value }, context);
@@ -83,7 +88,7 @@ export class RouterNode {
     if (this.hits.length === 1) context.work("front", frontTime, hit.operation);
   }
 
-  /** The front's worker has answered a hit. */
+  /** Replies to the cache hit that the worker has just finished. */
   hitServed(context: ShardContext): void {
     const { operation, value } = this.hits.shift();
     context.reply(operation, value);
@@ -105,19 +110,19 @@ export class RouterNode {
     if (request.left === 0) context.reply(operation, request.value);
   }
 
-  /** A stale route was refused: learn the newer map, and go where it says. */
+  /** Handles a rejected stale route: updates the map and resends the request to the new owner. */
   moved(ticket: number, piece: Piece, context: ShardContext): void {
     if (!this.rules.followsMap) return;
     const pending = this.pending.get(ticket);
     this.map.learn(piece);
-    // The same route again would be refused again: then time must help.
+    // If the route is no newer, it would be rejected again. Leave the request to the retry timer.
     if (pending === undefined || !pending.keys.some((key) => this.routeOf(key).epoch > pending.epoch)) return;
     this.counts.redirects++;
     this.pending.delete(ticket);
     this.askAll(pending.request, pending.keys, context);
   }
 
-  /** Asks again for what has had no answer for so long. */
+  /** Resends the requests that have timed out. */
   again(context: ShardContext): void {
     const { askRetry } = context.settings;
     const now = context.localTime();
@@ -138,7 +143,7 @@ export class RouterNode {
     return this.map.at(this.layout.positionOf(key));
   }
 
-  /** Asks for keys, those of one piece at once. */
+  /** Sends one request per shard for the given keys. */
   private askAll(request: Request, keys: readonly number[], context: ShardContext): void {
     for (const part of byPiece(keys, (key) => this.routeOf(key))) {
       this.counts.parts++;

@@ -1,8 +1,8 @@
 /**
- * The decisions on which the safety of a hand-over rests, one function each. A known bug is one of them replaced.
+ * The safety rules of the sharded store. Each mutant reproduces a known bug by overriding them.
  *
- * Sources: Adya et al., "Slicer", OSDI 2016, §4.5 (at most one owner of a key); Clark et al., "Live migration of virtual
- * machines", NSDI 2005, §3 (copy while serving, copy again what was written, stop, copy the rest); Ongaro 2014, §6.3.
+ * Sources: Adya et al., "Slicer", OSDI 2016, §4.5 (at most one owner per key); Clark et al., "Live migration
+ * of virtual machines", NSDI 2005, §3 (pre-copy migration); Ongaro 2014, §6.3 (deduplicating retries).
  */
 import { IdSet } from "../../../core/id-set.ts";
 import type { FrontCache } from "../front-cache.ts";
@@ -10,43 +10,55 @@ import type { Ask, Cell, Handover, Migrate, ShardContext, ShardRecord } from "./
 import type { Outgoing, ServerNode, Staged } from "./server.ts";
 
 export interface ShardRules {
-  /** Whether a server may serve a request: it owns the position, and the router knew no older owner. */
+  /**
+   * Whether a server may serve a request. It must own the position, and the request's epoch must not be
+   * stale.
+   */
   serves(server: ServerNode, position: number, ask: Ask): boolean;
-  /** Ownership is looked at when a request's turn has come, not only when it comes. */
+  /** Whether ownership is checked again when a request is served, in addition to when it arrives. */
   readonly looksWhenServing: boolean;
-  /** An order is obeyed by who owns all of it, and once: its epoch is newer than any the positions have had. */
+  /**
+   * Whether a server may start a migration. It must own the whole range, and the command's epoch must be
+   * newer than any in it.
+   */
   mayGive(server: ServerNode, order: Migrate): boolean;
-  /** The source stops serving before it hands over, and remembers it. */
+  /** Stops serving a shard. The source must do this, and persist it with `saveGave`, before the handover. */
   stopServing(server: ServerNode, out: Outgoing): void;
   saveGave(server: ServerNode, out: Outgoing, context: ShardContext): void;
-  /** Values written during the copy are copied again. */
+  /** Marks a key written during the copy as dirty, so that it is copied again. */
   noteWrite(out: Outgoing, key: number): void;
-  /** A hand-over is for positions that have not had its epoch or a newer one. */
+  /** Whether the target may accept a handover. Its epoch must be newer than any in the range. */
   mayTake(server: ServerNode, handover: Handover): boolean;
-  /** What the target lacks of what the source says it must hold. */
+  /** Returns the chunks and keys that the handover requires but the target lacks. */
   lacks(
     staged: Staged,
     handover: Handover,
   ): { readonly parts: readonly number[]; readonly keys: readonly number[] };
   saveTook(record: Extract<ShardRecord, { kind: "took" }>, context: ShardContext): void;
-  /** Which writes were applied moves with the data. */
+  /** Returns the deduplication state (the IDs of applied writes) that migrates with the data. */
   appliedOf(server: ServerNode): IdSet;
-  /** What the source may forget once the target has it: not what has come back to it since. */
+  /** Whether the source may delete a key after a handover. It must not if the key has since migrated back. */
   mayDrop(server: ServerNode, key: number, epoch: number): boolean;
-  /** A write of an operation that has been applied is only answered. */
+  /** Whether a write is a retry that must not be applied again. */
   isRepeated(server: ServerNode, id: number): boolean;
   saveWrite(record: Extract<ShardRecord, { kind: "wrote" }>, context: ShardContext): void;
-  /** Nobody learns a value that a crash could take back. */
+  /**
+   * Delays a reply until earlier writes are durable, so that no client sees a value that a crash could roll
+   * back.
+   */
   beforeAnswer(context: ShardContext): void;
-  /** The monitor's plan is durable before anybody hears of it. */
+  /** Persists the monitor's plan before it is announced. */
   savePlan(record: Extract<ShardRecord, { kind: "planned" }>, context: ShardContext): void;
-  /** Whether a router goes where the newer map says. */
+  /** Whether a router updates its map when a server rejects a stale route. */
   readonly followsMap: boolean;
-  /** A write drops its key from the front cache before any server hears of it. */
+  /** Invalidates a key in the front cache before its write is sent to a server. */
   dropWritten(front: FrontCache, key: number): void;
-  /** Whether an answer may be kept in front: `newest` says that no write is under way and no answer has told of a newer one. */
+  /**
+   * Whether a reply may fill the front cache. `newest` means that no write is in flight and no reply has
+   * shown a newer version.
+   */
   mayFill(newest: boolean): boolean;
-  /** What the front cache has answered no server is asked. */
+  /** Whether a hit in the front cache completes the request without contacting a server. */
   readonly hitsEndInFront: boolean;
 }
 
@@ -100,5 +112,5 @@ export const shardRules: ShardRules = {
   hitsEndInFront: true,
 };
 
-/** Of a hand-over that carries nothing of what was applied. */
+/** Returns empty deduplication state, for the mutant that does not migrate it. */
 export const nothingApplied = (): IdSet => new IdSet();

@@ -1,4 +1,7 @@
-/** A server: a queue, one worker, the values it owns, and the moves that take them elsewhere or bring others. */
+/**
+ * The server role: a request queue with one worker, the data of the shards it owns, and its incoming and
+ * outgoing migrations.
+ */
 import type { Distribution } from "../../../core/distributions.ts";
 import { IdSet } from "../../../core/id-set.ts";
 import { serviceOf } from "../../../core/service-law.ts";
@@ -15,13 +18,13 @@ import type { ShardedStoreSettings } from "./settings.ts";
 
 export type Outgoing = OutgoingMove;
 
-/** What has come of a move to this server. */
+/** The data received so far for an incoming migration. */
 export interface Staged {
   readonly parts: Set<number>;
   readonly cells: Map<number, Cell>;
 }
 
-/** A request in the queue, and who asked. */
+/** A queued request and its sender. */
 export interface Waiting {
   readonly ask: Ask;
   readonly from: NodeId;
@@ -34,17 +37,19 @@ export class ServerNode {
   readonly settings: ShardedStoreSettings;
   readonly layout: ShardLayout;
   readonly rules: ShardRules;
-  /** What this node owns, and whom it gave the rest to; only its own taking and giving changes it. */
+  /**
+   * The shards that this server owns, and where it sent the others. Only its own migrations update this map.
+   */
   readonly map: ShardMap;
   readonly cells: Map<number, Cell>;
   readonly applied: IdSet;
-  /** Moves away, the first of which is under way; by their order. */
+  /** Outgoing migrations in the order requested. Only the first is active. */
   outgoing: OutgoingMove[] = [];
-  /** What has come of moves to here, by epoch. */
+  /** Data received for incoming migrations, by epoch. */
   readonly staged = new Map<number, Staged>();
   readonly queue = new Fifo<Waiting>();
   serving: Waiting | null = null;
-  /** Requests at each position since the last report. */
+  /** Request count for each position since the last load report. */
   readonly touched = new Map<number, number>();
   readonly counts = {
     served: 0,
@@ -70,7 +75,7 @@ export class ServerNode {
     this.cells = new Map(disk?.cells);
     this.applied = disk?.applied.copy() ?? new IdSet();
     for (const piece of disk?.changes ?? []) this.map.learn(piece);
-    // What it gave and nobody has confirmed: the target must hear of it until it answers.
+    // Resume unconfirmed handovers. They must be resent until the target replies.
     for (const { first, end, owner, epoch } of disk?.leaving.values() ?? []) {
       const out = new OutgoingMove(this, { kind: "migrate", first, end, epoch, to: owner });
       out.handingOver = true;
@@ -80,11 +85,11 @@ export class ServerNode {
     if (settings.planInterval > 0) context.setTimer("report", settings.planInterval);
   }
 
-  // ---- requests
+  // ---- Client requests
 
   take(ask: Ask, from: NodeId, context: ShardContext): void {
     const { settings } = this;
-    if (this.queued.has(ask.ticket)) return; // it waits here already
+    if (this.queued.has(ask.ticket)) return; // A duplicate of a request that is already queued.
     if (!this.admits(ask, from, context)) return;
     if (settings.serviceTime === 0) {
       this.serve({ ask, from }, context);
@@ -113,7 +118,7 @@ export class ServerNode {
   }
 
   private serve({ ask, from }: Waiting, context: ShardContext): void {
-    // Its range may have gone while the request was in the queue.
+    // The shard may have migrated while the request was queued.
     if (this.rules.looksWhenServing && !this.admits(ask, from, context)) return;
     const { operation, keys, ticket } = ask;
     const [key] = keys;
@@ -131,7 +136,7 @@ export class ServerNode {
     let version = cell?.version ?? 0;
     if (this.rules.isRepeated(this, id)) {
       this.counts.repeated++;
-      if (this.applied.forgets(id)) return; // so old that nobody knows: no answer is better than a wrong one
+      if (this.applied.forgets(id)) return; // Too old to know whether it was applied, so do not reply.
       this.rules.beforeAnswer(context);
     } else {
       version++;
@@ -144,7 +149,10 @@ export class ServerNode {
     context.send(from, { kind: "answer", ticket, value: id, version, bytes: 0 });
   }
 
-  /** Histories judge the first key of a scan alone, so an invariant watches over the others. */
+  /**
+   * Counts scanned keys that this server does not own. The history checker sees only a scan's first key, so
+   * an invariant covers the rest.
+   */
   private noteForeign(keys: readonly number[]): void {
     for (const key of keys)
       if (this.map.at(this.layout.positionOf(key)).owner !== this.self) this.counts.foreign++;
@@ -154,7 +162,10 @@ export class ServerNode {
     this.touched.set(position, (this.touched.get(position) ?? 0) + 1);
   }
 
-  /** Whether all of it may be served here; if not it is parked until the range has moved, or sent on. */
+  /**
+   * Whether this server may serve all of a request's keys. If not, parks the request until the handover ends,
+   * or redirects it.
+   */
   private admits(ask: Ask, from: NodeId, context: ShardContext): boolean {
     const position = this.elsewhere(ask);
     if (position < 0) return true;
@@ -169,7 +180,7 @@ export class ServerNode {
     return false;
   }
 
-  /** The first position of a request that this server does not serve, or −1. */
+  /** Returns the first position in a request that this server may not serve, or −1. */
   private elsewhere(ask: Ask): number {
     for (const key of ask.keys) {
       const position = this.layout.positionOf(key);
@@ -178,23 +189,23 @@ export class ServerNode {
     return -1;
   }
 
-  // ---- giving
+  // ---- Outgoing migrations
 
   migrate(order: Migrate, context: ShardContext): void {
     const { first, end, epoch, to } = order;
-    if (this.outgoing.some((out) => out.order.epoch === epoch)) return; // under way
+    if (this.outgoing.some((out) => out.order.epoch === epoch)) return; // Already queued or in progress.
     if (this.rules.mayGive(this, order)) {
       this.outgoing.push(new OutgoingMove(this, order));
-      if (this.outgoing.length > 1) return; // its turn comes
+      if (this.outgoing.length > 1) return; // It starts when the earlier migrations finish.
       this.outgoing[0].advance(context);
       context.setTimer("copy", this.outgoing[0].pause);
     } else if (this.map.newest(first, end) >= epoch && !this.map.ownsAll(this.self, first, end)) {
-      // Done before, and the monitor has not heard of it.
+      // The migration has already finished, but the monitor missed the confirmation.
       context.send(0, { kind: "taken", piece: { first, end, owner: to, epoch } });
     }
   }
 
-  /** The copy's timer: the next chunk of a paced copy, or again what has had no answer. */
+  /** Handles the copy timer: sends the next rate-limited chunk, or retransmits unacknowledged messages. */
   copy(context: ShardContext): void {
     const [out] = this.outgoing;
     if (out === undefined) return;
@@ -212,7 +223,10 @@ export class ServerNode {
     if (out?.handingOver) out.repair(parts, keys, context);
   }
 
-  /** The target has it: forget the values, send on who waited, begin the next move. */
+  /**
+   * Handles the target's confirmation: deletes the data, redirects parked requests, and starts the next
+   * migration.
+   */
   taken(epoch: number, context: ShardContext): void {
     const out = this.outgoing.find((move) => move.order.epoch === epoch);
     if (out === undefined || !out.handingOver) return;
@@ -222,7 +236,7 @@ export class ServerNode {
     context.persist({ kind: "dropped", epoch, keys });
   }
 
-  // ---- taking
+  // ---- Incoming migrations
 
   chunk({ epoch, part, cells, bytes }: Chunk, from: NodeId, context: ShardContext): void {
     const staged = this.stagedFor(epoch);

@@ -1,4 +1,4 @@
-/** Settings of a sharded store, and which of them have an effect only together with others. */
+/** The sharded store's settings, with their defaults and validation. */
 import { DomainError } from "../../../core/errors.ts";
 import { lawOfSetting, type ValuesOf } from "../../../core/parameters.ts";
 import type { ServedLoad, SystemFacts } from "../../../simulation/protocol.ts";
@@ -76,7 +76,7 @@ export const shardedStoreParameters = {
 export type ShardedStoreTable = typeof shardedStoreParameters;
 export type ShardedStoreSettings = ValuesOf<ShardedStoreTable>;
 
-/** Fills in the number of servers. */
+/** Fills in the defaults for `servers` and `startServers`. */
 export function deriveShardedStore(
   given: ShardedStoreSettings,
   { nodes }: SystemFacts,
@@ -85,9 +85,9 @@ export function deriveShardedStore(
   return { ...given, servers, startServers: given.startServers === 0 ? servers : given.startServers };
 }
 
-/** Utilisation of the busiest server at least: as if the keys were spread evenly over all servers. */
+/** Returns a lower bound on the busiest server's utilization, by assuming that load is spread evenly. */
 export function busiestShard(s: ShardedStoreSettings, { rates, reads, keys }: ServedLoad): number {
-  // Reads may be answered by the cache in front.
+  // With a front cache, only writes are certain to reach the servers.
   const served = s.frontKeys > 0 ? 1 - reads : 1;
   const rate = served * rates.reduce((sum, one) => sum + one, 0);
   return (rate * s.serviceTime) / Math.min(s.servers, keys);
@@ -97,13 +97,13 @@ function demand(holds: boolean, rule: string, got: unknown): void {
   if (!holds) throw new DomainError(`sharded-store: ${rule}, got ${String(got)}`);
 }
 
-/** Refuses what cannot be, and settings that could not move the result. */
+/** Rejects invalid settings, and settings that would have no effect on the result. */
 export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void {
   refuseOtherNodes("sharded-store", ["routers", s.routers], s.servers, nodes);
   demand(s.startServers <= s.servers, `startServers must be <= servers ${s.servers}`, s.startServers);
   const positions = s.placement === "range" ? s.keySpace : s.slots;
   const named = s.placement === "range" ? "keySpace" : "slots";
-  // Not of those that serve at first alone: a resize may spread the positions over all.
+  // Compare with `servers`, not `startServers`, because a resize may spread the positions over all of them.
   demand(positions >= s.servers, `${named} must be >= servers ${s.servers}`, positions);
   demand(s.askRetry > 0 && s.copyRetry > 0, "askRetry and copyRetry must be > 0 s", 0);
   demand(s.frontKeys <= s.keySpace, `frontKeys must be <= keySpace ${s.keySpace}`, s.frontKeys);

@@ -1,8 +1,8 @@
 /**
- * The sharded store with one rule broken at a time.
+ * Mutants of the sharded store. Each one breaks a single rule.
  *
- * What a bad placement costs is no wrong decision: modulo that moves n/(n + 1) of the keys is compared with its formula in
- * the study of re-sharding.
+ * A costly placement is not a bug, so it has no mutant. The resharding study instead compares modulo
+ * placement, which moves n/(n + 1) of the keys, with its analytical model.
  */
 import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";

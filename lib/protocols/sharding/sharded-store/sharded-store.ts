@@ -1,15 +1,22 @@
 /**
- * A sharded store: servers own ranges of positions, routers find them by a map that may be old, a monitor moves what is hot.
+ * A sharded key-value store. Servers own shards, routers locate them through possibly stale maps, and a
+ * monitor migrates hot shards.
  *
- * Source      Chang et al., "Bigtable", OSDI 2006, §5; Adya et al., "Slicer", OSDI 2016, §4; the copy: Clark et al., NSDI 2005, §3
- * Promises    every key has at most one owner at every moment; no answered write is lost; every key is linearizable, while
- *             ranges move and any node, source, target or monitor, crashes
- * Assumes     crashed nodes come back with their disks; messages may be lost, repeated and reordered; no clocks
- * Leaves out  replication (a range is away while its server is down), abandoning a move, transactions: the keys of a scan
- *             are read each at its own moment, and a history judges the first of them
+ * Source: Chang et al., "Bigtable", OSDI 2006, §5; Adya et al., "Slicer", OSDI 2016, §4. Live migration
+ * follows Clark et al., NSDI 2005, §3.
  *
- * Nodes 0 … routers − 1 only route, node 0 is the monitor too; the others serve, and route what clients ask of them. With a
- * front cache the one router is the only door.
+ * Promises: Every key has at most one owner at any time, no acknowledged write is lost, and every key is
+ * linearizable. This holds during migrations, even if the source, target, or monitor crashes.
+ *
+ * Assumes: Crashed nodes recover with their disks. Messages may be lost, duplicated, or reordered. Safety
+ * does not depend on clocks.
+ *
+ * Leaves out: Replication (a shard is unavailable while its server is down), aborting a migration, and
+ * transactions. A scan is not a snapshot, and the history checker sees only its first key.
+ *
+ * The first `routers` nodes only route, and node 0 is also the monitor. The other nodes are servers, which
+ * also route requests from their own clients. With a front cache, all requests must go through the single
+ * router.
  */
 import { atLeastOnePer, partOf, total } from "../../../simulation/own-measures.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
@@ -31,7 +38,7 @@ import {
   shardedStoreParameters,
 } from "./settings.ts";
 
-/** What a node is: a router always, and perhaps a server or the monitor. */
+/** A node of the store. Every node is a router, and may also be a server or the monitor. */
 export interface ShardNode {
   readonly self: NodeId;
   readonly router: RouterNode;
@@ -44,7 +51,7 @@ type Store = Protocol<ShardedStoreTable, ShardNode, ShardMessage, ShardDisk, Sha
 const serversOf = (nodes: readonly ShardNode[]): ServerNode[] =>
   nodes.flatMap(({ server }) => (server === null ? [] : [server]));
 
-/** No position that one server owns is another's too: owned stretches, side by side, do not overlap. */
+/** Checks that no two servers own overlapping ranges. */
 function oneOwner(nodes: readonly ShardNode[], changed?: ShardNode): boolean {
   if (changed !== undefined && changed.server === null) return true;
   const stretches: Piece[] = [];
@@ -59,10 +66,12 @@ function oneOwner(nodes: readonly ShardNode[], changed?: ShardNode): boolean {
 
 const byFirst = (a: Piece, b: Piece): number => a.first - b.first;
 
-/** What the monitor takes for settled is so: whoever it names owns those positions, wherever nothing is being moved. */
+/**
+ * Checks that the monitor's map matches the servers' actual ownership, except for ranges that are migrating.
+ */
 function mapIsTrue(nodes: readonly ShardNode[]): boolean {
   const monitor = nodes[0]?.monitor ?? null;
-  if (monitor === null) return true; // it is down
+  if (monitor === null) return true; // The monitor is down.
   const moves = [...monitor.planned.values()];
   for (const { self, server } of nodes) {
     if (server === null) continue;
@@ -74,7 +83,7 @@ function mapIsTrue(nodes: readonly ShardNode[]): boolean {
   return true;
 }
 
-/** Nothing is left to be moved, and every range is at a server that is up. */
+/** Recovery condition: no migration is pending, and every shard is on a live server. */
 function dataInPlace(nodes: readonly ShardNode[]): boolean {
   const monitor = nodes.find((node) => node.monitor !== null)?.monitor ?? null;
   if (monitor === null || monitor.planned.size > 0) return false;
@@ -82,17 +91,17 @@ function dataInPlace(nodes: readonly ShardNode[]): boolean {
   return monitor.map.pieces.every(({ owner }) => up.has(owner));
 }
 
-/** Every request that came was answered by the cache in front, or a server was asked: never both. */
+/** Checks that every request either hit in the front cache or went to a server, but never both. */
 const hitsReachNoServer = (nodes: readonly ShardNode[]): boolean =>
   nodes.every(
     ({ router: { counts, front } }) => counts.requests === counts.asked + (front?.counts.hits ?? 0),
   );
 
-/** Every key of a scan is read where it is owned. */
+/** Checks that every key in a scan was read at its owner. */
 const scansReadWhatIsOwned = (nodes: readonly ShardNode[]): boolean =>
   nodes.every(({ server }) => server === null || server.counts.foreign === 0);
 
-/** Bytes of a record on the disk: what it says of each key, and the values it carries. */
+/** Returns the size of a disk record in bytes, including per-key metadata and any values. */
 function recordBytes(record: ShardRecord, { headerBytes }: ShardedStoreSettings): number {
   const keys = record.kind === "took" ? record.cells.length : 0;
   const carried =
@@ -122,7 +131,7 @@ function messageBytes(message: ShardMessage, { headerBytes }: ShardedStoreSettin
   }
 }
 
-/** What a run ended with: how much moved, and when. */
+/** Summarizes a finished run: its migrations, redirects, cache hits, and load. */
 function outcome(nodes: readonly ShardNode[]): Record<string, number> {
   const servers = serversOf(nodes);
   const sum = (count: (server: ServerNode) => number): number =>
@@ -144,7 +153,7 @@ function outcome(nodes: readonly ShardNode[]): Record<string, number> {
   };
 }
 
-/** Runs a handler of servers; what reaches another node by mistake comes to nothing. */
+/** Wraps a message handler so that nodes without a server role ignore the message. */
 const atServer =
   <M extends ShardMessage>(
     handle: (server: ServerNode, message: M, from: NodeId, context: ShardContext) => void,
@@ -182,9 +191,9 @@ const messagesOf: Store["messages"] = {
   load: (node, { pieces }, from) => node.monitor?.report(from, pieces),
 };
 
-/** Orders of an operator; other nodes than the monitor pass over them. */
+/** Operator commands. Only the monitor acts on them. */
 const commandsOf: NonNullable<Store["commands"]> = {
-  /** Splits the range of a key there and moves the upper part to the next server. */
+  /** Splits a shard at the given key and migrates the upper part to the next server. */
   move({ monitor }, argument, context) {
     if (monitor === null) return;
     const { routers, servers, keySpace } = context.settings;
@@ -192,7 +201,7 @@ const commandsOf: NonNullable<Store["commands"]> = {
     const { owner, end } = monitor.map.at(position);
     monitor.order(position, end, routers + ((owner - routers + 1) % servers), context);
   },
-  /** Everything goes where the placement wants it with so many servers (a whole number modulo all, and one at least). */
+  /** Reshards to the given number of servers. If that number is out of range, uses `startServers`. */
   resize({ monitor }, argument, context) {
     const { servers, startServers } = context.settings;
     const wanted = argument >= 1 && argument <= servers ? argument : startServers;
@@ -214,7 +223,9 @@ function owned({ map, self }: ServerNode): string {
 }
 
 /**
- * Routers, servers that own ranges or slots of keys, and a monitor that moves hot ranges to other servers.
+ * A sharded key-value store with range or hash sharding, live shard migration, automatic rebalancing of hot
+ * shards, and an optional front cache.
+ *
  * @example shardedStore({ network: network.lan({ nodes: 5, rtt: ms(1) }), keySpace: 1000 }).settings.servers; // => 4
  */
 export const shardedStore: Store = {
@@ -225,7 +236,7 @@ export const shardedStore: Store = {
   assumes: "crashed nodes come back with their disks; messages may be lost, repeated, reordered; no clocks",
   leavesOut: "replication, abandoning a move, transactions (a scan reads each key at its own moment)",
   parameters: shardedStoreParameters,
-  // One key would be one server's.
+  // Use several keys, because a single key would load only one server.
   defaults: { keys: 8 },
   derive: deriveShardedStore,
   leastUtilisation: busiestShard,
