@@ -26,7 +26,7 @@ export class Autoscaler implements Scaler {
   private readonly last = new Map<number, Usage>();
   /** Utilization over the last interval, for each server that has reported. */
   private readonly measured = new Map<number, number>();
-  private isLooking = false;
+  private isCollecting = false;
   private readonly settings: BalancerSettings;
 
   constructor(settings: BalancerSettings) {
@@ -34,7 +34,7 @@ export class Autoscaler implements Scaler {
     this.counts = new ScalingCounts(settings);
     this.target = settings.scaleFrom === 0 ? settings.servers : settings.scaleFrom;
     for (let server = 0; server < this.target; server++) this.inUse.add(server);
-    this.counts.pay(this.target, 0);
+    this.counts.setBilledServers(this.target, 0);
   }
 
   uses(server: number): boolean {
@@ -48,17 +48,17 @@ export class Autoscaler implements Scaler {
   look(know: Knowledge, context: BalancerContext): void {
     this.decide(know, context);
     this.measured.clear();
-    this.isLooking = true;
-    for (const server of this.inUse) this.ask(server, context);
+    this.isCollecting = true;
+    for (const server of this.inUse) this.requestUsage(server, context);
     context.setTimer("scale", this.settings.scaleInterval);
   }
 
-  hear(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void {
+  handleUsage(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void {
     const before = this.last.get(server) ?? AT_START;
     this.last.set(server, usage);
     const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
     // Skip a server that has restarted, because its busy time has been reset.
-    if (!this.isLooking || !this.inUse.has(server) || time <= 0 || busy < 0) return;
+    if (!this.isCollecting || !this.inUse.has(server) || time <= 0 || busy < 0) return;
     this.measured.set(server, busy / time);
     if (this.measured.size === this.inUse.size) this.decide(know, context);
   }
@@ -69,19 +69,19 @@ export class Autoscaler implements Scaler {
       if (this.inUse.has(server)) continue;
       this.inUse.add(server);
       know.join(server);
-      this.ask(server, context);
+      this.requestUsage(server, context);
     }
   }
 
-  private ask(server: number, context: BalancerContext): void {
+  private requestUsage(server: number, context: BalancerContext): void {
     context.send(this.settings.dispatchers + server, { kind: "measure" });
   }
 
   private decide(know: Knowledge, context: BalancerContext): void {
     const { servers, scaleTarget, scaleDelay, scaleTolerance, scaleInterval } = this.settings;
     const { size } = this.inUse;
-    if (!this.isLooking) return;
-    this.isLooking = false;
+    if (!this.isCollecting) return;
+    this.isCollecting = false;
     if (this.target > size || this.measured.size === 0) return;
     const sum = [...this.measured.values()].reduce((all, one) => all + one, 0);
     const isHigh = sum / this.measured.size > scaleTarget;
@@ -90,7 +90,7 @@ export class Autoscaler implements Scaler {
     if (Math.abs(seen / scaleTarget - 1) <= scaleTolerance || seen > scaleTarget !== isHigh) return;
     this.target = Math.min(servers, Math.max(1, Math.ceil((size * seen) / scaleTarget)));
     this.counts.step(this.target - size);
-    this.counts.pay(this.target, know.time);
+    this.counts.setBilledServers(this.target, know.time);
     if (this.target > size) context.setTimer("scaled", scaleDelay);
     else this.remove(know);
   }

@@ -9,7 +9,7 @@ import type { DispatcherNode } from "./dispatcher-node.ts";
 import { type ServerNode, speedOf } from "./server-node.ts";
 
 /** Policies that give every server the same number of requests, regardless of its speed. */
-const EVEN = ["random", "round-robin"];
+const SPEED_BLIND_POLICIES = ["random", "round-robin"];
 
 /**
  * Returns a lower bound on server utilization. Each request is served at least once at `fanOut` servers, and
@@ -28,7 +28,7 @@ function serverDemand(settings: BalancerSettings, { rate, keys, down }: OfferedL
   const isBounded = settings.queueLimit > 0 || settings.inFlightLimit > 0 || settings.abort;
   const traits = { isBounded, isConstant: settings.serviceScv === 0 };
   const slowest = speeds[speeds.length - 1];
-  if (EVEN.includes(policy) && slowest < speeds[0] && !settings.tied && !settings.cancel)
+  if (SPEED_BLIND_POLICIES.includes(policy) && slowest < speeds[0] && !settings.tied && !settings.cancel)
     return [{ resource: "slowest server", utilization: work / speeds.length / slowest, ...traits }];
   // With fewer keys than servers, hash affinity uses only some servers. At best, those are the fastest.
   const used = policy === "hash-affinity" ? speeds.slice(0, keys * fanOut) : speeds;

@@ -178,49 +178,53 @@ export function deriveBalancer(given: BalancerSettings, { nodes }: SystemFacts):
   };
 }
 
-function demand(holds: boolean, rule: string, got: unknown): void {
+function requireSetting(holds: boolean, rule: string, got: unknown): void {
   if (!holds) throw new DomainError(`balancer: ${rule}, got ${String(got)}`);
 }
 
 /** Rejects invalid settings, and settings that would have no effect on the result. */
 export function checkBalancer(s: BalancerSettings, nodes: number): void {
   refuseOtherNodes("balancer", ["dispatchers", s.dispatchers], s.servers, nodes);
-  demand(s.fastServers <= s.servers, `fastServers must be <= servers ${s.servers}`, s.fastServers);
-  demand(s.fanOut <= s.servers, `fanOut must be <= servers ${s.servers}`, s.fanOut);
-  demand(s.scaleFrom <= s.servers, `scaleFrom must be <= servers ${s.servers}`, s.scaleFrom);
-  demand(
+  requireSetting(s.fastServers <= s.servers, `fastServers must be <= servers ${s.servers}`, s.fastServers);
+  requireSetting(s.fanOut <= s.servers, `fanOut must be <= servers ${s.servers}`, s.fanOut);
+  requireSetting(s.scaleFrom <= s.servers, `scaleFrom must be <= servers ${s.servers}`, s.scaleFrom);
+  requireSetting(
     s.policy !== "d-choices" || s.replacement || s.choices <= s.servers,
     `choices must be <= servers ${s.servers} without replacement`,
     s.choices,
   );
-  demand(
+  requireSetting(
     s.policy !== "static-split" || s.plannedRate > 0,
     "static-split: plannedRate must be > 0 /s",
     s.plannedRate,
   );
-  demand(
+  requireSetting(
     s.policy !== "least-loaded" || s.reportInterval > 0,
     "least-loaded: reportInterval must be > 0 s (at 0 it is shortest-queue)",
     s.reportInterval,
   );
-  demand(
+  requireSetting(
     s.policy !== "shortest-queue" || s.reportInterval === 0,
     "shortest-queue: reportInterval must be 0 s (above it is least-loaded)",
     s.reportInterval,
   );
-  demand(s.scaleInterval === 0 || s.dispatchers === 1, "autoscaling must have 1 dispatcher", s.dispatchers);
+  requireSetting(
+    s.scaleInterval === 0 || s.dispatchers === 1,
+    "autoscaling must have 1 dispatcher",
+    s.dispatchers,
+  );
   checkInformation(s);
-  refuseIdle(s);
+  rejectIneffectiveSettings(s);
 }
 
 function checkInformation(s: BalancerSettings): void {
   const { reads } = policyNamed(s.policy);
   if (reads === "either" || reads === "nothing") return;
-  demand(s.information === reads, `information must be ${reads} for ${s.policy}`, s.information);
+  requireSetting(s.information === reads, `information must be ${reads} for ${s.policy}`, s.information);
 }
 
 /** Rejects a setting that was changed from its default but has no effect without some other setting. */
-function refuseIdle(s: BalancerSettings): void {
+function rejectIneffectiveSettings(s: BalancerSettings): void {
   const kind = policyNamed(s.policy);
   const needs: [keyof BalancerSettings, boolean, string][] = [
     ["serviceScv", lawOfSetting(s, "serviceTime") === null, "a mean serviceTime"],
@@ -254,6 +258,10 @@ function refuseIdle(s: BalancerSettings): void {
       needs.push([name, kind.settings.includes(name), `policy ${other.name}`]);
   for (const [name, works, need] of needs) {
     const parameter = balancerParameters[name];
-    demand(works || s[name] === parameter.default, `${name} must have ${need} to have an effect`, s[name]);
+    requireSetting(
+      works || s[name] === parameter.default,
+      `${name} must have ${need} to have an effect`,
+      s[name],
+    );
   }
 }

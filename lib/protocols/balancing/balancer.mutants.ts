@@ -24,21 +24,21 @@ function mutant(
 }
 
 /** Returns a `boot` function that silently overrides some of the settings. */
-const believing =
+const bootWithOverrides =
   (wrong: Partial<BalancerSettings>): Balancer["boot"] =>
   (context, durable) => {
     const settings = { ...context.settings, ...wrong };
-    const told = Object.create(context, { settings: { value: settings } }) as BalancerContext;
-    return balancer.boot(told, durable);
+    const patched = Object.create(context, { settings: { value: settings } }) as BalancerContext;
+    return balancer.boot(patched, durable);
   };
 
 /** Common load balancer bugs. */
 export const balancerMutants: readonly Mutant[] = [
   mutant("L1", "herd-on-stale-load", "Mitzenmacher 2000, §3", "liveness", {
-    boot: believing({ countOwn: false }),
+    boot: bootWithOverrides({ countOwn: false }),
   }),
   mutant("L2", "retry-without-budget", "Beyer et al. 2016, ch. 22", "liveness", {
-    boot: believing({ retryBudget: 1e9 }),
+    boot: bootWithOverrides({ retryBudget: 1e9 }),
   }),
   mutant("L3", "given-up-attempts-stay-counted", "own list", "safety", {
     timers: {

@@ -130,7 +130,7 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     dropped: (node, message, _from, context) =>
       atDispatcher(node, (dispatcher) => dispatcher.dropped(message.ticket, message.full, context)),
     cancel(node, message, _from, context) {
-      if (node.role === "server") node.callOff(message.asker, message.ticket, context);
+      if (node.role === "server") node.cancel(message.asker, message.ticket, context);
     },
     closed: (node, _message, from, context) =>
       atDispatcher(node, (dispatcher) => dispatcher.closed(indexOf(from, context), context)),
@@ -142,10 +142,12 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     healthy: (node, _message, from, context) =>
       atDispatcher(node, (dispatcher) => dispatcher.healthy(indexOf(from, context), context)),
     measure(node, _message, from, context) {
-      if (node.role === "server") node.tellUsage(from, context);
+      if (node.role === "server") node.reportUsage(from, context);
     },
     usage: (node, message, from, context) =>
-      atScaler(node, context, (scaler, know) => scaler.hear(indexOf(from, context), message, know, context)),
+      atScaler(node, context, (scaler, know) =>
+        scaler.handleUsage(indexOf(from, context), message, know, context),
+      ),
   },
   closed: { kind: "closed" },
   bytes: (message, settings) => settings.headerBytes + ("bytes" in message ? message.bytes : 0),

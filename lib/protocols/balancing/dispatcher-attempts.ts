@@ -8,7 +8,7 @@ export interface Request {
   left: number;
   over: boolean;
   /** The servers tried so far, or null if the settings never send a request to a second server. */
-  readonly asked: number[] | null;
+  readonly triedServers: number[] | null;
 }
 
 export interface Part {

@@ -21,12 +21,12 @@ interface Deadline {
 }
 
 /** Capacity of the retry budget's token bucket. */
-const MOST_TOKENS = 10;
+const MAX_RETRY_TOKENS = 10;
 const SEEDS = 2 ** 31;
 const TICKETS = 2 ** 50;
 
 /** Seconds before a refused connection is retried (HAProxy 2.6 configuration manual, §4.2, "retries"). */
-const RECONNECT = 1;
+const RECONNECT_DELAY = 1;
 
 /**
  * Derives a dispatcher's random streams. The first dispatcher boots before anything else draws from the
@@ -44,22 +44,22 @@ export class DispatcherNode {
   /** Number of requests in flight. */
   open = 0;
   private nextTicket = 0;
-  private tokens = MOST_TOKENS;
+  private tokens = MAX_RETRY_TOKENS;
   private readonly settings: BalancerSettings;
   private readonly service: Distribution;
   /**
    * First attempts have their own random stream, so the nth request has the same service time under every
    * policy.
    */
-  private readonly firsts: RandomStream;
+  private readonly firstAttemptStream: RandomStream;
   private readonly copies: RandomStream;
   private readonly jitters: RandomStream;
   private readonly patience = new Fifo<Deadline>();
   private readonly hedges = new Fifo<Deadline>();
   private readonly pauses = new Pauses<Part>();
-  private readonly banned = new Fifo<{ readonly server: number; readonly at: number }>();
-  private readonly misses: Int32Array;
-  private readonly several: boolean;
+  private readonly ejected = new Fifo<{ readonly server: number; readonly at: number }>();
+  private readonly consecutiveTimeouts: Int32Array;
+  private readonly mayUseSeveralServers: boolean;
   /** Servers whose process is known to be dead. */
   private readonly dead = new Set<number>();
 
@@ -70,13 +70,13 @@ export class DispatcherNode {
     // After a restart, begin at a random ticket so that replies to the previous incarnation match no new
     // attempt.
     if (context.localTime() > 0) this.nextTicket = context.random.integer(TICKETS);
-    this.firsts = streams.stream("service");
+    this.firstAttemptStream = streams.stream("service");
     this.copies = streams.stream("copies");
     this.jitters = streams.stream("jitter");
     this.service = serviceOf(settings);
-    this.misses = new Int32Array(settings.servers);
+    this.consecutiveTimeouts = new Int32Array(settings.servers);
     const { fanOut, hedgeDelay, tied, retries, redispatch } = settings;
-    this.several = fanOut > 1 || hedgeDelay > 0 || tied || retries > 0 || redispatch;
+    this.mayUseSeveralServers = fanOut > 1 || hedgeDelay > 0 || tied || retries > 0 || redispatch;
     this.scaler = settings.scaleInterval > 0 ? scalerOf(settings) : null;
     this.know = new Knowledge(settings, streams.stream("policy"), this.scaler?.target ?? settings.servers);
     this.checks = settings.checkInterval > 0 ? new HealthChecks(settings) : null;
@@ -89,14 +89,19 @@ export class DispatcherNode {
     const { fanOut, inFlightLimit, retryBudget, tied } = this.settings;
     this.know.time = context.localTime();
     this.counts.requests++;
-    this.tokens = Math.min(Math.max(MOST_TOKENS, retryBudget), this.tokens + retryBudget);
+    this.tokens = Math.min(Math.max(MAX_RETRY_TOKENS, retryBudget), this.tokens + retryBudget);
     if (this.know.members.length === 0 || (inFlightLimit > 0 && this.open >= inFlightLimit)) {
       this.counts.refused++;
       context.refuse(operation, null);
       return;
     }
     this.open++;
-    const request = { operation, left: fanOut, over: false, asked: this.several ? [] : null };
+    const request = {
+      operation,
+      left: fanOut,
+      over: false,
+      triedServers: this.mayUseSeveralServers ? [] : null,
+    };
     for (let i = 0; i < fanOut; i++) {
       const tickets = this.settings.cancel ? [] : null;
       const part = {
@@ -123,7 +128,7 @@ export class DispatcherNode {
     }
     this.know.time = context.localTime();
     this.close(ticket, attempt);
-    this.misses[attempt.server] = 0;
+    this.consecutiveTimeouts[attempt.server] = 0;
     this.know.policy.answered?.(attempt.server, this.know.time - attempt.at, spent);
     const { part } = attempt;
     if (part.answered || part.request.over) {
@@ -131,7 +136,7 @@ export class DispatcherNode {
       return;
     }
     part.answered = true;
-    if (this.settings.cancel && part.open > 0) this.callOffOthers(part, context);
+    if (this.settings.cancel && part.open > 0) this.cancelOthers(part, context);
     const { request } = part;
     if (--request.left > 0) return;
     request.over = true;
@@ -174,7 +179,7 @@ export class DispatcherNode {
   hello(server: number, context: BalancerContext): void {
     this.know.time = context.localTime();
     this.dead.delete(server);
-    this.misses[server] = 0;
+    this.consecutiveTimeouts[server] = 0;
     this.know.report(server, 0);
     const lost = this.attemptsAt(server);
     for (const [ticket, attempt] of lost) {
@@ -200,8 +205,8 @@ export class DispatcherNode {
       this.close(ticket, attempt);
       this.counts.gaveUp++;
       this.know.policy.gaveUp?.(attempt.server, this.know.time - attempt.at);
-      if (this.settings.abort) this.callOff(ticket, attempt, context);
-      this.missed(attempt.server, context);
+      if (this.settings.abort) this.cancel(ticket, attempt, context);
+      this.recordTimeout(attempt.server, context);
       this.retry(attempt.part, context);
     }
     if (patience.length > 0) context.setTimer("patience", patience.first.at - this.know.time);
@@ -236,12 +241,12 @@ export class DispatcherNode {
 
   readmit(context: BalancerContext): void {
     this.know.time = context.localTime();
-    while (this.banned.length > 0 && this.banned.first.at <= this.know.time) {
-      const { server } = this.banned.shift();
-      this.misses[server] = 0;
+    while (this.ejected.length > 0 && this.ejected.first.at <= this.know.time) {
+      const { server } = this.ejected.shift();
+      this.consecutiveTimeouts[server] = 0;
       this.admit(server);
     }
-    if (this.banned.length > 0) context.setTimer("readmit", this.banned.first.at - this.know.time);
+    if (this.ejected.length > 0) context.setTimer("readmit", this.ejected.first.at - this.know.time);
   }
 
   check(context: BalancerContext): void {
@@ -272,7 +277,7 @@ export class DispatcherNode {
     const ticket = this.nextTicket++;
     const first = part.attempts === 0;
     const server = this.begin(ticket, part, context);
-    const work = this.service.sample(first ? this.firsts : this.copies);
+    const work = this.service.sample(first ? this.firstAttemptStream : this.copies);
     context.send(this.node(server), {
       kind: "job",
       asker: context.self,
@@ -294,7 +299,7 @@ export class DispatcherNode {
   private launchTied(part: Part, context: BalancerContext): void {
     const tickets = [this.nextTicket++, this.nextTicket++];
     const servers = tickets.map((ticket) => this.begin(ticket, part, context));
-    const works = [this.service.sample(this.firsts), this.service.sample(this.copies)];
+    const works = [this.service.sample(this.firstAttemptStream), this.service.sample(this.copies)];
     for (const i of [0, 1]) {
       const twin = servers[0] === servers[1] ? -1 : this.node(servers[1 - i]);
       context.send(this.node(servers[i]), {
@@ -314,7 +319,7 @@ export class DispatcherNode {
     const { tryTimeout } = this.settings;
     const server = part.again ?? this.choose(part.request);
     part.again = null;
-    part.request.asked?.push(server);
+    part.request.triedServers?.push(server);
     part.attempts++;
     part.open++;
     this.counts.attempts++;
@@ -329,20 +334,20 @@ export class DispatcherNode {
   }
 
   /** Picks a server with the policy, avoiding servers that this request has already tried if possible. */
-  private choose({ operation, asked }: Request): number {
+  private choose({ operation, triedServers }: Request): number {
     const { know } = this;
     const { members } = know;
     let server = know.policy.choose(operation);
     for (let attempt = 0; !know.accepts(server, attempt); attempt++) server = know.policy.choose(operation);
-    if (asked === null || !asked.includes(server)) return server;
+    if (triedServers === null || !triedServers.includes(server)) return server;
     for (let attempt = 0; attempt < 4; attempt++) {
       server = know.policy.choose(operation);
-      if (!asked.includes(server)) return server;
+      if (!triedServers.includes(server)) return server;
     }
     const from = know.random.integer(members.length);
     for (let i = 0; i < members.length; i++) {
       const other = members[(from + i) % members.length];
-      if (!asked.includes(other)) return other;
+      if (!triedServers.includes(other)) return other;
     }
     return server;
   }
@@ -384,7 +389,7 @@ export class DispatcherNode {
     else if (redispatch) this.launch(part, context);
     else {
       part.again = server;
-      this.pause(part, RECONNECT, context);
+      this.pause(part, RECONNECT_DELAY, context);
     }
   }
 
@@ -408,27 +413,28 @@ export class DispatcherNode {
     if (at <= this.pauses.first) context.setTimer("resume", this.pauses.first - this.know.time);
   }
 
-  private callOffOthers(part: Part, context: BalancerContext): void {
+  private cancelOthers(part: Part, context: BalancerContext): void {
     for (const ticket of part.tickets ?? []) {
       const attempt = this.attempts.get(ticket);
-      if (attempt !== undefined) this.callOff(ticket, attempt, context);
+      if (attempt !== undefined) this.cancel(ticket, attempt, context);
     }
   }
 
-  private callOff(ticket: number, { server }: Attempt, context: BalancerContext): void {
+  private cancel(ticket: number, { server }: Attempt, context: BalancerContext): void {
     context.send(this.node(server), { kind: "cancel", asker: context.self, ticket });
   }
 
-  private missed(server: number, context: BalancerContext): void {
+  private recordTimeout(server: number, context: BalancerContext): void {
     const { ejectAfter, ejectFor } = this.settings;
-    if (ejectAfter === 0 || ++this.misses[server] < ejectAfter || !this.know.isMember(server)) return;
+    if (ejectAfter === 0 || ++this.consecutiveTimeouts[server] < ejectAfter || !this.know.isMember(server))
+      return;
     // Never eject the last server. If all seem to fail, the dispatcher may be at fault (compare Envoy's panic
     // threshold).
     if (this.know.members.length === 1) return;
     this.know.leave(server);
     this.counts.ejected++;
-    this.banned.push({ server, at: this.know.time + ejectFor });
-    if (this.banned.length === 1) context.setTimer("readmit", ejectFor);
+    this.ejected.push({ server, at: this.know.time + ejectFor });
+    if (this.ejected.length === 1) context.setTimer("readmit", ejectFor);
   }
 
   /**

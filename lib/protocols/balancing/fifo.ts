@@ -3,7 +3,7 @@
  * of it is unused.
  */
 
-const LEAST_CUT = 256;
+const MIN_COMPACTION = 256;
 
 export class Fifo<T> {
   private items: T[] = [];
@@ -34,7 +34,7 @@ export class Fifo<T> {
     if (this.head === this.items.length) {
       this.items.length = 0;
       this.head = 0;
-    } else if (this.head >= LEAST_CUT && 2 * this.head > this.items.length) {
+    } else if (this.head >= MIN_COMPACTION && 2 * this.head > this.items.length) {
       this.items.splice(0, this.head);
       this.head = 0;
     }

@@ -16,14 +16,14 @@ export class HealthChecks {
   /** Servers that are marked down. */
   readonly down = new Set<number>();
   private readonly settings: BalancerSettings;
-  private readonly isOpen: Uint8Array;
+  private readonly isOutstanding: Uint8Array;
   /** Each server's current streak: consecutive successes if positive, consecutive failures if negative. */
-  private readonly row: Int32Array;
+  private readonly streak: Int32Array;
 
   constructor(settings: BalancerSettings) {
     this.settings = settings;
-    this.isOpen = new Uint8Array(settings.servers);
-    this.row = new Int32Array(settings.servers);
+    this.isOutstanding = new Uint8Array(settings.servers);
+    this.streak = new Int32Array(settings.servers);
   }
 
   /**
@@ -33,11 +33,11 @@ export class HealthChecks {
   look(know: Knowledge, context: BalancerContext): void {
     const { servers, dispatchers, checkInterval } = this.settings;
     for (let server = 0; server < servers; server++) {
-      if (this.isOpen[server] === 1) {
-        this.isOpen[server] = 0;
+      if (this.isOutstanding[server] === 1) {
+        this.isOutstanding[server] = 0;
         this.failed(server, know);
       } else {
-        this.isOpen[server] = 1;
+        this.isOutstanding[server] = 1;
         context.send(dispatchers + server, { kind: "check" });
       }
     }
@@ -46,23 +46,23 @@ export class HealthChecks {
 
   /** Records a successful check. Returns true if it brings the server back up. */
   answered(server: number): boolean {
-    this.isOpen[server] = 0;
-    this.row[server] = Math.max(0, this.row[server]) + 1;
-    return this.row[server] >= this.settings.checkRise && this.down.delete(server);
+    this.isOutstanding[server] = 0;
+    this.streak[server] = Math.max(0, this.streak[server]) + 1;
+    return this.streak[server] >= this.settings.checkRise && this.down.delete(server);
   }
 
   /** Fails the outstanding check, if any, because the server's host refused the connection. */
   refused(server: number, know: Knowledge): void {
-    if (this.isOpen[server] === 0) return;
-    this.isOpen[server] = 0;
+    if (this.isOutstanding[server] === 0) return;
+    this.isOutstanding[server] = 0;
     this.failed(server, know);
   }
 
   private failed(server: number, know: Knowledge): void {
-    const needed = this.row[server] === 0 ? 1 : this.settings.checkFall;
-    this.row[server] = Math.min(0, this.row[server]) - 1;
+    const needed = this.streak[server] === 0 ? 1 : this.settings.checkFall;
+    this.streak[server] = Math.min(0, this.streak[server]) - 1;
     // Never remove the last server, or every request would be rejected.
-    if (-this.row[server] < needed || !know.isMember(server) || know.members.length === 1) return;
+    if (-this.streak[server] < needed || !know.isMember(server) || know.members.length === 1) return;
     this.down.add(server);
     know.leave(server);
   }

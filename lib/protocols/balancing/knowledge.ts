@@ -20,10 +20,10 @@ export class Knowledge implements View {
   readonly policy: Policy;
   /** The dispatcher's local time. Callers must update it before each use. */
   time = 0;
-  private readonly place: Int32Array;
+  private readonly memberIndex: Int32Array;
   /** The time at which each server entered the rotation, or −∞ for the initial servers. */
   private readonly since: Float64Array;
-  private readonly told: Int32Array;
+  private readonly reportedLength: Int32Array;
   private readonly sentSince: Int32Array;
   private readonly own: boolean;
   private readonly countOwn: boolean;
@@ -37,10 +37,10 @@ export class Knowledge implements View {
     this.own = settings.information === "own";
     this.countOwn = settings.countOwn;
     this.load = this.own ? this.outstanding : new Int32Array(servers);
-    this.told = new Int32Array(servers);
+    this.reportedLength = new Int32Array(servers);
     this.sentSince = new Int32Array(servers);
     this.since = new Float64Array(servers).fill(Number.NEGATIVE_INFINITY);
-    this.place = new Int32Array(servers).fill(-1);
+    this.memberIndex = new Int32Array(servers).fill(-1);
     for (let server = 0; server < members; server++) this.enter(server);
     this.policy = policyNamed(settings.policy).create(this);
   }
@@ -54,7 +54,7 @@ export class Knowledge implements View {
   }
 
   isMember(server: number): boolean {
-    return this.place[server] >= 0;
+    return this.memberIndex[server] >= 0;
   }
 
   join(server: number): void {
@@ -65,14 +65,14 @@ export class Knowledge implements View {
   }
 
   leave(server: number): void {
-    const at = this.place[server];
+    const at = this.memberIndex[server];
     if (at < 0) return;
     const last = this.members.pop() as number;
     if (last !== server) {
       this.members[at] = last;
-      this.place[last] = at;
+      this.memberIndex[last] = at;
     }
-    this.place[server] = -1;
+    this.memberIndex[server] = -1;
     if (this.members.length > 0) this.policy.membersChanged?.();
   }
 
@@ -82,7 +82,7 @@ export class Knowledge implements View {
     if (this.own) this.policy.loaded?.(server);
     else if (this.countOwn) {
       this.sentSince[server]++;
-      this.renew(server);
+      this.updateLoad(server);
     }
   }
 
@@ -93,19 +93,19 @@ export class Knowledge implements View {
   }
 
   report(server: number, length: number): void {
-    this.told[server] = length;
+    this.reportedLength[server] = length;
     this.sentSince[server] = 0;
-    this.renew(server);
+    this.updateLoad(server);
   }
 
-  private renew(server: number): void {
+  private updateLoad(server: number): void {
     if (this.own) return;
-    this.load[server] = this.told[server] + this.sentSince[server];
+    this.load[server] = this.reportedLength[server] + this.sentSince[server];
     this.policy.loaded?.(server);
   }
 
   private enter(server: number): void {
-    this.place[server] = this.members.length;
+    this.memberIndex[server] = this.members.length;
     this.members.push(server);
   }
 

@@ -27,7 +27,7 @@ function decisions(given: Partial<BalancerSettings>, utilizations: readonly numb
   let busy = 0;
   return utilizations.map((utilization) => {
     busy += utilization * INTERVAL;
-    for (let server = 0; server < SERVERS; server++) scaler.hear(server, { busy, at: know.time });
+    for (let server = 0; server < SERVERS; server++) scaler.handleUsage(server, { busy, at: know.time });
     know.time += INTERVAL;
     scaler.look(know, context);
     return scaler.target;

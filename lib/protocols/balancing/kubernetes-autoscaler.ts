@@ -55,7 +55,7 @@ export class KubernetesAutoscaler implements Scaler {
       this.last.set(server, { busy: 0, at: 0 });
     }
     this.recommendations = [{ at: 0, servers: this.target }];
-    this.counts.pay(this.target, 0);
+    this.counts.setBilledServers(this.target, 0);
   }
 
   get target(): number {
@@ -89,10 +89,10 @@ export class KubernetesAutoscaler implements Scaler {
     this.counts.step(change);
     if (change > 0) this.add(change, know, context);
     else if (change < 0) this.remove(-change, know);
-    this.counts.pay(this.target, now);
+    this.counts.setBilledServers(this.target, now);
   }
 
-  hear(server: number, usage: Usage): void {
+  handleUsage(server: number, usage: Usage): void {
     const before = this.last.get(server);
     this.last.set(server, usage);
     // A new server's first report only sets its baseline. A restarted server is skipped below, because its

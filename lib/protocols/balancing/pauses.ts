@@ -15,7 +15,7 @@ const isBefore = <T>(a: Entry<T>, b: Entry<T>): boolean =>
  */
 export class Pauses<T> {
   private readonly heap: Entry<T>[] = [];
-  private put = 0;
+  private nextOrder = 0;
 
   get length(): number {
     return this.heap.length;
@@ -29,7 +29,7 @@ export class Pauses<T> {
   push(at: number, item: T): void {
     const { heap } = this;
     let hole = heap.length;
-    const entry = { at, order: this.put++, item };
+    const entry = { at, order: this.nextOrder++, item };
     heap.push(entry);
     while (hole > 0) {
       const parent = (hole - 1) >> 1;

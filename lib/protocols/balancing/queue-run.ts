@@ -46,21 +46,21 @@ export interface QueueTotals {
 }
 
 /** A mutable operation. One instance is reused for all customers, because no policy retains it. */
-interface Asked extends Operation {
+interface MutableOperation extends Operation {
   key: number;
 }
 
-const LITTLE = 1e-9;
+const LITTLES_LAW_TOLERANCE = 1e-9;
 
 /** The state of the queues during one run. */
 class Queues {
   private readonly run: QueueRun;
-  private readonly know: Knowledge;
+  private readonly view: Knowledge;
   /**
    * Whether queue lengths are reported after every change, and the interval between periodic reports or
    * controller updates (0 if none).
    */
-  private readonly told: boolean;
+  private readonly reportsEveryChange: boolean;
   private readonly interval: number;
   private readonly hearsIdle: boolean;
   private readonly departures: EventQueue;
@@ -75,9 +75,16 @@ class Queues {
   private readonly workers: number;
   private readonly alone: boolean;
   /** Arrival and service times of the customers in each queue. Null if the policy does not use latencies. */
-  private readonly came: readonly Fifo<number>[] | null;
-  private readonly works: readonly Fifo<number>[] | null;
-  private readonly asked: Asked = { id: 0, kind: "write", key: 0, bytes: 0, client: 0, handle: 0 };
+  private readonly arrivalTimes: readonly Fifo<number>[] | null;
+  private readonly serviceTimes: readonly Fifo<number>[] | null;
+  private readonly operation: MutableOperation = {
+    id: 0,
+    kind: "write",
+    key: 0,
+    bytes: 0,
+    client: 0,
+    handle: 0,
+  };
   private readonly gap: number;
   private spent = 0;
   private served = 0;
@@ -90,12 +97,12 @@ class Queues {
     const { settings, workers } = run;
     const streams = randomStreams(run.seed).child(run.replication);
     this.run = run;
-    this.know = new Knowledge(settings, streams.stream("policy"), settings.servers);
+    this.view = new Knowledge(settings, streams.stream("policy"), settings.servers);
     const reported = settings.information === "reported";
-    this.told = reported && settings.reportInterval === 0;
+    this.reportsEveryChange = reported && settings.reportInterval === 0;
     this.interval = reported
       ? settings.reportInterval
-      : this.know.policy.control
+      : this.view.policy.control
         ? settings.controlInterval
         : 0;
     this.hearsIdle = policyNamed(settings.policy).hearsIdle === true;
@@ -105,27 +112,27 @@ class Queues {
     this.keys = streams.stream("keys");
     this.free = new Float64Array(settings.servers * workers);
     this.length = new Int32Array(settings.servers);
-    this.slowness = Float64Array.from({ length: settings.servers }, (_, i) => 1 / this.know.speed(i));
+    this.slowness = Float64Array.from({ length: settings.servers }, (_, i) => 1 / this.view.speed(i));
     this.service = run.service;
     this.workers = workers;
     this.alone = settings.servers === 1;
     const fifos = (): Fifo<number>[] => Array.from({ length: settings.servers }, () => new Fifo<number>());
-    const answers = this.know.policy.answered !== undefined;
-    this.came = answers ? fifos() : null;
-    this.works = answers ? fifos() : null;
+    const answers = this.view.policy.answered !== undefined;
+    this.arrivalTimes = answers ? fifos() : null;
+    this.serviceTimes = answers ? fifos() : null;
     this.gap = 1 / run.arrivalRate;
     if (this.hearsIdle)
-      for (let server = 0; server < settings.servers; server++) this.know.policy.idle?.(server);
+      for (let server = 0; server < settings.servers; server++) this.view.policy.idle?.(server);
   }
 
   /** Whether the policy needs any feedback from the servers. */
-  get looks(): boolean {
+  get needsFeedback(): boolean {
     const { reads } = policyNamed(this.run.settings.policy);
-    return reads !== "nothing" || this.hearsIdle || this.came !== null;
+    return reads !== "nothing" || this.hearsIdle || this.arrivalTimes !== null;
   }
 
   /** Runs a policy that needs no feedback, so only arrivals are simulated. */
-  blind(): QueueTotals {
+  runWithoutFeedback(): QueueTotals {
     const { warmUp, customers } = this.run;
     let now = 0;
     let begun = 0;
@@ -138,12 +145,12 @@ class Queues {
   }
 
   /** Runs a policy that needs feedback, processing all earlier departures before each arrival. */
-  seeing(): QueueTotals {
+  runWithFeedback(): QueueTotals {
     const { warmUp, customers } = this.run;
-    const { departures, know } = this;
+    const { departures, view } = this;
     let now = 0;
     let begun = 0;
-    let everyone = 0;
+    let totalTimeInSystem = 0;
     let tick = this.interval > 0 ? this.interval : Number.POSITIVE_INFINITY;
     for (let customer = 0; customer < warmUp + customers; customer++) {
       now += this.gap * this.gaps.exponential();
@@ -159,21 +166,23 @@ class Queues {
       if (customer === warmUp) begun = this.begin(now);
       this.area += this.present++ * (now - this.last);
       this.last = now;
-      know.time = now;
+      view.time = now;
       const server = this.choose();
       this.length[server]++;
-      know.sent(server);
-      if (this.told) know.report(server, this.length[server]);
+      view.sent(server);
+      if (this.reportsEveryChange) view.report(server, this.length[server]);
       const leaves = this.join(now, server);
-      everyone += leaves - now;
+      totalTimeInSystem += leaves - now;
       departures.push(leaves, server);
     }
     const ends = now;
     while (departures.size > 0) this.depart(departures.pop());
     // Check Little's law on the whole sample path: the area under the number in system must equal the sum of
     // the times in system.
-    if (Math.abs(this.area - everyone) > LITTLE * everyone)
-      throw new UsageError(`queues: area ${this.area} must be the sum of times in system, ${everyone}`);
+    if (Math.abs(this.area - totalTimeInSystem) > LITTLES_LAW_TOLERANCE * totalTimeInSystem)
+      throw new UsageError(
+        `queues: area ${this.area} must be the sum of times in system, ${totalTimeInSystem}`,
+      );
     return this.totals(ends - begun);
   }
 
@@ -186,8 +195,8 @@ class Queues {
 
   private choose(): number {
     if (this.alone) return 0;
-    if (this.run.keys > 1) this.asked.key = this.keys.integer(this.run.keys);
-    return this.know.policy.choose(this.asked);
+    if (this.run.keys > 1) this.operation.key = this.keys.integer(this.run.keys);
+    return this.view.policy.choose(this.operation);
   }
 
   /** Assigns a customer to the worker that becomes free first, and returns the departure time. */
@@ -203,17 +212,17 @@ class Queues {
     this.served += work;
     this.waited += starts - now;
     this.spent += leaves - now;
-    this.came?.[server].push(now);
-    this.works?.[server].push(work);
+    this.arrivalTimes?.[server].push(now);
+    this.serviceTimes?.[server].push(work);
     return leaves;
   }
 
   /** Delivers periodic load reports from all servers, or runs the controller's update. */
   private tick(time: number): void {
-    const { know, length } = this;
-    know.time = time;
-    if (know.policy.control !== undefined) know.policy.control();
-    else for (let server = 0; server < length.length; server++) know.report(server, length[server]);
+    const { view, length } = this;
+    view.time = time;
+    if (view.policy.control !== undefined) view.policy.control();
+    else for (let server = 0; server < length.length; server++) view.report(server, length[server]);
   }
 
   private depart(server: number): void {
@@ -221,12 +230,16 @@ class Queues {
     this.area += this.present-- * (now - this.last);
     this.last = now;
     const left = --this.length[server];
-    this.know.time = now;
-    this.know.over(server);
-    if (this.came !== null && this.works !== null)
-      this.know.policy.answered?.(server, now - this.came[server].shift(), this.works[server].shift());
-    if (this.told) this.know.report(server, left);
-    if (this.hearsIdle && left === 0) this.know.policy.idle?.(server);
+    this.view.time = now;
+    this.view.over(server);
+    if (this.arrivalTimes !== null && this.serviceTimes !== null)
+      this.view.policy.answered?.(
+        server,
+        now - this.arrivalTimes[server].shift(),
+        this.serviceTimes[server].shift(),
+      );
+    if (this.reportsEveryChange) this.view.report(server, left);
+    if (this.hearsIdle && left === 0) this.view.policy.idle?.(server);
   }
 
   private totals(elapsed: number): QueueTotals {
@@ -242,5 +255,5 @@ class Queues {
 /** Runs one queue simulation. */
 export function queueRun(run: QueueRun): QueueTotals {
   const queues = new Queues(run);
-  return queues.looks ? queues.seeing() : queues.blind();
+  return queues.needsFeedback ? queues.runWithFeedback() : queues.runWithoutFeedback();
 }

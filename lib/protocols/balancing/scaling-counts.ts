@@ -21,7 +21,7 @@ export interface Scaler {
   uses(server: number): boolean;
   /** Called at the end of each `scaleInterval`. */
   look(know: Knowledge, context: BalancerContext): void;
-  hear(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void;
+  handleUsage(server: number, usage: Usage, know: Knowledge, context: BalancerContext): void;
   /** Called when new servers finish starting up. */
   arrive(know: Knowledge, context: BalancerContext): void;
 }
@@ -43,7 +43,7 @@ export class ScalingCounts {
   }
 
   /** Records that `servers` servers are billed from `now` on. */
-  pay(servers: number, now: number): void {
+  setBilledServers(servers: number, now: number): void {
     this.serverSeconds += this.servers * (now - this.since);
     [this.since, this.servers] = [now, servers];
   }

@@ -13,7 +13,7 @@ export function speedOf(server: number, { fastServers, fastSpeed }: BalancerSett
 }
 
 /** A job in service. */
-interface Served {
+interface RunningJob {
   readonly job: Job;
   readonly began: number;
   /** Completion time on the process's run-time clock, which stops during pauses. */
@@ -26,7 +26,7 @@ export class ServerNode {
   readonly role = "server";
   readonly waiting = new Fifo<Job>();
   /** Jobs in service, ordered by completion time. */
-  readonly serving: Served[] = [];
+  readonly serving: RunningJob[] = [];
   served = 0;
   rejected = 0;
   /** Total worker seconds spent on completed jobs. */
@@ -34,8 +34,8 @@ export class ServerNode {
   private readonly workers: number;
   private readonly speed: number;
   private readonly started: number;
-  private readonly tellsLength: boolean;
-  private readonly tellsIdle: boolean;
+  private readonly reportsLength: boolean;
+  private readonly reportsIdle: boolean;
 
   constructor(context: BalancerContext) {
     const { settings } = context;
@@ -43,13 +43,13 @@ export class ServerNode {
     this.speed = speedOf(context.self - settings.dispatchers, settings);
     this.started = context.localTime();
     const reported = settings.information === "reported";
-    this.tellsLength = reported && settings.reportInterval === 0;
-    this.tellsIdle = policyNamed(settings.policy).hearsIdle === true;
+    this.reportsLength = reported && settings.reportInterval === 0;
+    this.reportsIdle = policyNamed(settings.policy).hearsIdle === true;
     // Announce only restarts. At first boot, the hello could arrive after the first requests were sent, and
     // they would be treated as lost.
     if (this.started > 0)
       for (let to = 0; to < settings.dispatchers; to++) context.send(to, { kind: "hello" });
-    if (this.tellsIdle) for (let worker = 0; worker < this.workers; worker++) this.tellIdle(context);
+    if (this.reportsIdle) for (let worker = 0; worker < this.workers; worker++) this.reportIdle(context);
     if (reported && settings.reportInterval > 0) context.setTimer("report", settings.reportInterval);
   }
 
@@ -73,7 +73,7 @@ export class ServerNode {
     context.queued(job);
     if (this.isIdle) this.serve(job, context);
     else this.waiting.push(job);
-    if (this.tellsLength) this.tellLength(context);
+    if (this.reportsLength) this.reportLength(context);
   }
 
   finish(context: BalancerContext): void {
@@ -94,27 +94,27 @@ export class ServerNode {
       bytes: job.answerBytes,
     });
     if (this.waiting.length > 0) this.serve(this.waiting.shift(), context);
-    else if (this.tellsIdle) this.tellIdle(context);
-    if (this.tellsLength) this.tellLength(context);
+    else if (this.reportsIdle) this.reportIdle(context);
+    if (this.reportsLength) this.reportLength(context);
   }
 
   /** Cancels an attempt if it is still in the queue. */
-  callOff(asker: NodeId, ticket: number, context: BalancerContext): void {
+  cancel(asker: NodeId, ticket: number, context: BalancerContext): void {
     const job = this.waiting.remove((waits) => waits.asker === asker && waits.ticket === ticket);
     if (job === null) return;
     context.send(asker, { kind: "dropped", ticket, full: false });
-    if (this.tellsLength) this.tellLength(context);
+    if (this.reportsLength) this.reportLength(context);
   }
 
   report(context: BalancerContext): void {
-    this.tellLength(context);
+    this.reportLength(context);
     context.setTimer("report", context.settings.reportInterval);
   }
 
   /**
    * Reports the mean busy time per worker, including jobs in service and jobs whose clients have given up.
    */
-  tellUsage(to: NodeId, context: BalancerContext): void {
+  reportUsage(to: NodeId, context: BalancerContext): void {
     const at = context.localTime();
     const underWay = this.serving.reduce((sum, { began }) => sum + at - began, 0);
     context.send(to, { kind: "usage", busy: (this.busy + underWay) / this.workers, at });
@@ -146,12 +146,12 @@ export class ServerNode {
     else context.setWorkTimer("served", seconds);
   }
 
-  private tellLength(context: BalancerContext): void {
+  private reportLength(context: BalancerContext): void {
     const { length } = this;
     for (let to = 0; to < context.settings.dispatchers; to++) context.send(to, { kind: "length", length });
   }
 
-  private tellIdle(context: BalancerContext): void {
+  private reportIdle(context: BalancerContext): void {
     context.send(context.random.integer(context.settings.dispatchers), { kind: "idle" });
   }
 }

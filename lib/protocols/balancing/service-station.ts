@@ -30,7 +30,7 @@ export type StationHost = Pick<
   "runTime" | "localTime" | "setWorkTimer" | "setTimer" | "queued" | "served"
 >;
 
-interface Present<Job> {
+interface JobEntry<Job> {
   readonly job: Job;
   readonly rank: number;
   /** Arrival sequence number. */
@@ -60,17 +60,17 @@ export class ServiceStation<Job extends object> {
    * Jobs in service. The last one is the next to be preempted. Under processor sharing, they are ordered by
    * completion time.
    */
-  private readonly served: Present<Job>[] = [];
-  private readonly waiting: Fifo<Present<Job>>[] = [];
+  private readonly served: JobEntry<Job>[] = [];
+  private readonly waiting: Fifo<JobEntry<Job>>[] = [];
   private arrived = 0;
   private waitingCount = 0;
-  private next: Present<Job> | null = null;
+  private next: JobEntry<Job> | null = null;
   /**
    * The virtual time for processor sharing (seconds of service given to each job), and the time of its last
    * update.
    */
-  private given = 0;
-  private reckoned = 0;
+  private virtualTime = 0;
+  private updatedAt = 0;
   private busy = 0;
 
   constructor(discipline: Discipline, servers: number, timer: string) {
@@ -102,10 +102,10 @@ export class ServiceStation<Job extends object> {
    * lowest is served first.
    */
   arrive(job: Job, work: number, rank: number, node: StationHost): void {
-    const now = this.reckon(node);
+    const now = this.advanceClock(node);
     node.queued(job);
     const ranked = this.discipline === "priority" || this.discipline === "preemptive";
-    const present: Present<Job> = {
+    const present: JobEntry<Job> = {
       job,
       rank: ranked ? rank : 0,
       order: this.arrived++,
@@ -114,75 +114,75 @@ export class ServiceStation<Job extends object> {
       since: now,
     };
     if (this.discipline === "sharing") {
-      present.left += this.given;
+      present.left += this.virtualTime;
       this.insert(present, endsLater);
     } else if (this.served.length < this.servers) this.insert(present, servedLater);
     else if (this.discipline === "preemptive" && servedLater(this.last, present))
       this.interrupt(present, now);
     else this.wait(present);
-    this.plan(node, now);
+    this.scheduleNext(node, now);
   }
 
   /** Removes and returns the finished job. Call this when the station's timer fires. */
   leave(node: StationHost): Job {
-    const now = this.reckon(node);
-    const done = this.next as Present<Job>;
+    const now = this.advanceClock(node);
+    const done = this.next as JobEntry<Job>;
     this.served.splice(this.served.indexOf(done), 1);
     if (this.waitingCount > 0) this.begin(now);
-    this.plan(node, now);
+    this.scheduleNext(node, now);
     node.served(done.job, done.work);
     return done.job;
   }
 
-  private get last(): Present<Job> {
+  private get last(): JobEntry<Job> {
     return this.served[this.served.length - 1];
   }
 
   /** Advances the busy time and virtual time to the present, and returns the current time. */
-  private reckon(node: StationHost): number {
+  private advanceClock(node: StationHost): number {
     const now = node.runTime?.() ?? node.localTime();
-    const passed = now - this.reckoned;
+    const passed = now - this.updatedAt;
     const { length } = this.served;
     this.busy += Math.min(this.servers, length) * passed;
-    this.given = length === 0 ? 0 : this.given + passed * Math.min(1, this.servers / length);
-    this.reckoned = now;
+    this.virtualTime = length === 0 ? 0 : this.virtualTime + passed * Math.min(1, this.servers / length);
+    this.updatedAt = now;
     return now;
   }
 
-  private insert(present: Present<Job>, later: (a: Present<Job>, b: Present<Job>) => boolean): void {
+  private insert(present: JobEntry<Job>, later: (a: JobEntry<Job>, b: JobEntry<Job>) => boolean): void {
     let at = this.served.length;
     while (at > 0 && later(this.served[at - 1], present)) at--;
     this.served.splice(at, 0, present);
   }
 
-  private wait(present: Present<Job>): void {
-    this.line(present.rank).push(present);
+  private wait(present: JobEntry<Job>): void {
+    this.queueFor(present.rank).push(present);
     this.waitingCount++;
   }
 
   /** Returns the waiting queue for a rank. */
-  private line(rank: number): Fifo<Present<Job>> {
+  private queueFor(rank: number): Fifo<JobEntry<Job>> {
     while (this.waiting.length <= rank) this.waiting.push(new Fifo());
     return this.waiting[rank];
   }
 
-  private interrupt(present: Present<Job>, now: number): void {
-    const stopped = this.served.pop() as Present<Job>;
+  private interrupt(present: JobEntry<Job>, now: number): void {
+    const stopped = this.served.pop() as JobEntry<Job>;
     stopped.left = Math.max(0, stopped.left - (now - stopped.since));
-    this.line(stopped.rank).unshift(stopped); // It arrived before every waiting job of its rank.
+    this.queueFor(stopped.rank).unshift(stopped); // It arrived before every waiting job of its rank.
     this.waitingCount++;
     this.insert(present, servedLater);
   }
 
   private begin(now: number): void {
-    const present = (this.waiting.find((line) => line.length > 0) as Fifo<Present<Job>>).shift();
+    const present = (this.waiting.find((queue) => queue.length > 0) as Fifo<JobEntry<Job>>).shift();
     this.waitingCount--;
     present.since = now;
     this.insert(present, servedLater);
   }
 
   /** Sets the timer for the next job to finish. */
-  private plan(node: StationHost, now: number): void {
+  private scheduleNext(node: StationHost, now: number): void {
     const { served } = this;
     if (served.length === 0) {
       this.next = null;
@@ -191,7 +191,7 @@ export class ServiceStation<Job extends object> {
     let next = served[0];
     let seconds = 0;
     if (this.discipline === "sharing")
-      seconds = (next.left - this.given) * Math.max(1, served.length / this.servers);
+      seconds = (next.left - this.virtualTime) * Math.max(1, served.length / this.servers);
     else {
       for (const present of served) if (present.left + present.since < next.left + next.since) next = present;
       seconds = next.left + next.since - now;
@@ -202,7 +202,7 @@ export class ServiceStation<Job extends object> {
   }
 }
 
-const endsLater = <Job>(a: Present<Job>, b: Present<Job>): boolean => a.left > b.left;
+const endsLater = <Job>(a: JobEntry<Job>, b: JobEntry<Job>): boolean => a.left > b.left;
 
-const servedLater = <Job>(a: Present<Job>, b: Present<Job>): boolean =>
+const servedLater = <Job>(a: JobEntry<Job>, b: JobEntry<Job>): boolean =>
   a.rank > b.rank || (a.rank === b.rank && a.order > b.order);

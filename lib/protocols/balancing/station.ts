@@ -91,7 +91,7 @@ export type StationMessage =
 
 type Ctx = Context<Settings, StationMessage>;
 
-function come(
+function admit(
   { station: here, laws, counts }: StationNode,
   operation: Operation,
   home: NodeId,
@@ -199,7 +199,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
   ready: () => true,
   request(node, operation, ctx) {
     node.counts.asked++;
-    come(node, operation, ctx.self, ctx);
+    admit(node, operation, ctx.self, ctx);
   },
   timers: {
     served({ station: here, counts }, ctx) {
@@ -219,7 +219,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     },
   },
   messages: {
-    pass: (node, { operation, home }, _from, ctx) => come(node, operation, home, ctx),
+    pass: (node, { operation, home }, _from, ctx) => admit(node, operation, home, ctx),
     leave: (_node, { operation, served }, _from, ctx) => leave(operation, ctx.self, served, ctx),
   },
   bytes: ({ kind, operation }, settings) =>

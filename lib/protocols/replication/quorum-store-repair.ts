@@ -16,7 +16,7 @@ export interface Cell {
 }
 
 /** The version of a key that has never been written. */
-export const NOTHING = -1;
+export const NO_VERSION = -1;
 
 export type QuorumStoreMessage =
   | { readonly kind: "put"; readonly id: number; readonly cell: Cell }
@@ -65,7 +65,7 @@ export interface QuorumStoreNode extends RepairedNode {
 /** The rules for version order, placement, and quorum size. Mutants override them. */
 export interface QuorumStoreRules extends RepairRules {
   isNewer(cell: Cell, than: Cell | null | undefined): boolean;
-  answersNeeded(operation: Operation, settings: { readonly read: number; readonly write: number }): number;
+  quorumSize(operation: Operation, settings: { readonly read: number; readonly write: number }): number;
 }
 
 /** The rules that a store must supply to the repair code. */
@@ -97,7 +97,13 @@ const REPAIR_WINDOW = 1;
 /**
  * Records a replica's reply to a read, and sends the newest cell to every replica that returned a stale one.
  */
-export function noteVersion(node: RepairedNode, id: number, cell: Cell | null, from: NodeId, ctx: Ctx): void {
+export function recordReadReply(
+  node: RepairedNode,
+  id: number,
+  cell: Cell | null,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const now = ctx.localTime();
   for (const [old, { since }] of node.repairs) {
     if (now - since <= REPAIR_WINDOW) break;
@@ -105,7 +111,7 @@ export function noteVersion(node: RepairedNode, id: number, cell: Cell | null, f
   }
   const repair = node.repairs.get(id) ?? { since: now, versions: new Map<NodeId, number>(), newest: null };
   node.repairs.set(id, repair);
-  repair.versions.set(from, cell?.version ?? NOTHING);
+  repair.versions.set(from, cell?.version ?? NO_VERSION);
   if (cell !== null) repair.newest = ctx.rules.joined(cell, repair.newest);
   const { newest, versions } = repair;
   if (newest !== null)
@@ -120,7 +126,7 @@ export function noteVersion(node: RepairedNode, id: number, cell: Cell | null, f
 /**
  * Merges a cell into the store and persists any change. Returns the stored cell before and after the merge.
  */
-export function take(
+export function mergeCell(
   { cells }: Pick<RepairedNode, "cells">,
   cell: Cell,
   ctx: Pick<Ctx, "rules" | "persist">,
@@ -143,10 +149,10 @@ function exchange(node: RepairedNode, versions: ReadonlyMap<number, number>, fro
   const group = { nodes: ctx.nodes, replicas: ctx.settings.replicas };
   const cells = [...node.cells.values()].filter(
     ({ key, version }) =>
-      rules.lacks(versions.get(key) ?? NOTHING, version) && rules.isHome(from, key, group),
+      rules.lacks(versions.get(key) ?? NO_VERSION, version) && rules.isHome(from, key, group),
   );
   const wanted = [...versions].flatMap(([key, version]) =>
-    rules.lacks(node.cells.get(key)?.version ?? NOTHING, version) ? [key] : [],
+    rules.lacks(node.cells.get(key)?.version ?? NO_VERSION, version) ? [key] : [],
   );
   if (cells.length > 0 || wanted.length > 0) ctx.send(from, { kind: "cells", cells, wanted });
 }
@@ -171,7 +177,7 @@ export const repairTimers = {
 type Of<Kind extends RepairMessage["kind"]> = Extract<RepairMessage, { kind: Kind }>;
 
 /** Returns the handlers for repair messages, given a function that merges a cell into the store. */
-export const repairMessagesBy = <Node extends RepairedNode>(
+export const repairHandlers = <Node extends RepairedNode>(
   takes: (node: Node, cell: Cell, ctx: Ctx) => unknown,
 ) => ({
   repair(node: Node, { cells }: Of<"repair">, _from: NodeId, ctx: Ctx): void {
@@ -182,12 +188,12 @@ export const repairMessagesBy = <Node extends RepairedNode>(
   cells(node: Node, { cells, wanted }: Of<"cells">, from: NodeId, ctx: Ctx): void {
     for (const cell of cells) takes(node, cell, ctx);
     // A cell listed in this node's digest may have been lost in a crash since then.
-    const told = wanted.flatMap((key) => node.cells.get(key) ?? []);
-    if (told.length > 0) ctx.send(from, { kind: "repair", cells: told });
+    const requested = wanted.flatMap((key) => node.cells.get(key) ?? []);
+    if (requested.length > 0) ctx.send(from, { kind: "repair", cells: requested });
   },
 });
 
-const versionOf = ({ cells }: RepairedNode, key: number): number => cells.get(key)?.version ?? NOTHING;
+const versionOf = ({ cells }: RepairedNode, key: number): number => cells.get(key)?.version ?? NO_VERSION;
 
 /** Counts the keys for which replicas have different versions. */
 export function divergentKeys(nodes: readonly QuorumStoreNode[]): number {
@@ -205,7 +211,7 @@ export function divergentKeys(nodes: readonly QuorumStoreNode[]): number {
 export function replicasAgree(atFault: readonly QuorumStoreNode[]) {
   const newest = new Map<number, number>();
   for (const { cells } of atFault)
-    for (const [key, { version }] of cells) newest.set(key, Math.max(version, newest.get(key) ?? NOTHING));
+    for (const [key, { version }] of cells) newest.set(key, Math.max(version, newest.get(key) ?? NO_VERSION));
   return (nodes: readonly QuorumStoreNode[]): boolean =>
     nodes.every(
       (node) => !node.isReplica || [...newest].every(([key, version]) => versionOf(node, key) >= version),
@@ -213,13 +219,15 @@ export function replicasAgree(atFault: readonly QuorumStoreNode[]) {
 }
 
 /** Size in bytes of a digest entry (a key and its version). */
-const ENTRY = 16;
-const ofCells = (cells: readonly Cell[]): number => cells.reduce((sum, { bytes }) => sum + bytes, 0);
+const DIGEST_ENTRY_BYTES = 16;
+const totalCellBytes = (cells: readonly Cell[]): number => cells.reduce((sum, { bytes }) => sum + bytes, 0);
 
 /** Returns a message's payload size in bytes, excluding the header. */
 export function bytesOf(message: QuorumStoreMessage | RepairMessage): number {
   if ("cell" in message) return message.cell?.bytes ?? 0;
-  if ("versions" in message) return ENTRY * message.versions.size;
+  if ("versions" in message) return DIGEST_ENTRY_BYTES * message.versions.size;
   if (!("cells" in message)) return 0;
-  return ofCells(message.cells) + ("wanted" in message ? ENTRY * message.wanted.length : 0);
+  return (
+    totalCellBytes(message.cells) + ("wanted" in message ? DIGEST_ENTRY_BYTES * message.wanted.length : 0)
+  );
 }

@@ -27,15 +27,15 @@ import {
   bytesOf,
   type Cell,
   divergentKeys,
-  NOTHING,
-  noteVersion,
+  mergeCell,
+  NO_VERSION,
   type QuorumStoreMessage,
   type QuorumStoreNode,
   type QuorumStoreRules,
-  repairMessagesBy,
+  recordReadReply,
+  repairHandlers,
   repairTimers,
   replicasAgree,
-  take,
 } from "./quorum-store-repair.ts";
 
 export type { QuorumStoreMessage, QuorumStoreRules } from "./quorum-store-repair.ts";
@@ -65,8 +65,8 @@ const parameters = {
 type Settings = ValuesOf<typeof parameters>;
 
 export const quorumStoreRules: QuorumStoreRules = {
-  isNewer: (cell, than) => cell.version > (than?.version ?? NOTHING),
-  answersNeeded: ({ kind }, { read, write }) => (kind === "read" ? read : write),
+  isNewer: (cell, than) => cell.version > (than?.version ?? NO_VERSION),
+  quorumSize: ({ kind }, { read, write }) => (kind === "read" ? read : write),
   joined(cell, held) {
     return this.isNewer(cell, held) || !held ? cell : held;
   },
@@ -76,7 +76,7 @@ export const quorumStoreRules: QuorumStoreRules = {
 };
 
 type Ctx = Context<Settings, QuorumStoreMessage, QuorumStoreRules>;
-type Said<Kind extends QuorumStoreMessage["kind"]> = Extract<QuorumStoreMessage, { kind: Kind }>;
+type MessageOf<Kind extends QuorumStoreMessage["kind"]> = Extract<QuorumStoreMessage, { kind: Kind }>;
 
 /** Returns a globally unique version made from the wall-clock time in microseconds and the node ID. */
 function nextVersion(node: QuorumStoreNode, ctx: Ctx): number {
@@ -84,7 +84,7 @@ function nextVersion(node: QuorumStoreNode, ctx: Ctx): number {
   return node.last * ctx.nodes + ctx.self;
 }
 
-function askReplicas(message: QuorumStoreMessage, ctx: Ctx): void {
+function sendToReplicas(message: QuorumStoreMessage, ctx: Ctx): void {
   for (let replica = 0; replica < ctx.settings.replicas; replica++) ctx.send(replica, message);
 }
 
@@ -104,31 +104,34 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
   }
   // Resend a client's retry with the original version, so that it remains the same write.
   const { cell } = pending;
-  askReplicas(kind === "read" || cell === null ? { kind: "get", id, key } : { kind: "put", id, cell }, ctx);
+  sendToReplicas(
+    kind === "read" || cell === null ? { kind: "get", id, key } : { kind: "put", id, cell },
+    ctx,
+  );
 }
 
-function put(node: QuorumStoreNode, { id, cell }: Said<"put">, from: NodeId, ctx: Ctx): void {
-  take(node, cell, ctx);
+function put(node: QuorumStoreNode, { id, cell }: MessageOf<"put">, from: NodeId, ctx: Ctx): void {
+  mergeCell(node, cell, ctx);
   ctx.send(from, { kind: "stored", id });
 }
 
-function get(node: QuorumStoreNode, { id, key }: Said<"get">, from: NodeId, ctx: Ctx): void {
+function get(node: QuorumStoreNode, { id, key }: MessageOf<"get">, from: NodeId, ctx: Ctx): void {
   ctx.send(from, { kind: "found", id, cell: node.cells.get(key) ?? null });
 }
 
-function stored(node: QuorumStoreNode, { id }: Said<"stored">, from: NodeId, ctx: Ctx): void {
+function stored(node: QuorumStoreNode, { id }: MessageOf<"stored">, from: NodeId, ctx: Ctx): void {
   const pending = node.pending.get(id);
   if (pending === undefined) return;
   const { operation, cell } = pending;
   pending.answered.add(from);
-  if (pending.answered.size < ctx.rules.answersNeeded(operation, ctx.settings)) return;
+  if (pending.answered.size < ctx.rules.quorumSize(operation, ctx.settings)) return;
   node.pending.delete(id);
-  const value = operation.kind === "read" ? (cell?.value ?? NOTHING) : operation.id;
-  ctx.reply(operation, value, 1 + (cell?.version ?? NOTHING));
+  const value = operation.kind === "read" ? (cell?.value ?? NO_VERSION) : operation.id;
+  ctx.reply(operation, value, 1 + (cell?.version ?? NO_VERSION));
 }
 
-function found(node: QuorumStoreNode, { id, cell }: Said<"found">, from: NodeId, ctx: Ctx): void {
-  if (ctx.settings.readRepair) noteVersion(node, id, cell, from, ctx);
+function found(node: QuorumStoreNode, { id, cell }: MessageOf<"found">, from: NodeId, ctx: Ctx): void {
+  if (ctx.settings.readRepair) recordReadReply(node, id, cell, from, ctx);
   const pending = node.pending.get(id);
   if (pending === undefined) return;
   const isFirst = pending.answered.size === 0;
@@ -149,7 +152,7 @@ function boot(ctx: Ctx, disk: Map<number, Cell> | null): QuorumStoreNode {
     isReplica: ctx.self < ctx.settings.replicas,
     cells: new Map(disk),
     pending: new Map(),
-    last: NOTHING,
+    last: NO_VERSION,
     disagreements: 0,
     repairs: new Map(),
   };
@@ -205,7 +208,7 @@ export const quorumStore: Protocol<
   ready: () => true,
   request,
   timers: repairTimers,
-  messages: { put, get, stored, found, ...repairMessagesBy(take) },
+  messages: { put, get, stored, found, ...repairHandlers(mergeCell) },
   bytes: (message, { headerBytes }) => headerBytes + bytesOf(message),
   recordBytes: (record, { headerBytes }) => headerBytes + (record as Cell).bytes,
   always: {},

@@ -67,7 +67,7 @@ export interface StorageTotals {
 }
 
 /** Places the fragments. Returns the node that holds each fragment, grouped by object. */
-function placed(system: StorageSystem, stream: RandomStream): Int32Array {
+function placeFragments(system: StorageSystem, stream: RandomStream): Int32Array {
   const { nodes, objects, fragments, placement, scatterWidth } = system;
   const holders = new Int32Array(objects * fragments);
   const copysets = placement === "copysets" ? copysetsOf(nodes, fragments, scatterWidth, stream) : [];
@@ -83,7 +83,7 @@ function placed(system: StorageSystem, stream: RandomStream): Int32Array {
 }
 
 /** Marks a fragment that no node is rebuilding. */
-const NOBODY = -1;
+const NO_NODE = -1;
 
 class Storage {
   private readonly run: StorageRun;
@@ -123,13 +123,13 @@ class Storage {
     this.work = streams.stream("rebuilds");
     this.choice = streams.stream("builders");
     this.outages = streams.stream("outages");
-    this.holder = placed(run, streams.stream("placement"));
+    this.holder = placeFragments(run, streams.stream("placement"));
     const held = Array.from({ length: run.nodes }, (): number[] => []);
     for (const [fragment, node] of this.holder.entries()) held[node].push(fragment);
     this.held = held;
     this.missing = new Uint8Array(this.holder.length);
     this.missingOf = new Uint8Array(run.objects);
-    this.builder = new Int32Array(this.holder.length).fill(NOBODY);
+    this.builder = new Int32Array(this.holder.length).fill(NO_NODE);
     this.due = new Float64Array(this.holder.length).fill(Number.NaN);
     const sets = (): Set<number>[] => Array.from({ length: run.nodes }, () => new Set<number>());
     this.active = sets();
@@ -186,15 +186,15 @@ class Storage {
   private fail(gone: readonly number[]): void {
     const { fragments, needed } = this.run;
     const hit = new Set<number>();
-    const homeless: number[] = [];
+    const toRebuild: number[] = [];
     for (const node of gone) {
       for (const fragment of this.held[node]) {
         if (this.missing[fragment] === 1) continue;
         this.setMissing(fragment, 1);
         hit.add(Math.floor(fragment / fragments));
-        homeless.push(fragment);
+        toRebuild.push(fragment);
       }
-      homeless.push(...this.active[node], ...this.waiting[node]);
+      toRebuild.push(...this.active[node], ...this.waiting[node]);
       this.active[node].clear();
       this.waiting[node].clear();
     }
@@ -210,7 +210,7 @@ class Storage {
       this.losses++;
       this.objectsLost += lost;
     }
-    for (const fragment of homeless) if (this.missing[fragment] === 1) this.assign(fragment);
+    for (const fragment of toRebuild) if (this.missing[fragment] === 1) this.assign(fragment);
   }
 
   private setMissing(fragment: number, to: 0 | 1): void {
@@ -240,11 +240,11 @@ class Storage {
     this.builder[fragment] = node;
     this.due[fragment] = Number.NaN;
     this.waiting[node].add(fragment);
-    this.proceed(node);
+    this.startRebuilds(node);
   }
 
   /** Starts a node's queued rebuilds, up to its concurrency limit. */
-  private proceed(node: number): void {
+  private startRebuilds(node: number): void {
     const { rebuildsPerNode, rebuildTime, nodes } = this.run;
     const [active, waiting] = [this.active[node], this.waiting[node]];
     for (const fragment of waiting) {
@@ -267,11 +267,11 @@ class Storage {
   private restore(fragment: number): void {
     const node = this.builder[fragment];
     this.setMissing(fragment, 0);
-    this.builder[fragment] = NOBODY;
+    this.builder[fragment] = NO_NODE;
     this.due[fragment] = Number.NaN;
-    if (node === NOBODY) return;
+    if (node === NO_NODE) return;
     this.waiting[node].delete(fragment);
-    if (this.active[node].delete(fragment)) this.proceed(node);
+    if (this.active[node].delete(fragment)) this.startRebuilds(node);
   }
 }
 

@@ -10,7 +10,7 @@ import { callsOf, type Service, type ServiceStep } from "../../core/service-grap
 /** Threshold below which a miss rate, or the fraction of requests that reach a cache, is ignored. */
 const NEGLIGIBLE = 0.005;
 /** A cache counts as warm once its miss rate is within this factor of the steady-state rate. */
-const CLOSE = 1.01;
+const WARM_MISS_RATIO = 1.01;
 /**
  * Keys are grouped by popularity rank and treated as equally popular within a group. This is the ratio of a
  * group's last rank to its first.
@@ -95,7 +95,7 @@ function throughCache(
     sumOver(groups, (rate) => rate * perKey(rate)) / lookups;
   const full = firstTime((time) => sumOver(groups, (rate) => 1 - unseen(rate, time)) > capacity);
   const withoutExpiry = missRate((rate) => unseen(rate, full));
-  const allowed = Math.max(CLOSE * withoutExpiry, NEGLIGIBLE);
+  const allowed = Math.max(WARM_MISS_RATIO * withoutExpiry, NEGLIGIBLE);
   const warm = firstTime((time) => missRate((rate) => unseen(rate, time)) <= allowed);
 
   const lifetime = expires === 0 ? 0 : requestRate * expires;

@@ -41,7 +41,7 @@ const isSystem = (given: ServicesGiven[string]): given is SystemSpec =>
   given !== null && typeof given === "object" && "protocol" in given && "network" in given;
 
 /** Places each node in the region that its service names with `at`. */
-function placed(
+function placeNodes(
   network: NetworkSpec,
   services: readonly Service[],
   clientsAt: string | undefined,
@@ -93,7 +93,7 @@ export function services(description: ServicesGiven, options: ServicesOptions = 
   const isPlaced = clientsAt !== undefined || read.some(({ at }) => at !== null);
   const own = { ...machines, ...rest.machines };
   return buildSystem(erased(serviceNetwork), {
-    network: isPlaced ? placed(network, read, clientsAt) : network,
+    network: isPlaced ? placeNodes(network, read, clientsAt) : network,
     services: JSON.stringify(input, asData),
     ...rest,
     ...(Object.keys(own).length === 0 ? {} : { machines: own }),

@@ -6,7 +6,7 @@ import type { NodeId } from "../../core/system.ts";
 import type { Oracle } from "../../simulation/oracle.ts";
 
 /** The ticket of a one-way message, which gets no reply. */
-export const NO_ANSWER = -2;
+export const NO_REPLY = -2;
 
 interface Traveling {
   readonly kind: string;
@@ -53,7 +53,7 @@ export class MessageLedger {
     const { oracle, sent } = this;
     if (sent > 0) {
       const isQueued = ({ kind, ticket, call }: Traveling): boolean =>
-        (kind === "call" && ticket === NO_ANSWER) || (kind === "passedOn" && call?.ticket === NO_ANSWER);
+        (kind === "call" && ticket === NO_REPLY) || (kind === "passedOn" && call?.ticket === NO_REPLY);
       let pending = oracle.inFlight().filter(isQueued).length;
       for (const [node, held] of this.held)
         if (["running", "paused"].includes(oracle.status(node))) pending += held;

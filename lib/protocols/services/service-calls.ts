@@ -8,13 +8,13 @@ import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import { Pauses } from "../balancing/pauses.ts";
 import { CircuitBreaker } from "./circuit-breaker.ts";
-import { NO_ANSWER } from "./message-ledger.ts";
+import { NO_REPLY } from "./message-ledger.ts";
 import { type Callee, ServerPicker } from "./server-picker.ts";
 import type { ServicesContext } from "./services.ts";
-import type { Spent, Task } from "./task.ts";
+import type { LatencyBreakdown, Task } from "./task.ts";
 
 /** Capacity of a retry budget's token bucket. The balancer uses the same value. */
-const MOST_TOKENS = 10;
+const MAX_RETRY_TOKENS = 10;
 const TICKETS = 2 ** 50;
 const NEVER = Number.POSITIVE_INFINITY;
 /**
@@ -24,7 +24,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 const CLOCK_ROUNDING = 1e-9;
 
 /** One outgoing call of a task, across all its attempts. */
-export class CallUnderWay {
+export class ActiveCall {
   attempts = 0;
   /**
    * Increases whenever an attempt ends, which invalidates that attempt's timers and its entry in the pool's
@@ -39,7 +39,7 @@ export class CallUnderWay {
   /** The server that the attempt was last sent to, or −1 if none was sent yet. */
   server: NodeId = -1;
   /** The times at which the attempt started, got a connection, sent its hedge, and will time out. */
-  asked: number;
+  attemptStartedAt: number;
   sent: number;
   hedged = 0.5;
   expires = 0.5;
@@ -54,23 +54,23 @@ export class CallUnderWay {
   readonly deadline: number;
   readonly task: Task;
   readonly call: ServiceCall;
-  readonly site: Site;
+  readonly site: CallSite;
   readonly began: number;
 
-  constructor(task: Task, call: ServiceCall, site: Site, now: number) {
+  constructor(task: Task, call: ServiceCall, site: CallSite, now: number) {
     this.task = task;
     this.call = call;
     this.site = site;
     this.deadline = call.deadline ? task.deadline : NEVER;
     this.began = now;
-    this.asked = now;
+    this.attemptStartedAt = now;
     this.sent = now;
   }
 }
 
 /** A reference to an attempt. It is stale once the call's epoch has changed. */
 interface AttemptRef {
-  readonly under: CallUnderWay;
+  readonly under: ActiveCall;
   readonly epoch: number;
 }
 
@@ -79,7 +79,7 @@ interface Due extends AttemptRef {
 }
 
 /** A server's state for one call site in the service description. */
-interface Site {
+interface CallSite {
   readonly picker: ServerPicker;
   readonly breaker: CircuitBreaker;
   /** Remaining retry budget. */
@@ -92,9 +92,9 @@ interface Site {
   since: number;
 }
 
-const heldBy = ({ held, open, since }: Site, now: number): number => held + open * (now - since);
+const heldBy = ({ held, open, since }: CallSite, now: number): number => held + open * (now - since);
 
-function changeOpen(site: Site, change: number, now: number): void {
+function changeOpen(site: CallSite, change: number, now: number): void {
   site.held = heldBy(site, now);
   site.since = now;
   site.open += change;
@@ -103,13 +103,13 @@ function changeOpen(site: Site, change: number, now: number): void {
 export const CALL_COUNTS = { calls: 0, attempts: 0, gaveUp: 0, late: 0, brokenOff: 0 };
 
 /** Receives the result of a call. `spent` is null if the call failed. */
-export type Ended = (under: CallUnderWay, spent: Spent | null, context: ServicesContext) => void;
+export type Ended = (under: ActiveCall, spent: LatencyBreakdown | null, context: ServicesContext) => void;
 
 export class ServiceCalls {
   readonly counts = { ...CALL_COUNTS };
-  private readonly pending = new Map<number, CallUnderWay>();
+  private readonly pending = new Map<number, ActiveCall>();
   private readonly due = new Pauses<Due>();
-  private readonly sites = new Map<number, Site>();
+  private readonly sites = new Map<number, CallSite>();
   private nextTicket: number;
   private readonly ended: Ended;
 
@@ -130,7 +130,7 @@ export class ServiceCalls {
       this.sites.set(call.id, {
         picker,
         breaker,
-        tokens: MOST_TOKENS,
+        tokens: MAX_RETRY_TOKENS,
         open: 0,
         waiting: new Fifo(),
         held: 0,
@@ -145,24 +145,24 @@ export class ServiceCalls {
 
   /** Returns the mean busy seconds per connection and the queue length of a call's connection pool. */
   poolOf(call: ServiceCall, now: number): { readonly busy: number; readonly waiting: number } {
-    const site = this.sites.get(call.id) as Site;
+    const site = this.sites.get(call.id) as CallSite;
     return { busy: heldBy(site, now) / call.pool, waiting: site.waiting.length };
   }
 
   begin(task: Task, call: ServiceCall, context: ServicesContext): void {
-    const site = this.sites.get(call.id) as Site;
+    const site = this.sites.get(call.id) as CallSite;
     this.counts.calls++;
-    if (site.tokens < MOST_TOKENS) site.tokens = Math.min(MOST_TOKENS, site.tokens + call.budget);
-    this.launch(new CallUnderWay(task, call, site, context.localTime()), context);
+    if (site.tokens < MAX_RETRY_TOKENS) site.tokens = Math.min(MAX_RETRY_TOKENS, site.tokens + call.budget);
+    this.launch(new ActiveCall(task, call, site, context.localTime()), context);
   }
 
   /** Sends the one-way message of a `queue` step. It counts as neither a call nor an attempt. */
   leave({ operation }: Task, call: ServiceCall, context: ServicesContext): void {
-    const server = (this.sites.get(call.id) as Site).picker.pick(call, operation.key, context);
-    context.send(server, { kind: "call", ticket: NO_ANSWER, operation, site: call.id, patience: -1 });
+    const server = (this.sites.get(call.id) as CallSite).picker.pick(call, operation.key, context);
+    context.send(server, { kind: "call", ticket: NO_REPLY, operation, site: call.id, patience: -1 });
   }
 
-  answered(ticket: number, spent: Spent | null, from: NodeId, context: ServicesContext): void {
+  answered(ticket: number, spent: LatencyBreakdown | null, from: NodeId, context: ServicesContext): void {
     const under = this.pending.get(ticket);
     if (under === undefined || context.localTime() >= under.expires - CLOCK_ROUNDING) {
       this.counts.late++;
@@ -205,7 +205,7 @@ export class ServiceCalls {
   }
 
   /** Starts an attempt. Its timeout includes the wait for a connection. */
-  private launch(under: CallUnderWay, context: ServicesContext): void {
+  private launch(under: ActiveCall, context: ServicesContext): void {
     const { call, site } = under;
     const now = context.localTime();
     if (now >= under.deadline) {
@@ -220,23 +220,23 @@ export class ServiceCalls {
     }
     under.attempts++;
     under.isProbe = verdict === "probe";
-    under.asked = now;
+    under.attemptStartedAt = now;
     under.expires = Math.min(now + call.timeout, under.deadline);
-    this.plan(under.expires, under, "timeout", context);
+    this.schedule(under.expires, under, "timeout", context);
     if (site.open < call.pool) this.send(under, context);
     else site.waiting.push({ under, epoch: under.epoch });
   }
 
-  private send(under: CallUnderWay, context: ServicesContext): void {
+  private send(under: ActiveCall, context: ServicesContext): void {
     const { call, task, site } = under;
     under.sent = context.localTime();
     under.lost = 0;
     under.ticket = this.dispatch(under, site.picker.pick(call, task.operation.key, context), context);
-    this.plan(under.sent + call.hedge, under, "hedge", context);
+    this.schedule(under.sent + call.hedge, under, "hedge", context);
   }
 
   /** Sends a hedged request. It needs its own connection, so it is skipped if the pool is exhausted. */
-  private sendHedge(under: CallUnderWay, context: ServicesContext): void {
+  private sendHedge(under: ActiveCall, context: ServicesContext): void {
     const { site, call } = under;
     if (site.open >= call.pool) return;
     under.hedged = context.localTime();
@@ -244,7 +244,7 @@ export class ServiceCalls {
   }
 
   /** Takes a connection, sends the request, and returns its ticket. */
-  private dispatch(under: CallUnderWay, server: NodeId, context: ServicesContext): number {
+  private dispatch(under: ActiveCall, server: NodeId, context: ServicesContext): number {
     const { call, task, site } = under;
     const ticket = this.nextTicket++;
     changeOpen(site, 1, context.localTime());
@@ -257,13 +257,13 @@ export class ServiceCalls {
   }
 
   /** Ends an attempt and releases its connections. */
-  private close(under: CallUnderWay, context: ServicesContext): void {
+  private close(under: ActiveCall, context: ServicesContext): void {
     under.epoch++;
     while (under.ticket >= 0) this.closeOne(under, under.ticket, context);
   }
 
   /** Stops waiting for one ticket of an attempt, and hands its connection to the next waiting attempt. */
-  private closeOne(under: CallUnderWay, ticket: number, context: ServicesContext): void {
+  private closeOne(under: ActiveCall, ticket: number, context: ServicesContext): void {
     const { site, call } = under;
     this.pending.delete(ticket);
     if (ticket === under.ticket) under.ticket = under.hedge;
@@ -276,7 +276,7 @@ export class ServiceCalls {
   }
 
   /** Retries a failed attempt, or fails the call. */
-  private failed(under: CallUnderWay, context: ServicesContext): void {
+  private failed(under: ActiveCall, context: ServicesContext): void {
     const { call, attempts, site, deadline } = under;
     const now = context.localTime();
     if (under.server >= 0) site.picker.failed(under.server);
@@ -291,10 +291,10 @@ export class ServiceCalls {
       return;
     }
     const pause = call.backoff * 2 ** (attempts - 1) * context.random.uniform();
-    this.plan(Math.min(now + pause, deadline), under, "retry", context);
+    this.schedule(Math.min(now + pause, deadline), under, "retry", context);
   }
 
-  private plan(at: number, under: CallUnderWay, what: Due["what"], context: ServicesContext): void {
+  private schedule(at: number, under: ActiveCall, what: Due["what"], context: ServicesContext): void {
     if (at === NEVER) return;
     const isFirst = this.due.length === 0 || at < this.due.first;
     this.due.push(at, { under, epoch: under.epoch, what });

@@ -12,25 +12,25 @@ import type { NodeId } from "../../simulation/protocol.ts";
 import { Fifo } from "../balancing/fifo.ts";
 import type { Part } from "../parts/part.ts";
 import { KeyCache } from "./key-cache.ts";
-import { MessageLedger, NO_ANSWER } from "./message-ledger.ts";
-import { type CallUnderWay, ServiceCalls } from "./service-calls.ts";
+import { MessageLedger, NO_REPLY } from "./message-ledger.ts";
+import { type ActiveCall, ServiceCalls } from "./service-calls.ts";
 import { callDepth } from "./service-demands.ts";
 import type { CallMessage, ServicesContext } from "./services.ts";
-import { StoreDoor } from "./store-door.ts";
-import { addSpent, KINDS, type Spent, Task } from "./task.ts";
+import { StoreGateway } from "./store-door.ts";
+import { addSpent, KINDS, type LatencyBreakdown, Task } from "./task.ts";
 import { Workers } from "./workers.ts";
 
 const [WAITING, WORK, POOL, RETRIES, NETWORK] = KINDS.keys();
 
 /** The ticket of a request that came directly from a client. */
-export const OF_CLIENT = -1;
+export const CLIENT_TICKET = -1;
 
 const COUNTS = { asked: 0, answered: 0, failed: 0, refused: 0, expired: 0, hits: 0, misses: 0 };
 
 export class ServiceNode {
   readonly service: Service;
   /** The gateway to the embedded store if this is a store node, or null for an ordinary service. */
-  readonly door: StoreDoor | null;
+  readonly gateway: StoreGateway | null;
   /** The embedded protocol that a store node runs. Empty for an ordinary service. */
   readonly parts: readonly Part[];
   readonly index: number;
@@ -48,7 +48,7 @@ export class ServiceNode {
   taken = 0;
   private readonly services: readonly Service[];
   private readonly workers: Workers;
-  private readonly laws: readonly (Distribution | null)[];
+  private readonly workTimes: readonly (Distribution | null)[];
   readonly caches: readonly (KeyCache | null)[];
   private held = 0;
   private isDraining = false;
@@ -65,7 +65,7 @@ export class ServiceNode {
     this.ledger = oracle?.shared(() => new MessageLedger(oracle));
     this.ledger?.boot(context.self);
     this.parts = parts;
-    this.door = parts.length === 0 ? null : new StoreDoor(parts[0], services);
+    this.gateway = parts.length === 0 ? null : new StoreGateway(parts[0], services);
     this.services = services;
     this.service = services[index];
     this.index = index;
@@ -73,7 +73,7 @@ export class ServiceNode {
     this.since = context.localTime();
     this.spent = new Array<number>(services.length * KINDS.length).fill(0);
     this.workers = new Workers(workers);
-    this.laws = steps.map((step) => (step.kind === "work" ? distributionFrom(step.work) : null));
+    this.workTimes = steps.map((step) => (step.kind === "work" ? distributionFrom(step.work) : null));
     this.caches = steps.map((step) =>
       step.kind === "cache" ? new KeyCache(step.entries, step.expires) : null,
     );
@@ -121,12 +121,12 @@ export class ServiceNode {
   ): void {
     const now = context.localTime();
     this.counts.asked++;
-    if (ticket === NO_ANSWER) this.ledger?.arrive(context.self);
+    if (ticket === NO_REPLY) this.ledger?.arrive(context.self);
     const deadline = patience < 0 ? Number.POSITIVE_INFINITY : now + patience;
     const task = new Task(caller, ticket, now, deadline, operation, site);
-    if (this.door !== null) {
+    if (this.gateway !== null) {
       task.isPassedOn = isPassedOn;
-      this.door.ask(task, context);
+      this.gateway.ask(task, context);
     } else if (this.hasFreeWorker()) this.start(task, context);
     else if (this.queue.length < this.service.queue) this.enqueue(task, context);
     else this.reject(task, context);
@@ -142,8 +142,8 @@ export class ServiceNode {
   }
 
   /** Forwards a call to another node of the store, which replies directly to the caller. */
-  passOn({ caller, ticket, operation, site, deadline }: Task, to: NodeId, context: ServicesContext): void {
-    if (ticket === NO_ANSWER) this.ledger?.leave(context.self, false);
+  forward({ caller, ticket, operation, site, deadline }: Task, to: NodeId, context: ServicesContext): void {
+    if (ticket === NO_REPLY) this.ledger?.leave(context.self, false);
     const left = deadline - context.localTime();
     const patience = left < Number.POSITIVE_INFINITY ? Math.max(0, left) : -1;
     context.send(to, { kind: "passedOn", caller, call: { ticket, operation, site, patience } });
@@ -227,7 +227,7 @@ export class ServiceNode {
         return;
       }
       const at = task.step++;
-      if (this.begins(steps[at], at, task, context)) return;
+      if (this.startStep(steps[at], at, task, context)) return;
       if (task.step < 0) break;
     }
     this.finish(task, true, context);
@@ -236,11 +236,11 @@ export class ServiceNode {
   /**
    * Starts a step and returns whether the request must wait for it. A cache hit skips all remaining steps.
    */
-  private begins(step: ServiceStep, at: number, task: Task, context: ServicesContext): boolean {
+  private startStep(step: ServiceStep, at: number, task: Task, context: ServicesContext): boolean {
     if (step.kind === "work") {
       if (!task.wasQueued) context.queued(task);
       task.wasQueued = false;
-      this.workers.begin(task, (this.laws[at] as Distribution).sample(context.random), context);
+      this.workers.begin(task, (this.workTimes[at] as Distribution).sample(context.random), context);
       return true;
     }
     if (step.kind === "queue") {
@@ -269,8 +269,8 @@ export class ServiceNode {
     return false;
   }
 
-  private callEnded(under: CallUnderWay, spent: Spent | null, context: ServicesContext): void {
-    const { task, call, began, asked, sent, lost } = under;
+  private callEnded(under: ActiveCall, spent: LatencyBreakdown | null, context: ServicesContext): void {
+    const { task, call, began, attemptStartedAt, sent, lost } = under;
     if (spent === null && !call.optional) task.failed = true;
     if (--task.open > 0) return;
     // Of several parallel calls, only the last to finish is on the critical path, so only its time is
@@ -280,8 +280,8 @@ export class ServiceNode {
     if (spent === null) parts[RETRIES] += now - began;
     else {
       task.called(spent);
-      parts[RETRIES] += asked - began + lost;
-      parts[POOL] += sent - asked;
+      parts[RETRIES] += attemptStartedAt - began + lost;
+      parts[POOL] += sent - attemptStartedAt;
       parts[NETWORK] += Math.max(0, now - sent - lost - spent.seconds);
     }
     if (task.failed) this.finish(task, false, context);
@@ -301,12 +301,12 @@ export class ServiceNode {
 
   private send(task: Task, isOk: boolean, context: ServicesContext): void {
     const { operation, ticket } = task;
-    if (ticket === NO_ANSWER) {
+    if (ticket === NO_REPLY) {
       this.ledger?.leave(context.self, isOk);
       return;
     }
     const spent = isOk ? task.spent(this.index, context.localTime()) : null;
-    if (ticket !== OF_CLIENT) {
+    if (ticket !== CLIENT_TICKET) {
       context.send(task.caller, { kind: "returned", ticket, spent });
       return;
     }

@@ -34,9 +34,9 @@ import type { PartAnswer } from "../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../parts/with-parts.ts";
 import { cacheFills } from "./cache-warm-up.ts";
 import { serviceDemands, servicesStay } from "./service-demands.ts";
-import { OF_CLIENT, ServiceNode } from "./service-node.ts";
+import { CLIENT_TICKET, ServiceNode } from "./service-node.ts";
 import { innerOf, STORES, seatsOf, settingsOfStore, storesAmong } from "./stores.ts";
-import { KINDS, type Spent } from "./task.ts";
+import { KINDS, type LatencyBreakdown } from "./task.ts";
 import { timeByService } from "./time-by-service.ts";
 
 /** Returns the default service graph: a gateway that calls a database running on all remaining nodes. */
@@ -82,7 +82,7 @@ export type ServicesMessage =
   /** A call that a store node forwards to the node that can serve it. */
   | { readonly kind: "passedOn"; readonly caller: NodeId; readonly call: Omit<CallMessage, "kind"> }
   /** The reply to a call. `spent` is null if the call failed. */
-  | { readonly kind: "returned"; readonly ticket: number; readonly spent: Spent | null }
+  | { readonly kind: "returned"; readonly ticket: number; readonly spent: LatencyBreakdown | null }
   | PartAnswer;
 export type ServicesContext = Context<ServicesSettings, ServicesMessage>;
 
@@ -206,7 +206,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   demands: (settings, load) => serviceDemands(servicesOf(settings), load),
   callsPerRequest: () => 1,
   nodeClass: (node, settings) => `${serviceAt(node, settings)} server`,
-  resources: (node, now) => (node.service === CLIENTS || node.door !== null ? [] : node.resources(now)),
+  resources: (node, now) => (node.service === CLIENTS || node.gateway !== null ? [] : node.resources(now)),
   cacheExpiries: (settings) =>
     servicesOf(settings).flatMap(({ steps }) =>
       steps.flatMap((step) => (step.kind === "cache" ? step.expires : [])),
@@ -226,7 +226,8 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   ready: () => true,
   leads: ({ parts }) => parts.some(({ protocol, state }) => protocol.leads?.(state) ?? false),
   request(node, operation, context) {
-    if (context.self === 0) node.take(0, { ticket: OF_CLIENT, operation, site: -1, patience: -1 }, context);
+    if (context.self === 0)
+      node.take(0, { ticket: CLIENT_TICKET, operation, site: -1, patience: -1 }, context);
     else context.refuse(operation, 0);
   },
   timers: {
@@ -238,11 +239,11 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     passedOn: (node, { caller, call }, _from, context) => node.take(caller, call, context, true),
     returned: (node, { ticket, spent }, from, context) => node.calls.answered(ticket, spent, from, context),
     replied: (node, { operation }, _from, context) =>
-      node.stored(node.door?.answered(operation.id), true, context),
+      node.stored(node.gateway?.answered(operation.id), true, context),
     turnedAway(node, { operation, leader }, _from, context) {
-      const task = node.door?.answered(operation.id);
+      const task = node.gateway?.answered(operation.id);
       if (task !== undefined && leader !== null && leader !== context.self)
-        node.passOn(task, leader, context);
+        node.forward(task, leader, context);
       else node.stored(task, false, context);
     },
   },

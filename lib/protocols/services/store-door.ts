@@ -9,9 +9,9 @@ import type { ServicesContext } from "./services.ts";
 import type { Task } from "./task.ts";
 
 /** Seconds after which a pending call is forgotten, regardless of its caller's timeout. */
-const FORGOTTEN = 60;
+const FORGET_AFTER = 60;
 
-export class StoreDoor {
+export class StoreGateway {
   private readonly part: Part;
   /**
    * For each call site, whether it reads (true), writes (false), or follows the client's operation (null).
@@ -34,7 +34,7 @@ export class StoreDoor {
     // Add 1 because the clients' call site is −1.
     const id = operation.id * this.reads.size + site + 1;
     for (const [old, { came }] of this.open) {
-      if (task.came - came < FORGOTTEN) break;
+      if (task.came - came < FORGET_AFTER) break;
       this.open.delete(old);
     }
     this.open.delete(id);

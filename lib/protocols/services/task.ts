@@ -6,15 +6,15 @@ import type { KeyCache } from "./key-cache.ts";
 export const KINDS = ["waiting", "work", "pool", "retries", "network"] as const;
 
 /** The latency breakdown of a completed request, at its service and in the calls on its critical path. */
-export interface Spent {
+export interface LatencyBreakdown {
   readonly service: number;
   /** Total seconds, including calls. */
   readonly seconds: number;
   /** Seconds for each kind of delay, excluding time spent in the called services. */
   readonly parts: readonly number[];
   /** The breakdown of its last call, and of the earlier ones. */
-  readonly call: Spent | null;
-  readonly earlier: readonly Spent[];
+  readonly call: LatencyBreakdown | null;
+  readonly earlier: readonly LatencyBreakdown[];
 }
 
 const NONE: readonly never[] = [];
@@ -51,8 +51,8 @@ export class Task {
   readonly site: number;
   /** Seconds by kind. */
   readonly parts: number[] = ZEROS.slice();
-  private call: Spent | null = null;
-  private earlier: readonly Spent[] = NONE;
+  private call: LatencyBreakdown | null = null;
+  private earlier: readonly LatencyBreakdown[] = NONE;
 
   constructor(
     caller: NodeId,
@@ -75,19 +75,19 @@ export class Task {
   }
 
   /** Records a completed call on the critical path. */
-  called(spent: Spent): void {
+  called(spent: LatencyBreakdown): void {
     if (this.call !== null) this.earlier = [...this.earlier, this.call];
     this.call = spent;
   }
 
-  spent(service: number, now: number): Spent {
+  spent(service: number, now: number): LatencyBreakdown {
     const { parts, call, earlier } = this;
     return { service, seconds: now - this.came, parts, call, earlier };
   }
 }
 
 /** Adds a latency breakdown to `sums`, which is indexed by service and then by kind. */
-export function addSpent({ service, parts, call, earlier }: Spent, sums: number[]): void {
+export function addSpent({ service, parts, call, earlier }: LatencyBreakdown, sums: number[]): void {
   const at = service * KINDS.length;
   for (let kind = 0; kind < KINDS.length; kind++) sums[at + kind] += parts[kind];
   if (call !== null) addSpent(call, sums);

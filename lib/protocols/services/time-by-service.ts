@@ -4,7 +4,7 @@ import type { ServiceNode } from "./service-node.ts";
 import { KINDS } from "./task.ts";
 
 /** A callee is blamed for its caller's load if its utilization is at least this fraction of the caller's. */
-const AS_BUSY = 0.9;
+const NEARLY_AS_BUSY = 0.9;
 
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
@@ -28,7 +28,7 @@ function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, numb
   for (;;) {
     const called: readonly Service[] = at.steps
       .flatMap((step) => (step.kind === "calls" ? step.calls.map(({ to }) => services[to]) : []))
-      .filter((one) => busyOf(one) >= AS_BUSY * busyOf(at));
+      .filter((one) => busyOf(one) >= NEARLY_AS_BUSY * busyOf(at));
     if (called.length === 0) return at.name;
     at = called.reduce((most, one) => (busyOf(one) > busyOf(most) ? one : most));
   }
@@ -41,7 +41,7 @@ function bottleneck(services: readonly Service[], busy: ReadonlyMap<string, numb
 function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): string {
   for (const node of nodes.filter(({ service, now }) => service.name === name && now > 0))
     for (const { name: pool, busy = 0, waiting } of node.resources(node.now).slice(1))
-      if (waiting > 0 && busy / node.now >= AS_BUSY * workers)
+      if (waiting > 0 && busy / node.now >= NEARLY_AS_BUSY * workers)
         return `${name}, ${pool} ${percent(busy / node.now)} taken`;
   return `${name}, workers ${percent(workers)} taken`;
 }

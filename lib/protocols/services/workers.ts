@@ -2,7 +2,7 @@
 import type { ServicesContext } from "./services.ts";
 import type { Task } from "./task.ts";
 
-interface Served {
+interface RunningTask {
   readonly task: Task;
   /** Completion time on the process's run-time clock, which stops during pauses. */
   readonly ends: number;
@@ -13,7 +13,7 @@ export class Workers {
   /** The running task, if the server has a single worker. */
   private only: Task | null = null;
   /** The running tasks in order of completion, if the server has several workers. */
-  private readonly several: Served[] = [];
+  private readonly several: RunningTask[] = [];
 
   constructor(workers: number) {
     this.workers = workers;
@@ -22,7 +22,7 @@ export class Workers {
   /** Removes and returns the finished task. Called when the node's timer fires. */
   leave(context: ServicesContext): Task {
     if (this.workers === 1) return this.only as Task;
-    const { task } = this.several.shift() as Served;
+    const { task } = this.several.shift() as RunningTask;
     context.served(task, context.localTime() - task.began, this.workers);
     if (this.several.length > 0) this.awaitNext(context);
     return task;

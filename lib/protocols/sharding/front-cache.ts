@@ -12,7 +12,7 @@ import type { Operation } from "../../simulation/protocol.ts";
 
 /** A key with requests in flight to the servers. */
 interface OpenKey {
-  asked: number;
+  inFlight: number;
   writes: number;
   /** The newest version in any reply since this entry was created. */
   newest: number;
@@ -52,10 +52,10 @@ export class FrontCache {
   }
 
   /** Records that a request was sent to the key's owner. */
-  asked({ key, kind }: Operation): void {
-    const open = this.open.get(key) ?? { asked: 0, writes: 0, newest: 0 };
+  requestSent({ key, kind }: Operation): void {
+    const open = this.open.get(key) ?? { inFlight: 0, writes: 0, newest: 0 };
     this.open.set(key, open);
-    open.asked++;
+    open.inFlight++;
     if (kind === "write") open.writes++;
   }
 
@@ -70,7 +70,7 @@ export class FrontCache {
     const newest = open.writes === 0 && version >= open.newest;
     open.newest = Math.max(open.newest, version);
     if (kind === "write") open.writes--;
-    if (--open.asked === 0) this.open.delete(key);
+    if (--open.inFlight === 0) this.open.delete(key);
     return newest;
   }
 

@@ -59,28 +59,28 @@ export class ShardMap {
   }
 
   /** Applies an ownership claim wherever it is newer than the map. Returns true if anything changed. */
-  learn(told: Piece): boolean {
-    let news = false;
+  learn(claim: Piece): boolean {
+    let changed = false;
     const next: Piece[] = [];
     for (const known of this.list) {
-      const from = Math.max(known.first, told.first);
-      const to = Math.min(known.end, told.end);
-      if (from >= to || known.epoch >= told.epoch) {
+      const from = Math.max(known.first, claim.first);
+      const to = Math.min(known.end, claim.end);
+      if (from >= to || known.epoch >= claim.epoch) {
         next.push(known);
         continue;
       }
-      news = true;
+      changed = true;
       if (known.first < from) next.push({ ...known, end: from });
-      next.push({ ...told, first: from, end: to });
+      next.push({ ...claim, first: from, end: to });
       if (to < known.end) next.push({ ...known, first: to });
     }
-    if (news) this.list = joined(next);
-    return news;
+    if (changed) this.list = coalesce(next);
+    return changed;
   }
 }
 
 /** Merges adjacent shards that have the same owner and epoch. */
-function joined(pieces: readonly Piece[]): Piece[] {
+function coalesce(pieces: readonly Piece[]): Piece[] {
   const list: Piece[] = [];
   for (const piece of pieces) {
     const last = list[list.length - 1];

@@ -2,13 +2,13 @@ import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { cases } from "../../../cases.fixture.ts";
 import { erased } from "../../../simulation/protocol.ts";
-import { blockStoreMutants, HUNTED, HUNTED_NODES } from "./block-store.mutants.ts";
+import { blockStoreMutants, FUZZ_NODES, FUZZ_SETTINGS } from "./block-store.mutants.ts";
 import { blockStore } from "./block-store.ts";
 
 const counts = { walks: cases(200_000), schedules: cases(2000) };
 
 test("the block store is safe, and serves again after every schedule", () =>
-  assertSafe(erased(blockStore), { ...counts, nodes: HUNTED_NODES, settings: HUNTED }));
+  assertSafe(erased(blockStore), { ...counts, nodes: FUZZ_NODES, settings: FUZZ_SETTINGS }));
 
 for (const mutant of blockStoreMutants)
   test(`${mutant.id} ${mutant.name} is caught`, () => assertCaught(mutant, counts));

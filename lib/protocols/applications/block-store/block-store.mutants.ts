@@ -4,7 +4,7 @@ import { erased } from "../../../simulation/protocol.ts";
 import { type BlockStoreRules, blockStore, blockStoreRules } from "./block-store.ts";
 
 /** Settings for fuzzing. Small blocks and fast failure detection fit more events into each run. */
-export const HUNTED = {
+export const FUZZ_SETTINGS = {
   blocks: 2,
   blockBytes: 1e6,
   copies: 2,
@@ -14,7 +14,7 @@ export const HUNTED = {
   patience: 2,
   copyTimeout: 4,
 } as const;
-export const HUNTED_NODES = 6;
+export const FUZZ_NODES = 6;
 
 function mutant(
   id: string,
@@ -24,7 +24,15 @@ function mutant(
   blocks = 2,
 ): Mutant {
   const protocol = erased({ ...blockStore, rules: { ...blockStoreRules, ...patch } });
-  return { id, name, source, kind: "safety", nodes: HUNTED_NODES, settings: { ...HUNTED, blocks }, protocol };
+  return {
+    id,
+    name,
+    source,
+    kind: "safety",
+    nodes: FUZZ_NODES,
+    settings: { ...FUZZ_SETTINGS, blocks },
+    protocol,
+  };
 }
 
 export const blockStoreMutants: readonly Mutant[] = [

@@ -193,7 +193,8 @@ export const blockStore: Protocol<
     packet: (node, context) => node.role === "data node" && node.sendNext(context),
   },
   messages: {
-    beat: (node, beat, from, context) => node.role === "name node" && node.hear(from, beat, context),
+    beat: (node, beat, from, context) =>
+      node.role === "name node" && node.handleHeartbeat(from, beat, context),
     copy: (node, { block, target }, _from, context) =>
       node.role === "data node" &&
       node.begin(
@@ -211,7 +212,7 @@ export const blockStore: Protocol<
       node.role === "data node" && node.receive(flow, number, context),
     end: (node, { flow }, _from, context) => node.role === "data node" && node.end(flow, context),
     progress: (node, { flow }, _from, context) => node.progress(flow, context),
-    place: (node, asked, from, context) => node.role === "name node" && node.place(asked, from, context),
+    place: (node, message, from, context) => node.role === "name node" && node.place(message, from, context),
     placed: (node, { id, attempt, chain }, _from, context) =>
       node.role === "data node" && node.write(id, attempt, chain, context),
     stored: (node, { flow }, from, context) => node.role === "data node" && node.stored(flow, from, context),
@@ -223,7 +224,7 @@ export const blockStore: Protocol<
     },
     closed: (node, { id }, _from, context) => node.role === "data node" && node.answer(id, context),
     again: (node, { id, attempt }, _from, context) =>
-      node.role === "data node" && node.repeat(id, attempt, context),
+      node.role === "data node" && node.retry(id, attempt, context),
     find(node, { id, key, isFirst }, from, context) {
       if (node.role !== "name node") return;
       context.send(from, { kind: "found", id, holder: node.find(key, isFirst, from, context) });
@@ -242,7 +243,7 @@ export const blockStore: Protocol<
   role: (node) => (node === 0 ? "name node" : "data node"),
   resources: (node, now) => (node.role === "data node" ? [node.disk(now)] : []),
   always: {
-    repairsUseTwoRacks: (nodes) => (nameNodeOf(nodes)?.crowded ?? 0) === 0,
+    repairsUseTwoRacks: (nodes) => (nameNodeOf(nodes)?.singleRackRepairs ?? 0) === 0,
     removedNodesHoldNothing: (nodes) => (nameNodeOf(nodes)?.stranded ?? 0) === 0,
   },
   sometimes: { someBlockCopied: (nodes) => (nameNodeOf(nodes)?.restored ?? 0) > 0 },

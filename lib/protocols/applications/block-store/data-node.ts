@@ -41,7 +41,7 @@ interface Sending {
 }
 
 /** A client request in progress. */
-interface Asked {
+interface ClientRequest {
   operation: Operation;
   tries: number;
   /** Starts at a random value, so that replies to requests sent before a crash are ignored. */
@@ -63,7 +63,7 @@ export class DataNode {
   /** Number of packets received for each stream. */
   private readonly received = new WeakMap<Flow, number>();
   private readonly ended = new WeakSet<Flow>();
-  private readonly asked = new Map<number, Asked>();
+  private readonly requests = new Map<number, ClientRequest>();
   /** The time at which the disk finishes its queued work. */
   private diskFree = 0;
   /** Total work given to the disk, in seconds. */
@@ -89,7 +89,7 @@ export class DataNode {
     context.send(0, { kind: "beat", sending: copies, copied: this.copied, isCongested });
     this.copied = [];
     this.reportProgress(context);
-    this.lookAtRequests(context);
+    this.checkTimeouts(context);
   }
 
   /**
@@ -113,14 +113,14 @@ export class DataNode {
 
   /** Resets the timeout of the request that a flow belongs to. */
   progress({ purpose, id, attempt }: Transfer, context: BlockContext): void {
-    const asked = this.asked.get(id);
-    if (asked !== undefined && (purpose === "read" || asked.attempt === attempt))
-      asked.since = context.localTime();
+    const request = this.requests.get(id);
+    if (request !== undefined && (purpose === "read" || request.attempt === attempt))
+      request.since = context.localTime();
   }
 
   begin(flow: Flow, context: BlockContext): void {
     this.sending.push({ flow, next: 0, due: context.localTime() });
-    this.wait(context);
+    this.scheduleNextPacket(context);
   }
 
   /**
@@ -146,7 +146,7 @@ export class DataNode {
       context.send(flow.chain[0], { kind: "packet", flow, number: stream.next++ });
       stream.due += (BITS * size) / (flow.purpose === "copy" ? streamRate : clientRate);
     }
-    this.wait(context);
+    this.scheduleNextPacket(context);
   }
 
   receive(flow: Flow, number: number, context: BlockContext): void {
@@ -203,18 +203,18 @@ export class DataNode {
   }
 
   request(operation: Operation, context: BlockContext): void {
-    const known = this.asked.get(operation.id);
+    const known = this.requests.get(operation.id);
     if (known !== undefined) {
       known.operation = operation;
       return;
     }
     const attempt = context.random.integer(ATTEMPTS);
-    const asked = { operation, since: context.localTime(), attempt, tries: 0, copies: 0, stored: [] };
-    this.asked.set(operation.id, asked);
-    this.ask(asked, context);
+    const request = { operation, since: context.localTime(), attempt, tries: 0, copies: 0, stored: [] };
+    this.requests.set(operation.id, request);
+    this.queryNameNode(request, context);
   }
 
-  private ask({ operation, attempt, tries }: Asked, context: BlockContext): void {
+  private queryNameNode({ operation, attempt, tries }: ClientRequest, context: BlockContext): void {
     const { id, key, kind } = operation;
     if (kind === "write") context.send(0, { kind: "place", id, attempt });
     else context.send(0, { kind: "find", id, key, isFirst: tries === 0 });
@@ -222,68 +222,68 @@ export class DataNode {
 
   /** Starts writing a block to the pipeline that the name node allocated. */
   write(id: number, attempt: number, chain: readonly NodeId[], context: BlockContext): void {
-    const asked = this.asked.get(id);
-    if (asked === undefined || asked.attempt !== attempt || asked.copies > 0) return;
-    asked.copies = chain.length;
-    asked.since = context.localTime();
-    const { bytes } = asked.operation;
+    const request = this.requests.get(id);
+    if (request === undefined || request.attempt !== attempt || request.copies > 0) return;
+    request.copies = chain.length;
+    request.since = context.localTime();
+    const { bytes } = request.operation;
     this.begin({ purpose: "write", id, attempt, client: context.self, chain, bytes }, context);
   }
 
   /** Fetches a block from the node that the name node returned. A `holder` of 0 means that no node has it. */
   read(id: number, holder: NodeId, context: BlockContext): void {
-    const asked = this.asked.get(id);
-    if (asked === undefined) return;
+    const request = this.requests.get(id);
+    if (request === undefined) return;
     if (holder === 0) this.answer(id, context);
-    else context.send(holder, { kind: "fetch", id, bytes: asked.operation.bytes });
+    else context.send(holder, { kind: "fetch", id, bytes: request.operation.bytes });
   }
 
   /** Records a pipeline node's acknowledgment. Once all have arrived, commits the block at the name node. */
   stored({ id, attempt }: Flow, from: NodeId, context: BlockContext): void {
-    const asked = this.asked.get(id);
-    if (asked === undefined || asked.attempt !== attempt || asked.stored.includes(from)) return;
-    asked.stored.push(from);
-    asked.since = context.localTime();
-    if (asked.stored.length === asked.copies) this.close(asked, context);
+    const request = this.requests.get(id);
+    if (request === undefined || request.attempt !== attempt || request.stored.includes(from)) return;
+    request.stored.push(from);
+    request.since = context.localTime();
+    if (request.stored.length === request.copies) this.close(request, context);
   }
 
-  private close({ operation, attempt, stored }: Asked, context: BlockContext): void {
+  private close({ operation, attempt, stored }: ClientRequest, context: BlockContext): void {
     context.send(0, { kind: "close", id: operation.id, attempt, stored: [...stored] });
   }
 
   answer(id: number, context: BlockContext): void {
-    const asked = this.asked.get(id);
-    if (asked === undefined) return;
-    this.asked.delete(id);
-    context.reply(asked.operation, asked.operation.kind === "write" ? id : -1);
+    const request = this.requests.get(id);
+    if (request === undefined) return;
+    this.requests.delete(id);
+    context.reply(request.operation, request.operation.kind === "write" ? id : -1);
   }
 
   /**
    * Retries a request with a new attempt number, so that late replies to the previous attempt are ignored.
    */
-  repeat(id: number, attempt: number, context: BlockContext): void {
-    const asked = this.asked.get(id);
-    if (asked === undefined || asked.attempt !== attempt) return;
-    asked.tries++;
-    Object.assign(asked, { attempt: attempt + 1, copies: 0, since: context.localTime() });
-    asked.stored.length = 0;
-    this.ask(asked, context);
+  retry(id: number, attempt: number, context: BlockContext): void {
+    const request = this.requests.get(id);
+    if (request === undefined || request.attempt !== attempt) return;
+    request.tries++;
+    Object.assign(request, { attempt: attempt + 1, copies: 0, since: context.localTime() });
+    request.stored.length = 0;
+    this.queryNameNode(request, context);
   }
 
   /**
    * Handles stalled requests. A partly acknowledged write commits with the replicas it has. Other requests
    * are retried.
    */
-  private lookAtRequests(context: BlockContext): void {
+  private checkTimeouts(context: BlockContext): void {
     const now = context.localTime();
     const timeout = adaptiveTimeout(context.settings.patience, context);
-    for (const [id, asked] of this.asked) {
-      if (context.isAwaited?.(asked.operation) === false) this.asked.delete(id);
-      else if (now - asked.since <= timeout) continue;
-      else if (asked.stored.length > 0 && asked.stored.length < asked.copies) {
-        Object.assign(asked, { copies: asked.stored.length, since: now });
-        this.close(asked, context);
-      } else this.repeat(id, asked.attempt, context);
+    for (const [id, request] of this.requests) {
+      if (context.isAwaited?.(request.operation) === false) this.requests.delete(id);
+      else if (now - request.since <= timeout) continue;
+      else if (request.stored.length > 0 && request.stored.length < request.copies) {
+        Object.assign(request, { copies: request.stored.length, since: now });
+        this.close(request, context);
+      } else this.retry(id, request.attempt, context);
     }
   }
 
@@ -300,7 +300,7 @@ export class DataNode {
     this.diskFree = Math.max(this.diskFree, context.localTime()) + seconds;
   }
 
-  private wait(context: BlockContext): void {
+  private scheduleNextPacket(context: BlockContext): void {
     if (this.sending.length === 0) return;
     let due = this.sending[0].due;
     for (const stream of this.sending) due = Math.min(due, stream.due);

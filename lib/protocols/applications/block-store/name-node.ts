@@ -7,7 +7,7 @@ import type { Transfer } from "./data-node.ts";
  * A re-replication in progress. `slot` is the lost replica's index in `holders`, and `at` is the time of the
  * last progress.
  */
-interface Order {
+interface ReplicationTask {
   readonly slot: number;
   readonly source: NodeId;
   readonly target: NodeId;
@@ -17,12 +17,12 @@ interface Order {
 /** Node 0 is the name node and stores no blocks, so its ID can mean "no node." */
 const NO_NODE = 0;
 /** Number of random picks to try before scanning all nodes. */
-const TRIES = 8;
+const RANDOM_PICKS = 8;
 
 /** The administrative states of a data node: in service, decommissioning, and decommissioned. */
 const [IN_SERVICE, LEAVING, GONE] = [0, 1, 2] as const;
 /** A write is abandoned after this many `patience` timeouts without progress. */
-const ABANDONED = 10;
+const ABANDON_AFTER_TIMEOUTS = 10;
 
 /** Returns the number of nodes that store blocks, which excludes the name node and client-only nodes. */
 export const dataNodesOf = ({ clientNodes }: BlockSettings, nodes: number): number => nodes - 1 - clientNodes;
@@ -51,18 +51,18 @@ export class NameNode {
   /** The node that stores each replica. Each block has `copies` consecutive slots. */
   holders: Int32Array;
   /** Number of slots in use. The rest of `holders` is spare capacity for new blocks. */
-  private places: number;
+  private usedSlots: number;
   readonly copies: number;
   /** Number of replicas needed to rebuild a block. */
   private readonly needed: number;
   readonly racks: number;
   readonly isUp: Uint8Array;
-  readonly heard: Float64Array;
+  readonly lastHeartbeat: Float64Array;
   /**
    * Re-replication queues: the slots of missing replicas, indexed by the block's number of readable replicas.
    */
-  private lacking: number[][];
-  readonly copying = new Map<number, Order>();
+  private underReplicated: number[][];
+  readonly copying = new Map<number, ReplicationTask>();
   /** Writes in progress, keyed by operation ID and writer. */
   private readonly writing = new Map<number, Writing>();
   /** For each node, its administrative state and the number of replicas that it stores. */
@@ -82,7 +82,7 @@ export class NameNode {
   atOneCopy = 0;
   lost = 0;
   /** Number of re-replications that left a block in a single rack although another rack had a live node. */
-  crowded = 0;
+  singleRackRepairs = 0;
 
   constructor(context: BlockContext, { moved, service }: NameNodeDisk) {
     const { nodes, settings } = context;
@@ -90,33 +90,33 @@ export class NameNode {
     this.copies = Math.min(settings.copies, dataNodes);
     this.needed = settings.rebuiltFrom;
     this.racks = settings.racks;
-    this.lacking = Array.from({ length: this.copies + 1 }, () => []);
+    this.underReplicated = Array.from({ length: this.copies + 1 }, () => []);
     this.isUp = new Uint8Array(dataNodes + 1).fill(1, 1);
-    this.heard = new Float64Array(dataNodes + 1).fill(context.localTime());
+    this.lastHeartbeat = new Float64Array(dataNodes + 1).fill(context.localTime());
     this.service = new Uint8Array(dataNodes + 1);
     this.held = new Int32Array(dataNodes + 1);
-    this.places = Math.floor((settings.blocks * dataNodes) / this.copies) * this.copies;
-    this.holders = new Int32Array(this.places);
+    this.usedSlots = Math.floor((settings.blocks * dataNodes) / this.copies) * this.copies;
+    this.holders = new Int32Array(this.usedSlots);
     const random = context.lots?.(0) ?? context.random;
-    for (let slot = 0; slot < this.places; slot++) {
+    for (let slot = 0; slot < this.usedSlots; slot++) {
       // Put the second replica in a different rack than the first, and the third in the same rack as the
       // second (Shvachko et al. 2010, §III.E).
       const rack = slot % this.copies === 2 ? this.rackOf(this.holders[slot - 1]) : undefined;
       this.holders[slot] = this.nodeFor(this.othersOf(slot), random, otherRack, rack);
     }
     for (const [slot, holder] of moved) {
-      this.makeRoom(slot + 1);
+      this.ensureCapacity(slot + 1);
       this.holders[slot] = holder;
-      this.places = Math.max(this.places, slot + 1);
+      this.usedSlots = Math.max(this.usedSlots, slot + 1);
     }
-    for (let slot = 0; slot < this.places; slot++) this.held[this.holders[slot]]++;
+    for (let slot = 0; slot < this.usedSlots; slot++) this.held[this.holders[slot]]++;
     for (const [node, state] of service) this.service[node] = state;
-    if (service.size > 0 || moved.size > 0) this.survey();
+    if (service.size > 0 || moved.size > 0) this.rescanBlocks();
   }
 
-  private makeRoom(places: number): void {
-    if (places <= this.holders.length) return;
-    const holders = new Int32Array(2 * places);
+  private ensureCapacity(slots: number): void {
+    if (slots <= this.holders.length) return;
+    const holders = new Int32Array(2 * slots);
     holders.set(this.holders);
     this.holders = holders;
   }
@@ -137,7 +137,7 @@ export class NameNode {
   ): NodeId {
     const racks = this.racks === 1 ? [] : others.map(this.rackOf, this);
     const count = this.isUp.length - 1;
-    for (let i = 0; i < TRIES; i++) {
+    for (let i = 0; i < RANDOM_PICKS; i++) {
       const node =
         rack < 0
           ? 1 + random.integer(count)
@@ -156,7 +156,7 @@ export class NameNode {
   }
 
   /** Whether a node is alive and in service, so that its replicas count toward the replication factor. */
-  private isGood(node: NodeId): boolean {
+  private isInService(node: NodeId): boolean {
     return this.isUp[node] === 1 && this.service[node] === IN_SERVICE;
   }
 
@@ -166,7 +166,7 @@ export class NameNode {
   }
 
   private isFree(node: NodeId, others: readonly NodeId[]): boolean {
-    return this.isGood(node) && !others.includes(node);
+    return this.isInService(node) && !others.includes(node);
   }
 
   /** Returns the nodes that store the other replicas of the same block, in slot order. */
@@ -182,17 +182,17 @@ export class NameNode {
    * Rebuilds the re-replication queues after nodes fail or recover. Also counts the blocks that the failure
    * of the nodes in `died` left at risk or lost.
    */
-  private survey(died: readonly NodeId[] = []): void {
+  private rescanBlocks(died: readonly NodeId[] = []): void {
     const { copies } = this;
-    this.lacking = Array.from({ length: copies + 1 }, () => []);
+    this.underReplicated = Array.from({ length: copies + 1 }, () => []);
     this.missing = 0;
-    for (let first = 0; first < this.places; first += copies) this.inspect(first, died);
+    for (let first = 0; first < this.usedSlots; first += copies) this.inspect(first, died);
   }
 
   private inspect(first: number, died: readonly NodeId[]): void {
     const { holders, copies } = this;
     let good = 0;
-    for (let slot = first; slot < first + copies; slot++) if (this.isGood(holders[slot])) good++;
+    for (let slot = first; slot < first + copies; slot++) if (this.isInService(holders[slot])) good++;
     if (good === copies) return;
     this.missing += copies - good;
     let live = 0;
@@ -202,8 +202,8 @@ export class NameNode {
       if (died.includes(holders[slot])) hits++;
     }
     for (let slot = first; slot < first + copies; slot++)
-      if (!this.isGood(holders[slot]) && this.copying.get(first / copies)?.slot !== slot)
-        this.lacking[live].push(slot);
+      if (!this.isInService(holders[slot]) && this.copying.get(first / copies)?.slot !== slot)
+        this.underReplicated[live].push(slot);
     if (hits > 0 && live === this.needed) this.atOneCopy++;
     if (live < this.needed && live + hits >= this.needed) this.lost++;
   }
@@ -214,7 +214,7 @@ export class NameNode {
     const now = context.localTime();
     const died: NodeId[] = [];
     for (let node = 1; node < this.isUp.length; node++)
-      if (this.isUp[node] === 1 && now - this.heard[node] > deadAfter) died.push(node);
+      if (this.isUp[node] === 1 && now - this.lastHeartbeat[node] > deadAfter) died.push(node);
     for (const node of died) this.isUp[node] = 0;
     this.deaths += died.length;
     let isChanged = died.length > 0;
@@ -223,10 +223,10 @@ export class NameNode {
         this.copying.delete(block);
         isChanged = true;
       }
-    if (isChanged) this.survey(died);
+    if (isChanged) this.rescanBlocks(died);
     for (const [id, { at }] of this.writing)
-      if (now - at > ABANDONED * context.settings.patience) this.writing.delete(id);
-    this.release(context);
+      if (now - at > ABANDON_AFTER_TIMEOUTS * context.settings.patience) this.writing.delete(id);
+    this.finishDecommissions(context);
   }
 
   /**
@@ -235,17 +235,18 @@ export class NameNode {
    */
   decommission(node: NodeId, context: BlockContext): void {
     let others = 0;
-    for (let other = 1; other < this.isUp.length; other++) if (other !== node && this.isGood(other)) others++;
+    for (let other = 1; other < this.isUp.length; other++)
+      if (other !== node && this.isInService(other)) others++;
     if (!(node >= 1 && node < this.isUp.length) || this.service[node] !== IN_SERVICE || others < this.copies)
       return;
     this.service[node] = LEAVING;
     context.persist({ node, service: LEAVING });
-    this.survey();
-    this.release(context);
+    this.rescanBlocks();
+    this.finishDecommissions(context);
   }
 
   /** Finishes decommissioning the nodes that have been drained. */
-  private release(context: BlockContext): void {
+  private finishDecommissions(context: BlockContext): void {
     for (let node = 1; node < this.service.length; node++) {
       if (this.service[node] !== LEAVING || this.held[node] > 0) continue;
       const isWritten = [...this.writing.values()].some(({ chain }) => chain.includes(node));
@@ -260,14 +261,14 @@ export class NameNode {
    * Allocates the pipeline for a new block. The first replica goes on the writer, if the writer is a data
    * node.
    */
-  place(asked: { id: number; attempt: number }, writer: NodeId, context: BlockContext): void {
-    const key = asked.id * context.nodes + writer;
+  place(request: { id: number; attempt: number }, writer: NodeId, context: BlockContext): void {
+    const key = request.id * context.nodes + writer;
     const known = this.writing.get(key);
     // Ignore a duplicate request. A second pipeline would replace the first, whose nodes could then be
     // decommissioned mid-write.
-    if (known?.attempt === asked.attempt) return;
+    if (known?.attempt === request.attempt) return;
     const chain: NodeId[] = [];
-    if (writer < this.isUp.length && this.isGood(writer)) chain.push(writer);
+    if (writer < this.isUp.length && this.isInService(writer)) chain.push(writer);
     while (chain.length < this.copies) {
       const rack = chain.length === 2 && this.racks > 1 ? this.rackOf(chain[1]) : undefined;
       const node = this.nodeFor(chain, context.random, otherRack, rack);
@@ -276,11 +277,11 @@ export class NameNode {
     }
     if (chain.length === 0) return;
     this.writing.set(key, {
-      attempt: asked.attempt,
+      attempt: request.attempt,
       chain,
       at: context.localTime(),
     });
-    context.send(writer, { kind: "placed", id: asked.id, attempt: asked.attempt, chain });
+    context.send(writer, { kind: "placed", id: request.id, attempt: request.attempt, chain });
   }
 
   /**
@@ -294,9 +295,9 @@ export class NameNode {
     const key = id * context.nodes + writer;
     if (this.writing.get(key)?.attempt !== attempt) return false;
     this.writing.delete(key);
-    const first = this.places;
-    this.makeRoom(first + this.copies);
-    this.places += this.copies;
+    const first = this.usedSlots;
+    this.ensureCapacity(first + this.copies);
+    this.usedSlots += this.copies;
     const holders = Array.from({ length: this.copies }, (_, i) => stored[i] ?? NO_NODE);
     for (const [i, holder] of holders.entries()) {
       this.holders[first + i] = holder;
@@ -314,7 +315,7 @@ export class NameNode {
    * at random.
    */
   find(key: number, isFirst: boolean, reader: NodeId, context: BlockContext): NodeId {
-    const blocks = this.places / this.copies;
+    const blocks = this.usedSlots / this.copies;
     if (blocks === 0) return NO_NODE;
     const first = (key % blocks) * this.copies;
     const live = [...this.holders.subarray(first, first + this.copies)].filter((node) => this.canRead(node));
@@ -331,20 +332,20 @@ export class NameNode {
    * Handles a heartbeat: marks the node alive, records its new replicas, and schedules more re-replication
    * from it.
    */
-  hear(from: NodeId, beat: Extract<BlockMessage, { kind: "beat" }>, context: BlockContext): void {
+  handleHeartbeat(from: NodeId, beat: Extract<BlockMessage, { kind: "beat" }>, context: BlockContext): void {
     const { settings } = context;
     if (from >= this.isUp.length) return;
-    this.heard[from] = context.localTime();
+    this.lastHeartbeat[from] = context.localTime();
     if (this.isUp[from] === 0) {
       this.isUp[from] = 1;
-      this.survey();
+      this.rescanBlocks();
     }
     for (const block of beat.copied) this.finish(block, from, context);
     if (beat.isCongested) this.keepWritesAlive(from, context);
     if (!this.canRead(from)) return;
     for (let left = Math.min(settings.nodeOrders, settings.nodeStreams - beat.sending); left > 0; left--) {
       if (settings.streams > 0 && this.copying.size >= settings.streams) return;
-      if (!this.order(from, context)) return;
+      if (!this.scheduleReplication(from, context)) return;
     }
   }
 
@@ -367,42 +368,42 @@ export class NameNode {
   }
 
   private finish(block: number, from: NodeId, context: BlockContext): void {
-    const order = this.copying.get(block);
-    if (order?.target !== from) return;
+    const task = this.copying.get(block);
+    if (task?.target !== from) return;
     this.copying.delete(block);
-    const dead = this.holders[order.slot];
+    const dead = this.holders[task.slot];
     // The original node has recovered, so the new replica is redundant.
-    if (this.isGood(dead)) return;
+    if (this.isInService(dead)) return;
     if (this.isUp[dead] === 0 && dead !== NO_NODE)
-      context.observed?.("repairTime", context.localTime() - this.heard[dead]);
-    this.holders[order.slot] = from;
+      context.observed?.("repairTime", context.localTime() - this.lastHeartbeat[dead]);
+    this.holders[task.slot] = from;
     this.held[dead]--;
     this.held[from]++;
     this.missing--;
     this.restored++;
-    context.persist({ first: order.slot, holders: [from] });
-    if (this.service[dead] === LEAVING) this.release(context);
+    context.persist({ first: task.slot, holders: [from] });
+    if (this.service[dead] === LEAVING) this.finishDecommissions(context);
   }
 
   /**
    * Tells `source` to re-replicate the most under-replicated block that it stores. Returns false if there is
    * none.
    */
-  private order(source: NodeId, context: BlockContext): boolean {
+  private scheduleReplication(source: NodeId, context: BlockContext): boolean {
     const { copies, holders, needed } = this;
-    for (let live = needed; live < this.lacking.length; live++) {
-      const places = this.lacking[live];
-      for (let i = 0; i < places.length; i++) {
-        const slot = places[i];
+    for (let live = needed; live < this.underReplicated.length; live++) {
+      const queue = this.underReplicated[live];
+      for (let i = 0; i < queue.length; i++) {
+        const slot = queue[i];
         const block = Math.floor(slot / copies);
         if (!this.holds(block, source) || this.copying.has(block)) continue;
         const target = this.nodeFor(this.othersOf(slot), context.random, context.rules.mayHold);
         if (target === NO_NODE) break;
-        places[i] = places[places.length - 1];
-        places.pop();
+        queue[i] = queue[queue.length - 1];
+        queue.pop();
         this.copying.set(block, { slot, source, target, at: context.localTime() });
         const held = holders.subarray(block * copies, (block + 1) * copies);
-        this.judge(target, held, slot % copies);
+        this.checkRackDiversity(target, held, slot % copies);
         const others = [...held].filter((node) => node !== source && this.canRead(node));
         for (const node of [source, ...others.slice(0, needed - 1)])
           context.send(node, { kind: "copy", block, target });
@@ -419,11 +420,12 @@ export class NameNode {
   }
 
   /** Counts a violation if a new replica leaves a block in one rack when it could span two. */
-  private judge(target: NodeId, holders: Int32Array, place: number): void {
+  private checkRackDiversity(target: NodeId, holders: Int32Array, place: number): void {
     const rack = this.rackOf(target);
     const others = holders.filter((node, i) => i !== place && node !== NO_NODE);
     if (others.length === 0 || others.some((node) => this.rackOf(node) !== rack)) return;
-    if (this.isUp.some((_isUp, node) => this.isGood(node) && this.rackOf(node) !== rack)) this.crowded++;
+    if (this.isUp.some((_isUp, node) => this.isInService(node) && this.rackOf(node) !== rack))
+      this.singleRackRepairs++;
   }
 }
 

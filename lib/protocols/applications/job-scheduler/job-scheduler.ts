@@ -29,7 +29,7 @@ import { JobWorker } from "./worker.ts";
 
 const SPARK = "Spark 3, configuration";
 
-const share = (meaning: string, fallback: number): SettingWithDefault => ({
+const fractionSetting = (meaning: string, fallback: number): SettingWithDefault => ({
   dimension: "one",
   min: 0,
   max: 1,
@@ -61,8 +61,8 @@ const parameters = {
   slots: { ...countSetting("tasks that a worker runs at the same time", 1, 1), max: 64 },
   startUp: timeSetting("time from a job's arrival to its first task", 0),
   launch: timeSetting("time that a slot needs before each attempt, such as the start of a process", 0),
-  slowTasks: share("share of the attempts that take longer, wherever they run", 0),
-  slowWorkers: share("share of the workers on which every attempt takes longer", 0),
+  slowTasks: fractionSetting("share of the attempts that take longer, wherever they run", 0),
+  slowWorkers: fractionSetting("share of the workers on which every attempt takes longer", 0),
   slowFactor: {
     dimension: "one",
     min: 1,
@@ -74,7 +74,7 @@ const parameters = {
     default: true,
     meaning: "whether a free slot repeats a task that takes too long: the first attempt to finish wins",
   },
-  doneShare: share("share of a stage's tasks that must be done before second attempts", 0.75),
+  doneShare: fractionSetting("share of a stage's tasks that must be done before second attempts", 0.75),
   slowerThan: {
     dimension: "one",
     min: 0,

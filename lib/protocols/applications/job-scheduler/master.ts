@@ -25,7 +25,7 @@ export class JobMaster {
   /** One entry per free slot, longest idle first. Entries for lost workers may be stale. */
   private readonly free = new Fifo<NodeId>();
   private freeSlots = 0;
-  private numbers = 0;
+  private nextId = 0;
   readonly counts = { jobs: 0, tasks: 0, second: 0, remade: 0, slotSeconds: 0, wastedSeconds: 0 };
 
   constructor(context: JobContext) {
@@ -63,10 +63,10 @@ export class JobMaster {
       );
       for (let i = 0; i < tasks; i++) {
         const task: Task = {
-          id: this.numbers++,
+          id: this.nextId++,
           stage,
           number: i,
-          output: this.numbers++,
+          output: this.nextId++,
           isDone: false,
           attempts: 0,
           holder: -1,
@@ -124,7 +124,7 @@ export class JobMaster {
       if (task.isDone || task.attempts > 0) continue;
       const since = Math.max(task.waitsSince, stage.startedAt);
       context.observed?.("slotWait", Math.max(0, context.localTime() - since));
-      this.handOut(task, this.takeFree(-1), context);
+      this.launchAttempt(task, this.takeFree(-1), context);
     }
   }
 
@@ -150,8 +150,8 @@ export class JobMaster {
     this.free.push(worker);
   }
 
-  private handOut(task: Task, worker: NodeId, context: JobContext): void {
-    const attempt: Attempt = { ticket: this.numbers++, task, worker, began: context.localTime() };
+  private launchAttempt(task: Task, worker: NodeId, context: JobContext): void {
+    const attempt: Attempt = { ticket: this.nextId++, task, worker, began: context.localTime() };
     task.attempts++;
     this.open.set(attempt.ticket, attempt);
     task.stage.open.set(attempt.ticket, attempt);
@@ -184,7 +184,7 @@ export class JobMaster {
           const other = this.takeFree(worker);
           if (other < 0) break;
           this.counts.second++;
-          this.handOut(task, other, context);
+          this.launchAttempt(task, other, context);
         }
       }
     context.setTimer("look", lookEvery);
@@ -216,7 +216,7 @@ export class JobMaster {
     stage.addTime(seconds);
     this.counts.tasks++;
     if (task.attempts > 0)
-      for (const other of stage.open.values()) if (other.task === task) this.callOff(other, context);
+      for (const other of stage.open.values()) if (other.task === task) this.cancel(other, context);
     if (--stage.left > 0) return;
     const { job } = stage;
     const now = context.localTime();
@@ -229,7 +229,7 @@ export class JobMaster {
     else this.openStages(job, now);
   }
 
-  private callOff({ worker, ticket }: Attempt, context: JobContext): void {
+  private cancel({ worker, ticket }: Attempt, context: JobContext): void {
     context.send(worker, { kind: "stop", ticket, scheduler: this.since });
   }
 
@@ -242,7 +242,7 @@ export class JobMaster {
   private drop(job: Job, context: JobContext): void {
     this.jobs.splice(this.jobs.indexOf(job), 1);
     for (const { open } of job.stages)
-      for (const attempt of open.values()) if (!attempt.task.isDone) this.callOff(attempt, context);
+      for (const attempt of open.values()) if (!attempt.task.isDone) this.cancel(attempt, context);
   }
 
   private close(attempt: Attempt): void {
@@ -266,7 +266,7 @@ export class JobMaster {
     const now = context.localTime();
     if (since < worker.since) return;
     if (worker.since !== since) {
-      if (!Number.isNaN(worker.since)) this.lose(from, context);
+      if (!Number.isNaN(worker.since)) this.handleWorkerLoss(from, context);
       worker.since = since;
     }
     worker.beatAt = now;
@@ -280,7 +280,8 @@ export class JobMaster {
     // Recover from lost `run` or `ran` messages.
     const timeout = adaptiveTimeout(context.settings.deadAfter, context);
     for (const attempt of worker.open)
-      if (now - attempt.began > timeout && !held.includes(attempt.ticket)) this.giveUp(attempt, context);
+      if (now - attempt.began > timeout && !held.includes(attempt.ticket))
+        this.abandonAttempt(attempt, context);
     this.assign(context);
   }
 
@@ -290,12 +291,12 @@ export class JobMaster {
     const now = context.localTime();
     const timeout = adaptiveTimeout(deadAfter, context);
     for (const [node, { isUp, beatAt }] of this.workers.entries())
-      if (isUp && now - beatAt > timeout) this.lose(node, context);
+      if (isUp && now - beatAt > timeout) this.handleWorkerLoss(node, context);
     context.setTimer("watch", heartbeat);
     this.assign(context);
   }
 
-  private giveUp(attempt: Attempt, context: JobContext): void {
+  private abandonAttempt(attempt: Attempt, context: JobContext): void {
     const seconds = context.localTime() - attempt.began;
     this.counts.slotSeconds += seconds;
     this.counts.wastedSeconds += seconds;
@@ -305,21 +306,22 @@ export class JobMaster {
   }
 
   /** Marks a worker as lost, and reschedules its attempts and the outputs that were on its disk. */
-  private lose(node: NodeId, context: JobContext): void {
+  private handleWorkerLoss(node: NodeId, context: JobContext): void {
     const worker = this.workers[node];
     if (!worker.isUp) return;
-    for (const attempt of worker.open) this.giveUp(attempt, context);
+    for (const attempt of worker.open) this.abandonAttempt(attempt, context);
     this.freeSlots -= worker.free;
     worker.free = 0;
     worker.isUp = false;
     for (const { stages } of this.jobs)
       for (const stage of stages)
         if (stage.isRead)
-          for (const task of stage.tasks) if (task.isDone && task.holder === node) this.remake(task, context);
+          for (const task of stage.tasks)
+            if (task.isDone && task.holder === node) this.recompute(task, context);
   }
 
-  private remake(task: Task, context: JobContext): void {
-    Object.assign(task, { isDone: false, output: this.numbers++ });
+  private recompute(task: Task, context: JobContext): void {
+    Object.assign(task, { isDone: false, output: this.nextId++ });
     task.stage.left++;
     this.counts.remade++;
     this.counts.wastedSeconds += task.seconds;

@@ -7,12 +7,12 @@ import {
   type Ctx,
   controllerOf,
   type Entry,
+  type FollowerProgress,
   isReplica,
-  type Lead,
+  type LeaderState,
   type Leadership,
   type LogNode,
   type Message,
-  type Puller,
   type Replica,
   StoredLog,
 } from "./state.ts";
@@ -30,7 +30,7 @@ export const newReplica = (stored = new StoredLog()): Replica => ({
 });
 
 /** Applies a partition's new leader, epoch, or in-sync replica set (ISR). */
-export function follow(node: LogNode, partition: number, known: Leadership, ctx: Ctx): void {
+export function applyLeadership(node: LogNode, partition: number, known: Leadership, ctx: Ctx): void {
   const replica = node.replicas.get(partition);
   if (replica === undefined) return;
   const { leader, epoch, inSync } = known;
@@ -38,7 +38,7 @@ export function follow(node: LogNode, partition: number, known: Leadership, ctx:
     replica.epoch = epoch;
     replica.lead = leader === node.id ? newLead(replica, inSync) : null;
     if (replica.lead === null) {
-      cut(partition, replica, ctx.rules.cutFirst(replica), ctx);
+      truncateLog(partition, replica, ctx.rules.cutFirst(replica), ctx);
       fetch(node, partition, replica, false, ctx);
     } else {
       ctx.barrier();
@@ -46,23 +46,23 @@ export function follow(node: LogNode, partition: number, known: Leadership, ctx:
     }
   } else if (epoch === replica.epoch && replica.lead !== null) {
     replica.lead.inSync = inSync;
-    replica.lead.asked = null;
-    advance(node, partition, replica, ctx);
+    replica.lead.proposedInSync = null;
+    advanceHighWatermark(node, partition, replica, ctx);
   }
 }
 
-const newLead = ({ stored: { log } }: Replica, inSync: readonly NodeId[]): Lead => ({
+const newLead = ({ stored: { log } }: Replica, inSync: readonly NodeId[]): LeaderState => ({
   written: log.first,
   since: log.end,
-  pullers: new Map(),
+  followers: new Map(),
   inSync,
-  asked: null,
+  proposedInSync: null,
   consumer: -1,
   wanted: 0,
   keep: log.first,
 });
 
-function cut(partition: number, replica: Replica, end: number, ctx: Ctx): void {
+function truncateLog(partition: number, replica: Replica, end: number, ctx: Ctx): void {
   const { stored, high } = replica;
   if (end >= stored.log.end) return;
   replica.truncated++;
@@ -109,25 +109,25 @@ export function onFetch(node: LogNode, message: Message<"fetch">, from: NodeId, 
     ctx.send(from, { kind: "diverged", partition, epoch, offset, asked: last, last: common, end });
     return;
   }
-  const puller = take(lead, from, message, stored.log.end, ctx);
-  join(node, partition, replica, from, ctx);
-  advance(node, partition, replica, ctx);
-  serve(partition, replica, from, puller, again, ctx);
+  const puller = updateFollowerProgress(lead, from, message, stored.log.end, ctx);
+  maybeExpandIsr(node, partition, replica, from, ctx);
+  advanceHighWatermark(node, partition, replica, ctx);
+  serveFollower(partition, replica, from, puller, again, ctx);
 }
 
 /**
  * Updates a follower's progress. As in Kafka, a follower counts as caught up if it reaches the log end offset
  * as of its previous fetch, so a small constant lag does not remove it from the ISR.
  */
-function take(
-  lead: Lead,
+function updateFollowerProgress(
+  lead: LeaderState,
   from: NodeId,
   { offset, request, again }: Message<"fetch">,
   end: number,
   ctx: Ctx,
-): Puller {
+): FollowerProgress {
   const now = ctx.localTime();
-  const puller = lead.pullers.get(from) ?? {
+  const puller = lead.followers.get(from) ?? {
     offset,
     request,
     waits: false,
@@ -135,7 +135,7 @@ function take(
     end,
     fetchedAt: now,
   };
-  lead.pullers.set(from, puller);
+  lead.followers.set(from, puller);
   if (offset >= end) puller.caughtUp = now;
   else if (offset >= puller.end) puller.caughtUp = Math.max(puller.caughtUp, puller.fetchedAt);
   puller.offset = Math.max(offset, puller.offset);
@@ -145,39 +145,46 @@ function take(
   return puller;
 }
 
-function join(node: LogNode, partition: number, replica: Replica, from: NodeId, ctx: Ctx): void {
-  const lead = replica.lead as Lead;
-  const { offset } = lead.pullers.get(from) as Puller;
-  if (lead.inSync.includes(from) || lead.asked !== null) return;
-  if (ctx.rules.hasEnough(offset, replica, lead)) alter(node, partition, lead, [...lead.inSync, from], ctx);
+function maybeExpandIsr(node: LogNode, partition: number, replica: Replica, from: NodeId, ctx: Ctx): void {
+  const lead = replica.lead as LeaderState;
+  const { offset } = lead.followers.get(from) as FollowerProgress;
+  if (lead.inSync.includes(from) || lead.proposedInSync !== null) return;
+  if (ctx.rules.hasEnough(offset, replica, lead))
+    proposeIsr(node, partition, lead, [...lead.inSync, from], ctx);
 }
 
 /**
  * Proposes a new ISR to the controller. Until it replies, a commit needs every replica in both sets
  * (KIP-497).
  */
-function alter(node: LogNode, partition: number, lead: Lead, inSync: readonly NodeId[], ctx: Ctx): void {
+function proposeIsr(
+  node: LogNode,
+  partition: number,
+  lead: LeaderState,
+  inSync: readonly NodeId[],
+  ctx: Ctx,
+): void {
   const { epoch, version } = node.leaderships[partition];
-  lead.asked = inSync;
+  lead.proposedInSync = inSync;
   ctx.send(controllerOf(ctx), { kind: "alter", partition, epoch, version, inSync });
 }
 
 /** Removes followers from the ISR if they have not caught up within `lagLimit`. Runs twice per `lagLimit`. */
-export function shrink(node: LogNode, ctx: Ctx): void {
+export function shrinkIsr(node: LogNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [partition, { lead }] of node.replicas) {
     if (lead === null) continue;
-    if (lead.asked !== null) {
+    if (lead.proposedInSync !== null) {
       // Resend the pending proposal first. The controller may have accepted it in a reply that was lost
       // (KIP-497).
-      alter(node, partition, lead, lead.asked, ctx);
+      proposeIsr(node, partition, lead, lead.proposedInSync, ctx);
       continue;
     }
     const left = lead.inSync.filter((id) => {
-      const { caughtUp } = lead.pullers.get(id) ?? { caughtUp: 0 };
+      const { caughtUp } = lead.followers.get(id) ?? { caughtUp: 0 };
       return id === node.id || now - caughtUp <= ctx.settings.lagLimit;
     });
-    if (left.length < lead.inSync.length) alter(node, partition, lead, left, ctx);
+    if (left.length < lead.inSync.length) proposeIsr(node, partition, lead, left, ctx);
   }
 }
 
@@ -185,12 +192,12 @@ export function shrink(node: LogNode, ctx: Ctx): void {
  * Advances the high watermark over batches that every in-sync replica has, then notifies producers and the
  * consumer.
  */
-export function advance(node: LogNode, partition: number, replica: Replica, ctx: Ctx): void {
+export function advanceHighWatermark(node: LogNode, partition: number, replica: Replica, ctx: Ctx): void {
   const { stored, lead, high } = replica;
   if (lead === null) return;
   let end = lead.written;
-  for (const set of [lead.inSync, lead.asked ?? []])
-    for (const id of set) if (id !== node.id) end = Math.min(end, lead.pullers.get(id)?.offset ?? 0);
+  for (const set of [lead.inSync, lead.proposedInSync ?? []])
+    for (const id of set) if (id !== node.id) end = Math.min(end, lead.followers.get(id)?.offset ?? 0);
   if (end > high) {
     for (let index = high; index < end; index++) {
       const { batch } = stored.at(index);
@@ -200,18 +207,20 @@ export function advance(node: LogNode, partition: number, replica: Replica, ctx:
         ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
     }
     replica.high = end;
-    feed(partition, replica, ctx);
+    serveConsumer(partition, replica, ctx);
   }
-  const kept = lead.inSync.map((id) => (id === node.id ? replica.high : (lead.pullers.get(id)?.offset ?? 0)));
+  const kept = lead.inSync.map((id) =>
+    id === node.id ? replica.high : (lead.followers.get(id)?.offset ?? 0),
+  );
   const read = ctx.settings.consumers > 0 ? lead.keep : replica.high;
   stored.drop(Math.min(replica.high, read, ...kept));
 }
 
-function serve(
+function serveFollower(
   partition: number,
   { stored, epoch, high }: Replica,
   id: NodeId,
-  puller: Puller,
+  puller: FollowerProgress,
   again: boolean,
   ctx: Ctx,
 ): void {
@@ -227,7 +236,7 @@ function serve(
   ctx.send(id, { kind: "fetched", partition, epoch, request, from, entries, high, start: first });
 }
 
-const acceptsWrites = ({ inSync }: Lead, { settings }: Ctx): boolean =>
+const acceptsWrites = ({ inSync }: LeaderState, { settings }: Ctx): boolean =>
   settings.acks !== "all" || inSync.length >= settings.minInSync;
 
 /**
@@ -244,7 +253,7 @@ function acknowledgeAgain(
   const { acks } = ctx.settings;
   const index = replica.stored.indexOf(id);
   if (index === undefined) return false;
-  const end = acks === "all" ? replica.high : (replica.lead as Lead).written;
+  const end = acks === "all" ? replica.high : (replica.lead as LeaderState).written;
   if (acks !== "none" && index < end) ctx.send(producer, { kind: "produced", partition, id });
   return true;
 }
@@ -271,8 +280,8 @@ export function onProduce(node: LogNode, { partition, batch }: Message<"produce"
     return;
   const entry = { epoch, batch };
   stored.append(entry);
-  for (const [id, puller] of lead.pullers)
-    if (puller.waits) serve(partition, replica, id, puller, false, ctx);
+  for (const [id, puller] of lead.followers)
+    if (puller.waits) serveFollower(partition, replica, id, puller, false, ctx);
   ctx.persist({ kind: "append", partition, start: stored.log.first, entries: [entry] });
   if (ctx.settings.acks === "leader") ctx.send(batch.producer, { kind: "produced", partition, id: batch.id });
   ctx.send(node.id, { kind: "written", partition, epoch, end: stored.log.end });
@@ -297,7 +306,7 @@ export function onDiverged(node: LogNode, message: Message<"diverged">, ctx: Ctx
   if (replica === undefined || replica.lead !== null || epoch !== replica.epoch) return;
   // Ignore a duplicate response, which may arrive after the log has been repaired.
   if (replica.stored.log.end !== offset || replica.stored.epochAt(offset - 1) !== asked) return;
-  cut(partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
+  truncateLog(partition, replica, Math.min(end, replica.stored.endOf(last)), ctx);
   fetch(node, partition, replica, false, ctx);
 }
 
@@ -327,11 +336,11 @@ export function onPoll(node: LogNode, message: Message<"poll">, from: NodeId, ct
   }
   const { lead } = replica;
   Object.assign(lead, { consumer: from, wanted: offset, keep: Math.max(keep, lead.keep) });
-  feed(partition, replica, ctx);
+  serveConsumer(partition, replica, ctx);
 }
 
 /** Sends committed batches to the waiting consumer, up to `fetchBytes` but always at least one. */
-function feed(partition: number, { stored, lead, high }: Replica, ctx: Ctx): void {
+function serveConsumer(partition: number, { stored, lead, high }: Replica, ctx: Ctx): void {
   if (lead === null || lead.consumer < 0) return;
   const from = Math.max(lead.wanted, stored.log.first);
   if (from >= high) return;

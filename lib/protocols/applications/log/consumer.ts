@@ -5,17 +5,17 @@
 import { type Ctx, controllerOf, type LogNode, type Message, type Reader } from "./state.ts";
 
 /** Handles a partition assignment from the group coordinator. */
-export function onShares(node: LogNode, message: Message<"shares">, ctx: Ctx): void {
+export function onAssignment(node: LogNode, message: Message<"shares">, ctx: Ctx): void {
   if (message.start !== node.start || message.serial <= node.sharesSerial) return;
   node.sharesSerial = message.serial;
   // A consumer can rejoin the group only between polls.
   const mustWait =
     node.queue.length > 0 && (message.rejoin !== null || message.shares.some(({ isOver }) => isOver));
   node.deferredShares = mustWait ? message : null;
-  if (!mustWait) applyShares(node, message, ctx);
+  if (!mustWait) applyAssignment(node, message, ctx);
 }
 
-function applyShares(node: LogNode, { shares, rejoin }: Message<"shares">, ctx: Ctx): void {
+function applyAssignment(node: LogNode, { shares, rejoin }: Message<"shares">, ctx: Ctx): void {
   // Drop partitions that the coordinator reassigned while it considered this consumer dead.
   for (const partition of node.readers.keys())
     if (!shares.some((share) => share.partition === partition)) node.readers.delete(partition);
@@ -42,7 +42,7 @@ const newReader = (partition: number, grant: number, offset: number): Reader => 
   position: offset,
   done: offset,
   request: 0,
-  askedAt: 0,
+  fetchedAt: 0,
   isBuffering: false,
 });
 
@@ -57,7 +57,7 @@ export function poll(node: LogNode, reader: Reader, again: boolean, ctx: Ctx): v
   const { partition, position, offset } = reader;
   const { leader } = node.leaderships[partition];
   if (!again) reader.request++;
-  reader.askedAt = ctx.localTime();
+  reader.fetchedAt = ctx.localTime();
   if (leader >= 0)
     ctx.send(leader, {
       kind: "poll",
@@ -137,7 +137,7 @@ export function worked(node: LogNode, ctx: Ctx): void {
     if (!node.audit.consumed(batch)) node.counts.repeated += records;
   }
   job.reader.done = job.end;
-  if (node.deferredShares !== null) applyShares(node, node.deferredShares, ctx);
+  if (node.deferredShares !== null) applyAssignment(node, node.deferredShares, ctx);
   node.deferredShares = null;
   work(node, ctx);
 }

@@ -41,7 +41,12 @@ export const newController = (ctx: Ctx): Controller => ({
   group: newGroup(ctx),
 });
 
-function set(controller: Controller, partition: number, change: Partial<Leadership>, ctx: Ctx): void {
+function updateLeadership(
+  controller: Controller,
+  partition: number,
+  change: Partial<Leadership>,
+  ctx: Ctx,
+): void {
   const before = controller.leaderships[partition];
   controller.leaderships[partition] = { ...before, ...change, version: before.version + 1 };
   for (let id = 0; id < ctx.nodes; id++) sendMetadata(controller, id, ctx);
@@ -61,7 +66,7 @@ function elect(controller: Controller, partition: number, inSync: readonly NodeI
   const leader = up.find((id) => ctx.rules.mayLead(id, known)) ?? -1;
   if (leader < 0 && known.leader < 0) return;
   const next = leader < 0 || inSync.includes(leader) ? inSync : [leader];
-  set(controller, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
+  updateLeadership(controller, partition, { leader, epoch: known.epoch + 1, inSync: next }, ctx);
 }
 
 /** Removes a dead or restarted broker as leader, and from each in-sync set unless it is the last member. */
@@ -70,7 +75,7 @@ function expire(controller: Controller, id: NodeId, ctx: Ctx): void {
     const others = inSync.filter((other) => other !== id);
     const left = others.length > 0 ? others : inSync;
     if (leader === id) elect(controller, partition, left, ctx);
-    else if (left.length < inSync.length) set(controller, partition, { inSync: left }, ctx);
+    else if (left.length < inSync.length) updateLeadership(controller, partition, { inSync: left }, ctx);
   }
 }
 
@@ -112,7 +117,7 @@ export function onAlter({ controller }: LogNode, message: Message<"alter">, from
   // Bump the version even when rejecting the change. Otherwise, the leader would keep waiting for the dead
   // replica.
   const addsDeadReplica = inSync.some((id) => !known.inSync.includes(id) && !isUp(controller, id, ctx));
-  set(controller, partition, addsDeadReplica ? {} : { inSync }, ctx);
+  updateLeadership(controller, partition, addsDeadReplica ? {} : { inSync }, ctx);
 }
 
 /** Expires the sessions of brokers and consumers that have stopped sending heartbeats. */

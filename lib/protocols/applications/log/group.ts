@@ -8,13 +8,13 @@
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import {
+  type Assignment,
   type Controller,
   type Ctx,
   type Group,
   isAlive,
   type LogNode,
   type Message,
-  type Share,
 } from "./state.ts";
 
 const consumersOf = ({ nodes, settings: { consumers } }: Ctx): NodeId[] =>
@@ -98,13 +98,13 @@ function grant(controller: Controller, ctx: Ctx): void {
     group.skipped += Math.max(0, offsets[partition].offset - offsets[partition].done);
     offsets[partition].grant++;
   }
-  for (const id of receivers) sendShares(controller, id, ctx);
+  for (const id of receivers) sendAssignment(controller, id, ctx);
 }
 
 /** Sends a consumer its assignment, marking the partitions that it must give up. */
-function sendShares({ group, sessions }: Controller, to: NodeId, ctx: Ctx): void {
+function sendAssignment({ group, sessions }: Controller, to: NodeId, ctx: Ctx): void {
   const { owners, targets, offsets, isStopping } = group;
-  const shares = owners.flatMap((owner, partition): Share[] => {
+  const shares = owners.flatMap((owner, partition): Assignment[] => {
     if (owner !== to) return [];
     const { offset, grant } = offsets[partition];
     return [{ partition, offset, grant, isOver: isStopping || targets[partition] !== to }];
@@ -116,7 +116,7 @@ function sendShares({ group, sessions }: Controller, to: NodeId, ctx: Ctx): void
 export function heartbeatOfMember(controller: Controller, id: NodeId, ctx: Ctx): void {
   // Let a restarted or reconnected member rejoin without waiting for the next periodic check.
   if (!controller.group.owners.includes(id)) watchGroup(controller, ctx);
-  sendShares(controller, id, ctx);
+  sendAssignment(controller, id, ctx);
 }
 
 export function onJoined(

@@ -23,9 +23,9 @@ import { type Counts, counted, type OwnMeasure, observed } from "../../../simula
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { RecordAudit } from "./audit.ts";
 import {
-  advance,
+  advanceHighWatermark,
+  applyLeadership,
   fetch,
-  follow,
   newReplica,
   onDiverged,
   onFetch,
@@ -35,9 +35,9 @@ import {
   onProduce,
   onReset,
   replicasAtStart,
-  shrink,
+  shrinkIsr,
 } from "./broker.ts";
-import { commit, onPolled, onShares, poll, worked } from "./consumer.ts";
+import { commit, onAssignment, onPolled, poll, worked } from "./consumer.ts";
 import {
   firstLeaderships,
   newController,
@@ -49,7 +49,7 @@ import {
 } from "./controller.ts";
 import { consumerDemand } from "./demands.ts";
 import { onCommit, onJoined } from "./group.ts";
-import { newOutbox, onMissing, onProduced, request, resend, ship } from "./producer.ts";
+import { newOutbox, onMissing, onProduced, request, resend, sendBatches } from "./producer.ts";
 import { logRules } from "./rules.ts";
 import { parameters, type Settings } from "./settings.ts";
 import {
@@ -113,7 +113,7 @@ function boot(ctx: Ctx, disk: Disk | null): LogNode {
   node.audit.started(node);
   if (disk === null)
     for (const [partition, leadership] of node.leaderships.entries())
-      follow(node, partition, leadership, ctx);
+      applyLeadership(node, partition, leadership, ctx);
   if (self < settings.brokers) {
     ctx.setTimer("lag", settings.lagLimit / 2);
     ctx.setTimer("watch", watchInterval(settings));
@@ -138,10 +138,10 @@ function countsOf({ id, counts, audit, lostAtStart }: LogNode): Counts {
 const timers: Handlers["timers"] = {
   linger(node, ctx, partition = 0) {
     node.outboxes[partition].isDue = true;
-    ship(node, partition, ctx);
+    sendBatches(node, partition, ctx);
   },
   lag(node, ctx) {
-    shrink(node, ctx);
+    shrinkIsr(node, ctx);
     ctx.setTimer("lag", ctx.settings.lagLimit / 2);
   },
   watch(node, ctx) {
@@ -157,7 +157,7 @@ const timers: Handlers["timers"] = {
     const isLate = (since: number): boolean => ctx.localTime() - since >= ctx.settings.resend;
     resend(node, ctx);
     for (const reader of node.readers.values())
-      if (!reader.isBuffering && isLate(reader.askedAt)) poll(node, reader, true, ctx);
+      if (!reader.isBuffering && isLate(reader.fetchedAt)) poll(node, reader, true, ctx);
     for (const [partition, replica] of node.replicas)
       if (replica.lead === null && isLate(replica.fetchedAt)) fetch(node, partition, replica, true, ctx);
     ctx.setTimer("resend", ctx.settings.resend);
@@ -188,7 +188,7 @@ const messages: Handlers["messages"] = {
     const replica = node.replicas.get(partition);
     if (replica === undefined || replica.lead === null || replica.epoch !== epoch) return;
     replica.lead.written = Math.max(end, replica.lead.written);
-    advance(node, partition, replica, ctx);
+    advanceHighWatermark(node, partition, replica, ctx);
   },
   alter: onAlter,
   poll: onPoll,
@@ -203,10 +203,10 @@ const messages: Handlers["messages"] = {
     const before = node.leaderships;
     node.leaderships = all.map((one, i) => (one.version > before[i].version ? one : before[i]));
     for (const [partition, one] of node.leaderships.entries())
-      if (one !== before[partition]) follow(node, partition, one, ctx);
+      if (one !== before[partition]) applyLeadership(node, partition, one, ctx);
     resend(node, ctx);
   },
-  shares: (node, message, _from, ctx) => onShares(node, message, ctx),
+  shares: (node, message, _from, ctx) => onAssignment(node, message, ctx),
 };
 
 function derive(settings: Settings, { nodes }: SystemFacts): Settings {
@@ -215,13 +215,13 @@ function derive(settings: Settings, { nodes }: SystemFacts): Settings {
 }
 
 function check({ brokers, replicas, minInSync, consumers }: Settings, nodes: number): void {
-  const most = (name: string, value: number, limit: number, of: string): void => {
+  const checkAtMost = (name: string, value: number, limit: number, of: string): void => {
     if (value > limit) throw new DomainError(`log: ${name} must be <= ${of} ${limit}, got ${value}`);
   };
-  most("brokers", brokers, nodes, "nodes");
-  most("replicas", replicas, brokers, "brokers");
-  most("minInSync", minInSync, replicas, "replicas");
-  most("consumers", consumers, nodes, "nodes");
+  checkAtMost("brokers", brokers, nodes, "nodes");
+  checkAtMost("replicas", replicas, brokers, "brokers");
+  checkAtMost("minInSync", minInSync, replicas, "replicas");
+  checkAtMost("consumers", consumers, nodes, "nodes");
 }
 
 const acknowledgedRate = (counts: readonly Counts[], seconds: number): number =>
@@ -265,10 +265,11 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
 
 /** Recovery condition: every partition has committed more than five batches since the fault. */
 function writesGoOn(atFault: readonly LogNode[]) {
-  const ends = highs(atFault);
-  return (nodes: readonly LogNode[]): boolean => highs(nodes).every((high, i) => high > (ends[i] ?? 0) + 5);
+  const ends = highWatermarks(atFault);
+  return (nodes: readonly LogNode[]): boolean =>
+    highWatermarks(nodes).every((high, i) => high > (ends[i] ?? 0) + 5);
 }
-const highs = (nodes: readonly LogNode[]): number[] =>
+const highWatermarks = (nodes: readonly LogNode[]): number[] =>
   (nodes[0]?.leaderships ?? []).map((_, partition) =>
     Math.max(0, ...nodes.map(({ replicas }) => replicas.get(partition)?.high ?? 0)),
   );

@@ -24,7 +24,7 @@ export function request(node: LogNode, operation: Operation, ctx: Ctx): void {
   outbox.bytes += operation.bytes;
   if (linger === 0 || outbox.bytes >= batchSize) outbox.isDue = true;
   else if (outbox.operations.length === 1) ctx.setTimer(timerIn(partition, "linger"), linger);
-  ship(node, partition, ctx);
+  sendBatches(node, partition, ctx);
 }
 
 const inFlightTo = (node: LogNode, to: NodeId): number => {
@@ -36,7 +36,7 @@ const inFlightTo = (node: LogNode, to: NodeId): number => {
 /**
  * Sends a partition's batches that are full or have lingered long enough, subject to the `inFlight` limit.
  */
-export function ship(node: LogNode, partition: number, ctx: Ctx): void {
+export function sendBatches(node: LogNode, partition: number, ctx: Ctx): void {
   const { acks, batchSize, linger, inFlight, recordsPerRequest } = ctx.settings;
   const outbox = node.outboxes[partition];
   const { leader } = node.leaderships[partition];
@@ -47,7 +47,7 @@ export function ship(node: LogNode, partition: number, ctx: Ctx): void {
       ctx.setTimer(timerIn(partition, "linger"), ctx.backlog());
       return;
     }
-    const batch = fill(node, outbox, batchSize);
+    const batch = takeBatch(node, outbox, batchSize);
     const isFull = outbox.bytes >= batchSize;
     outbox.isDue = outbox.operations.length > 0 && (linger === 0 || isFull);
     ctx.clearTimer(timerIn(partition, "linger"));
@@ -56,13 +56,13 @@ export function ship(node: LogNode, partition: number, ctx: Ctx): void {
     node.counts.batches++;
     node.audit.sent(batch, partition);
     ctx.send(leader, { kind: "produce", partition, batch });
-    if (acks === "none") answer(node, batch, ctx);
+    if (acks === "none") acknowledgeClients(node, batch, ctx);
     else outbox.sent.set(batch.id, { batch, at: ctx.localTime(), to: leader, attempt: 0 });
   }
 }
 
 /** Builds a batch of at most `most` bytes from the outbox. It always takes at least one operation. */
-function fill(node: LogNode, outbox: Outbox, most: number): Batch {
+function takeBatch(node: LogNode, outbox: Outbox, most: number): Batch {
   const { operations } = outbox;
   let [bytes, count] = [0, 0];
   while (count < operations.length && (count === 0 || bytes + operations[count].bytes <= most))
@@ -71,7 +71,7 @@ function fill(node: LogNode, outbox: Outbox, most: number): Batch {
   return { id: operations[0].id, operations: operations.splice(0, count), bytes, producer: node.id };
 }
 
-function answer(node: LogNode, batch: Batch, ctx: Ctx): void {
+function acknowledgeClients(node: LogNode, batch: Batch, ctx: Ctx): void {
   const { recordsPerRequest } = ctx.settings;
   let confirmed = 0;
   for (const operation of batch.operations) {
@@ -89,10 +89,10 @@ export function onProduced(node: LogNode, { partition, id }: Message<"produced">
   const one = sent.get(id);
   if (one === undefined) return;
   sent.delete(id);
-  answer(node, one.batch, ctx);
+  acknowledgeClients(node, one.batch, ctx);
   // Start with the next partition, so that partitions on the same broker share the in-flight limit fairly.
   const { partitions } = ctx.settings;
-  for (let next = 1; next <= partitions; next++) ship(node, (partition + next) % partitions, ctx);
+  for (let next = 1; next <= partitions; next++) sendBatches(node, (partition + next) % partitions, ctx);
 }
 
 /**
@@ -114,7 +114,7 @@ export function resend(node: LogNode, ctx: Ctx): void {
         ctx.send(leader, { kind: "probe", partition, id, attempt: one.attempt });
       }
     }
-    ship(node, partition, ctx);
+    sendBatches(node, partition, ctx);
   }
 }
 

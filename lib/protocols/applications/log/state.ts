@@ -33,7 +33,7 @@ export interface Leadership {
 }
 
 /** A partition assigned to a consumer, and the offset to start reading from. */
-export interface Share {
+export interface Assignment {
   readonly partition: number;
   readonly offset: number;
   /** Increases each time the partition is assigned. */
@@ -73,7 +73,7 @@ export type LogMessage =
       readonly serial: number;
       /** The generation that the consumer must join, or null if it need not rejoin. */
       readonly rejoin: number | null;
-      readonly shares: readonly Share[];
+      readonly shares: readonly Assignment[];
     };
 export type Message<Kind extends LogMessage["kind"]> = Extract<LogMessage, { kind: Kind }>;
 
@@ -147,7 +147,7 @@ export class StoredLog {
 }
 
 /** A leader's record of one follower's replication progress. */
-export interface Puller {
+export interface FollowerProgress {
   offset: number;
   waits: boolean;
   /** Sequence number of the follower's latest fetch request. */
@@ -160,15 +160,15 @@ export interface Puller {
   end: number;
   fetchedAt: number;
 }
-export interface Lead {
+export interface LeaderState {
   /** The offset up to which the leader's own log is durable. */
   written: number;
   /** The log end offset at the time that this broker became leader. */
   readonly since: number;
-  readonly pullers: Map<NodeId, Puller>;
+  readonly followers: Map<NodeId, FollowerProgress>;
   /** The ISR that the controller has confirmed, and the pending proposal, if any. */
   inSync: readonly NodeId[];
-  asked: readonly NodeId[] | null;
+  proposedInSync: readonly NodeId[] | null;
   /** The consumer with a pending fetch (−1 if none), and the offset that it requested. */
   consumer: NodeId;
   wanted: number;
@@ -180,7 +180,7 @@ export interface Replica {
   /** The high watermark. All batches before it are committed. */
   high: number;
   epoch: number;
-  lead: Lead | null;
+  lead: LeaderState | null;
   /** Sequence number of the latest fetch request. A repeated request keeps its number. */
   request: number;
   fetchedAt: number;
@@ -212,7 +212,7 @@ export interface Reader {
   done: number;
   /** Sequence number of the latest fetch request. A repeated request keeps its number. */
   request: number;
-  askedAt: number;
+  fetchedAt: number;
   /** True while fetched records of this partition wait to be processed. */
   isBuffering: boolean;
 }
@@ -299,7 +299,7 @@ export interface LogRules {
   /** Whether a live replica may be elected leader. */
   mayLead(node: NodeId, leadership: Leadership): boolean;
   /** Whether a follower has replicated enough to join the ISR. */
-  hasEnough(offset: number, replica: Replica, lead: Lead): boolean;
+  hasEnough(offset: number, replica: Replica, lead: LeaderState): boolean;
   /** Returns the offset that a consumer commits. */
   committable(reader: Reader): number;
 }

@@ -12,9 +12,9 @@ import type { PolicyKind } from "./policy.ts";
 import { bestShares } from "./split.ts";
 
 /** Minimum weight of a server, as a fraction of an equal share. */
-const FLOOR = 0.02;
+const MIN_SHARE = 0.02;
 /** Weight of the latest interval in the moving averages. */
-const WEIGHT = 0.3;
+const SMOOTHING = 0.3;
 
 export const controller: PolicyKind = {
   name: "controller",
@@ -40,7 +40,7 @@ export const controller: PolicyKind = {
       const mean = known.reduce((sum, server) => sum + service[server], 0) / known.length;
       const rates = view.members.map((server) => 1 / (service[server] || mean));
       const best = bestShares(rates, rate * dispatchers);
-      shares = new AliasTable(best.map((share) => Math.max(share, FLOOR / best.length)));
+      shares = new AliasTable(best.map((share) => Math.max(share, MIN_SHARE / best.length)));
     };
     const learn = (server: number, seconds: number): void => {
       spent[server] += seconds;
@@ -57,13 +57,13 @@ export const controller: PolicyKind = {
       answeredLate: learn,
       control() {
         const now = arrived / controlInterval;
-        rate = rate === 0 ? now : rate + WEIGHT * (now - rate);
+        rate = rate === 0 ? now : rate + SMOOTHING * (now - rate);
         arrived = 0;
         for (let server = 0; server < view.servers; server++) {
           if (served[server] === 0) continue;
           const mean = spent[server] / served[server];
           // Give less weight to an interval with few samples.
-          const weight = service[server] === 0 ? 1 : WEIGHT * Math.min(1, served[server] / 100);
+          const weight = service[server] === 0 ? 1 : SMOOTHING * Math.min(1, served[server] / 100);
           service[server] += weight * (mean - service[server]);
           spent[server] = 0;
           served[server] = 0;

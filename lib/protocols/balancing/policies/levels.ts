@@ -11,30 +11,30 @@ import type { Policy, View } from "./policy.ts";
 
 class Levels {
   private order = new Int32Array(0);
-  private readonly place: Int32Array;
+  private readonly position: Int32Array;
   private readonly level: Int32Array;
   /** For each level, the index of the first server with at least that load. */
   private start: number[] = [];
 
   constructor(servers: number) {
-    this.place = new Int32Array(servers).fill(-1);
+    this.position = new Int32Array(servers).fill(-1);
     this.level = new Int32Array(servers);
   }
 
   rebuild(members: readonly number[], load: Int32Array): void {
     this.order = Int32Array.from(members).sort((a, b) => load[a] - load[b]);
-    this.place.fill(-1);
+    this.position.fill(-1);
     this.start = [];
-    this.order.forEach((server, place) => {
-      this.place[server] = place;
+    this.order.forEach((server, position) => {
+      this.position[server] = position;
       this.level[server] = load[server];
-      while (this.start.length <= load[server]) this.start.push(place);
+      while (this.start.length <= load[server]) this.start.push(position);
     });
   }
 
   /** Moves a server to a new load level, one step at a time. */
   set(server: number, load: number): void {
-    if (this.place[server] < 0) return;
+    if (this.position[server] < 0) return;
     while (this.level[server] < load) this.up(server);
     while (this.level[server] > load) this.down(server);
   }
@@ -48,21 +48,21 @@ class Levels {
   private up(server: number): void {
     const next = ++this.level[server];
     if (this.start.length <= next) this.start.push(this.order.length);
-    this.swap(this.place[server], --this.start[next]);
+    this.swap(this.position[server], --this.start[next]);
   }
 
   private down(server: number): void {
     const level = this.level[server]--;
-    this.swap(this.place[server], this.start[level]++);
+    this.swap(this.position[server], this.start[level]++);
   }
 
   private swap(a: number, b: number): void {
-    const { order, place } = this;
+    const { order, position } = this;
     const server = order[a];
     order[a] = order[b];
     order[b] = server;
-    place[order[a]] = a;
-    place[server] = b;
+    position[order[a]] = a;
+    position[server] = b;
   }
 }
 

@@ -3,15 +3,18 @@ import type { RandomStream } from "../../../core/random.ts";
 import type { Operation } from "../../../simulation/protocol.ts";
 import type { BalancerSettings } from "../balancer-settings.ts";
 
-type OfServers = "workers" | "checkInterval" | "checkFall" | "checkRise";
-type OfConnections = "abort" | "reconnects" | "redispatch";
-type OfScaling = "autoscaler" | "scaleTolerance" | "scaleWindow" | "metricAge";
+type ServerSettingNames = "workers" | "checkInterval" | "checkFall" | "checkRise";
+type ConnectionSettingNames = "abort" | "reconnects" | "redispatch";
+type ScalingSettingNames = "autoscaler" | "scaleTolerance" | "scaleWindow" | "metricAge";
 
 /**
  * The balancer settings that a policy may read. Excludes those for workers, health checks, connection
  * handling, and autoscaler internals.
  */
-export type PolicySettings = Omit<BalancerSettings, OfServers | OfConnections | OfScaling>;
+export type PolicySettings = Omit<
+  BalancerSettings,
+  ServerSettingNames | ConnectionSettingNames | ScalingSettingNames
+>;
 
 /** A dispatcher's view of the servers, as seen by its policy. Servers are indexed from 0, not by node ID. */
 export interface View {

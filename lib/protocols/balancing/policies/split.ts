@@ -10,7 +10,7 @@
  * Returns the arrival rate at which a server's marginal delay equals `price`: μ − √(μ/price), or 0 if even an
  * idle server exceeds it.
  */
-const taken = (rate: number, price: number): number => Math.max(0, rate - Math.sqrt(rate / price));
+const arrivalRateAt = (rate: number, price: number): number => Math.max(0, rate - Math.sqrt(rate / price));
 
 const HALVINGS = 100;
 
@@ -24,7 +24,7 @@ export function bestShares(rates: ArrayLike<number>, arrivals: number): Float64A
   const list = Array.from(rates);
   const capacity = list.reduce((sum, rate) => sum + rate, 0);
   if (!(arrivals < capacity * 0.999)) return Float64Array.from(list, (rate) => rate / capacity);
-  const total = (price: number): number => list.reduce((sum, rate) => sum + taken(rate, price), 0);
+  const total = (price: number): number => list.reduce((sum, rate) => sum + arrivalRateAt(rate, price), 0);
   // The marginal delay at which the fastest server starts to receive traffic.
   let low = 1 / Math.max(...list);
   let high = 2 * low;
@@ -35,5 +35,5 @@ export function bestShares(rates: ArrayLike<number>, arrivals: number): Float64A
     else high = middle;
   }
   const sum = total(high);
-  return Float64Array.from(list, (rate) => taken(rate, high) / sum);
+  return Float64Array.from(list, (rate) => arrivalRateAt(rate, high) / sum);
 }

@@ -8,9 +8,9 @@ import type { Mutant } from "../../../simulation/mutant.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type AbdRules, abd, abdRules } from "./abd.ts";
 
-const ONE_WRITER =
+const SINGLE_WRITER =
   "Attiya, Bar-Noy & Dolev, Sharing Memory Robustly in Message-Passing Systems, JACM 1995, §3";
-const MANY = "Lynch & Shvartsman, Robust emulation of shared memory, FTCS 1997, §3";
+const MULTI_WRITER = "Lynch & Shvartsman, Robust emulation of shared memory, FTCS 1997, §3";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<AbdRules>): Mutant => ({
   id,
@@ -21,15 +21,15 @@ const mutant = (id: string, name: string, source: string, patch: Partial<AbdRule
 });
 
 export const abdMutants: readonly Mutant[] = [
-  mutant("Q1", "read-without-write-back", ONE_WRITER, { mustWriteBack: () => false }),
-  mutant("Q2", "write-without-tag-query", MANY, {
+  mutant("Q1", "read-without-write-back", SINGLE_WRITER, { mustWriteBack: () => false }),
+  mutant("Q2", "write-without-tag-query", MULTI_WRITER, {
     // Derives the tag from the writer alone, ignoring the tags of other writers.
     written: ({ id, key, bytes, client }) => ({ key, count: 1 + client, value: id, bytes }),
   }),
-  mutant("Q3", "no-writer-id-tie-break", MANY, {
+  mutant("Q3", "no-writer-id-tie-break", MULTI_WRITER, {
     isNewer: (cell, than) => cell.count > (than?.count ?? 0),
   }),
-  mutant("Q4", "first-reply-wins", ONE_WRITER, { adopts: (_cell, newest) => newest === null }),
-  mutant("Q5", "quorums-miss", ONE_WRITER, { answersNeeded: ({ replicas }) => Math.floor(replicas / 2) }),
-  mutant("Q6", "stored-before-fsync", ONE_WRITER, { keep() {} }),
+  mutant("Q4", "first-reply-wins", SINGLE_WRITER, { adopts: (_cell, newest) => newest === null }),
+  mutant("Q5", "quorums-miss", SINGLE_WRITER, { quorumSize: ({ replicas }) => Math.floor(replicas / 2) }),
+  mutant("Q6", "stored-before-fsync", SINGLE_WRITER, { keep() {} }),
 ];

@@ -76,19 +76,19 @@ export interface Pending {
   newest: Cell | null;
   agreed: boolean;
   /** Number of retransmission timer ticks since the current phase began. */
-  looks: number;
+  ticks: number;
 }
 
 interface AbdNode {
   readonly cells: Map<number, Cell>;
   /** Cells that are not yet durable, by key. */
-  readonly unkept: Map<number, Cell>;
+  readonly notYetDurable: Map<number, Cell>;
   readonly pending: Map<number, Pending>;
   // Counters for metrics and `sometimes` assertions.
   reads: number;
   writtenBack: number;
   disagreements: number;
-  repeated: number;
+  retransmissions: number;
 }
 
 type Ctx = Context<Settings, AbdMessage, AbdRules>;
@@ -102,7 +102,7 @@ export interface AbdRules {
   /** Returns the cell that a write stores, given the newest cell found in phase 1. */
   written(operation: Operation, newest: Cell | null): Cell;
   /** Returns the quorum size. Any two quorums must intersect. */
-  answersNeeded(settings: Settings): number;
+  quorumSize(settings: Settings): number;
   /** Whether a read must write back its result before returning. */
   mustWriteBack(pending: Pending, settings: Settings): boolean;
   /** Persists a cell, so that an acknowledged value survives a crash. */
@@ -110,10 +110,10 @@ export interface AbdRules {
 }
 
 /** The tag of a key that has never been written. */
-const NOTHING = { count: 0, value: -1 } as const;
+const INITIAL_TAG = { count: 0, value: -1 } as const;
 
 const isNewer: AbdRules["isNewer"] = (cell, than) => {
-  const { count, value } = than ?? NOTHING;
+  const { count, value } = than ?? INITIAL_TAG;
   return cell.count > count || (cell.count === count && cell.value > value);
 };
 
@@ -121,43 +121,43 @@ export const abdRules: AbdRules = {
   isNewer,
   adopts: isNewer,
   written: ({ id, key, bytes }, newest) => ({ key, count: (newest?.count ?? 0) + 1, value: id, bytes }),
-  answersNeeded: ({ replicas }) => majority(replicas),
+  quorumSize: ({ replicas }) => majority(replicas),
   mustWriteBack: ({ agreed }, { writeBack }) =>
     writeBack === "always" || (writeBack === "if needed" && !agreed),
   keep: (cell, ctx) => ctx.persist(cell),
 };
 
 /** Starts a phase by sending its request to every replica. */
-function askAll(pending: Pending, question: AbdMessage, ctx: Ctx): void {
+function startPhase(pending: Pending, question: AbdMessage, ctx: Ctx): void {
   pending.question = question;
   pending.answered = [];
-  pending.looks = 0;
+  pending.ticks = 0;
   for (let replica = 0; replica < ctx.settings.replicas; replica++) ctx.send(replica, question);
 }
 
 /** Resends each overdue request to the replicas that have not replied. */
-function askAgain(node: AbdNode, ctx: Ctx): void {
+function retransmit(node: AbdNode, ctx: Ctx): void {
   const { patience, replicas } = ctx.settings;
   if (node.pending.size === 0) return;
   ctx.setTimer("again", patience, "adaptive");
   if (isBusy(ctx.backlog(), patience)) return;
   for (const [id, pending] of node.pending) {
-    if (!isDue(++pending.looks, 2)) continue;
+    if (!isDue(++pending.ticks, 2)) continue;
     if (ctx.isAwaited?.(pending.operation) === false) {
       node.pending.delete(id);
       continue;
     }
-    node.repeated++;
+    node.retransmissions++;
     for (let replica = 0; replica < replicas; replica++)
       if (!pending.answered.includes(replica)) ctx.send(replica, pending.question);
   }
 }
 
-function isAnswered(pending: Pending, from: NodeId, ctx: Ctx): boolean {
+function recordReply(pending: Pending, from: NodeId, ctx: Ctx): boolean {
   if (!pending.answered.includes(from)) pending.answered.push(from);
-  return pending.answered.length >= ctx.rules.answersNeeded(ctx.settings);
+  return pending.answered.length >= ctx.rules.quorumSize(ctx.settings);
 }
-function answer(node: AbdNode, { operation, newest }: Pending, ctx: Ctx): void {
+function replyToClient(node: AbdNode, { operation, newest }: Pending, ctx: Ctx): void {
   node.pending.delete(operation.id);
   ctx.reply(operation, operation.kind === "read" ? (newest?.value ?? -1) : operation.id);
 }
@@ -167,36 +167,36 @@ function request(node: AbdNode, operation: Operation, ctx: Ctx): void {
   if (node.pending.has(id)) return; // Already in progress. The timer retransmits it until it completes.
   if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.patience, "adaptive");
   const question: AbdMessage = kind === "read" ? { kind: "get", id, key } : { kind: "askTag", id, key };
-  const pending = { operation, question, answered: [], newest: null, agreed: true, looks: 0 };
+  const pending = { operation, question, answered: [], newest: null, agreed: true, ticks: 0 };
   node.pending.set(id, pending);
-  askAll(pending, question, ctx);
+  startPhase(pending, question, ctx);
 }
 /** Handles a phase 1 reply. Once a quorum has replied, starts phase 2 or completes the read. */
-function found(node: AbdNode, id: number, cell: Cell | null, from: NodeId, ctx: Ctx): void {
+function handleQueryReply(node: AbdNode, id: number, cell: Cell | null, from: NodeId, ctx: Ctx): void {
   const pending = node.pending.get(id);
   if (pending === undefined || pending.question.kind === "put") return;
   const { operation, newest, answered } = pending;
   if (answered.length > 0 && (cell?.count !== newest?.count || cell?.value !== newest?.value))
     pending.agreed = false;
   if (cell !== null && ctx.rules.adopts(cell, newest)) pending.newest = cell;
-  if (!isAnswered(pending, from, ctx)) return;
+  if (!recordReply(pending, from, ctx)) return;
   if (!pending.agreed) node.disagreements++;
   if (operation.kind === "write") pending.newest = ctx.rules.written(operation, pending.newest);
   else {
     node.reads++;
-    pending.newest ??= { key: operation.key, ...NOTHING, bytes: 0 };
+    pending.newest ??= { key: operation.key, ...INITIAL_TAG, bytes: 0 };
     if (!ctx.rules.mustWriteBack(pending, ctx.settings)) {
-      answer(node, pending, ctx);
+      replyToClient(node, pending, ctx);
       return;
     }
     node.writtenBack++;
   }
-  askAll(pending, { kind: "put", id, cell: pending.newest as Cell }, ctx);
+  startPhase(pending, { kind: "put", id, cell: pending.newest as Cell }, ctx);
 }
 /** Handles a phase 2 acknowledgment. */
-function stored(node: AbdNode, id: number, from: NodeId, ctx: Ctx): void {
+function handleStoreAck(node: AbdNode, id: number, from: NodeId, ctx: Ctx): void {
   const pending = node.pending.get(id);
-  if (pending?.question.kind === "put" && isAnswered(pending, from, ctx)) answer(node, pending, ctx);
+  if (pending?.question.kind === "put" && recordReply(pending, from, ctx)) replyToClient(node, pending, ctx);
 }
 
 type Abd = Protocol<typeof parameters, AbdNode, AbdMessage, Map<number, Cell>, AbdRules>;
@@ -208,20 +208,20 @@ const replica: Pick<Abd["messages"], "askTag" | "get" | "put" | "kept"> = {
   },
   get(node, { id, key }, from, ctx) {
     // A read may skip the write-back, so reply only once the value is durable.
-    if (ctx.settings.writeBack !== "always" && node.unkept.has(key)) ctx.barrier();
+    if (ctx.settings.writeBack !== "always" && node.notYetDurable.has(key)) ctx.barrier();
     ctx.send(from, { kind: "found", id, cell: node.cells.get(key) ?? null });
   },
   put(node, { id, cell }, from, ctx) {
     if (ctx.rules.isNewer(cell, node.cells.get(cell.key))) {
       node.cells.set(cell.key, cell);
-      node.unkept.set(cell.key, cell);
+      node.notYetDurable.set(cell.key, cell);
       ctx.rules.keep(cell, ctx);
       ctx.send(ctx.self, { kind: "kept", cell });
-    } else if (node.unkept.has(cell.key)) ctx.barrier();
+    } else if (node.notYetDurable.has(cell.key)) ctx.barrier();
     ctx.send(from, { kind: "stored", id });
   },
-  kept({ unkept }, { cell }) {
-    if (unkept.get(cell.key) === cell) unkept.delete(cell.key);
+  kept({ notYetDurable }, { cell }) {
+    if (notYetDurable.get(cell.key) === cell) notYetDurable.delete(cell.key);
   },
 };
 
@@ -260,21 +260,21 @@ export const abd: Abd = {
   },
   boot: (_ctx, disk) => ({
     cells: new Map(disk),
-    unkept: new Map(),
+    notYetDurable: new Map(),
     pending: new Map(),
     reads: 0,
     writtenBack: 0,
     disagreements: 0,
-    repeated: 0,
+    retransmissions: 0,
   }),
   ready: () => true,
   request,
-  timers: { again: askAgain },
+  timers: { again: retransmit },
   messages: {
     ...replica,
-    tag: (node, { id, cell }, from, ctx) => found(node, id, cell, from, ctx),
-    found: (node, { id, cell }, from, ctx) => found(node, id, cell, from, ctx),
-    stored: (node, { id }, from, ctx) => stored(node, id, from, ctx),
+    tag: (node, { id, cell }, from, ctx) => handleQueryReply(node, id, cell, from, ctx),
+    found: (node, { id, cell }, from, ctx) => handleQueryReply(node, id, cell, from, ctx),
+    stored: (node, { id }, from, ctx) => handleStoreAck(node, id, from, ctx),
   },
   bytes: (message, { headerBytes }) =>
     headerBytes + (message.kind === "put" || message.kind === "found" ? (message.cell?.bytes ?? 0) : 0),
@@ -282,7 +282,7 @@ export const abd: Abd = {
   always: {},
   sometimes: {
     replicasDisagreed: (nodes) => nodes.some(({ disagreements }) => disagreements > 0),
-    askedAgain: (nodes) => nodes.some(({ repeated }) => repeated > 0),
+    askedAgain: (nodes) => nodes.some(({ retransmissions }) => retransmissions > 0),
   },
   describe: ({ cells, pending }) => `${cells.size} keys, ${pending.size} operations under way`,
   counts: ({ reads, writtenBack }) => ({ answeredReads: reads, writtenBack }),

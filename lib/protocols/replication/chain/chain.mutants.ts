@@ -13,9 +13,14 @@ import { type ChainRules, chainRules, headOf } from "./state.ts";
 const CHAIN = "van Renesse & Schneider, Chain Replication, OSDI 2004, §3";
 const CRAQ = "Terrace & Freedman, Object Storage on CRAQ, ATC 2009, §2.3";
 
-type Found = Pick<Mutant, "nodes" | "settings">;
+type MutantSetup = Pick<Mutant, "nodes" | "settings">;
 
-const ofChain = (id: string, name: string, patch: Partial<ChainRules>, found: Found = {}): Mutant => ({
+const chainMutant = (
+  id: string,
+  name: string,
+  patch: Partial<ChainRules>,
+  found: MutantSetup = {},
+): Mutant => ({
   id,
   name,
   source: CHAIN,
@@ -26,20 +31,20 @@ const ofChain = (id: string, name: string, patch: Partial<ChainRules>, found: Fo
 });
 
 export const chainMutants: readonly Mutant[] = [
-  ofChain("C1", "query-at-the-head", { queried: headOf, needed: () => 0 }),
-  ofChain("C2", "answered-before-the-tail", { settled: ({ stored }) => stored }),
-  ofChain("C3", "removed-server-still-answers", { mayServe: () => true }),
-  ofChain("C4", "halted-too-soon", { isHalted: () => true }),
-  ofChain("C5", "old-chain-still-heard", { isCurrent: () => true }),
-  ofChain("C6", "new-tail-without-all", { hasCaughtUp: () => true }),
-  ofChain("C7", "passed-on-before-fsync", {
+  chainMutant("C1", "query-at-the-head", { queried: headOf, needed: () => 0 }),
+  chainMutant("C2", "answered-before-the-tail", { settled: ({ stored }) => stored }),
+  chainMutant("C3", "removed-server-still-answers", { mayServe: () => true }),
+  chainMutant("C4", "halted-too-soon", { isHalted: () => true }),
+  chainMutant("C5", "old-chain-still-heard", { isCurrent: () => true }),
+  chainMutant("C6", "new-tail-without-all", { hasCaughtUp: () => true }),
+  chainMutant("C7", "passed-on-before-fsync", {
     keep(record, ctx) {
       if (record.kind === "chains") ctx.persist(record);
     },
   }),
 ];
 
-const ofCraq = (id: string, name: string, patch: Partial<ChainRules>): Mutant => ({
+const craqMutant = (id: string, name: string, patch: Partial<ChainRules>): Mutant => ({
   id,
   name,
   source: CRAQ,
@@ -49,7 +54,7 @@ const ofCraq = (id: string, name: string, patch: Partial<ChainRules>): Mutant =>
 });
 
 export const craqMutants: readonly Mutant[] = [
-  ofCraq("A1", "dirty-taken-for-clean", { needed: () => 0 }),
-  ofCraq("A2", "clean-before-the-tail", { settled: ({ stored }) => stored }),
-  ofCraq("A3", "removed-server-still-answers", { mayServe: () => true }),
+  craqMutant("A1", "dirty-taken-for-clean", { needed: () => 0 }),
+  craqMutant("A2", "clean-before-the-tail", { settled: ({ stored }) => stored }),
+  craqMutant("A3", "removed-server-still-answers", { mayServe: () => true }),
 ];

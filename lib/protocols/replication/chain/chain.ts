@@ -22,23 +22,22 @@ import { SlidingLog } from "../../../core/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import { total } from "../../../simulation/own-measures.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
-import { newMaster, promote, renew, watch } from "./master.ts";
-import { askMaster, query, release } from "./queries.ts";
+import { detectFailures, handleRenewal, newMaster, promote } from "./master.ts";
+import { query, releaseReads, renewLease } from "./queries.ts";
 import {
-  acknowledged,
   adopt,
+  advanceCommit,
+  checkProgress,
   copyOf,
-  follow,
-  install,
-  look,
+  handleAck,
+  handleUpdate,
+  installSnapshot,
   newCopy,
   resend,
-  settle,
   sync,
   update,
 } from "./server.ts";
 import {
-  type Ask,
   busiestServer,
   type Chain,
   type ChainDisk,
@@ -48,21 +47,22 @@ import {
   type ChainRules,
   type Ctx,
   chainRules,
-  checkBy,
   derive,
-  firstChains,
   headOf,
-  NOBODY,
+  initialChains,
+  NO_NODE,
   parameters,
-  type Served,
+  type QueuedMessage,
+  type RoutedRequest,
   type Settings,
+  settingsValidator,
   storeRecord,
 } from "./state.ts";
 
 export type ChainProtocol = Protocol<typeof parameters, ChainNode, ChainMessage, ChainDisk, ChainRules>;
 
 /** Limits forwarding when servers disagree about the chain's configuration. */
-const MOST_HOPS = 5;
+const MAX_HOPS = 5;
 
 const chainOf = (node: ChainNode, { key }: Operation): Chain => node.chains[key % node.chains.length];
 
@@ -73,16 +73,16 @@ function serverOf(node: ChainNode, operation: Operation, ctx: Ctx): NodeId {
 }
 
 /** Queues a request if this server should handle it, and forwards it otherwise. */
-function ask(node: ChainNode, message: Ask, from: NodeId, ctx: Ctx): void {
+function routeRequest(node: ChainNode, message: RoutedRequest, from: NodeId, ctx: Ctx): void {
   const { operation, hops } = message;
   const { queryTime, updateTime } = ctx.settings;
   const to = serverOf(node, operation, ctx);
-  if (to === ctx.self) take(node, message, operation.kind === "write" ? updateTime : queryTime, from, ctx);
-  else if (hops < MOST_HOPS) ctx.send(to, { kind: "ask", operation, hops: hops + 1 });
+  if (to === ctx.self) enqueue(node, message, operation.kind === "write" ? updateTime : queryTime, from, ctx);
+  else if (hops < MAX_HOPS) ctx.send(to, { kind: "ask", operation, hops: hops + 1 });
 }
 
 /** Adds a message to the server's FIFO work queue, with a service time of `seconds`. */
-function take(node: ChainNode, message: Served, seconds: number, from: NodeId, ctx: Ctx): void {
+function enqueue(node: ChainNode, message: QueuedMessage, seconds: number, from: NodeId, ctx: Ctx): void {
   if (seconds === 0 && node.jobs.length === 0) {
     serve(node, message, from, ctx);
     return;
@@ -93,10 +93,10 @@ function take(node: ChainNode, message: Served, seconds: number, from: NodeId, c
   if (node.jobs.length === 1) ctx.work("served", seconds, job);
 }
 
-function serve(node: ChainNode, message: Served, from: NodeId, ctx: Ctx): void {
+function serve(node: ChainNode, message: QueuedMessage, from: NodeId, ctx: Ctx): void {
   if (message.kind === "update") {
     const copy = copyOf(node, message.chain, ctx);
-    if (copy !== null) follow(node, copy, message, from, ctx);
+    if (copy !== null) handleUpdate(node, copy, message, from, ctx);
     return;
   }
   if (message.kind === "sync") {
@@ -109,21 +109,21 @@ function serve(node: ChainNode, message: Served, from: NodeId, ctx: Ctx): void {
   const { operation } = message;
   const copy = node.copies.get(chainOf(node, operation).id);
   // The chain may have been reconfigured while the request was queued.
-  if (serverOf(node, operation, ctx) !== ctx.self) ask(node, message, from, ctx);
+  if (serverOf(node, operation, ctx) !== ctx.self) routeRequest(node, message, from, ctx);
   else if (copy === undefined) return;
   else if (operation.kind === "write") update(node, copy, operation, ctx);
-  else query(node, copy, operation, NOBODY, ctx);
+  else query(node, copy, operation, NO_NODE, ctx);
 }
 
 const timers: ChainProtocol["timers"] = {
   heartbeat(node, ctx) {
     if (node.master !== null) {
-      watch(node, node.master, ctx);
+      detectFailures(node, node.master, ctx);
       return;
     }
     ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval);
-    askMaster(node, ctx);
-    look(node, ctx);
+    renewLease(node, ctx);
+    checkProgress(node, ctx);
   },
   served(node, ctx) {
     const job = node.jobs.shift();
@@ -134,39 +134,39 @@ const timers: ChainProtocol["timers"] = {
 };
 
 const messages: ChainProtocol["messages"] = {
-  ask,
-  update: (node, message, from, ctx) => take(node, message, ctx.settings.applyTime, from, ctx),
+  ask: routeRequest,
+  update: (node, message, from, ctx) => enqueue(node, message, ctx.settings.applyTime, from, ctx),
   ack(node, { chain, settled }, _from, ctx) {
     const copy = copyOf(node, chain, ctx);
     if (copy === null) return;
-    acknowledged(node, copy, settled, ctx);
-    release(node, ctx);
+    handleAck(node, copy, settled, ctx);
+    releaseReads(node, ctx);
   },
   // Queue behind earlier updates. Otherwise, the reply would report them as missing and they would be resent.
-  sync: (node, message, from, ctx) => take(node, message, 0, from, ctx),
+  sync: (node, message, from, ctx) => enqueue(node, message, 0, from, ctx),
   has(node, { chain, last, sent }, _from, ctx) {
     const copy = copyOf(node, chain, ctx);
     if (copy !== null) resend(copy, last, sent, ctx);
   },
   snapshot(node, { chain, last, machine }, _from, ctx) {
     const copy = copyOf(node, chain, ctx);
-    if (copy !== null) install(node, copy, last, machine, ctx);
+    if (copy !== null) installSnapshot(node, copy, last, machine, ctx);
   },
   stored(node, { id, life, seq }, _from, ctx) {
     const copy = node.copies.get(id);
     if (copy === undefined || copy.life !== life) return;
     copy.stored = Math.max(copy.stored, seq);
-    settle(node, copy, ctx);
-    release(node, ctx);
+    advanceCommit(node, copy, ctx);
+    releaseReads(node, ctx);
   },
   renew(node, { at, known }, from, ctx) {
-    if (node.master !== null) renew(node, node.master, at, known, from, ctx);
+    if (node.master !== null) handleRenewal(node, node.master, at, known, from, ctx);
   },
   renewed(node, { at, known, chains }, _from, ctx) {
     for (const chain of chains) adopt(node, chain, ctx);
     node.known = Math.max(node.known, known);
     node.confirmedAt = Math.max(node.confirmedAt, at);
-    release(node, ctx);
+    releaseReads(node, ctx);
   },
   caughtUp(node, { chain }, _from, ctx) {
     if (node.master !== null) promote(node, chain, ctx);
@@ -180,7 +180,7 @@ const messages: ChainProtocol["messages"] = {
 
 function boot(ctx: Ctx, disk: ChainDisk | null): ChainNode {
   const { self, settings } = ctx;
-  const chains = firstChains(settings).map((chain) => disk?.chains.get(chain.id) ?? chain);
+  const chains = initialChains(settings).map((chain) => disk?.chains.get(chain.id) ?? chain);
   const node: ChainNode = {
     id: self,
     chains,
@@ -257,7 +257,7 @@ export const chain: ChainProtocol = {
   rules: chainRules,
   entry: "any",
   derive,
-  check: checkBy("chain"),
+  check: settingsValidator("chain"),
   leastUtilisation: (settings, load) => busiestServer(settings, load, true),
   driftBound: ({ clockDriftBound }) => clockDriftBound,
   durable: {
@@ -266,7 +266,7 @@ export const chain: ChainProtocol = {
   },
   boot,
   ready: () => true,
-  request: (node, operation, ctx) => ask(node, { kind: "ask", operation, hops: 0 }, ctx.self, ctx),
+  request: (node, operation, ctx) => routeRequest(node, { kind: "ask", operation, hops: 0 }, ctx.self, ctx),
   timers,
   messages,
   bytes,

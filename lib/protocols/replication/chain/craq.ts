@@ -15,14 +15,21 @@
  */
 import { partOf } from "../../../simulation/own-measures.ts";
 import { type ChainProtocol, chain } from "./chain.ts";
-import { busiestServer, type Chain, type ChainRules, type Ctx, chainRules, checkBy } from "./state.ts";
+import {
+  busiestServer,
+  type Chain,
+  type ChainRules,
+  type Ctx,
+  chainRules,
+  settingsValidator,
+} from "./state.ts";
 
 /** Picks this node if it is in the chain. Otherwise, picks a member by node ID to spread the queries. */
-function anyOf({ members }: Chain, { self }: Ctx): number {
+function pickQueryServer({ members }: Chain, { self }: Ctx): number {
   return members.includes(self) ? self : members[self % members.length];
 }
 
-export const craqRules: ChainRules = { ...chainRules, queried: anyOf };
+export const craqRules: ChainRules = { ...chainRules, queried: pickQueryServer };
 
 /**
  * CRAQ: chain replication in which every server in a chain serves reads. The last node is the master.
@@ -35,7 +42,7 @@ export const craq: ChainProtocol = {
   title: "CRAQ: chain replication with queries at any server",
   source: "Terrace & Freedman, Object Storage on CRAQ, ATC 2009",
   rules: craqRules,
-  check: checkBy("craq"),
+  check: settingsValidator("craq"),
   leastUtilisation: (settings, load) => busiestServer(settings, load, false),
   sometimes: {
     ...chain.sometimes,

@@ -1,14 +1,14 @@
 /** Query handling in chain replication and CRAQ: which version a read returns, and when it may reply. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
-import { type Chain, type ChainNode, type Copy, type Ctx, NOBODY, type Read, tailOf } from "./state.ts";
+import { type Chain, type ChainNode, type Copy, type Ctx, NO_NODE, type Read, tailOf } from "./state.ts";
 
-function answer({ operation, value, asker }: Read, ctx: Ctx): void {
-  if (asker === NOBODY) ctx.reply(operation, value);
+function replyToRead({ operation, value, asker }: Read, ctx: Ctx): void {
+  if (asker === NO_NODE) ctx.reply(operation, value);
   else ctx.send(asker, { kind: "version", operation, value });
 }
 
 /** Sends the master a lease renewal, which also fetches configuration changes. */
-export function askMaster(node: ChainNode, ctx: Ctx): void {
+export function renewLease(node: ChainNode, ctx: Ctx): void {
   ctx.send(ctx.nodes - 1, { kind: "renew", at: ctx.localTime(), known: node.known });
 }
 
@@ -33,33 +33,33 @@ export function query(node: ChainNode, copy: Copy, operation: Operation, asker: 
   }
   const read = { operation, value: machine.values.get(key), chain, need, at: ctx.localTime(), asker };
   if (need <= settled && ctx.rules.mayServe(node, read, ctx)) {
-    answer(read, ctx);
+    replyToRead(read, ctx);
     return;
   }
   node.reads.push(read);
-  if (!ctx.rules.mayServe(node, read, ctx)) askMaster(node, ctx);
+  if (!ctx.rules.mayServe(node, read, ctx)) renewLease(node, ctx);
 }
 
 /** Replies to waiting reads whose update is committed and whose lease check passes. */
-export function release(node: ChainNode, ctx: Ctx): void {
+export function releaseReads(node: ChainNode, ctx: Ctx): void {
   if (node.reads.length === 0) return;
   const { reads } = node;
   node.reads = [];
   for (const read of reads) {
     const settled = node.copies.get(read.chain.id)?.settled ?? -1;
-    if (read.need <= settled && ctx.rules.mayServe(node, read, ctx)) answer(read, ctx);
+    if (read.need <= settled && ctx.rules.mayServe(node, read, ctx)) replyToRead(read, ctx);
     else node.reads.push(read);
   }
 }
 
 /** Reroutes the reads that were waiting on a chain that has been reconfigured. */
-export function askAnew(node: ChainNode, chain: Chain, ctx: Ctx): void {
+export function rerouteReads(node: ChainNode, chain: Chain, ctx: Ctx): void {
   const { reads } = node;
   if (reads.length === 0) return;
   node.reads = reads.filter((read) => read.chain.id !== chain.id);
   for (const { chain: its, operation, asker } of reads) {
     if (its.id !== chain.id) continue;
-    if (asker === NOBODY) ctx.send(ctx.self, { kind: "ask", operation, hops: 0 });
+    if (asker === NO_NODE) ctx.send(ctx.self, { kind: "ask", operation, hops: 0 });
     else ctx.send(ctx.self, { kind: "askVersion", operation, asker });
   }
 }

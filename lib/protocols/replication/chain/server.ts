@@ -10,7 +10,7 @@ import { ValueStore } from "../../../core/value-store.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isBusy, Patience } from "../../consensus/patience.ts";
-import { askAnew } from "./queries.ts";
+import { rerouteReads } from "./queries.ts";
 import {
   type Chain,
   type ChainNode,
@@ -18,14 +18,14 @@ import {
   type Ctx,
   type DiskCopy,
   emptyCopy,
-  NOBODY,
-  placeIn,
+  NO_NODE,
+  positionIn,
   tailOf,
   type Update,
 } from "./state.ts";
 
 /** Marks a sequence number as unset. */
-const NOTHING = -1;
+const UNSET = -1;
 
 /**
  * Creates a server's replica of a chain.
@@ -45,7 +45,7 @@ export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy
     log,
     latest,
     last,
-    ...placeIn(chain, self),
+    ...positionIn(chain, self),
     life: disk?.life ?? 0,
     machine: disk?.machine.copy() ?? new StateMachine(true),
     stored: last,
@@ -54,15 +54,15 @@ export function newCopy(chain: Chain, self: NodeId, disk: DiskCopy | null): Copy
     linked: disk === null,
     // Before the crash, this server may have reported to the master that a joining server had caught up.
     // After a restart, it must sync with that server before committing anything more.
-    waitsFrom: disk === null ? NOTHING : Number.POSITIVE_INFINITY,
-    missing: NOTHING,
+    waitsFrom: disk === null ? UNSET : Number.POSITIVE_INFINITY,
+    missing: UNSET,
     patience: new Patience(2),
   };
 }
 
 /** Sends the successor a request for its last sequence number. */
 export function sync(copy: Copy, ctx: Ctx): void {
-  if (copy.next === NOBODY) return;
+  if (copy.next === NO_NODE) return;
   ctx.barrier();
   ctx.send(copy.next, { kind: "sync", chain: copy.chain, sent: copy.last });
 }
@@ -84,14 +84,14 @@ export function adopt(node: ChainNode, chain: Chain, ctx: Ctx): void {
     if (!copy.isTail && tailOf(chain) === ctx.self) node.takenOver++;
     Object.assign(
       copy,
-      { chain, linked: false, waitsFrom: NOTHING, missing: NOTHING },
-      placeIn(chain, ctx.self),
+      { chain, linked: false, waitsFrom: UNSET, missing: UNSET },
+      positionIn(chain, ctx.self),
     );
     sync(copy, ctx);
     ctx.barrier();
-    tellStored(copy, ctx);
+    notifyWhenDurable(copy, ctx);
   }
-  askAnew(node, chain, ctx);
+  rerouteReads(node, chain, ctx);
 }
 
 /**
@@ -112,17 +112,17 @@ function apply(_node: ChainNode, copy: Copy, update: Update, ctx: Ctx): void {
   copy.log.append(operation);
   copy.latest.set(operation.key, seq);
   ctx.rules.keep(update, ctx);
-  if (copy.linked && copy.next !== NOBODY) ctx.send(copy.next, update);
-  if (copy.isTail || copy.next === NOBODY) tellStored(copy, ctx);
+  if (copy.linked && copy.next !== NO_NODE) ctx.send(copy.next, update);
+  if (copy.isTail || copy.next === NO_NODE) notifyWhenDurable(copy, ctx);
 }
 
 /** Sends this server a `stored` message, which arrives once all applied updates are durable. */
-function tellStored({ chain, life, last }: Copy, ctx: Ctx): void {
+function notifyWhenDurable({ chain, life, last }: Copy, ctx: Ctx): void {
   ctx.send(ctx.self, { kind: "stored", id: chain.id, life, seq: last });
 }
 
 /** Advances the commit point and acknowledges it to the predecessor. The tail also replies to clients. */
-export function settle(node: ChainNode, copy: Copy, ctx: Ctx): void {
+export function advanceCommit(node: ChainNode, copy: Copy, ctx: Ctx): void {
   const { chain, log, isTail, previous } = copy;
   const upTo = ctx.rules.settled(copy);
   if (upTo > copy.settled) {
@@ -134,22 +134,22 @@ export function settle(node: ChainNode, copy: Copy, ctx: Ctx): void {
       ctx.reply(operation, operation.id);
     }
     copy.settled = upTo;
-    if (previous !== NOBODY) ctx.send(previous, { kind: "ack", chain, settled: upTo });
+    if (previous !== NO_NODE) ctx.send(previous, { kind: "ack", chain, settled: upTo });
   }
-  log.dropBefore(1 + (copy.next === NOBODY ? copy.settled : copy.acked));
+  log.dropBefore(1 + (copy.next === NO_NODE ? copy.settled : copy.acked));
 }
 
 /** Handles the successor's acknowledgment of all updates up to `settled`. */
-export function acknowledged(node: ChainNode, copy: Copy, settled: number, ctx: Ctx): void {
+export function handleAck(node: ChainNode, copy: Copy, settled: number, ctx: Ctx): void {
   if (settled > copy.acked) copy.acked = settled;
-  settle(node, copy, ctx);
-  tellCaughtUp(node, copy, ctx);
+  advanceCommit(node, copy, ctx);
+  reportCaughtUp(node, copy, ctx);
 }
 
 /** Notifies the master if the joining server has caught up. Repeats until the master promotes that server. */
-export function tellCaughtUp(_node: ChainNode, copy: Copy, ctx: Ctx): void {
+export function reportCaughtUp(_node: ChainNode, copy: Copy, ctx: Ctx): void {
   const { chain } = copy;
-  if (chain.joining === NOBODY || !copy.isTail || !ctx.rules.hasCaughtUp(copy)) return;
+  if (chain.joining === NO_NODE || !copy.isTail || !ctx.rules.hasCaughtUp(copy)) return;
   ctx.send(ctx.nodes - 1, { kind: "caughtUp", chain });
 }
 
@@ -159,7 +159,7 @@ export function resend(copy: Copy, last: number, sent: number, ctx: Ctx): void {
   const isKept = last + 1 >= log.first;
   // Only a joining server can need a snapshot. A member has every update it acknowledged, so its reply is
   // stale.
-  if (next === NOBODY || (!isKept && chain.joining !== next)) return;
+  if (next === NO_NODE || (!isKept && chain.joining !== next)) return;
   // The successor is slow but has lost nothing.
   if (copy.linked && last >= sent) return;
   copy.linked = isKept;
@@ -186,11 +186,11 @@ export function update(node: ChainNode, copy: Copy, operation: Operation, ctx: C
       ctx,
     );
   // If the original is still in flight, the tail will reply.
-  else if (!isUnderWay(copy, operation)) ctx.reply(operation, operation.id);
+  else if (!isInFlight(copy, operation)) ctx.reply(operation, operation.id);
 }
 
 /** Whether an update that this server has applied is still uncommitted. */
-function isUnderWay({ latest, log, settled }: Copy, { id, key }: Operation): boolean {
+function isInFlight({ latest, log, settled }: Copy, { id, key }: Operation): boolean {
   for (let seq = settled + 1, last = latest.get(key); seq <= last; seq++)
     if (log.get(seq)?.id === id) return true;
   return false;
@@ -200,7 +200,7 @@ function isUnderWay({ latest, log, settled }: Copy, { id, key }: Operation): boo
  * Handles an update from the predecessor: applies it if it is next, acknowledges a duplicate, or reports a
  * gap.
  */
-export function follow(node: ChainNode, copy: Copy, update: Update, from: NodeId, ctx: Ctx): void {
+export function handleUpdate(node: ChainNode, copy: Copy, update: Update, from: NodeId, ctx: Ctx): void {
   const { chain, last } = copy;
   const { seq } = update;
   if (seq === last + 1) apply(node, copy, update, ctx);
@@ -213,7 +213,13 @@ export function follow(node: ChainNode, copy: Copy, update: Update, from: NodeId
 }
 
 /** Installs a snapshot of the chain's objects. */
-export function install(node: ChainNode, copy: Copy, last: number, machine: StateMachine, ctx: Ctx): void {
+export function installSnapshot(
+  node: ChainNode,
+  copy: Copy,
+  last: number,
+  machine: StateMachine,
+  ctx: Ctx,
+): void {
   const { chain, life } = copy;
   if (last > copy.last) {
     copy.machine = machine.copy();
@@ -227,14 +233,14 @@ export function install(node: ChainNode, copy: Copy, last: number, machine: Stat
 }
 
 /** Syncs with each successor that has stopped making progress or whose state is unknown. */
-export function look(node: ChainNode, ctx: Ctx): void {
+export function checkProgress(node: ChainNode, ctx: Ctx): void {
   const [backlog, interval] = [ctx.backlog(), ctx.settings.heartbeatInterval];
   for (const copy of node.copies.values()) {
-    copy.missing = NOTHING;
-    if (copy.next === NOBODY) continue;
+    copy.missing = UNSET;
+    if (copy.next === NO_NODE) continue;
     const { acked, last, patience, linked } = copy;
     if (patience.look(acked + 1, last + 1, ctx, interval) || (!linked && !isBusy(backlog, interval)))
       sync(copy, ctx);
-    tellCaughtUp(node, copy, ctx);
+    reportCaughtUp(node, copy, ctx);
   }
 }

@@ -39,7 +39,7 @@ export const parameters = {
 
 export type Settings = ValuesOf<typeof parameters>;
 
-export const NOBODY = -1;
+export const NO_NODE = -1;
 
 /**
  * A chain configuration from the master. `members` runs from head to tail. `joining` is the next tail, or −1.
@@ -56,7 +56,7 @@ interface OfChain {
 }
 
 /** A client request being routed to its server. `hops` counts the times it has been forwarded. */
-export interface Ask {
+export interface RoutedRequest {
   readonly kind: "ask";
   readonly operation: Operation;
   readonly hops: number;
@@ -76,10 +76,10 @@ export interface Sync extends OfChain {
 }
 
 /** Messages that go through a server's work queue. */
-export type Served = Ask | Update | Sync;
+export type QueuedMessage = RoutedRequest | Update | Sync;
 
 export type ChainMessage =
-  | Ask
+  | RoutedRequest
   | Update
   /**
    * Acknowledges that all updates up to `settled` have reached the tail (van Renesse and Schneider 2004, §3).
@@ -159,7 +159,7 @@ export interface Read {
 /** An entry in a server's FIFO work queue. */
 export interface Job {
   readonly seconds: number;
-  readonly message: Served;
+  readonly message: QueuedMessage;
   readonly from: NodeId;
 }
 
@@ -168,7 +168,7 @@ export interface MasterNode {
    * For each server, the time of its last heartbeat, and whether one has arrived since the last failure
    * check.
    */
-  readonly heard: number[];
+  readonly lastHeartbeat: number[];
   readonly fresh: boolean[];
 }
 
@@ -218,19 +218,19 @@ export const headOf = ({ members }: Chain): NodeId => members[0];
 export const tailOf = ({ members }: Chain): NodeId => members[members.length - 1];
 
 /** Returns a server's position in a chain. A joining server comes after the tail. */
-export function placeIn(
+export function positionIn(
   { members, joining }: Chain,
   self: NodeId,
 ): Pick<Copy, "previous" | "next" | "isTail"> {
   const [at, last] = [members.indexOf(self), members.length - 1];
-  if (at < 0) return { previous: members[last], next: NOBODY, isTail: false };
-  return { previous: members[at - 1] ?? NOBODY, next: members[at + 1] ?? joining, isTail: at === last };
+  if (at < 0) return { previous: members[last], next: NO_NODE, isTail: false };
+  return { previous: members[at - 1] ?? NO_NODE, next: members[at + 1] ?? joining, isTail: at === last };
 }
 
 export const chainRules: ChainRules = {
   isCurrent: (mine, theirs) => mine.epoch === theirs.epoch,
   settled({ next, isTail, stored, acked, waitsFrom }) {
-    const isLast = next === NOBODY || (isTail && waitsFrom < 0);
+    const isLast = next === NO_NODE || (isTail && waitsFrom < 0);
     return isLast ? stored : acked; // Updates are durable before they are forwarded.
   },
   mayServe: ({ confirmedAt }, { at }, ctx) =>
@@ -299,12 +299,12 @@ export function storeRecord({ chains, copies }: ChainDisk, record: ChainRecord):
 }
 
 /** Returns the initial chains. Chain i uses consecutive servers, starting at server i. */
-export const firstChains = ({ chains, replicas, servers }: Settings): Chain[] =>
+export const initialChains = ({ chains, replicas, servers }: Settings): Chain[] =>
   Array.from({ length: chains }, (_, id) => ({
     id,
     epoch: 0,
     members: Array.from({ length: replicas }, (__, i) => (id + i) % servers),
-    joining: NOBODY,
+    joining: NO_NODE,
   }));
 
 export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Settings {
@@ -334,7 +334,7 @@ export function busiestServer(
   return Math.max(updates * updateTime, updates * applyTime + queries * queryTime);
 }
 
-export function checkBy(name: string): (settings: Settings, nodes: number) => void {
+export function settingsValidator(name: string): (settings: Settings, nodes: number) => void {
   return ({ servers, replicas, lease, heartbeatInterval }, nodes) => {
     if (nodes < 2)
       throw new DomainError(`${name}: nodes must be >= 2, the last being the master, got ${nodes}`);

@@ -11,11 +11,11 @@ import { simulateRun } from "../../../simulation/timed/run.ts";
 import { crdt } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
 import { requireCalls } from "../../require-calls.ts";
-import { crdtRules, dataTypes, type KeyState, merged, type TypeName, untouched } from "./types.ts";
+import { crdtRules, dataTypes, initialState, type KeyState, merged, type TypeName } from "./types.ts";
 
 /** Three replicas of one key after random updates and merges. */
 function replicas(type: TypeName, random: RandomStream): KeyState[] {
-  const states = [0, 1, 2].map(() => untouched(type));
+  const states = [0, 1, 2].map(() => initialState(type));
   for (let time = 1; time <= 25; time++) {
     const origin = random.integer(3);
     const state = states[origin];
@@ -66,7 +66,7 @@ test("of an add and a remove at the same time the add wins, or the later", () =>
     content: dataTypes[state.type].updated(state, {} as Operation, made, crdtRules),
   });
   const members = (type: TypeName): unknown => {
-    const both = after(untouched(type), tag(0, 1, 1, true));
+    const both = after(initialState(type), tag(0, 1, 1, true));
     const [added, removed] = [after(both, tag(0, 2, 2, true)), after(both, tag(1, 1, 3, false))];
     return dataTypes[type].read(merged(added, removed, crdtRules));
   };

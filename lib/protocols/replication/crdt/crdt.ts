@@ -25,12 +25,12 @@ import {
   crdtRules,
   dataTypes,
   hasSeen,
+  initialState,
   type KeyState,
   merged,
   stateBytes,
   type Tag,
   type TypeName,
-  untouched,
 } from "./types.ts";
 
 export type { CrdtRules, KeyState } from "./types.ts";
@@ -82,7 +82,7 @@ export interface CrdtNode {
   /** The highest change number that each peer has acknowledged. */
   readonly acknowledged: Map<NodeId, number>;
   /** Number of merges of concurrent updates, where each side had an update that the other lacked. */
-  crossed: number;
+  concurrentMerges: number;
   /** Bytes sent to other replicas. */
   sent: number;
 }
@@ -103,7 +103,7 @@ function nextChange(node: Pick<CrdtNode, "lastChange">, ctx: Ctx): number {
   return node.lastChange;
 }
 
-function keep(node: CrdtNode, states: States, ctx: Ctx): void {
+function storeStates(node: CrdtNode, states: States, ctx: Ctx): void {
   if (states.length === 0) return;
   const change = nextChange(node, ctx);
   for (const [key, state] of states) {
@@ -138,7 +138,7 @@ function versionOf(state: KeyState | undefined, { nodes }: Ctx): number {
 
 function request(node: CrdtNode, operation: Operation, ctx: Ctx): void {
   const { key, kind, id, call } = operation;
-  const state = node.states.get(key) ?? untouched(typeOf(operation, ctx.settings));
+  const state = node.states.get(key) ?? initialState(typeOf(operation, ctx.settings));
   const type = dataTypes[state.type];
   if (kind === "write") {
     const tag = tagOf(state, operation, ctx);
@@ -147,7 +147,7 @@ function request(node: CrdtNode, operation: Operation, ctx: Ctx): void {
       const clock = Array.from({ length: Math.max(state.clock.length, ctx.self + 1) }, (_, origin) =>
         origin === ctx.self ? tag.number : (state.clock[origin] ?? 0),
       );
-      keep(node, [[key, { type: state.type, clock, content }]], ctx);
+      storeStates(node, [[key, { type: state.type, clock, content }]], ctx);
     }
   }
   const before = type.read(state);
@@ -177,20 +177,21 @@ function gossip(node: CrdtNode, ctx: Ctx): void {
 
 function merge(node: CrdtNode, { states, upTo }: Of<"states">, from: NodeId, ctx: Ctx): void {
   const news = states.flatMap(([key, theirs]) => {
-    const mine = node.states.get(key) ?? untouched(theirs.type);
+    const mine = node.states.get(key) ?? initialState(theirs.type);
     const both = merged(mine, theirs, ctx.rules);
-    if (both !== mine && !hasSeen(theirs, mine)) node.crossed++;
+    if (both !== mine && !hasSeen(theirs, mine)) node.concurrentMerges++;
     return both === mine ? [] : [[key, both] as const];
   });
-  keep(node, news, ctx);
+  storeStates(node, news, ctx);
   if (ctx.settings.deltas) send(node, from, { kind: "merged", upTo }, ctx);
 }
 
 type Of<Kind extends CrdtMessage["kind"]> = Extract<CrdtMessage, { kind: Kind }>;
 
-const ofStates = (states: States): number => states.reduce((sum, [, state]) => sum + stateBytes(state), 0);
+const totalStateBytes = (states: States): number =>
+  states.reduce((sum, [, state]) => sum + stateBytes(state), 0);
 const bytes = (message: CrdtMessage, { headerBytes }: Pick<Settings, "headerBytes">): number =>
-  headerBytes + (message.kind === "states" ? ofStates(message.states) : 0);
+  headerBytes + (message.kind === "states" ? totalStateBytes(message.states) : 0);
 
 /**
  * Checks that replicas that have seen the same updates have the same state. If `changed` is given, compares
@@ -266,7 +267,13 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
   },
   boot(ctx, disk) {
     if (ctx.nodes > 1) ctx.setTimer("gossip", ctx.random.uniform() * ctx.settings.gossip);
-    const node = { states: new Map(disk), lastChange: 0, acknowledged: new Map(), crossed: 0, sent: 0 };
+    const node = {
+      states: new Map(disk),
+      lastChange: 0,
+      acknowledged: new Map(),
+      concurrentMerges: 0,
+      sent: 0,
+    };
     const change = nextChange(node, ctx);
     return { changes: new Map([...node.states.keys()].map((key) => [key, change])), ...node };
   },
@@ -280,11 +287,11 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
     },
   },
   bytes,
-  recordBytes: (record, { headerBytes }) => headerBytes + ofStates(record as States),
+  recordBytes: (record, { headerBytes }) => headerBytes + totalStateBytes(record as States),
   always: { equalUpdatesEqualStates },
   revision: ({ lastChange }) => lastChange,
   sometimes: {
-    updatesCrossed: (nodes) => nodes.some(({ crossed }) => crossed > 0),
+    updatesCrossed: (nodes) => nodes.some(({ concurrentMerges }) => concurrentMerges > 0),
   },
   moments: { replicasAgree },
   outcome: (nodes) => ({ divergentKeys: divergentKeys(nodes) }),

@@ -73,7 +73,7 @@ const byTag = (a: Tag | number, b: Tag | number): number =>
 const tagsOf = ({ content }: KeyState): readonly Tag[] => content as readonly Tag[];
 
 /** Adds `tag` to `tags`. If it conflicts with an existing tag, keeps only the later of the two. */
-function withLast(tags: readonly Tag[], tag: Tag, isRival: (other: Tag) => boolean, rules: CrdtRules) {
+function keepLatest(tags: readonly Tag[], tag: Tag, isRival: (other: Tag) => boolean, rules: CrdtRules) {
   const rival = tags.find(isRival);
   if (rival === tag || (rival !== undefined && !rules.isLater(tag, rival))) return tags;
   return [...tags.filter((other) => other !== rival), tag].sort(byTag);
@@ -88,9 +88,9 @@ const counter = (signs: 1 | 2): DataType => ({
     const by = call === undefined ? 0 : Number(call.apply(0)[0]);
     if (by === 0 || (by < 0 && signs === 1)) return state.content;
     const content = state.content.slice() as number[];
-    const place = signs * origin + (by < 0 ? 1 : 0);
-    while (content.length <= place) content.push(0);
-    content[place] += Math.abs(by);
+    const index = signs * origin + (by < 0 ? 1 : 0);
+    while (content.length <= index) content.push(0);
+    content[index] += Math.abs(by);
     return content;
   },
   merged({ content }, theirs, { joinedTotal }) {
@@ -103,7 +103,7 @@ const counter = (signs: 1 | 2): DataType => ({
   },
   read: ({ content }) =>
     (content as readonly number[]).reduce(
-      (sum, total, place) => (signs === 2 && place % 2 === 1 ? sum - total : sum + total),
+      (sum, total, index) => (signs === 2 && index % 2 === 1 ? sum - total : sum + total),
       0,
     ),
 });
@@ -132,19 +132,19 @@ const observedRemoveSet: DataType = {
 /** A last-writer-wins set, which keeps the latest add or remove of each element. */
 const lastWriterSet: DataType = {
   updated: (state, _operation, tag, rules) =>
-    withLast(tagsOf(state), tag, ({ value }) => value === tag.value, rules),
+    keepLatest(tagsOf(state), tag, ({ value }) => value === tag.value, rules),
   merged: (mine, theirs, rules) =>
     tagsOf(theirs).reduce(
-      (tags, tag) => withLast(tags, tag, ({ value }) => value === tag.value, rules),
+      (tags, tag) => keepLatest(tags, tag, ({ value }) => value === tag.value, rules),
       tagsOf(mine),
     ),
   read: (state) => membersOf(tagsOf(state).filter(({ isIn }) => isIn)),
 };
 
 const register: DataType = {
-  updated: (state, _operation, tag, rules) => withLast(tagsOf(state), tag, () => true, rules),
+  updated: (state, _operation, tag, rules) => keepLatest(tagsOf(state), tag, () => true, rules),
   merged: (mine, theirs, rules) =>
-    tagsOf(theirs).reduce((tags, tag) => withLast(tags, tag, () => true, rules), tagsOf(mine)),
+    tagsOf(theirs).reduce((tags, tag) => keepLatest(tags, tag, () => true, rules), tagsOf(mine)),
   read: (state) => tagsOf(state)[0]?.value ?? -1,
 };
 
@@ -157,7 +157,7 @@ export const dataTypes: Readonly<Record<TypeName, DataType>> = {
 };
 
 /** Returns the state of a key that has never been updated. */
-export const untouched = (type: TypeName): KeyState => ({ type, clock: [], content: [] });
+export const initialState = (type: TypeName): KeyState => ({ type, clock: [], content: [] });
 
 /** Merges two states. Returns one of the arguments itself if the other adds nothing to it. */
 export function merged(mine: KeyState, theirs: KeyState, rules: CrdtRules): KeyState {
@@ -184,11 +184,11 @@ export function areConsistent(a: KeyState, b: KeyState): boolean {
 }
 
 /** Size of a number in bytes. A tag takes four numbers plus its value. */
-const NUMBER = 8;
+const NUMBER_BYTES = 8;
 
 /** Returns the size of a state in bytes, on the wire or on disk. */
 export const stateBytes = ({ clock, content }: KeyState): number =>
   content.reduce<number>(
-    (sum, part) => sum + (typeof part === "number" ? NUMBER : 4 * NUMBER + part.bytes),
-    NUMBER * (1 + clock.length),
+    (sum, part) => sum + (typeof part === "number" ? NUMBER_BYTES : 4 * NUMBER_BYTES + part.bytes),
+    NUMBER_BYTES * (1 + clock.length),
   );

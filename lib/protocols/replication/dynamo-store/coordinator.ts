@@ -13,17 +13,17 @@ import { LimitError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
-  noteVersion,
   type RepairedNode,
   type RepairMessage,
   type RepairRules,
+  recordReadReply,
 } from "../quorum-store-repair.ts";
 import {
   covers,
   hasSeen,
   isAmong,
   isUnreplaced,
-  joinedSeen,
+  mergeVectors,
   missingFrom,
   type Siblings,
   siblings,
@@ -74,7 +74,7 @@ interface Pending {
   /** The replicas that have replied, either directly or through a fallback node. */
   readonly answered: NodeId[];
   /** The fallback node chosen for each unresponsive replica. Null until one is needed. */
-  standIns: Map<NodeId, NodeId> | null;
+  fallbacks: Map<NodeId, NodeId> | null;
   /** For a write, the cell to store. For a read, the merge of all replies so far. */
   cell: Siblings | null;
 }
@@ -96,10 +96,10 @@ export interface DynamoNode extends RepairedNode {
    * For each key, the versions that this node knows of, and the version vector that it has returned to
    * clients. That vector is the causal context of their next write.
    */
-  readonly heard: Map<number, Siblings>;
-  readonly told: Map<number, Siblings["seen"]>;
+  readonly known: Map<number, Siblings>;
+  readonly clientContext: Map<number, Siblings["seen"]>;
   /** Nodes that timed out and are presumed down. */
-  readonly silent: Set<NodeId>;
+  readonly suspected: Set<NodeId>;
   readonly origin: number;
   last: number;
   acknowledged: Acknowledged | null;
@@ -127,22 +127,22 @@ export const homesOf = (key: number, { nodes, replicas }: { nodes: number; repli
  * Picks a fallback for `home`: the first healthy node past the preference list that this operation is not
  * already using for another replica. Returns `home` if there is none.
  */
-function standInFor(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): NodeId {
-  pending.standIns ??= new Map();
-  const { operation, standIns } = pending;
-  const taken = new Set(standIns.values());
+function pickFallback(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): NodeId {
+  pending.fallbacks ??= new Map();
+  const { operation, fallbacks } = pending;
+  const taken = new Set(fallbacks.values());
   for (let i = ctx.settings.replicas; i < ctx.nodes; i++) {
     const other = (operation.key + i) % ctx.nodes;
-    if (node.silent.has(other) || (taken.has(other) && standIns.get(home) !== other)) continue;
-    standIns.set(home, other);
+    if (node.suspected.has(other) || (taken.has(other) && fallbacks.get(home) !== other)) continue;
+    fallbacks.set(home, other);
     return other;
   }
   return home;
 }
 
-function ask(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): void {
+function sendToReplica(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): void {
   const { id, key, kind } = pending.operation;
-  const to = node.silent.has(home) ? standInFor(node, pending, home, ctx) : home;
+  const to = node.suspected.has(home) ? pickFallback(node, pending, home, ctx) : home;
   if (kind === "read") ctx.send(to, { kind: "get", id, home, key });
   else ctx.send(to, { kind: "put", id, home, cell: pending.cell as Siblings });
 }
@@ -153,7 +153,7 @@ function ask(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): void {
  */
 const MAX_SIBLINGS = 2000;
 
-const overloaded = (ctx: Ctx): string =>
+const tooManySiblingsMessage = (ctx: Ctx): string =>
   `dynamo-store: siblings of a key must be <= ${MAX_SIBLINGS}, got more at ${ctx.localTime().toPrecision(4)} s: ` +
   "writes arrive faster than they are answered, and each carries all versions that no client has seen";
 
@@ -161,23 +161,23 @@ const overloaded = (ctx: Ctx): string =>
  * Creates the cell for a write. The new version supersedes those that local clients have seen and is
  * concurrent with the rest.
  */
-function written(node: DynamoNode, { id, key, bytes }: Operation, ctx: Ctx): Siblings {
-  const heard = node.heard.get(key);
-  const told = node.told.get(key);
+function newVersion(node: DynamoNode, { id, key, bytes }: Operation, ctx: Ctx): Siblings {
+  const known = node.known.get(key);
+  const context = node.clientContext.get(key);
   // Exceed every known version number, so that under last-writer-wins a write never loses to one it has seen.
-  const above = heard === undefined ? 0 : heard.versions[heard.versions.length - 1].number / ctx.nodes;
+  const above = known === undefined ? 0 : known.versions[known.versions.length - 1].number / ctx.nodes;
   node.last = Math.max(node.last, Math.floor(above), Math.floor(1e6 * ctx.wallTime()) - 1) + 1;
   const number = node.last * ctx.nodes + ctx.self;
   const version = { origin: node.origin, number, value: id, bytes };
   ctx.claim("version", id, number);
-  const unseen = (heard?.versions ?? []).filter((other) => !hasSeen(told, other));
+  const unseen = (known?.versions ?? []).filter((other) => !hasSeen(context, other));
   const lastWins = ctx.settings.conflicts !== "siblings";
   if (lastWins) node.counts.lost += unseen.length;
   const versions = lastWins ? [version] : [...unseen, version];
-  if (versions.length > MAX_SIBLINGS) throw new LimitError(overloaded(ctx));
-  const seen = joinedSeen(heard?.seen, [node.origin, number]);
+  if (versions.length > MAX_SIBLINGS) throw new LimitError(tooManySiblingsMessage(ctx));
+  const seen = mergeVectors(known?.seen, [node.origin, number]);
   const cell = siblings(key, versions, { seen, lastWins });
-  node.heard.set(key, cell);
+  node.known.set(key, cell);
   return cell;
 }
 
@@ -190,7 +190,7 @@ function coordinatorFor(node: DynamoNode, { key, kind }: Operation, ctx: Ctx): N
   if (coordinator === "any" || (coordinator === "home for writes" && kind === "read")) return ctx.self;
   const homes = homesOf(key, node.settings);
   if (homes.includes(ctx.self)) return ctx.self;
-  return homes.find((home) => !node.silent.has(home)) ?? ctx.self;
+  return homes.find((home) => !node.suspected.has(home)) ?? ctx.self;
 }
 
 function begin(node: DynamoNode, pending: Pending, ctx: Ctx): void {
@@ -198,34 +198,34 @@ function begin(node: DynamoNode, pending: Pending, ctx: Ctx): void {
   if (node.pending.size === 0) ctx.setTimer("impatient", ctx.settings.patience);
   node.pending.set(operation.id, pending);
   if (coordinator !== ctx.self) ctx.send(coordinator, { kind: "forward", operation, cell });
-  else for (const home of homesOf(operation.key, node.settings)) ask(node, pending, home, ctx);
+  else for (const home of homesOf(operation.key, node.settings)) sendToReplica(node, pending, home, ctx);
 }
 
 export function request(node: DynamoNode, operation: Operation, ctx: Ctx): void {
   if (node.pending.has(operation.id)) return;
   node.counts.asked++;
-  const cell = operation.kind === "read" ? null : written(node, operation, ctx);
+  const cell = operation.kind === "read" ? null : newVersion(node, operation, ctx);
   const coordinator = coordinatorFor(node, operation, ctx);
   const since = ctx.localTime();
-  begin(node, { operation, forwarder: null, coordinator, since, answered: [], standIns: null, cell }, ctx);
+  begin(node, { operation, forwarder: null, coordinator, since, answered: [], fallbacks: null, cell }, ctx);
 }
 
 export function forward(node: DynamoNode, message: Of<"forward">, from: NodeId, ctx: Ctx): void {
   if (node.pending.has(message.operation.id)) return;
-  const asked = { forwarder: from, coordinator: ctx.self, since: ctx.localTime() };
-  begin(node, { answered: [], ...message, ...asked, standIns: null }, ctx);
+  const route = { forwarder: from, coordinator: ctx.self, since: ctx.localTime() };
+  begin(node, { answered: [], ...message, ...route, fallbacks: null }, ctx);
 }
 
 /** Handles request timeouts: marks unresponsive nodes as down and retries with other nodes. */
-export function impatient(node: DynamoNode, ctx: Ctx): void {
+export function handleTimeouts(node: DynamoNode, ctx: Ctx): void {
   const { patience } = ctx.settings;
   const now = ctx.localTime();
   const timeout = adaptiveTimeout(patience, ctx);
   for (const [id, pending] of node.pending) {
     if (now - pending.since < timeout) continue;
-    if (pending.coordinator === ctx.self) askOthers(node, pending, ctx);
+    if (pending.coordinator === ctx.self) retryOnFallbacks(node, pending, ctx);
     else {
-      node.silent.add(pending.coordinator);
+      node.suspected.add(pending.coordinator);
       pending.coordinator = coordinatorFor(node, pending.operation, ctx);
       begin(node, pending, ctx);
     }
@@ -235,23 +235,23 @@ export function impatient(node: DynamoNode, ctx: Ctx): void {
   if (node.pending.size > 0) ctx.setTimer("impatient", patience, "adaptive");
 }
 
-function askOthers(node: DynamoNode, pending: Pending, ctx: Ctx): void {
+function retryOnFallbacks(node: DynamoNode, pending: Pending, ctx: Ctx): void {
   for (const home of homesOf(pending.operation.key, node.settings)) {
     if (pending.answered.includes(home)) continue;
-    node.silent.add(pending.standIns?.get(home) ?? home);
-    node.silent.add(home);
-    ask(node, pending, home, ctx);
+    node.suspected.add(pending.fallbacks?.get(home) ?? home);
+    node.suspected.add(home);
+    sendToReplica(node, pending, home, ctx);
   }
 }
 
 type Of<Kind extends DynamoMessage["kind"]> = Extract<DynamoMessage, { kind: Kind }>;
 
 export const stored = (node: DynamoNode, { id, home }: Of<"stored">, from: NodeId, ctx: Ctx): void =>
-  answered(node, id, home, from, ctx);
+  countReply(node, id, home, from, ctx);
 
 /** Counts a reply toward the quorum, and completes the operation once the quorum is reached. */
-function answered(node: DynamoNode, id: number, home: NodeId, from: NodeId, ctx: Ctx): void {
-  node.silent.delete(from);
+function countReply(node: DynamoNode, id: number, home: NodeId, from: NodeId, ctx: Ctx): void {
+  node.suspected.delete(from);
   const pending = node.pending.get(id);
   const counted = ctx.rules.countsFor(home, from, ctx.settings);
   if (pending === undefined || counted === null) return;
@@ -266,7 +266,7 @@ function answered(node: DynamoNode, id: number, home: NodeId, from: NodeId, ctx:
 
 /** Handles the result of a forwarded request. */
 export function done(node: DynamoNode, { id, cell }: Of<"done">, from: NodeId, ctx: Ctx): void {
-  node.silent.delete(from);
+  node.suspected.delete(from);
   const pending = node.pending.get(id);
   if (pending === undefined) return;
   node.pending.delete(id);
@@ -276,8 +276,8 @@ export function done(node: DynamoNode, { id, cell }: Of<"done">, from: NodeId, c
 /** Replies to the client and updates the causal context of local clients. */
 function finish(node: DynamoNode, operation: Operation, cell: Siblings | null, ctx: Ctx): void {
   if (cell !== null) {
-    node.told.set(cell.key, joinedSeen(node.told.get(cell.key), cell.seen));
-    node.heard.set(cell.key, ctx.rules.joined(cell, node.heard.get(cell.key)) as Siblings);
+    node.clientContext.set(cell.key, mergeVectors(node.clientContext.get(cell.key), cell.seen));
+    node.known.set(cell.key, ctx.rules.joined(cell, node.known.get(cell.key)) as Siblings);
   }
   node.counts.answered++;
   if (operation.kind === "read") {
@@ -295,14 +295,14 @@ function finish(node: DynamoNode, operation: Operation, cell: Siblings | null, c
 
 export function found(node: DynamoNode, message: Of<"found">, from: NodeId, ctx: Ctx): void {
   const { id, home, cell } = message;
-  if (ctx.settings.readRepair && from === home) noteVersion(node, id, cell, from, ctx as never);
+  if (ctx.settings.readRepair && from === home) recordReadReply(node, id, cell, from, ctx as never);
   const pending = node.pending.get(id);
   if (pending !== undefined && cell !== null) pending.cell = ctx.rules.joined(cell, pending.cell) as Siblings;
-  answered(node, id, home, from, ctx);
+  countReply(node, id, home, from, ctx);
 }
 
 /** Counts lost updates: versions that a merge dropped although no later writer had seen them. */
-export function overwritten(cell: Siblings, before: Siblings | undefined, now: Siblings): number {
+export function countLostUpdates(cell: Siblings, before: Siblings | undefined, now: Siblings): number {
   if (before === undefined || now === before) return 0;
   const given =
     now === cell ? [] : missingFrom(now.versions, cell.versions).filter((one) => isUnreplaced(one, before));

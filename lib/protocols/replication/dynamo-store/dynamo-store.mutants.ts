@@ -11,7 +11,7 @@ import { type Siblings, siblings } from "./versions.ts";
 
 const DYNAMO = "DeCandia et al., Dynamo, SOSP 2007";
 /** Offset that makes a version number look more recent. */
-const LATER = 1e7;
+const TIMESTAMP_OFFSET = 1e7;
 
 const mutant = (
   id: string,
@@ -33,7 +33,7 @@ const mutant = (
 const restamped = (cell: Siblings): Siblings =>
   siblings(
     cell.key,
-    cell.versions.map((version) => ({ ...version, number: version.number + LATER })),
+    cell.versions.map((version) => ({ ...version, number: version.number + TIMESTAMP_OFFSET })),
     cell,
   );
 

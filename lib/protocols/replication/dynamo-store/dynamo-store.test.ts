@@ -10,7 +10,7 @@ import { workload } from "../../../core/workloads.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { dynamoStore } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
-import { joined, joinedSeen, type Siblings, siblings, type Version } from "./versions.ts";
+import { joined, mergeVectors, type Siblings, siblings, type Version } from "./versions.ts";
 
 type Given = Partial<Parameters<typeof dynamoStore>[0]>;
 
@@ -152,7 +152,7 @@ test("cells of random writers join to what no writer had seen, in order, whichev
       for (const one of versions) if (!left.includes(one)) replaced.add(one);
       const version = { origin, number, value: number, bytes: 8 };
       all.push(version);
-      const seen = joinedSeen(known?.seen, [origin, number]);
+      const seen = mergeVectors(known?.seen, [origin, number]);
       const cell = siblings(0, [...left, version], { seen, lastWins: false });
       own.set(origin, cell);
       cells.push(cell);

@@ -22,17 +22,17 @@ import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 import { checkQuorums, quorumStore } from "../quorum-store.ts";
-import { bytesOf, type Cell, repairMessagesBy, take } from "../quorum-store-repair.ts";
+import { bytesOf, type Cell, mergeCell, repairHandlers } from "../quorum-store-repair.ts";
 import {
+  countLostUpdates,
   type DynamoMessage,
   type DynamoNode,
   type DynamoRules,
   done,
   forward,
   found,
+  handleTimeouts,
   homesOf,
-  impatient,
-  overwritten,
   request,
   stored,
   writesAreHeld,
@@ -116,9 +116,9 @@ export const dynamoRules: DynamoRules = {
  * Merges a cell into the local store and returns whether the store changed. Every replica counts the updates
  * it drops in `dropped`, but only the key's first replica counts them in `lost`.
  */
-function takeCounted(node: DynamoNode, cell: Cell, ctx: Parameters<typeof take>[2]): boolean {
-  const [before, now] = take(node, cell, ctx) as [Siblings | undefined, Siblings];
-  const dropped = overwritten(cell as Siblings, before, now);
+function mergeAndCountLosses(node: DynamoNode, cell: Cell, ctx: Parameters<typeof mergeCell>[2]): boolean {
+  const [before, now] = mergeCell(node, cell, ctx) as [Siblings | undefined, Siblings];
+  const dropped = countLostUpdates(cell as Siblings, before, now);
   if (dropped > 0) {
     node.counts.dropped += dropped;
     if (cell.key % node.settings.nodes === node.self) node.counts.lost += dropped;
@@ -128,7 +128,7 @@ function takeCounted(node: DynamoNode, cell: Cell, ctx: Parameters<typeof take>[
 
 function put(node: DynamoNode, { id, home, cell }: Of<"put">, from: NodeId, ctx: Ctx): void {
   let isNew = true;
-  if (home === node.self) isNew = takeCounted(node, cell, ctx);
+  if (home === node.self) isNew = mergeAndCountLosses(node, cell, ctx);
   else {
     const hints = node.hints.get(home) ?? new Map<number, Siblings>();
     node.hints.set(home, hints);
@@ -150,20 +150,20 @@ function get(node: DynamoNode, { id, home, key }: Of<"get">, from: NodeId, ctx: 
 /** Sends stored hints to their replicas, and probes the nodes that are presumed down. */
 function handoff(node: DynamoNode, ctx: Ctx): void {
   ctx.setTimer("handoff", ctx.settings.handoff, "adaptive");
-  for (const home of new Set([...node.hints.keys(), ...node.silent]))
+  for (const home of new Set([...node.hints.keys(), ...node.suspected]))
     if (home !== node.self)
       ctx.send(home, { kind: "handOff", cells: [...(node.hints.get(home)?.values() ?? [])] });
-  node.silent.delete(node.self);
+  node.suspected.delete(node.self);
 }
 
 function handOff(node: DynamoNode, { cells }: Of<"handOff">, from: NodeId, ctx: Ctx): void {
-  for (const cell of cells) takeCounted(node, cell, ctx);
+  for (const cell of cells) mergeAndCountLosses(node, cell, ctx);
   ctx.barrier();
   ctx.send(from, { kind: "handedOff", versions: new Map(cells.map(({ key, version }) => [key, version])) });
 }
 
 function handedOff(node: DynamoNode, { versions }: Of<"handedOff">, from: NodeId, ctx: Ctx): void {
-  node.silent.delete(from);
+  node.suspected.delete(from);
   if (versions.size === 0) return;
   forgetDelivered(node.hints, { home: from, delivered: versions });
   ctx.persist({ home: from, delivered: versions } satisfies DiskRecord);
@@ -177,7 +177,7 @@ function forgetDelivered(hints: Disk["hints"], { home, delivered }: HandedOff): 
 }
 
 /** Starts an anti-entropy exchange with a random node that shares keys with this one. */
-function compare(node: DynamoNode, ctx: Ctx): void {
+function startAntiEntropy(node: DynamoNode, ctx: Ctx): void {
   const { replicas } = ctx.settings;
   ctx.setTimer("antiEntropy", ctx.settings.antiEntropy);
   const away = 1 + ctx.random.integer(replicas - 1);
@@ -186,8 +186,8 @@ function compare(node: DynamoNode, ctx: Ctx): void {
   ctx.send(other, { kind: "versions", versions: new Map(shared.map(({ key, version }) => [key, version])) });
 }
 
-const repairs = repairMessagesBy<DynamoNode>((node, cell, ctx) => {
-  takeCounted(node, cell, ctx);
+const repairs = repairHandlers<DynamoNode>((node, cell, ctx) => {
+  mergeAndCountLosses(node, cell, ctx);
   // Check that a write keeps its version number as it is passed between nodes.
   for (const { value, number } of (cell as Siblings).versions) ctx.claim("version", value, number);
 });
@@ -198,7 +198,7 @@ const bytes = (message: DynamoMessage, { headerBytes }: Pick<Settings, "headerBy
 };
 
 /** Wraps a handler to count the bytes it receives as repair traffic. */
-const counting =
+const withRepairAccounting =
   <Message extends DynamoMessage>(
     handler: (node: DynamoNode, message: Message, from: NodeId, ctx: Ctx) => void,
   ) =>
@@ -219,9 +219,9 @@ function boot(ctx: Ctx, disk: Disk | null): DynamoNode {
     hints: new Map([...(disk?.hints ?? [])].map(([home, cells]) => [home, new Map(cells)])),
     pending: new Map(),
     repairs: new Map(),
-    heard: new Map(),
-    told: new Map(),
-    silent: new Set(),
+    known: new Map(),
+    clientContext: new Map(),
+    suspected: new Set(),
     origin: ctx.random.uniform(),
     last: 0,
     acknowledged: null,
@@ -326,7 +326,7 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
   boot,
   ready: () => true,
   request,
-  timers: { impatient, handoff, antiEntropy: compare },
+  timers: { impatient: handleTimeouts, handoff, antiEntropy: startAntiEntropy },
   messages: {
     put,
     get,
@@ -334,11 +334,11 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
     found,
     forward,
     done,
-    handOff: counting(handOff),
-    handedOff: counting(handedOff),
-    repair: counting(repairs.repair),
-    versions: counting(repairs.versions),
-    cells: counting(repairs.cells),
+    handOff: withRepairAccounting(handOff),
+    handedOff: withRepairAccounting(handedOff),
+    repair: withRepairAccounting(repairs.repair),
+    versions: withRepairAccounting(repairs.versions),
+    cells: withRepairAccounting(repairs.cells),
   },
   bytes,
   recordBytes(record, { headerBytes }) {

@@ -53,20 +53,20 @@ function includesAll(seen: Seen, other: Seen): boolean {
 }
 
 /** Merges two version vectors by taking the maximum for each origin. */
-export function joinedSeen(a: Seen | undefined, b: Seen): Seen {
+export function mergeVectors(a: Seen | undefined, b: Seen): Seen {
   if (a === undefined || a === b || includesAll(b, a)) return b;
   if (includesAll(a, b)) return a;
   const joined = a.slice();
   for (let i = 0; i < b.length; i += 2) {
-    const place = a.indexOf(b[i]);
-    if (place < 0) joined.push(b[i], b[i + 1]);
-    else joined[place + 1] = Math.max(a[place + 1], b[i + 1]);
+    const index = a.indexOf(b[i]);
+    if (index < 0) joined.push(b[i], b[i + 1]);
+    else joined[index + 1] = Math.max(a[index + 1], b[i + 1]);
   }
   return joined;
 }
 
 /** Size of a version vector entry in bytes. */
-const ENTRY = 16;
+const VECTOR_ENTRY_BYTES = 16;
 
 /**
  * Builds a cell from versions sorted by number. The cell's `version` is the sum of their numbers, so it
@@ -77,7 +77,7 @@ export function siblings(
   versions: readonly Version[],
   { seen, lastWins }: Pick<Siblings, "seen" | "lastWins">,
 ): Siblings {
-  const overhead = (ENTRY / 2) * seen.length;
+  const overhead = (VECTOR_ENTRY_BYTES / 2) * seen.length;
   if (versions.length === 1) {
     const { number, value, bytes } = versions[0];
     return { key, versions, seen, lastWins, version: number, value, bytes: bytes + overhead };
@@ -113,10 +113,10 @@ export const isUnreplaced = (version: Version, { versions, seen }: Siblings): bo
 
 /** Returns the `versions` that are not in `others`. Both lists must be sorted by number. */
 export function missingFrom(others: readonly Version[], versions: readonly Version[]): Version[] {
-  let place = 0;
+  let index = 0;
   return versions.filter((version) => {
-    while (place < others.length && others[place].number < version.number) place++;
-    return others[place] !== version;
+    while (index < others.length && others[index].number < version.number) index++;
+    return others[index] !== version;
   });
 }
 
@@ -155,7 +155,7 @@ export const joined: RepairRules["joined"] = (given, before) => {
   if (includesAll(cell.seen, held.seen)) return cell;
   const left = concurrent(cell, held);
   return siblings(cell.key, cell.lastWins ? lastOf(left) : left, {
-    seen: joinedSeen(held.seen, cell.seen),
+    seen: mergeVectors(held.seen, cell.seen),
     lastWins: cell.lastWins,
   });
 };

@@ -30,16 +30,17 @@ import { leaderIn } from "../../consensus/in-the-end.ts";
 import { checkGroup, deriveCommon } from "../../consensus/settings.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
 import { deriveDetector, hear, newWatch } from "../../membership/heartbeat-watch.ts";
-import { accept, advance, beat, beginLead, confirm, repair, stepDown } from "./primary.ts";
+import { accept, advance, becomePrimary, extendLease, repair, sendHeartbeat, stepDown } from "./primary.ts";
 import { primaryBackupRules } from "./rules.ts";
 import {
+  addWrite,
   applyUpTo,
   type Ctx,
   copyHistory,
-  dropHeld,
   emptyHistory,
   enterEpoch,
   type History,
+  installSnapshot,
   messageBytes,
   type PrimaryBackupMessage,
   type PrimaryBackupNode,
@@ -49,8 +50,7 @@ import {
   recordBytes,
   type Settings,
   storeRecord,
-  takeState,
-  takeWrite,
+  trimLog,
   versionAt,
 } from "./state.ts";
 
@@ -66,7 +66,7 @@ type Handlers = Protocol<
 const nextEpoch = (above: number, { self, nodes }: Ctx): number =>
   (Math.floor(above / nodes) + 1) * nodes + self;
 
-const takeForPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void => {
+const setPrimary = (node: PrimaryBackupNode, primary: NodeId, ctx: Ctx): void => {
   // Heartbeat statistics from the previous primary do not apply to the new one.
   if (primary !== node.primary) node.watch = newWatch(ctx.settings);
   node.primary = primary;
@@ -87,7 +87,7 @@ const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx):
     node.promised = epoch;
     ctx.rules.savePromise(node, ctx);
   }
-  takeForPrimary(node, from, ctx);
+  setPrimary(node, from, ctx);
   return true;
 };
 
@@ -95,7 +95,7 @@ const follow = (node: PrimaryBackupNode, epoch: number, from: NodeId, ctx: Ctx):
  * Returns the seconds until the failure detector suspects the primary. The failover timeout must also expire,
  * because the primary's lease depends on it.
  */
-const trustLeft = ({ watch }: PrimaryBackupNode, now: number, { detector }: Settings): number =>
+const timeUntilSuspected = ({ watch }: PrimaryBackupNode, now: number, { detector }: Settings): number =>
   detector === "fixed-timeout" ? Number.NEGATIVE_INFINITY : watch.until - now;
 
 /** Returns the seconds for which slow transfers could still explain the primary's silence. */
@@ -108,17 +108,17 @@ const graceLeft = ({ heardAt }: PrimaryBackupNode, now: number, ctx: Ctx): numbe
  * Feeds a heartbeat to the failure detector. The sequence number is derived from the send time, which is all
  * that the detector uses it for.
  */
-const hearBeat = (node: PrimaryBackupNode, sent: number, ctx: Ctx): void => {
+const recordHeartbeat = (node: PrimaryBackupNode, sent: number, ctx: Ctx): void => {
   const { settings } = ctx;
   const sequence = sent / settings.heartbeatInterval;
   if (settings.detector === "fixed-timeout" || sequence <= node.watch.newest) return;
   hear(node.watch, sequence, ctx.localTime(), { detectionTimeout: settings.failoverTimeout, ...settings });
 };
 
-const stand = (node: PrimaryBackupNode, above: number, ctx: Ctx): void => {
-  node.standing = nextEpoch(above, ctx);
+const startElection = (node: PrimaryBackupNode, above: number, ctx: Ctx): void => {
+  node.candidateEpoch = nextEpoch(above, ctx);
   node.votes = new Set();
-  ctx.broadcast({ kind: "stand", epoch: node.standing, past: { epoch: node.epoch, end: node.end } });
+  ctx.broadcast({ kind: "stand", epoch: node.candidateEpoch, past: { epoch: node.epoch, end: node.end } });
 };
 
 /** Counts the writes that this former primary acknowledged but the new primary lacks. */
@@ -131,16 +131,16 @@ const countLost = (node: PrimaryBackupNode, next: History["machine"]): void => {
 
 const timers: Handlers["timers"] = {
   beat(node, ctx) {
-    if (node.lead !== null) beat(node, node.lead, ctx);
+    if (node.lead !== null) sendHeartbeat(node, node.lead, ctx);
   },
   watch(node, ctx) {
     const { failoverTimeout } = ctx.settings;
     const now = ctx.localTime();
     // Add jitter, so that one backup is usually promoted before the next starts an election.
     const later = ctx.random.uniform() * (failoverTimeout / 2);
-    const trust = Math.max(trustLeft(node, now, ctx.settings), graceLeft(node, now, ctx));
+    const trust = Math.max(timeUntilSuspected(node, now, ctx.settings), graceLeft(node, now, ctx));
     const isDue = node.lead === null && trust <= 0 && ctx.rules.isSilent(node, now, ctx.settings);
-    if (isDue) stand(node, Math.max(node.promised, node.standing), ctx);
+    if (isDue) startElection(node, Math.max(node.promised, node.candidateEpoch), ctx);
     const silence = failoverTimeout - (now - node.heardAt);
     const left = node.lead === null && !isDue ? Math.max(silence, trust) : failoverTimeout;
     ctx.setTimer("watch", Math.max(0, left) + later);
@@ -155,7 +155,7 @@ const messages: Handlers["messages"] = {
   copy(node, { epoch, index, write }, from, ctx) {
     if (!follow(node, epoch, from, ctx) || node.epoch !== epoch) return;
     if (index > node.end) {
-      takeWrite(node, index, write);
+      addWrite(node, index, write);
       ctx.persist({ kind: "write", index, write, held: 0 });
       applyUpTo(node, node.end);
     }
@@ -164,13 +164,13 @@ const messages: Handlers["messages"] = {
   },
   beat(node, { epoch, since, end, sent, held }, from, ctx) {
     if (!follow(node, epoch, from, ctx)) return;
-    hearBeat(node, sent, ctx);
+    recordHeartbeat(node, sent, ctx);
     if (node.epoch !== epoch && ctx.rules.isPrefix(node, since)) {
       enterEpoch(node, epoch, since.end);
       ctx.rules.savePromise(node, ctx);
     }
     const isOwn = node.epoch === epoch;
-    if (isOwn) dropHeld(node, held);
+    if (isOwn) trimLog(node, held);
     ctx.send(from, {
       kind: "have",
       epoch,
@@ -186,7 +186,7 @@ const messages: Handlers["messages"] = {
       lead.held[from] = end;
       advance(node, lead, ctx);
     }
-    if (sent !== null && end >= lead.since.end) confirm(node, lead, from, sent, ctx);
+    if (sent !== null && end >= lead.since.end) extendLease(node, lead, from, sent, ctx);
     // Ignore replies to heartbeats sent before the last repair, which cannot reflect it.
     if (!lacks || sent === null || sent < lead.repairedAt[from]) return;
     lead.repairedAt[from] = ctx.localTime();
@@ -196,7 +196,7 @@ const messages: Handlers["messages"] = {
     if (!follow(node, epoch, from, ctx) || (node.epoch === epoch && node.end >= end)) return;
     countLost(node, machine);
     const record = { kind: "state", epoch, start, end, machine } as const;
-    takeState(node, record);
+    installSnapshot(node, record);
     node.copied++;
     ctx.persist(record);
     ctx.send(from, { kind: "have", epoch, end, sent: null, lacks: false });
@@ -207,12 +207,12 @@ const messages: Handlers["messages"] = {
     if (!isFree || !ctx.rules.hasAll(past, node)) return;
     stepDown(node);
     node.promised = epoch;
-    takeForPrimary(node, from, ctx);
+    setPrimary(node, from, ctx);
     ctx.rules.savePromise(node, ctx);
     ctx.send(from, { kind: "vote", epoch });
   },
   vote(node, { epoch }, from, ctx) {
-    if (epoch !== node.standing) return;
+    if (epoch !== node.candidateEpoch) return;
     node.votes.add(from);
     if (node.votes.size + 1 < ctx.settings.quorum) return;
     const since = { epoch: node.epoch, end: node.end };
@@ -220,15 +220,15 @@ const messages: Handlers["messages"] = {
     node.promised = epoch;
     enterEpoch(node, epoch, since.end);
     ctx.rules.savePromise(node, ctx);
-    beginLead(node, since, Number.NEGATIVE_INFINITY, ctx);
+    becomePrimary(node, since, Number.NEGATIVE_INFINITY, ctx);
   },
   newer(node, { epoch }, _from, ctx) {
-    if (epoch <= Math.max(node.promised, node.standing)) return;
+    if (epoch <= Math.max(node.promised, node.candidateEpoch)) return;
     // Some node has promised a higher epoch, possibly to a candidate that lost. Run again with a higher
     // epoch, so that the most up-to-date node can still win.
-    const stands = node.lead !== null || node.standing >= 0;
+    const stands = node.lead !== null || node.candidateEpoch >= 0;
     stepDown(node);
-    if (stands) stand(node, epoch, ctx);
+    if (stands) startElection(node, epoch, ctx);
   },
 };
 
@@ -273,7 +273,7 @@ function boot(ctx: Ctx, disk: History | null): PrimaryBackupNode {
     primary: disk === null ? ctx.settings.initialLeader : -1,
     heardAt: ctx.localTime(),
     watch: newWatch(ctx.settings),
-    standing: -1,
+    candidateEpoch: -1,
     votes: new Set(),
     lead: null,
     answered: new IdSet(),
@@ -284,7 +284,7 @@ function boot(ctx: Ctx, disk: History | null): PrimaryBackupNode {
   };
   ctx.setTimer("watch", ctx.settings.failoverTimeout);
   if (disk === null && node.primary === node.id)
-    beginLead(node, { epoch: node.epoch, end: 0 }, ctx.localTime(), ctx);
+    becomePrimary(node, { epoch: node.epoch, end: 0 }, ctx.localTime(), ctx);
   return node;
 }
 

@@ -1,13 +1,13 @@
 /** The primary role of `primary-backup`: accepts writes, replicates them, and replies to clients. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import {
+  addWrite,
   applyUpTo,
   type Ctx,
-  dropHeld,
-  type Lead,
   type Position,
   type PrimaryBackupNode,
-  takeWrite,
+  type PrimaryState,
+  trimLog,
   versionAt,
 } from "./state.ts";
 
@@ -16,13 +16,13 @@ import {
  * writes.
  */
 export const stepDown = (node: PrimaryBackupNode): void => {
-  node.standing = -1;
+  node.candidateEpoch = -1;
   if (node.lead === null) return;
   node.lead = null;
   applyUpTo(node, node.end);
 };
 
-export const beginLead = (node: PrimaryBackupNode, since: Position, contact: number, ctx: Ctx): void => {
+export const becomePrimary = (node: PrimaryBackupNode, since: Position, contact: number, ctx: Ctx): void => {
   const { id, epoch, end } = node;
   const held = new Array<number>(ctx.nodes).fill(-1);
   held[id] = end;
@@ -37,22 +37,22 @@ export const beginLead = (node: PrimaryBackupNode, since: Position, contact: num
   node.primary = id;
   node.timesLed++;
   ctx.claim("leader", epoch, id);
-  beat(node, node.lead, ctx);
+  sendHeartbeat(node, node.lead, ctx);
 };
 
-export const beat = (node: PrimaryBackupNode, { since, held }: Lead, ctx: Ctx): void => {
+export const sendHeartbeat = (node: PrimaryBackupNode, { since, held }: PrimaryState, ctx: Ctx): void => {
   const { epoch } = node;
   // Advertise only durable writes. The heartbeat would overtake those that are still waiting for the disk.
   const end = held[node.id];
   const least = Math.min(...held);
-  dropHeld(node, least);
+  trimLog(node, least);
   ctx.broadcast({ kind: "beat", epoch, since, end, sent: ctx.localTime(), held: least });
   ctx.setTimer("beat", ctx.settings.heartbeatInterval);
 };
 
 export const accept = (
   node: PrimaryBackupNode,
-  lead: Lead,
+  lead: PrimaryState,
   operation: Operation,
   origin: NodeId,
   ctx: Ctx,
@@ -64,19 +64,25 @@ export const accept = (
   const isNew = known === undefined && kind === "write" && !applied.has(id);
   const index = isNew ? node.end + 1 : (known?.index ?? 0);
   lead.waiting.set(id, { operation, origin, index, since: known?.since ?? ctx.localTime() });
-  if (isNew) copyOut(node, lead, index, operation, ctx);
-  else answer(node, lead, id, ctx);
+  if (isNew) replicate(node, lead, index, operation, ctx);
+  else tryReply(node, lead, id, ctx);
 };
 
-const copyOut = (node: PrimaryBackupNode, lead: Lead, index: number, write: Operation, ctx: Ctx): void => {
+const replicate = (
+  node: PrimaryBackupNode,
+  lead: PrimaryState,
+  index: number,
+  write: Operation,
+  ctx: Ctx,
+): void => {
   const { epoch } = node;
-  takeWrite(node, index, write);
+  addWrite(node, index, write);
   ctx.persist({ kind: "write", index, write, held: Math.min(...lead.held) });
   ctx.broadcast({ kind: "copy", epoch, index, write });
   ctx.send(node.id, { kind: "have", epoch, end: index, sent: null, lacks: false });
 };
 
-const answer = (node: PrimaryBackupNode, lead: Lead, id: number, ctx: Ctx): void => {
+const tryReply = (node: PrimaryBackupNode, lead: PrimaryState, id: number, ctx: Ctx): void => {
   const waiting = lead.waiting.get(id);
   if (waiting === undefined || waiting.index > node.applied) return;
   if (!ctx.rules.mayAnswer(lead, waiting.since, ctx.localTime(), ctx.settings)) return;
@@ -85,31 +91,37 @@ const answer = (node: PrimaryBackupNode, lead: Lead, id: number, ctx: Ctx): void
   const value = operation.kind === "read" ? node.machine.values.get(operation.key) : id;
   if (operation.kind === "write" && node.answered.addNew(id)) node.acknowledged++;
   // A retried write may have been accepted by an earlier primary, in which case its index is unknown here.
-  const isPlaced = operation.kind === "read" || waiting.index > 0;
+  const hasIndex = operation.kind === "read" || waiting.index > 0;
   const end = operation.kind === "read" ? node.applied : waiting.index;
-  const seen = isPlaced ? versionAt({ epoch: node.epoch, end }) : 0;
+  const seen = hasIndex ? versionAt({ epoch: node.epoch, end }) : 0;
   if (origin === node.id) ctx.reply(operation, value, seen);
   else ctx.send(origin, { kind: "answer", operation, value, seen });
 };
 
 /** Applies and acknowledges the writes that are stored on the primary and on enough backups. */
-export const advance = (node: PrimaryBackupNode, lead: Lead, ctx: Ctx): void => {
+export const advance = (node: PrimaryBackupNode, lead: PrimaryState, ctx: Ctx): void => {
   const needed = ctx.rules.copiesNeeded(ctx.settings) + 1;
   while (node.applied < lead.held[node.id]) {
     const next = node.applied + 1;
     if (lead.held.filter((end) => end >= next).length < needed) return;
     const { id } = node.log.get(next) as Operation;
     applyUpTo(node, next);
-    answer(node, lead, id, ctx);
+    tryReply(node, lead, id, ctx);
   }
 };
 
 /** Handles a heartbeat reply: extends the lease, then replies to the operations that were waiting for it. */
-export const confirm = (node: PrimaryBackupNode, lead: Lead, from: NodeId, sent: number, ctx: Ctx): void => {
+export const extendLease = (
+  node: PrimaryBackupNode,
+  lead: PrimaryState,
+  from: NodeId,
+  sent: number,
+  ctx: Ctx,
+): void => {
   lead.contact[from] = Math.max(lead.contact[from], sent);
   const others = lead.contact.filter((_, peer) => peer !== node.id).sort((a, b) => b - a);
   lead.confirmedAt = others[ctx.settings.quorum - 2];
-  for (const id of lead.waiting.keys()) answer(node, lead, id, ctx);
+  for (const id of lead.waiting.keys()) tryReply(node, lead, id, ctx);
 };
 
 export const repair = (node: PrimaryBackupNode, to: NodeId, end: number, ctx: Ctx): void => {

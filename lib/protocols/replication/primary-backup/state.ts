@@ -154,13 +154,13 @@ export const copyHistory = (history: History): History => {
 };
 
 /** Number of versions reserved for each epoch. */
-const EPOCH = 2 ** 32;
+const VERSIONS_PER_EPOCH = 2 ** 32;
 
 /** Encodes a position as a positive version number, ordered by epoch and then by index. */
-export const versionAt = ({ epoch, end }: Position): number => epoch * EPOCH + end + 1;
+export const versionAt = ({ epoch, end }: Position): number => epoch * VERSIONS_PER_EPOCH + end + 1;
 
 /** Adds a write to the log. Writes may arrive out of order. */
-export function takeWrite(history: History, index: number, write: Operation): void {
+export function addWrite(history: History, index: number, write: Operation): void {
   const { log } = history;
   if (index <= history.end) return;
   log.set(index, write);
@@ -171,7 +171,7 @@ export function applyUpTo(history: History, index: number): void {
   while (history.applied < index) history.machine.writeOnce(history.log.get(++history.applied) as Operation);
 }
 
-export const dropHeld = ({ log, applied }: History, held: number): void =>
+export const trimLog = ({ log, applied }: History, held: number): void =>
   log.dropBefore(Math.min(held, applied) + 1);
 
 /** Moves a history to a new epoch. Discards writes beyond a gap, because they belong to the old epoch. */
@@ -182,7 +182,10 @@ export function enterEpoch(history: History, epoch: number, start: number): void
 }
 
 /** Replaces a history with another node's snapshot. */
-export function takeState(history: History, state: Extract<PrimaryBackupRecord, { kind: "state" }>): void {
+export function installSnapshot(
+  history: History,
+  state: Extract<PrimaryBackupRecord, { kind: "state" }>,
+): void {
   const { epoch, start, end, machine } = state;
   history.promised = Math.max(history.promised, epoch);
   history.epoch = epoch;
@@ -195,14 +198,14 @@ export function takeState(history: History, state: Extract<PrimaryBackupRecord, 
 
 /** Applies a persisted record to the disk state. */
 export function storeRecord(disk: History, record: PrimaryBackupRecord): void {
-  if (record.kind === "state") takeState(disk, record);
+  if (record.kind === "state") installSnapshot(disk, record);
   else if (record.kind === "epoch") {
     disk.promised = record.promised;
     if (record.epoch !== disk.epoch) enterEpoch(disk, record.epoch, record.start);
   } else {
-    takeWrite(disk, record.index, record.write);
+    addWrite(disk, record.index, record.write);
     applyUpTo(disk, disk.end);
-    dropHeld(disk, record.held);
+    trimLog(disk, record.held);
   }
 }
 
@@ -216,7 +219,7 @@ export interface Waiting {
 }
 
 /** State that only the primary keeps. */
-export interface Lead {
+export interface PrimaryState {
   readonly since: Position;
   /** Index of the last write that each node has stored, or −1 if it is unknown or the node has diverged. */
   readonly held: number[];
@@ -237,9 +240,9 @@ export interface PrimaryBackupNode extends History {
   /** Failure detector state. */
   watch: Watch;
   /** The epoch in which this node is a candidate, or −1. */
-  standing: number;
+  candidateEpoch: number;
   votes: Set<NodeId>;
-  lead: Lead | null;
+  lead: PrimaryState | null;
   /** Writes that this node acknowledged as primary. Used only for metrics, so it survives crashes. */
   answered: IdSet;
   timesLed: number;
@@ -254,7 +257,7 @@ export interface PrimaryBackupRules {
   /** Returns the number of backups that must store a write before it is acknowledged. */
   copiesNeeded(settings: Settings): number;
   /** Whether the primary's lease allows it to reply to a request that arrived at `since`. */
-  mayAnswer(lead: Lead, since: number, now: number, settings: Settings): boolean;
+  mayAnswer(lead: PrimaryState, since: number, now: number, settings: Settings): boolean;
   /** Whether a candidate's history is at least as up to date as the voter's. */
   hasAll(candidate: Position, voter: Position): boolean;
   /** Whether the primary has been silent for so long that its lease must have expired. */

@@ -27,13 +27,13 @@ import {
   copy,
   emptyDisk,
   follow,
-  held,
+  handleFullSync,
+  handleOffsetReport,
   isPrimary,
   newServer,
   promote,
   report,
   serve,
-  takeData,
 } from "./server.ts";
 import {
   type Durable,
@@ -47,7 +47,15 @@ import {
   type ServerNode,
   type Settings,
 } from "./state.ts";
-import { answerAsk, hearHello, hearOpinion, hearRole, newWatcher, pong, round } from "./watch.ts";
+import {
+  handleDownQuery,
+  handleDownReply,
+  handleHello,
+  handleInfoReply,
+  newWatcher,
+  pong,
+  round,
+} from "./watch.ts";
 
 export const sentinelRules: SentinelRules = {
   mayVote: (voted, asked) => asked > voted,
@@ -64,14 +72,14 @@ function derive(settings: Settings, { nodes }: SystemFacts): Settings {
 }
 
 function check({ servers, quorum, minReplicas, downAfter }: Settings, nodes: number): void {
-  const refuse = (name: string, must: string, got: number): never => {
+  const fail = (name: string, must: string, got: number): never => {
     throw new DomainError(`sentinel: ${name} must be ${must}, got ${got}`);
   };
   if (servers < 1 || servers >= nodes)
-    refuse("servers", `>= 1 and < nodes ${nodes}, the others being sentinels`, servers);
-  if (quorum > nodes - servers) refuse("quorum", `<= sentinels ${nodes - servers}`, quorum);
-  if (minReplicas >= servers) refuse("minReplicas", `< servers ${servers}`, minReplicas);
-  if (downAfter === 0) refuse("downAfter", "> 0 s", downAfter);
+    fail("servers", `>= 1 and < nodes ${nodes}, the others being sentinels`, servers);
+  if (quorum > nodes - servers) fail("quorum", `<= sentinels ${nodes - servers}`, quorum);
+  if (minReplicas >= servers) fail("minReplicas", `< servers ${servers}`, minReplicas);
+  if (downAfter === 0) fail("downAfter", "> 0 s", downAfter);
 }
 
 function store(disk: Durable, record: SentinelRecord): void {
@@ -141,10 +149,10 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
       if (node.kind === "server") copy(node, message, from, ctx);
     },
     held(node, message, from, ctx) {
-      if (node.kind === "server") held(node, message, from, ctx);
+      if (node.kind === "server") handleOffsetReport(node, message, from, ctx);
     },
     data(node, message, from, ctx) {
-      if (node.kind === "server") takeData(node, message, from, ctx);
+      if (node.kind === "server") handleFullSync(node, message, from, ctx);
     },
     ping: (_node, _message, from, ctx) => ctx.send(from, { kind: "pong" }),
     pong(node, _message, from, ctx) {
@@ -156,7 +164,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
       ctx.send(from, { kind: "role", primary, epoch, offset });
     },
     role(node, message, from, ctx) {
-      if (node.kind === "sentinel") hearRole(node, message, from, ctx);
+      if (node.kind === "sentinel") handleInfoReply(node, message, from, ctx);
     },
     promote(node, message, _from, ctx) {
       if (node.kind === "server") promote(node, message, ctx);
@@ -165,13 +173,13 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
       if (node.kind === "server") follow(node, message, ctx);
     },
     ask(node, message, from, ctx) {
-      if (node.kind === "sentinel") answerAsk(node, message, from, ctx);
+      if (node.kind === "sentinel") handleDownQuery(node, message, from, ctx);
     },
     opinion(node, message, from, ctx) {
-      if (node.kind === "sentinel") hearOpinion(node, message, from, ctx);
+      if (node.kind === "sentinel") handleDownReply(node, message, from, ctx);
     },
     hello(node, message, _from, ctx) {
-      if (node.kind === "sentinel") hearHello(node, message, ctx);
+      if (node.kind === "sentinel") handleHello(node, message, ctx);
     },
     closed(node, _message, from) {
       if (node.kind === "sentinel" && from < node.servers.length) node.servers[from].isClosed = true;

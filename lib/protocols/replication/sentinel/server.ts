@@ -7,18 +7,18 @@ import { versionAt } from "../primary-backup/state.ts";
 import type { Ctx, Durable, SentinelMessage, ServerNode } from "./state.ts";
 
 /** Seconds between a replica's offset reports (Redis 7.0, src/replication.c, replicationCron). */
-const REPORT = 1;
+const REPORT_INTERVAL = 1;
 const NEVER = Number.NEGATIVE_INFINITY;
 const HISTORIES = 2 ** 31;
 /** The history of a replica that has switched to a new primary but has not yet synchronized with it. */
 const NO_HISTORY = -1;
 
-type Said<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
+type MessageOf<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
 
 export const isPrimary = (node: ServerNode): boolean => node.primary === node.id;
 
 export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
-  ctx.setTimer("report", REPORT * ctx.random.uniform());
+  ctx.setTimer("report", REPORT_INTERVAL * ctx.random.uniform());
   const { epoch, order, primary, history, offset, era, machine } = disk ?? emptyDisk();
   const node: ServerNode = {
     kind: "server",
@@ -42,7 +42,7 @@ export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
     lost: 0,
     copied: 0,
   };
-  if (isPrimary(node)) lead(node, disk === null ? 0 : newHistory(ctx), ctx);
+  if (isPrimary(node)) becomePrimary(node, disk === null ? 0 : newHistory(ctx), ctx);
   return node;
 }
 
@@ -59,7 +59,7 @@ export const emptyDisk = (): Durable => ({
 
 const newHistory = ({ random }: Ctx): number => 1 + random.integer(HISTORIES);
 
-function lead(node: ServerNode, history: number, ctx: Ctx): void {
+function becomePrimary(node: ServerNode, history: number, ctx: Ctx): void {
   Object.assign(node, { history, era: node.epoch });
   node.timesLed++;
   const at = ctx.localTime();
@@ -67,7 +67,7 @@ function lead(node: ServerNode, history: number, ctx: Ctx): void {
   ctx.claim("leader", node.epoch, node.id);
 }
 
-const keepRole = ({ epoch, order, primary, history, era }: ServerNode, ctx: Ctx): void =>
+const persistRole = ({ epoch, order, primary, history, era }: ServerNode, ctx: Ctx): void =>
   ctx.persist({ kind: "role", epoch, order, primary, history, era, vote: -1 });
 
 /** Whether at least `minReplicas` replicas have reported within `maxLag`. */
@@ -106,10 +106,10 @@ function write(node: ServerNode, operation: Operation, ctx: Ctx): void {
 export function report(node: ServerNode, ctx: Ctx): void {
   const { history, offset, primary } = node;
   if (!isPrimary(node)) ctx.send(primary, { kind: "held", history, offset });
-  ctx.setTimer("report", REPORT);
+  ctx.setTimer("report", REPORT_INTERVAL);
 }
 
-export function copy(node: ServerNode, message: Said<"copy">, from: NodeId, ctx: Ctx): void {
+export function copy(node: ServerNode, message: MessageOf<"copy">, from: NodeId, ctx: Ctx): void {
   const { history, offset, write } = message;
   if (from !== node.primary || history !== node.history || !ctx.rules.isNext(node.offset, offset)) return;
   node.offset = offset;
@@ -120,16 +120,21 @@ export function copy(node: ServerNode, message: Said<"copy">, from: NodeId, ctx:
 /**
  * Handles a replica's offset report. Starts a full resynchronization if it has diverged or missed a write.
  */
-export function held(node: ServerNode, message: Said<"held">, from: NodeId, ctx: Ctx): void {
+export function handleOffsetReport(
+  node: ServerNode,
+  message: MessageOf<"held">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   if (!isPrimary(node)) return;
   const { id, history, offset, era, machine, reports, answered } = node;
   const report = reports[from];
-  const isHere = message.history === history;
+  const sameHistory = message.history === history;
   const now = ctx.localTime();
-  Object.assign(report, { at: now, offset: isHere ? message.offset : -1 });
+  Object.assign(report, { at: now, offset: sameHistory ? message.offset : -1 });
   // Redis does not resynchronize a replica whose writes are still in transit.
-  const timeout = adaptiveTimeout(REPORT, ctx);
-  if (timeout === REPORT || now - report.checkedAt >= timeout) {
+  const timeout = adaptiveTimeout(REPORT_INTERVAL, ctx);
+  if (timeout === REPORT_INTERVAL || now - report.checkedAt >= timeout) {
     if (report.offset < report.due)
       ctx.send(from, { kind: "data", history, offset, era, machine: machine.copy() });
     Object.assign(report, { due: offset, checkedAt: now });
@@ -139,7 +144,7 @@ export function held(node: ServerNode, message: Said<"held">, from: NodeId, ctx:
   answered.splice(0, first < 0 ? answered.length : first);
 }
 
-export function takeData(node: ServerNode, message: Said<"data">, from: NodeId, ctx: Ctx): void {
+export function handleFullSync(node: ServerNode, message: MessageOf<"data">, from: NodeId, ctx: Ctx): void {
   const { history, offset, era, machine } = message;
   if (from !== node.primary || (history === node.history && offset <= node.offset)) return;
   node.lost += node.answered.filter(({ id }) => !machine.applied.mayHave(id)).length;
@@ -148,17 +153,17 @@ export function takeData(node: ServerNode, message: Said<"data">, from: NodeId, 
   ctx.persist({ kind: "data", history, offset, era, machine });
 }
 
-export function promote(node: ServerNode, { epoch }: Said<"promote">, ctx: Ctx): void {
+export function promote(node: ServerNode, { epoch }: MessageOf<"promote">, ctx: Ctx): void {
   if (epoch <= node.order) return;
   Object.assign(node, { epoch, order: epoch, primary: node.id });
-  lead(node, newHistory(ctx), ctx);
-  keepRole(node, ctx);
+  becomePrimary(node, newHistory(ctx), ctx);
+  persistRole(node, ctx);
 }
 
-export function follow(node: ServerNode, message: Said<"follow">, ctx: Ctx): void {
+export function follow(node: ServerNode, message: MessageOf<"follow">, ctx: Ctx): void {
   const { primary, epoch, order } = message;
   if (order < node.order || primary === node.id || (primary === node.primary && epoch === node.epoch)) return;
   Object.assign(node, { primary, epoch, order, history: NO_HISTORY });
-  keepRole(node, ctx);
+  persistRole(node, ctx);
   ctx.send(primary, { kind: "held", history: NO_HISTORY, offset: node.offset });
 }

@@ -120,7 +120,7 @@ export interface SentinelRules {
 export type Ctx = Context<Settings, SentinelMessage, SentinelRules>;
 
 /** An acknowledged write that some replica may not have yet. */
-interface Answered {
+interface AcknowledgedWrite {
   readonly id: number;
   readonly offset: number;
 }
@@ -141,7 +141,7 @@ export interface ServerNode extends Data {
    */
   readonly reports: { at: number; offset: number; due: number; checkedAt: number }[];
   /** Used only to count lost writes. */
-  answered: Answered[];
+  answered: AcknowledgedWrite[];
   timesLed: number;
   acknowledged: number;
   lost: number;
@@ -149,22 +149,22 @@ export interface ServerNode extends Data {
 }
 
 /** A sentinel's view of one server. */
-export interface Watched {
+export interface MonitoredServer {
   /** Send time of the oldest outstanding ping, or NaN if there is none. */
   silentSince: number;
   pingedAt: number;
-  answeredAt: number;
+  pongAt: number;
   /** Whether the connection is closed, and the time of the last reconnection. */
   isClosed: boolean;
   openedAt: number;
-  askedAt: number;
+  infoSentAt: number;
   /**
    * The offset and time of the last INFO reply, and the time since which the server has reported an
    * unexpected role (NaN if its role is as expected).
    */
   offset: number;
-  toldAt: number;
-  strangeSince: number;
+  infoReceivedAt: number;
+  wrongRoleSince: number;
 }
 
 /** Another sentinel's latest report on the primary, with its vote and the time of arrival. */
@@ -178,7 +178,7 @@ export interface Opinion {
 export interface WatcherNode {
   readonly kind: "sentinel";
   readonly id: NodeId;
-  readonly servers: Watched[];
+  readonly servers: MonitoredServer[];
   /** Indexed by the other sentinel's node ID. */
   readonly opinions: Map<NodeId, Opinion>;
   /** The current primary, and the epoch in which it was promoted. */
@@ -195,7 +195,7 @@ export interface WatcherNode {
   startedAt: number;
   stageSince: number;
   chosen: NodeId;
-  greetedAt: number;
+  helloSentAt: number;
 }
 
 export type SentinelNode = ServerNode | WatcherNode;

@@ -6,20 +6,20 @@
  * therefore takes about five ticks once a quorum of sentinels considers the primary down.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import type { Ctx, Durable, Opinion, SentinelMessage, Watched, WatcherNode } from "./state.ts";
+import type { Ctx, Durable, MonitoredServer, Opinion, SentinelMessage, WatcherNode } from "./state.ts";
 
 /** Seconds between pings (at most), between is-master-down queries, and between hello messages. */
-const [PING, ASK, HELLO] = [1, 1, 2];
+const [PING, DOWN_QUERY_INTERVAL, HELLO] = [1, 1, 2];
 /** Seconds between INFO requests, normally and during a failover. */
-const [INFO, INFO_SOON] = [10, 1];
+const [INFO, INFO_IN_FAILOVER] = [10, 1];
 /** Seconds for which a reply from a replica or another sentinel remains valid. */
-const OLD = 5;
+const REPLY_VALIDITY = 5;
 /** The election timeout, and the maximum random delay that desynchronizes sentinels, both in seconds. */
 const [ELECTION, DESYNC] = [10, 1];
 /** Seconds for which a server may report an unexpected role before a sentinel reconfigures it. */
-const STRANGE = 4 * HELLO;
+const WRONG_ROLE_GRACE = 4 * HELLO;
 
-type Said<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
+type MessageOf<Kind extends SentinelMessage["kind"]> = Extract<SentinelMessage, { kind: Kind }>;
 
 /** Schedules the next tick. The interval is random so that sentinels do not run in lockstep. */
 const nextRound = (ctx: Ctx): void => ctx.setTimer("round", 1 / (10 + ctx.random.integer(10)));
@@ -27,16 +27,16 @@ const nextRound = (ctx: Ctx): void => ctx.setTimer("round", 1 / (10 + ctx.random
 export function newWatcher(ctx: Ctx, disk: Durable | null): WatcherNode {
   nextRound(ctx);
   const now = ctx.localTime();
-  const watched = (): Watched => ({
+  const watched = (): MonitoredServer => ({
     silentSince: Number.NaN,
     pingedAt: now - PING * ctx.random.uniform(),
-    answeredAt: now,
+    pongAt: now,
     isClosed: false,
     openedAt: Number.NEGATIVE_INFINITY,
-    askedAt: Number.NEGATIVE_INFINITY,
+    infoSentAt: Number.NEGATIVE_INFINITY,
     offset: 0,
-    toldAt: now,
-    strangeSince: Number.NaN,
+    infoReceivedAt: now,
+    wrongRoleSince: Number.NaN,
   });
   return {
     kind: "sentinel",
@@ -54,7 +54,7 @@ export function newWatcher(ctx: Ctx, disk: Durable | null): WatcherNode {
     startedAt: Number.NEGATIVE_INFINITY,
     stageSince: now,
     chosen: -1,
-    greetedAt: now,
+    helloSentAt: now,
   };
 }
 
@@ -62,10 +62,10 @@ export function newWatcher(ctx: Ctx, disk: Durable | null): WatcherNode {
  * Persists the vote and the current primary, so that a restarted sentinel neither votes twice nor reverts a
  * failover.
  */
-const keep = ({ since, votedIn, primary, vote }: WatcherNode, ctx: Ctx): void =>
+const persistState = ({ since, votedIn, primary, vote }: WatcherNode, ctx: Ctx): void =>
   ctx.persist({ kind: "role", epoch: since, order: votedIn, primary, vote, history: 0, era: 0 });
 
-function others(node: WatcherNode, ctx: Ctx, send: (sentinel: NodeId) => void): void {
+function forEachOtherSentinel(node: WatcherNode, ctx: Ctx, send: (sentinel: NodeId) => void): void {
   for (let sentinel = ctx.settings.servers; sentinel < ctx.nodes; sentinel++)
     if (sentinel !== node.id) send(sentinel);
 }
@@ -73,26 +73,28 @@ function others(node: WatcherNode, ctx: Ctx, send: (sentinel: NodeId) => void): 
 export function round(node: WatcherNode, ctx: Ctx): void {
   const now = ctx.localTime();
   const { downAfter, quorum, failoverTimeout } = ctx.settings;
-  keepInTouch(node, node.servers[node.primary], node.primary, now, ctx);
+  monitorServer(node, node.servers[node.primary], node.primary, now, ctx);
   node.isDown = isDown(node.servers[node.primary], now, downAfter);
-  const agree = [...node.opinions.values()].filter((one) => one.isDown && now - one.at <= OLD).length;
-  const isCertain = node.isDown && 1 + agree >= quorum;
-  if (isCertain && node.stage === "none" && now - node.startedAt >= 2 * failoverTimeout) {
+  const agree = [...node.opinions.values()].filter(
+    (one) => one.isDown && now - one.at <= REPLY_VALIDITY,
+  ).length;
+  const isObjectivelyDown = node.isDown && 1 + agree >= quorum;
+  if (isObjectivelyDown && node.stage === "none" && now - node.startedAt >= 2 * failoverTimeout) {
     node.attempt = ++node.epoch;
     node.startedAt = now + DESYNC * ctx.random.uniform();
     enter(node, "election", ctx);
-    others(node, ctx, (sentinel) => ask(node, sentinel, ctx));
+    forEachOtherSentinel(node, ctx, (sentinel) => sendDownQuery(node, sentinel, ctx));
   }
   advance(node, ctx);
   if (node.isDown)
-    others(node, ctx, (sentinel) => {
-      if (now - (node.opinions.get(sentinel)?.at ?? Number.NEGATIVE_INFINITY) >= ASK)
-        ask(node, sentinel, ctx);
+    forEachOtherSentinel(node, ctx, (sentinel) => {
+      if (now - (node.opinions.get(sentinel)?.at ?? Number.NEGATIVE_INFINITY) >= DOWN_QUERY_INTERVAL)
+        sendDownQuery(node, sentinel, ctx);
     });
   node.servers.forEach((server, id) => {
-    if (id !== node.primary) keepInTouch(node, server, id, now, ctx);
+    if (id !== node.primary) monitorServer(node, server, id, now, ctx);
   });
-  if (now - node.greetedAt >= HELLO) greet(node, ctx);
+  if (now - node.helloSentAt >= HELLO) sendHello(node, ctx);
   nextRound(ctx);
 }
 
@@ -100,13 +102,17 @@ export function round(node: WatcherNode, ctx: Ctx): void {
  * Whether a server is subjectively down (SDOWN): it has been unresponsive, or in the wrong role, for too
  * long.
  */
-const isDown = ({ silentSince, isClosed, answeredAt, strangeSince }: Watched, now: number, after: number) =>
+const isDown = (
+  { silentSince, isClosed, pongAt, wrongRoleSince }: MonitoredServer,
+  now: number,
+  after: number,
+) =>
   now - silentSince > after ||
-  (Number.isNaN(silentSince) && isClosed && now - answeredAt > after) ||
-  now - strangeSince > after + 2 * INFO;
+  (Number.isNaN(silentSince) && isClosed && now - pongAt > after) ||
+  now - wrongRoleSince > after + 2 * INFO;
 
 /** Sends PING and INFO to a server when they are due. Reopens a closed connection at most once per second. */
-function keepInTouch(node: WatcherNode, server: Watched, id: NodeId, now: number, ctx: Ctx): void {
+function monitorServer(node: WatcherNode, server: MonitoredServer, id: NodeId, now: number, ctx: Ctx): void {
   const every = Math.min(PING, ctx.settings.downAfter);
   if (server.isClosed) {
     if (now - server.openedAt < PING) return;
@@ -115,27 +121,31 @@ function keepInTouch(node: WatcherNode, server: Watched, id: NodeId, now: number
     ping(server, id, now, ctx);
     return;
   }
-  if (now - server.answeredAt > every && now - server.pingedAt > every / 2) ping(server, id, now, ctx);
+  if (now - server.pongAt > every && now - server.pingedAt > every / 2) ping(server, id, now, ctx);
   const isUrgent = node.stage !== "none" && id !== node.primary;
   // As in Redis, the interval runs from the last reply, so a server is queried as soon as it is reachable
   // again.
-  if (now - server.toldAt <= (isUrgent ? INFO_SOON : INFO) || now - server.askedAt <= INFO_SOON) return;
-  server.askedAt = now;
+  if (
+    now - server.infoReceivedAt <= (isUrgent ? INFO_IN_FAILOVER : INFO) ||
+    now - server.infoSentAt <= INFO_IN_FAILOVER
+  )
+    return;
+  server.infoSentAt = now;
   ctx.send(id, { kind: "info" });
 }
 
-function ping(server: Watched, id: NodeId, now: number, ctx: Ctx): void {
+function ping(server: MonitoredServer, id: NodeId, now: number, ctx: Ctx): void {
   server.pingedAt = now;
   if (Number.isNaN(server.silentSince)) server.silentSince = now;
   ctx.send(id, { kind: "ping" });
 }
 
-export function pong(server: Watched, now: number): void {
-  server.answeredAt = now;
+export function pong(server: MonitoredServer, now: number): void {
+  server.pongAt = now;
   server.silentSince = Number.NaN;
 }
 
-const ask = ({ stage, epoch, id }: WatcherNode, sentinel: NodeId, ctx: Ctx): void =>
+const sendDownQuery = ({ stage, epoch, id }: WatcherNode, sentinel: NodeId, ctx: Ctx): void =>
   ctx.send(sentinel, { kind: "ask", epoch, candidate: stage === "none" ? -1 : id });
 
 /** Votes at most once per epoch. A vote for another sentinel postpones this one's own failover attempt. */
@@ -145,15 +155,20 @@ function voteFor(node: WatcherNode, epoch: number, candidate: NodeId, ctx: Ctx):
   node.vote = candidate;
   node.votedIn = epoch;
   if (candidate !== node.id) node.startedAt = ctx.localTime() + DESYNC * ctx.random.uniform();
-  keep(node, ctx);
+  persistState(node, ctx);
 }
 
-export function answerAsk(node: WatcherNode, message: Said<"ask">, from: NodeId, ctx: Ctx): void {
+export function handleDownQuery(node: WatcherNode, message: MessageOf<"ask">, from: NodeId, ctx: Ctx): void {
   if (message.candidate >= 0) voteFor(node, message.epoch, message.candidate, ctx);
   ctx.send(from, { kind: "opinion", isDown: node.isDown, epoch: node.votedIn, vote: node.vote });
 }
 
-export function hearOpinion(node: WatcherNode, message: Said<"opinion">, from: NodeId, ctx: Ctx): void {
+export function handleDownReply(
+  node: WatcherNode,
+  message: MessageOf<"opinion">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const { isDown, epoch, vote } = message;
   const opinion: Opinion = { isDown, at: ctx.localTime(), epoch, vote };
   node.opinions.set(from, opinion);
@@ -189,8 +204,8 @@ function bestReplica({ servers, primary }: WatcherNode, ctx: Ctx): NodeId {
       id !== primary &&
       !server.isClosed &&
       !isDown(server, now, ctx.settings.downAfter) &&
-      now - server.answeredAt <= OLD &&
-      now - server.toldAt <= OLD;
+      now - server.pongAt <= REPLY_VALIDITY &&
+      now - server.infoReceivedAt <= REPLY_VALIDITY;
     if (isFit && (best < 0 || server.offset > servers[best].offset)) best = id;
   });
   return best;
@@ -212,46 +227,51 @@ function advance(node: WatcherNode, ctx: Ctx): void {
   } else if (node.stage === "promotion" && now - node.stageSince > failoverTimeout) enter(node, "none", ctx);
 }
 
-export function hearRole(node: WatcherNode, message: Said<"role">, from: NodeId, ctx: Ctx): void {
+export function handleInfoReply(node: WatcherNode, message: MessageOf<"role">, from: NodeId, ctx: Ctx): void {
   const { primary, epoch, offset } = message;
   const server = node.servers[from];
   const now = ctx.localTime();
-  Object.assign(server, { offset, toldAt: now });
+  Object.assign(server, { offset, infoReceivedAt: now });
   if (node.stage === "promotion" && from === node.chosen) {
     if (primary === from && epoch === node.attempt) {
-      appoint(node, from, epoch, ctx);
-      greet(node, ctx);
-      for (let id = 0; id < node.servers.length; id++) lead(node, id, ctx);
+      switchPrimary(node, from, epoch, ctx);
+      sendHello(node, ctx);
+      for (let id = 0; id < node.servers.length; id++) reconfigureReplica(node, id, ctx);
     } else ctx.send(from, { kind: "promote", epoch: node.attempt });
     return;
   }
-  if (primary === node.primary && epoch === node.since) server.strangeSince = Number.NaN;
-  else if (Number.isNaN(server.strangeSince)) server.strangeSince = now;
-  else if (now - server.strangeSince > STRANGE && !node.isDown) lead(node, from, ctx);
+  if (primary === node.primary && epoch === node.since) server.wrongRoleSince = Number.NaN;
+  else if (Number.isNaN(server.wrongRoleSince)) server.wrongRoleSince = now;
+  else if (now - server.wrongRoleSince > WRONG_ROLE_GRACE && !node.isDown)
+    reconfigureReplica(node, from, ctx);
 }
 
 /** Tells a server to replicate from the current primary. */
-function lead({ primary, since, epoch }: WatcherNode, id: NodeId, ctx: Ctx): void {
+function reconfigureReplica({ primary, since, epoch }: WatcherNode, id: NodeId, ctx: Ctx): void {
   if (id !== primary) ctx.send(id, { kind: "follow", primary, epoch: since, order: epoch });
 }
 
-function appoint(node: WatcherNode, primary: NodeId, since: number, ctx: Ctx): void {
+function switchPrimary(node: WatcherNode, primary: NodeId, since: number, ctx: Ctx): void {
   Object.assign(node, { primary, since, isDown: false });
   node.opinions.clear();
   // Discard the roles that servers reported earlier, and force new INFO requests.
   for (const server of node.servers)
-    Object.assign(server, { strangeSince: Number.NaN, toldAt: Number.NEGATIVE_INFINITY });
+    Object.assign(server, { wrongRoleSince: Number.NaN, infoReceivedAt: Number.NEGATIVE_INFINITY });
   enter(node, "none", ctx);
-  keep(node, ctx);
+  persistState(node, ctx);
 }
 
-function greet(node: WatcherNode, ctx: Ctx): void {
+function sendHello(node: WatcherNode, ctx: Ctx): void {
   const { primary, since, epoch } = node;
-  node.greetedAt = ctx.localTime();
-  others(node, ctx, (sentinel) => ctx.send(sentinel, { kind: "hello", primary, since, epoch }));
+  node.helloSentAt = ctx.localTime();
+  forEachOtherSentinel(node, ctx, (sentinel) => ctx.send(sentinel, { kind: "hello", primary, since, epoch }));
 }
 
-export function hearHello(node: WatcherNode, { primary, since, epoch }: Said<"hello">, ctx: Ctx): void {
+export function handleHello(
+  node: WatcherNode,
+  { primary, since, epoch }: MessageOf<"hello">,
+  ctx: Ctx,
+): void {
   node.epoch = Math.max(node.epoch, epoch);
-  if (since > node.since) appoint(node, primary, since, ctx);
+  if (since > node.since) switchPrimary(node, primary, since, ctx);
 }

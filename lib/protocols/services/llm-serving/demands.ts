@@ -4,7 +4,7 @@ import type { Demand, OfferedLoad } from "../../../simulation/capacity.ts";
 import type { LlmSettings } from "./llm-serving.ts";
 
 /** Truncation is negligible if the mean request length is at most this fraction of the KV cache. */
-const FITS = 0.1;
+const MAX_LENGTH_FRACTION = 0.1;
 
 /**
  * Returns the GPU demand that batching cannot remove: prefill, plus each output token's share of a full
@@ -17,8 +17,8 @@ export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[
       ? meanOf(settings[part])
       : requests.reduce((sum, row) => sum + row[part], 0) / requests.length;
   const [prompt, answer] = [tokens("prompt"), tokens("answer")];
-  if (settings.prefixTokens + prompt + answer > FITS * memory) return [];
-  const reading = questions > 0 ? 0 : Math.max(0, prompt - 1) * promptToken;
-  const seconds = reading + answer * (stepRequest + stepBase / mostRunning);
+  if (settings.prefixTokens + prompt + answer > MAX_LENGTH_FRACTION * memory) return [];
+  const prefill = questions > 0 ? 0 : Math.max(0, prompt - 1) * promptToken;
+  const seconds = prefill + answer * (stepRequest + stepBase / mostRunning);
   return [{ resource: "GPU pool", utilization: (rate * seconds) / servers }];
 }

@@ -30,7 +30,8 @@ const FIT = "fitted to measured steps of Llama-3.1-8B on an RTX PRO 6000, vLLM 0
 const SMALL_GPU = "default of `vllm serve` on smaller GPUs, vllm/engine/arg_utils.py";
 
 /** Defines a step time setting whose default was fitted to measurements. */
-const tiny = (meaning: string, fallback: number): SettingWithDefault => timeSetting(meaning, fallback, FIT);
+const stepTimeSetting = (meaning: string, fallback: number): SettingWithDefault =>
+  timeSetting(meaning, fallback, FIT);
 
 const parameters = {
   servers: countSetting("servers; 0: all nodes except the router", 0),
@@ -83,10 +84,10 @@ const parameters = {
     source: SMALL_GPU,
   },
   memory: { ...countSetting("tokens that a server's memory holds", 400_000, 1), max: 1e9 },
-  stepBase: tiny("time of a step, whatever it does", 0.0132),
-  stepRequest: tiny("time that each request adds to a step", 20.4e-6),
-  stepContext: tiny("time that each token in memory adds to a step", 87.8e-9),
-  promptToken: tiny("time that each token of a prompt adds to the step that reads it", 40.5e-6),
+  stepBase: stepTimeSetting("time of a step, whatever it does", 0.0132),
+  stepRequest: stepTimeSetting("time that each request adds to a step", 20.4e-6),
+  stepContext: stepTimeSetting("time that each token in memory adds to a step", 87.8e-9),
+  promptToken: stepTimeSetting("time that each token of a prompt adds to the step that reads it", 40.5e-6),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -104,11 +105,11 @@ interface Router {
   readonly requests: number[];
   readonly tokens: number[];
   next: number;
-  asked: number;
+  received: number;
   /** Token count of each repeated question, so that it has the same length every time. */
   readonly lengths: Map<number, number>;
   /** The servers that each prefix has been routed to. */
-  readonly homes: Map<number, readonly number[]>;
+  readonly prefixServers: Map<number, readonly number[]>;
 }
 
 interface RoutedRequest {
@@ -121,12 +122,12 @@ interface RoutedRequest {
  * Prefix routing spills a prefix over to the least busy server once all its servers have more than this many
  * extra requests.
  */
-const MOST_AHEAD = 8;
+const MAX_IMBALANCE = 8;
 
-function drawn(router: Router, asked: Operation, context: LlmContext): RoutedRequest {
+function sampleRequest(router: Router, asked: Operation, context: LlmContext): RoutedRequest {
   const { settings, random } = context;
   const { requests, memory } = settings;
-  const row = requests.length === 0 ? undefined : requests[router.asked % requests.length];
+  const row = requests.length === 0 ? undefined : requests[router.received % requests.length];
   const tokens = (law: LlmSettings["prompt"]): number => Math.max(1, Math.round(drawFrom(law, random)));
   const [prompt, answer] =
     row === undefined ? [tokens(settings.prompt), tokens(settings.answer)] : [row.prompt, row.answer];
@@ -159,19 +160,19 @@ function sharedParts(
   return [begin, { id, tokens }];
 }
 
-const least = (values: readonly number[]): number => values.indexOf(Math.min(...values));
+const indexOfMin = (values: readonly number[]): number => values.indexOf(Math.min(...values));
 
 function serverFor(router: Router, prefix: number, { settings, random }: LlmContext): number {
   const { requests, tokens } = router;
   if (settings.routing === "round-robin") return router.next++ % requests.length;
   if (settings.routing === "random") return random.integer(requests.length);
-  if (settings.routing === "least-tokens") return least(tokens);
-  const idlest = least(requests);
+  if (settings.routing === "least-tokens") return indexOfMin(tokens);
+  const idlest = indexOfMin(requests);
   if (settings.routing === "least-requests" || prefix < 0) return idlest;
-  const homes = router.homes.get(prefix) ?? [];
+  const homes = router.prefixServers.get(prefix) ?? [];
   const home = homes.reduce((best, one) => (requests[one] < requests[best] ? one : best), homes[0] ?? idlest);
-  if (homes.length > 0 && requests[home] - requests[idlest] <= MOST_AHEAD) return home;
-  router.homes.set(prefix, [...homes, idlest]);
+  if (homes.length > 0 && requests[home] - requests[idlest] <= MAX_IMBALANCE) return home;
+  router.prefixServers.set(prefix, [...homes, idlest]);
   return idlest;
 }
 
@@ -224,9 +225,9 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
       : {
           role: "router",
           next: 0,
-          asked: 0,
+          received: 0,
           lengths: new Map(),
-          homes: new Map(),
+          prefixServers: new Map(),
           requests: new Array<number>(nodes - 1).fill(0),
           tokens: new Array<number>(nodes - 1).fill(0),
         },
@@ -236,8 +237,8 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
       context.refuse(asked, 0);
       return;
     }
-    const { prefix, request } = drawn(node, asked, context);
-    node.asked++;
+    const { prefix, request } = sampleRequest(node, asked, context);
+    node.received++;
     const server = serverFor(node, prefix, context);
     node.requests[server]++;
     node.tokens[server] += request.prompt + request.answer;

@@ -12,7 +12,7 @@ export interface SharedPart {
   readonly tokens: number;
 }
 
-interface Held {
+interface CachedPart {
   readonly tokens: number;
   /** Number of its tokens that have been prefilled. */
   read: number;
@@ -23,7 +23,7 @@ export class PrefixMemory {
   /** Number of tokens in parts that running requests use, which cannot be evicted. */
   pinned = 0;
   private tokens = 0;
-  private readonly parts = new Map<number, Held>();
+  private readonly parts = new Map<number, CachedPart>();
 
   /** Number of cached parts. */
   get size(): number {
@@ -66,7 +66,7 @@ export class PrefixMemory {
   reached(prompt: readonly SharedPart[], read: number): void {
     let left = read;
     for (const { id, tokens } of prompt) {
-      const held = this.parts.get(id) as Held;
+      const held = this.parts.get(id) as CachedPart;
       held.read = Math.max(held.read, Math.min(tokens, left));
       left -= tokens;
       if (left <= 0) return;
@@ -75,7 +75,7 @@ export class PrefixMemory {
 
   release(prompt: readonly SharedPart[]): void {
     for (const { id, tokens } of prompt) {
-      const held = this.parts.get(id) as Held;
+      const held = this.parts.get(id) as CachedPart;
       if (--held.users === 0) this.pinned -= tokens;
     }
   }

@@ -10,17 +10,17 @@ type Alert = Extract<MonitoringMessage, { kind: "alert" }>;
 type Logged = Extract<MonitoringMessage, { kind: "logged" }>;
 
 /** A received alert and its expiry time. Alerts must expire because a crashed monitor never resolves them. */
-interface Held {
+interface StoredAlert {
   readonly alert: Alert;
   readonly until: number;
 }
 
 /** Alerts that are sent together in one notification. */
 interface Group {
-  readonly alerts: Map<number, Held>;
+  readonly alerts: Map<number, StoredAlert>;
   hasFlushed: boolean;
   /** The alerts as of the last flush, held while lower-numbered peers get the first chance to notify. */
-  waiting: { readonly firing: readonly Held[]; readonly ended: readonly Held[] } | null;
+  waiting: { readonly firing: readonly StoredAlert[]; readonly ended: readonly StoredAlert[] } | null;
   /** True if another flush came due during that wait. */
   isLate: boolean;
 }
@@ -28,7 +28,7 @@ interface Group {
 /**
  * Drift in seconds of a Go timer that is reset every round. In a measurement, 16 rounds of 5 s took 80.011 s.
  */
-const LAG = 0.0007;
+const TIMER_DRIFT = 0.0007;
 
 export class AlertManager {
   readonly role = "manager";
@@ -56,7 +56,7 @@ export class AlertManager {
   flush(key: number, context: MonitoringContext): void {
     const group = this.groups.get(key);
     if (group === undefined) return;
-    context.setTimer(timer("flush", key), context.settings.groupInterval + LAG);
+    context.setTimer(timer("flush", key), context.settings.groupInterval + TIMER_DRIFT);
     group.hasFlushed = true;
     if (group.waiting !== null) group.isLate = true;
     else this.prepare(key, group, context);
@@ -82,7 +82,7 @@ export class AlertManager {
     const { firing, ended } = group.waiting;
     group.waiting = null;
     const now = context.localTime();
-    const problems = (held: readonly Held[]): number[] => held.map(({ alert }) => alert.problem);
+    const problems = (held: readonly StoredAlert[]): number[] => held.map(({ alert }) => alert.problem);
     const entry = this.log.get(key);
     if (context.rules.isNews(entry, targets(firing), targets(ended), now, context.settings.repeatInterval)) {
       context.send(RECEIVER, { kind: "page", group: key, firing: problems(firing), ended: problems(ended) });
@@ -105,7 +105,7 @@ export class AlertManager {
   }
 
   /** Sends the notification log to a peer that has restarted. */
-  greet(peer: number, context: MonitoringContext): void {
+  sendLog(peer: number, context: MonitoringContext): void {
     for (const logged of this.log.values()) context.send(peer, logged);
   }
 
@@ -129,7 +129,7 @@ export const FIRST_MANAGER = 2;
 /** Returns the timer name for one group or target, following the `timerSets` convention. */
 export const timer = (name: string, set: number): string => (set === 0 ? name : `${name}/${set}`);
 
-const targets = (held: readonly Held[]): number[] => held.map(({ alert }) => alert.target);
+const targets = (held: readonly StoredAlert[]): number[] => held.map(({ alert }) => alert.target);
 
 /** Whether a group needs a new notification. This mirrors `needsUpdate` in Alertmanager's DedupStage. */
 export function isNews(

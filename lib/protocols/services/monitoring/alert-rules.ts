@@ -18,7 +18,7 @@ interface Rule {
 }
 
 /** Tolerance for time comparisons, because Prometheus rounds to milliseconds. */
-const TICK = 0.0005;
+const TIME_TOLERANCE = 0.0005;
 
 export class AlertRules {
   readonly role = "monitor";
@@ -72,10 +72,11 @@ export class AlertRules {
     // While the alert is pending, track the latest sample, so that a real problem replaces an earlier false
     // positive.
     if (!rule.isFiring) rule.problem = rule.reading;
-    if (!rule.isFiring && now - rule.since >= hold - TICK) {
+    if (!rule.isFiring && now - rule.since >= hold - TIME_TOLERANCE) {
       Object.assign(rule, { isFiring: true, firedAt: now });
       this.send(rule, set, now, context);
-    } else if (rule.isFiring && now - rule.sentAt >= resendDelay - TICK) this.send(rule, set, now, context);
+    } else if (rule.isFiring && now - rule.sentAt >= resendDelay - TIME_TOLERANCE)
+      this.send(rule, set, now, context);
   }
 
   private send(rule: Rule, set: number, now: number, context: MonitoringContext): void {

@@ -144,15 +144,15 @@ interface Receiver {
 export type MonitoringNode = AlertRules | Receiver | AlertManager | Target;
 
 /** Number of problem IDs reserved for each target, so that an ID identifies its target. */
-const MOST_PROBLEMS = 1e8;
-const targetOf = (problem: number): number => Math.floor(Math.abs(problem) / MOST_PROBLEMS);
-const watched = (context: MonitoringContext): number =>
+const PROBLEM_IDS_PER_TARGET = 1e8;
+const targetOf = (problem: number): number => Math.floor(Math.abs(problem) / PROBLEM_IDS_PER_TARGET);
+const targetCount = (context: MonitoringContext): number =>
   context.nodes - FIRST_MANAGER - context.settings.managers;
 
 function changeHealth(node: Target, context: MonitoringContext): void {
   const { betweenProblems, problemLength } = context.settings;
   if (node.problem === 0) {
-    Object.assign(node, { problem: context.self * MOST_PROBLEMS + ++node.problems, isSeen: false });
+    Object.assign(node, { problem: context.self * PROBLEM_IDS_PER_TARGET + ++node.problems, isSeen: false });
     context.began?.("alertDelay", node.problem);
     context.setTimer("health", drawFrom(problemLength, context.random));
   } else {
@@ -167,7 +167,7 @@ function changeHealth(node: Target, context: MonitoringContext): void {
  * Records a notification. It counts as a duplicate if nothing has changed and `repeatInterval` has not
  * elapsed.
  */
-function read(node: Receiver, page: Page, context: MonitoringContext): void {
+function handleNotification(node: Receiver, page: Page, context: MonitoringContext): void {
   const now = context.localTime();
   const last = node.lastPage.get(page.group) ?? Number.NEGATIVE_INFINITY;
   let news = 0;
@@ -237,7 +237,7 @@ export const monitoring: Protocol<
   },
   boot(context, durable) {
     const { self, settings } = context;
-    if (self === 0) return new AlertRules(context, FIRST_MANAGER + settings.managers, watched(context));
+    if (self === 0) return new AlertRules(context, FIRST_MANAGER + settings.managers, targetCount(context));
     if (self === RECEIVER)
       return {
         role: "receiver",
@@ -249,7 +249,7 @@ export const monitoring: Protocol<
         falseAlerts: 0,
       };
     if (self < FIRST_MANAGER + settings.managers) {
-      context.setTimer("tidy", TIDY);
+      context.setTimer("tidy", SWEEP_INTERVAL);
       if (durable !== null)
         for (let peer = FIRST_MANAGER; peer < FIRST_MANAGER + settings.managers; peer++)
           if (peer !== self) context.send(peer, { kind: "joined" });
@@ -270,7 +270,7 @@ export const monitoring: Protocol<
     notify: (node, context, set = 0) => node instanceof AlertManager && node.notify(set, context),
     tidy(node, context) {
       if (node instanceof AlertManager) node.tidy(context);
-      context.setTimer("tidy", TIDY);
+      context.setTimer("tidy", SWEEP_INTERVAL);
     },
     health: (node, context) => node.role === "target" && changeHealth(node, context),
   },
@@ -278,7 +278,7 @@ export const monitoring: Protocol<
     scrape(node, _message, from, context) {
       if (node.role !== "target") return;
       const isFalse = node.problem === 0 && context.random.uniform() < context.settings.falseReadings;
-      const problem = isFalse ? -(context.self * MOST_PROBLEMS + ++node.falseOnes) : node.problem;
+      const problem = isFalse ? -(context.self * PROBLEM_IDS_PER_TARGET + ++node.falseOnes) : node.problem;
       context.send(from, { kind: "reading", problem });
     },
     reading(node, { problem }, from, context) {
@@ -288,9 +288,9 @@ export const monitoring: Protocol<
       node.read(set, problem);
     },
     alert: (node, alert, _from, context) => node.role === "manager" && node.receive(alert, context),
-    page: (node, page, _from, context) => node.role === "receiver" && read(node, page, context),
+    page: (node, page, _from, context) => node.role === "receiver" && handleNotification(node, page, context),
     logged: (node, logged, _from, context) => node.role === "manager" && node.learn(logged, context),
-    joined: (node, _message, from, context) => node.role === "manager" && node.greet(from, context),
+    joined: (node, _message, from, context) => node.role === "manager" && node.sendLog(from, context),
     seen(node, { problem }) {
       if (node.role === "target" && node.problem === problem) node.isSeen = true;
     },
@@ -343,6 +343,6 @@ export const monitoring: Protocol<
 };
 
 /** Seconds between an Alertmanager's sweeps for empty groups (dispatch/dispatch.go). */
-const TIDY = 30;
+const SWEEP_INTERVAL = 30;
 /** Limit on the number of nodes, because each target needs its own set of timers. */
 const MOST_TARGETS = 1000;

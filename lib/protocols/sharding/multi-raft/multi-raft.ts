@@ -57,7 +57,7 @@ export type MultiRaftMessage =
   /** A redirect from a node that is not the group's leader. `leader` is a hint. */
   | { readonly kind: "elsewhere"; readonly operation: Operation; readonly leader: NodeId | null };
 
-type Said<Kind extends MultiRaftMessage["kind"]> = Extract<MultiRaftMessage, { kind: Kind }>;
+type MessageOf<Kind extends MultiRaftMessage["kind"]> = Extract<MultiRaftMessage, { kind: Kind }>;
 type Ctx = Context<Settings, MultiRaftMessage>;
 
 interface MultiRaftNode extends Holder {
@@ -65,7 +65,7 @@ interface MultiRaftNode extends Holder {
   readonly calls: Calls<MultiRaftMessage>;
   readonly groups: readonly Group[];
   /** The gateway that sent each operation now in progress in this node's groups, by operation ID. */
-  readonly askers: Map<number, NodeId>;
+  readonly gateways: Map<number, NodeId>;
   served: number;
   sentOn: number;
 }
@@ -78,7 +78,7 @@ const membersOf = (group: number, { replicas }: Settings, nodes: number): NodeId
 function boot({ settings, nodes }: Ctx, _disk: object | null, parts: readonly Part[]): MultiRaftNode {
   const groups = Array.from({ length: settings.groups }, (_, i) => new Group(membersOf(i, settings, nodes)));
   const calls = new Calls<MultiRaftMessage>("unanswered", settings.patience);
-  return { parts, calls, groups, askers: new Map(), served: 0, sentOn: 0 };
+  return { parts, calls, groups, gateways: new Map(), served: 0, sentOn: 0 };
 }
 
 function request(node: MultiRaftNode, operation: Operation, ctx: Ctx): void {
@@ -87,33 +87,33 @@ function request(node: MultiRaftNode, operation: Operation, ctx: Ctx): void {
   node.calls.ask(operation.id, group, { kind: "askGroup", operation }, ctx);
 }
 
-function askGroup(node: MultiRaftNode, { operation }: Said<"askGroup">, from: NodeId, ctx: Ctx): void {
-  node.askers.set(operation.id, from);
+function askGroup(node: MultiRaftNode, { operation }: MessageOf<"askGroup">, from: NodeId, ctx: Ctx): void {
+  node.gateways.set(operation.id, from);
   partIn(node, groupOf(operation, ctx))?.request(operation, ctx);
 }
 
-function replied(node: MultiRaftNode, m: Said<"replied">, _from: NodeId, ctx: Ctx): void {
+function replied(node: MultiRaftNode, m: MessageOf<"replied">, _from: NodeId, ctx: Ctx): void {
   const { kind: _, group: __, ...answer } = m;
   node.served++;
-  ctx.send(askerOf(node, m.operation, ctx), { kind: "answered", ...answer });
+  ctx.send(takeGateway(node, m.operation, ctx), { kind: "answered", ...answer });
 }
 
-function turnedAway(node: MultiRaftNode, m: Said<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+function turnedAway(node: MultiRaftNode, m: MessageOf<"turnedAway">, _from: NodeId, ctx: Ctx): void {
   const { operation, leader } = m;
-  ctx.send(askerOf(node, operation, ctx), { kind: "elsewhere", operation, leader });
+  ctx.send(takeGateway(node, operation, ctx), { kind: "elsewhere", operation, leader });
 }
 
 /**
  * Removes and returns the gateway waiting for an operation. For a duplicate reply there is none, so this
  * returns the node itself, which ignores the reply.
  */
-function askerOf({ askers }: MultiRaftNode, { id }: Operation, { self }: Ctx): NodeId {
-  const asker = askers.get(id) ?? self;
-  askers.delete(id);
-  return asker;
+function takeGateway({ gateways }: MultiRaftNode, { id }: Operation, { self }: Ctx): NodeId {
+  const gateway = gateways.get(id) ?? self;
+  gateways.delete(id);
+  return gateway;
 }
 
-function answered(node: MultiRaftNode, m: Said<"answered">, _from: NodeId, ctx: Ctx): void {
+function answered(node: MultiRaftNode, m: MessageOf<"answered">, _from: NodeId, ctx: Ctx): void {
   if (node.calls.answered(m.operation.id) !== undefined) ctx.reply(m.operation, m.value, 0, m.answer);
 }
 

@@ -33,11 +33,11 @@ export interface BoundedLoadsOptions {
  * @param refuses given a node's index in `ring.nodes`, returns true if that node is full
  * @returns the node's index in `ring.nodes`, or −1 if every node is full
  */
-export function firstAccepting(ring: Ring, key: Key, refuses: (place: number) => boolean): number {
+export function firstAccepting(ring: Ring, key: Key, refuses: (index: number) => boolean): number {
   const first = ring.pointOf(key);
   for (let i = 0; i < ring.size; i++) {
-    const place = ring.holderAt(first + i);
-    if (!refuses(place)) return place;
+    const index = ring.holderAt(first + i);
+    if (!refuses(index)) return index;
   }
   return -1;
 }

@@ -19,7 +19,7 @@ const LOW_TOP = 0x87b0;
 const LOW_BOTTOM = 0xb0fd;
 const TWO_31 = 2147483648;
 /** Seed offset for the hash that supplies the upper 32 bits of a key. */
-const UPPER = 0x85ebca6b;
+const UPPER_SEED = 0x85ebca6b;
 
 /**
  * Returns the jump consistent hash bucket (0 … buckets − 1) for a 64-bit key, given as two 32-bit halves.
@@ -60,7 +60,7 @@ class Jump implements Placement {
   }
 
   owner(key: Key): NodeId {
-    const upper = hashKey(key, (this.seed ^ UPPER) >>> 0);
+    const upper = hashKey(key, (this.seed ^ UPPER_SEED) >>> 0);
     return this.nodes[jumpBucket(upper, hashKey(key, this.seed), this.nodes.length)];
   }
 

@@ -30,7 +30,7 @@ function isPrime(n: number): boolean {
 }
 
 /** Builds the lookup table. Each entry is an index into `nodes`. */
-function populated(nodes: readonly NodeId[], size: number, seed: number): Int32Array {
+function buildTable(nodes: readonly NodeId[], size: number, seed: number): Int32Array {
   const next = Float64Array.from(nodes, (node) => hashNode(node, 0, seed) % size);
   const skip = Float64Array.from(nodes, (node) => (hashNode(node, 1, seed) % (size - 1)) + 1);
   const table = new Int32Array(size).fill(-1);
@@ -65,7 +65,7 @@ export class Maglev implements Placement {
         `maglev: size must be a prime > the number of nodes, ${nodes.length}, got ${show(size)}`,
       );
     this.size = size;
-    this.table = populated(this.nodes, size, seed);
+    this.table = buildTable(this.nodes, size, seed);
   }
 
   owner(key: Key): NodeId {

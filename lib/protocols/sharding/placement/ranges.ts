@@ -122,7 +122,7 @@ export class RangeMap implements Placement {
     const dealt = this.ranges.flatMap((range) =>
       range.owner === node ? equalParts(range.first, range.end, nodes, range.epoch + 1) : [range],
     );
-    return new RangeMap(nodes, joined(dealt));
+    return new RangeMap(nodes, coalesce(dealt));
   }
 
   private replaced(at: number, count: number, by: readonly KeyRange[]): RangeMap {
@@ -139,7 +139,7 @@ function equalParts(first: number, end: number, nodes: readonly NodeId[], epoch:
 }
 
 /** Merges adjacent ranges that have the same owner and epoch. */
-function joined(ranges: readonly KeyRange[]): KeyRange[] {
+function coalesce(ranges: readonly KeyRange[]): KeyRange[] {
   const list: KeyRange[] = [];
   for (const range of ranges) {
     const last = list[list.length - 1];

@@ -33,7 +33,7 @@ export interface RendezvousOptions {
  * The avalanche step of xxHash32: a bijection on 32-bit words in which every output bit depends on every
  * input bit.
  */
-function mixed(word: number): number {
+function avalanche(word: number): number {
   let h = Math.imul(word ^ (word >>> 15), 0x85ebca77);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae3d);
   return (h ^ (h >>> 16)) >>> 0;
@@ -68,7 +68,7 @@ class Rendezvous implements Placement {
   }
 
   private score(hash: number, i: number): number {
-    const word = mixed(hash ^ this.words[i]);
+    const word = avalanche(hash ^ this.words[i]);
     return this.weights === null ? word : -this.weights[i] / Math.log((word + 0.5) / TWO_32);
   }
 

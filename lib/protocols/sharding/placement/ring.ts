@@ -19,7 +19,7 @@ import {
 } from "./placement.ts";
 
 /** Maximum total number of points on a ring. */
-const MOST_POINTS = 2 ** 24;
+const MAX_POINTS = 2 ** 24;
 const TWO_32 = 4294967296;
 
 /** Options for `placements.ring`. */
@@ -48,7 +48,7 @@ export class Ring implements Placement {
 
   constructor({ nodes, points = 100, seed = 0 }: RingOptions) {
     this.nodes = checkedNodes("ring", nodes);
-    this.points = checkedCount("ring", "points", points, Math.floor(MOST_POINTS / nodes.length));
+    this.points = checkedCount("ring", "points", points, Math.floor(MAX_POINTS / nodes.length));
     this.seed = checkedSeed("ring", seed);
     const total = nodes.length * points;
     const bits = Math.max(1, Math.ceil(Math.log2(total)));
@@ -56,11 +56,11 @@ export class Ring implements Placement {
     this.positions = new Uint32Array(total);
     this.holders = new Int32Array(total);
     this.starts = new Uint32Array(2 ** bits);
-    this.stand();
+    this.placePoints();
   }
 
   /** Computes the points and sorts them with a bucket sort. Each arc holds about one point. */
-  private stand(): void {
+  private placePoints(): void {
     const { nodes, points, seed, positions, holders, starts, shift } = this;
     const total = positions.length;
     const drawn = new Uint32Array(total);

@@ -12,7 +12,7 @@ import type { Cell, Handover, Migrate, ShardContext } from "./messages.ts";
 import type { ServerNode, Waiting } from "./server.ts";
 
 /** Maximum number of rounds of recopying dirty keys before the source stops serving anyway. */
-const MOST_ROUNDS = 8;
+const MAX_PRECOPY_ROUNDS = 8;
 
 /** The data sent in one chunk: a range of positions, or a batch of dirty keys. */
 interface Part {
@@ -25,13 +25,13 @@ export class OutgoingMove {
   /** True once the source has stopped serving the shard. */
   handingOver = false;
   /** Dirty keys: those written since they were last copied. */
-  rewritten = new Set<number>();
+  dirtyKeys = new Set<number>();
   readonly parked: Waiting[] = [];
   private readonly server: ServerNode;
   private parts: Part[] | null = null;
   private next = 0;
   private rounds = 0;
-  private readonly flying = new Set<number>();
+  private readonly inFlight = new Set<number>();
   private lastSent = 0;
   private lastPaced = Number.NEGATIVE_INFINITY;
 
@@ -64,44 +64,47 @@ export class OutgoingMove {
     }
     const { settings } = this.server;
     this.parts ??= partsOf(this.server, this.order);
-    while (this.flying.size < settings.copyWindow && this.next < this.parts.length) {
-      if (settings.copyRate > 0 && !this.isTurn(context)) return;
+    while (this.inFlight.size < settings.copyWindow && this.next < this.parts.length) {
+      if (settings.copyRate > 0 && !this.takeSendSlot(context)) return;
       this.sendPart(this.next++, context);
     }
-    if (this.next < this.parts.length || this.flying.size > 0) return;
-    if (this.rewritten.size * settings.valueBytes > settings.chunkBytes && this.rounds++ < MOST_ROUNDS) {
-      this.parts.push(...rewrittenParts(this.rewritten, settings));
-      this.rewritten = new Set();
+    if (this.next < this.parts.length || this.inFlight.size > 0) return;
+    if (
+      this.dirtyKeys.size * settings.valueBytes > settings.chunkBytes &&
+      this.rounds++ < MAX_PRECOPY_ROUNDS
+    ) {
+      this.parts.push(...rewrittenParts(this.dirtyKeys, settings));
+      this.dirtyKeys = new Set();
       this.advance(context);
       return;
     }
     this.handingOver = true;
     this.server.rules.stopServing(this.server, this);
     this.server.rules.saveGave(this.server, this, context);
-    this.server.counts.rewritten += this.rewritten.size;
+    this.server.counts.rewritten += this.dirtyKeys.size;
     this.handOver(context);
   }
 
   onTimer(context: ShardContext): void {
     const silent = context.localTime() - this.lastSent >= this.server.settings.copyRetry;
-    if (!this.handingOver && silent) for (const part of this.flying) this.sendPart(part, context);
+    if (!this.handingOver && silent) for (const part of this.inFlight) this.sendPart(part, context);
     if (!this.handingOver || silent) this.advance(context);
   }
 
   acknowledged(part: number, context: ShardContext): void {
-    if (this.flying.delete(part) && (!this.handingOver || this.flying.size === 0)) this.advance(context);
+    if (this.inFlight.delete(part) && (!this.handingOver || this.inFlight.size === 0)) this.advance(context);
   }
 
   /** Resends the data that the target reports missing, and then repeats the handover. */
   repair(parts: readonly number[], keys: readonly number[], context: ShardContext): void {
     this.parts ??= partsOf(this.server, this.order);
-    for (const key of keys) this.rewritten.add(key);
+    for (const key of keys) this.dirtyKeys.add(key);
     for (const part of parts) if (part < this.parts.length) this.sendPart(part, context);
     if (parts.length === 0) this.handOver(context);
   }
 
   /** Applies the `copyRate` limit. Returns true, and takes the slot, if a chunk may be sent now. */
-  private isTurn(context: ShardContext): boolean {
+  private takeSendSlot(context: ShardContext): boolean {
     const now = context.localTime();
     const { chunkBytes, copyRate } = this.server.settings;
     const interval = (8 * chunkBytes) / copyRate;
@@ -113,7 +116,7 @@ export class OutgoingMove {
 
   private sendPart(number: number, context: ShardContext): void {
     const { keys, bytes } = (this.parts as Part[])[number];
-    this.flying.add(number);
+    this.inFlight.add(number);
     this.lastSent = context.localTime();
     this.server.counts.sentBytes += bytes;
     context.barrier(); // Send only durable values, which a crash cannot roll back.
@@ -131,7 +134,7 @@ export class OutgoingMove {
     const { settings, rules } = this.server;
     this.parts ??= partsOf(this.server, this.order);
     this.lastSent = context.localTime();
-    const bytes = this.rewritten.size * settings.valueBytes;
+    const bytes = this.dirtyKeys.size * settings.valueBytes;
     this.server.counts.sentBytes += bytes;
     context.barrier();
     context.send(to, {
@@ -140,7 +143,7 @@ export class OutgoingMove {
       end,
       epoch,
       parts: this.parts.length,
-      cells: cellsOf(this.server, [...this.rewritten]),
+      cells: cellsOf(this.server, [...this.dirtyKeys]),
       manifest: writtenIn(this.server, this.order),
       applied: rules.appliedOf(this.server),
       bytes,

@@ -13,7 +13,7 @@ import type { ServerNode } from "./server.ts";
  * Adjacent shards are merged in a load report if together they get less than this fraction of the server's
  * requests.
  */
-const COLD = 0.02;
+const COLD_FRACTION = 0.02;
 
 type Hits = readonly (readonly [position: number, count: number])[];
 
@@ -33,17 +33,17 @@ export function loadsOf({ map, touched, self }: ServerNode): PieceLoad[] {
     from = to;
     if (owner !== self) continue;
     const last = list[list.length - 1];
-    if (last?.end === first && sumOf(last.hits) + sumOf(inside) < COLD * total)
+    if (last?.end === first && sumOf(last.hits) + sumOf(inside) < COLD_FRACTION * total)
       list[list.length - 1] = { first: last.first, end, hits: [...last.hits, ...inside] };
     else list.push({ first, end, hits: inside });
   }
-  return list.map((piece) => ({ first: piece.first, end: piece.end, ...parted(piece.hits, piece.first) }));
+  return list.map((piece) => ({ first: piece.first, end: piece.end, ...bestSplit(piece.hits, piece.first) }));
 }
 
 const sumOf = (hits: Hits): number => hits.reduce((sum, [, count]) => sum + count, 0);
 
 /** Finds the split point that divides the requests most evenly. */
-function parted(hits: Hits, first: number): Pick<PieceLoad, "count" | "left" | "middle"> {
+function bestSplit(hits: Hits, first: number): Pick<PieceLoad, "count" | "left" | "middle"> {
   const count = sumOf(hits);
   let [left, middle, sum] = [0, first, 0];
   for (const [position, hit] of hits) {

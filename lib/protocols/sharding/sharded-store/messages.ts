@@ -14,7 +14,7 @@ export interface Cell {
 }
 
 /** A request from a router to the server that it believes has owned the shard since `epoch`. */
-export interface Ask {
+export interface ShardRequest {
   readonly kind: "ask";
   readonly operation: Operation;
   /** The operation's keys that fall in this shard. */
@@ -72,7 +72,7 @@ export interface PieceLoad {
 }
 
 export type ShardMessage =
-  | Ask
+  | ShardRequest
   | {
       readonly kind: "answer";
       readonly ticket: number;

@@ -89,7 +89,7 @@ export class MonitorNode {
   }
 
   /** Resends the commands for the active migrations. */
-  remind(context: ShardContext): void {
+  resendCommands(context: ShardContext): void {
     let left = context.settings.moves;
     for (const move of this.planned.values()) {
       if (left-- === 0) break;

@@ -16,7 +16,7 @@ import type { ShardContext } from "./messages.ts";
 import type { ShardRules } from "./rules.ts";
 
 interface Pending extends Part {
-  readonly asked: number;
+  readonly sentAt: number;
   /** Epoch of the route that the request was last sent on. */
   readonly epoch: number;
 }
@@ -69,12 +69,12 @@ export class RouterNode {
       if (this.rules.hitsEndInFront) return;
     }
     if (front !== null) {
-      front.asked(operation);
+      front.requestSent(operation);
       if (operation.kind === "write") this.rules.dropWritten(front, operation.key);
     }
     this.counts.asked++;
     if (this.pending.size === 0) context.setTimer("again", context.settings.askRetry);
-    this.askAll({ operation, left: keys.length, value: -1 }, keys, context);
+    this.sendToShards({ operation, left: keys.length, value: -1 }, keys, context);
   }
 
   private hit(hit: Hit, context: ShardContext): void {
@@ -119,7 +119,7 @@ export class RouterNode {
     if (pending === undefined || !pending.keys.some((key) => this.routeOf(key).epoch > pending.epoch)) return;
     this.counts.redirects++;
     this.pending.delete(ticket);
-    this.askAll(pending.request, pending.keys, context);
+    this.sendToShards(pending.request, pending.keys, context);
   }
 
   /** Resends the requests that have timed out. */
@@ -129,7 +129,7 @@ export class RouterNode {
     const timeout = adaptiveTimeout(askRetry, context);
     const late: [number, Pending][] = [];
     for (const entry of this.pending) {
-      if (now - entry[1].asked < timeout) break;
+      if (now - entry[1].sentAt < timeout) break;
       late.push(entry);
     }
     for (const [ticket, part] of late) {
@@ -144,7 +144,7 @@ export class RouterNode {
   }
 
   /** Sends one request per shard for the given keys. */
-  private askAll(request: Request, keys: readonly number[], context: ShardContext): void {
+  private sendToShards(request: Request, keys: readonly number[], context: ShardContext): void {
     for (const part of byPiece(keys, (key) => this.routeOf(key))) {
       this.counts.parts++;
       this.ask(this.nextTicket++, { request, keys: part }, context);
@@ -154,7 +154,7 @@ export class RouterNode {
   private ask(ticket: number, { request, keys }: Part, context: ShardContext): void {
     const { owner, epoch } = this.routeOf(keys[0]);
     this.pending.delete(ticket);
-    this.pending.set(ticket, { request, keys, asked: context.localTime(), epoch });
+    this.pending.set(ticket, { request, keys, sentAt: context.localTime(), epoch });
     context.send(owner, { kind: "ask", operation: request.operation, keys, ticket, epoch });
   }
 }

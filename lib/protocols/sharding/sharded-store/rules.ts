@@ -6,7 +6,7 @@
  */
 import { IdSet } from "../../../core/id-set.ts";
 import type { FrontCache } from "../front-cache.ts";
-import type { Ask, Cell, Handover, Migrate, ShardContext, ShardRecord } from "./messages.ts";
+import type { Cell, Handover, Migrate, ShardContext, ShardRecord, ShardRequest } from "./messages.ts";
 import type { Outgoing, ServerNode, Staged } from "./server.ts";
 
 export interface ShardRules {
@@ -14,9 +14,9 @@ export interface ShardRules {
    * Whether a server may serve a request. It must own the position, and the request's epoch must not be
    * stale.
    */
-  serves(server: ServerNode, position: number, ask: Ask): boolean;
+  serves(server: ServerNode, position: number, ask: ShardRequest): boolean;
   /** Whether ownership is checked again when a request is served, in addition to when it arrives. */
-  readonly looksWhenServing: boolean;
+  readonly rechecksOwnership: boolean;
   /**
    * Whether a server may start a migration. It must own the whole range, and the command's epoch must be
    * newer than any in it.
@@ -46,7 +46,7 @@ export interface ShardRules {
    * Delays a reply until earlier writes are durable, so that no client sees a value that a crash could roll
    * back.
    */
-  beforeAnswer(context: ShardContext): void;
+  beforeReply(context: ShardContext): void;
   /** Persists the monitor's plan before it is announced. */
   savePlan(record: Extract<ShardRecord, { kind: "planned" }>, context: ShardContext): void;
   /** Whether a router updates its map when a server rejects a stale route. */
@@ -67,7 +67,7 @@ export const shardRules: ShardRules = {
     const piece = server.map.at(position);
     return piece.owner === server.self && ask.epoch >= piece.epoch;
   },
-  looksWhenServing: true,
+  rechecksOwnership: true,
   mayGive: ({ self, map }, { first, end, epoch }) =>
     map.ownsAll(self, first, end) && map.newest(first, end) < epoch,
   stopServing(server, { order: { first, end, epoch, to } }) {
@@ -77,7 +77,7 @@ export const shardRules: ShardRules = {
     context.persist({ kind: "gave", piece: { first, end, owner: to, epoch } });
   },
   noteWrite(out, key) {
-    out.rewritten.add(key);
+    out.dirtyKeys.add(key);
   },
   mayTake: ({ map }, { first, end, epoch }) => map.newest(first, end) < epoch,
   lacks(staged, { parts, manifest }) {
@@ -98,7 +98,7 @@ export const shardRules: ShardRules = {
   saveWrite(record, context) {
     context.persist(record);
   },
-  beforeAnswer(context) {
+  beforeReply(context) {
     context.barrier();
   },
   savePlan(record, context) {

@@ -12,7 +12,7 @@ import { ShardMap } from "../shard-map.ts";
 import { confirm, handOver, OutgoingMove } from "./copy.ts";
 import type { ShardDisk } from "./durable.ts";
 import { loadsOf } from "./load.ts";
-import type { Ask, Cell, Chunk, Handover, Migrate, ShardContext } from "./messages.ts";
+import type { Cell, Chunk, Handover, Migrate, ShardContext, ShardRequest } from "./messages.ts";
 import type { ShardRules } from "./rules.ts";
 import type { ShardedStoreSettings } from "./settings.ts";
 
@@ -26,7 +26,7 @@ export interface Staged {
 
 /** A queued request and its sender. */
 export interface Waiting {
-  readonly ask: Ask;
+  readonly ask: ShardRequest;
   readonly from: NodeId;
 }
 
@@ -87,7 +87,7 @@ export class ServerNode {
 
   // ---- Client requests
 
-  take(ask: Ask, from: NodeId, context: ShardContext): void {
+  take(ask: ShardRequest, from: NodeId, context: ShardContext): void {
     const { settings } = this;
     if (this.queued.has(ask.ticket)) return; // A duplicate of a request that is already queued.
     if (!this.admits(ask, from, context)) return;
@@ -119,7 +119,7 @@ export class ServerNode {
 
   private serve({ ask, from }: Waiting, context: ShardContext): void {
     // The shard may have migrated while the request was queued.
-    if (this.rules.looksWhenServing && !this.admits(ask, from, context)) return;
+    if (this.rules.rechecksOwnership && !this.admits(ask, from, context)) return;
     const { operation, keys, ticket } = ask;
     const [key] = keys;
     const { id } = operation;
@@ -128,7 +128,7 @@ export class ServerNode {
     if (keys.length > 1) this.noteForeign(keys);
     const cell = this.cells.get(key);
     if (operation.kind === "read") {
-      this.rules.beforeAnswer(context);
+      this.rules.beforeReply(context);
       const { value, version } = cell ?? NEVER_WRITTEN;
       context.send(from, { kind: "answer", ticket, value, version, bytes: operation.bytes * keys.length });
       return;
@@ -137,7 +137,7 @@ export class ServerNode {
     if (this.rules.isRepeated(this, id)) {
       this.counts.repeated++;
       if (this.applied.forgets(id)) return; // Too old to know whether it was applied, so do not reply.
-      this.rules.beforeAnswer(context);
+      this.rules.beforeReply(context);
     } else {
       version++;
       this.cells.set(key, { key, value: id, version });
@@ -166,8 +166,8 @@ export class ServerNode {
    * Whether this server may serve all of a request's keys. If not, parks the request until the handover ends,
    * or redirects it.
    */
-  private admits(ask: Ask, from: NodeId, context: ShardContext): boolean {
-    const position = this.elsewhere(ask);
+  private admits(ask: ShardRequest, from: NodeId, context: ShardContext): boolean {
+    const position = this.firstUnservedPosition(ask);
     if (position < 0) return true;
     const out = this.outgoing.find((move) => move.handingOver && move.covers(position));
     if (out !== undefined) {
@@ -181,7 +181,7 @@ export class ServerNode {
   }
 
   /** Returns the first position in a request that this server may not serve, or −1. */
-  private elsewhere(ask: Ask): number {
+  private firstUnservedPosition(ask: ShardRequest): number {
     for (const key of ask.keys) {
       const position = this.layout.positionOf(key);
       if (!this.rules.serves(this, position, ask)) return position;

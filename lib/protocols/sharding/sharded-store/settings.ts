@@ -93,21 +93,21 @@ export function busiestShard(s: ShardedStoreSettings, { rates, reads, keys }: Se
   return (rate * s.serviceTime) / Math.min(s.servers, keys);
 }
 
-function demand(holds: boolean, rule: string, got: unknown): void {
+function requireSetting(holds: boolean, rule: string, got: unknown): void {
   if (!holds) throw new DomainError(`sharded-store: ${rule}, got ${String(got)}`);
 }
 
 /** Rejects invalid settings, and settings that would have no effect on the result. */
 export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void {
   refuseOtherNodes("sharded-store", ["routers", s.routers], s.servers, nodes);
-  demand(s.startServers <= s.servers, `startServers must be <= servers ${s.servers}`, s.startServers);
+  requireSetting(s.startServers <= s.servers, `startServers must be <= servers ${s.servers}`, s.startServers);
   const positions = s.placement === "range" ? s.keySpace : s.slots;
   const named = s.placement === "range" ? "keySpace" : "slots";
   // Compare with `servers`, not `startServers`, because a resize may spread the positions over all of them.
-  demand(positions >= s.servers, `${named} must be >= servers ${s.servers}`, positions);
-  demand(s.askRetry > 0 && s.copyRetry > 0, "askRetry and copyRetry must be > 0 s", 0);
-  demand(s.frontKeys <= s.keySpace, `frontKeys must be <= keySpace ${s.keySpace}`, s.frontKeys);
-  demand(
+  requireSetting(positions >= s.servers, `${named} must be >= servers ${s.servers}`, positions);
+  requireSetting(s.askRetry > 0 && s.copyRetry > 0, "askRetry and copyRetry must be > 0 s", 0);
+  requireSetting(s.frontKeys <= s.keySpace, `frontKeys must be <= keySpace ${s.keySpace}`, s.frontKeys);
+  requireSetting(
     s.frontKeys === 0 || s.routers === 1,
     "routers must be 1 with frontKeys, one door for all",
     s.routers,
@@ -122,6 +122,10 @@ export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void 
   ];
   for (const [name, works, need] of needs) {
     const parameter = shardedStoreParameters[name];
-    demand(works || s[name] === parameter.default, `${name} must have ${need} to have an effect`, s[name]);
+    requireSetting(
+      works || s[name] === parameter.default,
+      `${name} must have ${need} to have an effect`,
+      s[name],
+    );
   }
 }

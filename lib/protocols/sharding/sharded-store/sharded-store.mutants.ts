@@ -59,7 +59,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     scripted("sharded-store-lost-copy", "the target must crash between two messages of one move"),
   ),
   mutant("S8", "looks-at-ownership-on-arrival-only", "own list: check, then act", {
-    looksWhenServing: false,
+    rechecksOwnership: false,
   }),
   mutant("S9", "retry-applied-twice-after-a-move", SESSIONS, { appliedOf: nothingApplied }),
   mutant("S10", "retry-applied-twice", SESSIONS, { isRepeated: () => false }),
@@ -98,7 +98,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     "S16",
     "reads-what-a-crash-takes-back",
     "Gray, Reuter, Transaction Processing, 1993, §7.6",
-    { beforeAnswer: nothing },
+    { beforeReply: nothing },
     scripted("sharded-store-dirty-read", "a read must be answered between a write and its way to the disk"),
   ),
   mutant(

@@ -169,7 +169,7 @@ const timersOf: Store["timers"] = {
   copy: (node, context) => node.server?.copy(context),
   report: (node, context) => node.server?.report(context),
   plan: (node, context) => node.monitor?.plan(context),
-  order: (node, context) => node.monitor?.remind(context),
+  order: (node, context) => node.monitor?.resendCommands(context),
 };
 
 const messagesOf: Store["messages"] = {
