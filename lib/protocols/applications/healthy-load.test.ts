@@ -1,4 +1,7 @@
-/** Without faults and at 40% of their bottleneck's capacity, the applications serve their load with default settings. */
+/**
+ * Checks that, with default settings and no faults, each application sustains 40% of its bottleneck's
+ * capacity.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
@@ -23,7 +26,7 @@ interface Setup {
   };
   /** Seconds for which a request occupies the bottleneck. */
   readonly demand: number;
-  /** Latency of a request in an idle system, roughly. */
+  /** Approximate latency of a request in an idle system. */
   readonly latency: number;
 }
 
@@ -121,7 +124,7 @@ test("a healthy block store serves transfers of seconds to minutes, and repairs 
   checkRandom("block-store", 50, draw, ({ own }) => own.restored === 0);
 });
 
-test("a healthy job scheduler takes large jobs over long links, and repeats no task", () => {
+test("a healthy job scheduler runs large jobs over long links without repeating any task", () => {
   const draw = (random: RandomStream): Setup => {
     const [rtt, upload, duration] = [
       logUniform(random, 0.01, 3),

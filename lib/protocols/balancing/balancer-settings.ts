@@ -12,120 +12,175 @@ export const balancerParameters = {
     kind: "choice",
     choices: policies.map((policy) => policy.name),
     default: "d-choices",
-    meaning: "how a dispatcher chooses the server of a request",
+    meaning: "load-balancing policy: how a dispatcher picks the server for each request",
   },
-  servers: countSetting("servers; 0: all nodes except the dispatchers", 0),
-  dispatchers: countSetting("dispatchers, the first nodes; each decides on its own", 1, 1),
+  servers: countSetting("number of servers (backends or pods); 0 means all nodes except the dispatchers", 0),
+  dispatchers: countSetting(
+    "number of dispatchers (load balancers), starting from node 0; each one decides independently",
+    1,
+    1,
+  ),
   serviceTime: {
     varies: true,
     dimension: "time",
     above: 0,
     default: 1e-3,
     tex: "S",
-    meaning: "service time of a request at a server of speed 1: its mean, or its distribution",
+    meaning: "service time of a request on a server of speed 1, as a mean or a distribution",
   },
   serviceScv: { ...serviceScvSetting, tex: "c_s^2" },
-  workers: countSetting("requests that a server works on at a time; the others wait in its queue", 1, 1),
-  fastServers: countSetting("number of faster servers: the first ones", 0),
+  workers: countSetting(
+    "number of requests that a server processes concurrently; the rest wait in its queue",
+    1,
+    1,
+  ),
+  fastServers: countSetting("number of servers that run at `fastSpeed`, starting from the first", 0),
   fastSpeed: {
     dimension: "one",
     above: 0,
     default: 1,
-    meaning: "speed of the faster servers; the others have speed 1",
+    meaning: "relative speed of the first `fastServers` servers; the others have speed 1",
   },
-  choices: { ...countSetting("servers that d-choices compares for each request", 2, 1), tex: "d" },
-  replacement: { kind: "boolean", default: false, meaning: "whether d-choices may draw a server twice" },
+  choices: {
+    ...countSetting(
+      "number of servers that d-choices compares for each request; 2 is the power of two choices",
+      2,
+      1,
+    ),
+    tex: "d",
+  },
+  replacement: {
+    kind: "boolean",
+    default: false,
+    meaning: "whether d-choices samples with replacement, so that it may pick the same server twice",
+  },
   information: {
     kind: "choice",
     choices: ["default", "own", "reported"],
     default: "default",
     meaning:
-      "load that a policy compares. own: open attempts of this dispatcher, as nginx and Envoy count them; reported: what servers report, including work whose client gave up",
+      'load signal that the policy uses: "own" is the number of requests that this dispatcher has outstanding, as in nginx and Envoy; "reported" is the queue length that servers report, including work whose client timed out',
   },
-  reportInterval: timeSetting("time between a server's reports of its length; 0: after every change", 0),
+  reportInterval: timeSetting("interval between a server's queue length reports; 0 reports every change", 0),
   countOwn: {
     kind: "boolean",
     default: false,
-    meaning: "whether a dispatcher adds the requests that it has sent since the last report",
+    meaning:
+      "whether a dispatcher adds the requests that it has sent since the last report to a server's reported load",
   },
-  decay: { ...timeSetting("decay time of peak-ewma's average", 10), source: "Finagle's default" },
+  decay: {
+    ...timeSetting("decay time of the moving average in the peak-ewma policy", 10),
+    source: "Finagle's default",
+  },
   plannedRate: {
     dimension: "rate",
     min: 0,
     default: 0,
-    meaning: "arrival rate that static-split is planned for",
+    meaning: "arrival rate that the static-split policy is optimized for",
   },
-  controlInterval: timeSetting("time between two updates of the controller's shares", 1),
-  fanOut: { ...countSetting("servers that each request needs an answer from", 1, 1), tex: "k" },
-  hedgeDelay: timeSetting("time without an answer after which a second copy is sent; 0: never", 0),
+  controlInterval: timeSetting("interval between updates of the controller policy's traffic weights", 1),
+  fanOut: { ...countSetting("fan-out: number of servers that must reply to each request", 1, 1), tex: "k" },
+  hedgeDelay: timeSetting(
+    "time without a reply after which a hedged request is sent to a second server; 0 disables hedging",
+    0,
+  ),
   tied: {
     kind: "boolean",
     default: false,
-    meaning: "whether two copies are sent at once; the server that begins first cancels the other copy",
+    meaning:
+      "whether to use tied requests: two copies are sent at once, and the server that starts first cancels the other",
   },
-  cancel: { kind: "boolean", default: false, meaning: "whether an answer cancels the other copy" },
-  tryTimeout: timeSetting("time after which a dispatcher gives up an attempt; 0: never", 0),
-  retries: countSetting("further attempts after the first one", 0),
+  cancel: {
+    kind: "boolean",
+    default: false,
+    meaning: "whether the first reply cancels the other copy of a hedged or tied request",
+  },
+  tryTimeout: timeSetting(
+    "per-try timeout after which a dispatcher abandons an attempt; 0 means no timeout",
+    0,
+  ),
+  retries: countSetting("maximum number of retries after the first attempt", 0),
   retryBudget: {
     dimension: "one",
     min: 0,
     max: 1e9,
     default: 1e9,
     tex: "b",
-    meaning: "retries allowed for each request on average; the default is no budget",
+    meaning: "retry budget: average number of retries allowed per request; unlimited by default",
   },
   backoff: {
-    ...timeSetting("longest pause before a first retry, twice as long before each further one; 0: none", 0),
+    ...timeSetting(
+      "exponential backoff: maximum delay before the first retry, doubled for each later one; 0 retries immediately",
+      0,
+    ),
     source: "Brooker 2015, Exponential Backoff and Jitter",
   },
   backoffJitter: {
     kind: "boolean",
     default: true,
     meaning:
-      "whether that pause is drawn evenly from 0 to its longest (full jitter), or is always the longest",
+      "whether the backoff delay is uniformly random between 0 and its maximum (full jitter), instead of always the maximum",
   },
   abort: {
     kind: "boolean",
     default: false,
-    meaning: "whether a server learns of attempts that were given up, and drops those that wait",
+    meaning: "whether timed-out attempts are canceled, so that a server drops those still in its queue",
   },
   reconnects: countSetting(
-    "further tries, each a second later, to connect to a server whose process was killed",
+    "number of times to retry a connection that was refused because the server's process was killed, one second apart",
     0,
   ),
   redispatch: {
     kind: "boolean",
     default: false,
-    meaning: "whether such a try goes to another server at once",
+    meaning: "whether a refused connection is retried immediately on another server",
   },
-  queueLimit: countSetting("limit of requests at a server, including those in service; 0: no limit", 0),
-  inFlightLimit: countSetting("limit of open requests per dispatcher; 0: no limit", 0),
-  ejectAfter: countSetting(
-    "attempts given up in a row after which a server gets no more requests; 0: never",
+  queueLimit: countSetting(
+    "maximum number of requests at a server, including those in service; more are rejected; 0 means no limit",
     0,
   ),
-  ejectFor: timeSetting("time for which such a server gets no requests", 10),
-  checkInterval: timeSetting("time between two health checks of a server; 0: no health checks", 0),
+  inFlightLimit: countSetting(
+    "maximum number of in-flight requests per dispatcher; more are rejected (load shedding); 0 means no limit",
+    0,
+  ),
+  ejectAfter: countSetting(
+    "outlier detection: number of consecutive timeouts after which a server is ejected; 0 disables ejection",
+    0,
+  ),
+  ejectFor: timeSetting("time for which an ejected server receives no requests", 10),
+  checkInterval: timeSetting("interval between health checks of each server; 0 disables health checks", 0),
   checkFall: {
-    ...countSetting("failed health checks in a row after which a server gets no more requests", 3, 1),
+    ...countSetting("number of consecutive failed health checks after which a server is marked down", 3, 1),
     source: "HAProxy's default",
   },
   checkRise: {
-    ...countSetting("successful health checks in a row after which it gets requests again", 2, 1),
+    ...countSetting(
+      "number of consecutive successful health checks after which a server is marked up again",
+      2,
+      1,
+    ),
     source: "HAProxy's default",
   },
-  slowStart: timeSetting("time in which the share of a returning server grows to its full value", 0),
-  coldTime: timeSetting("time for which a server is cold after its start", 0),
-  coldFactor: { dimension: "one", min: 1, default: 1, meaning: "factor by which a cold server is slower" },
+  slowStart: timeSetting(
+    "slow start: time over which a new or recovered server ramps up to its full share of traffic",
+    0,
+  ),
+  coldTime: timeSetting("warm-up time for which a server runs slowly after it starts (cold start)", 0),
+  coldFactor: {
+    dimension: "one",
+    min: 1,
+    default: 1,
+    meaning: "slowdown factor for a server during its `coldTime`",
+  },
   autoscaler: {
     kind: "choice",
     choices: ["immediate", "kubernetes"],
     default: "immediate",
     meaning:
-      "rule of the autoscaler. immediate: new metrics, no rest; kubernetes: old metrics and a window before servers are removed",
+      'autoscaling algorithm: "immediate" acts on fresh metrics with no cooldown; "kubernetes" models the Horizontal Pod Autoscaler (HPA), with delayed metrics and a scale-down stabilization window',
   },
   scaleInterval: timeSetting(
-    "time between two decisions of the autoscaler; 0: no autoscaling, or 15 s with kubernetes",
+    "interval between autoscaler decisions; 0 disables autoscaling, or means 15 s with the kubernetes autoscaler",
     0,
   ),
   scaleTarget: {
@@ -133,29 +188,32 @@ export const balancerParameters = {
     above: 0,
     max: 1,
     default: 0.7,
-    meaning: "target utilisation of the autoscaler",
+    meaning: "target utilization of the autoscaler",
   },
   scaleTolerance: {
     dimension: "one",
     min: 0,
     max: 10,
     default: 0.1,
-    meaning: "relative distance from the target within which the autoscaler changes nothing",
+    meaning: "relative deviation from the target utilization within which the autoscaler does nothing",
     source: "Kubernetes' default",
   },
   scaleWindow: {
     ...timeSetting(
-      "time for which kubernetes keeps the highest number wanted before it removes servers",
+      "scale-down stabilization window: the kubernetes autoscaler keeps the highest pod count recommended within this time",
       300,
     ),
     source: "Kubernetes' default",
   },
   metricAge: {
-    ...timeSetting("age of the metrics that kubernetes decides by", 60),
+    ...timeSetting("age of the metrics that the kubernetes autoscaler acts on", 60),
     source: "Cluster Autoscaler FAQ",
   },
-  scaleDelay: timeSetting("time until a new server is ready", 0),
-  scaleFrom: countSetting("servers in use at the start; 0: all", 0),
+  scaleDelay: timeSetting(
+    "startup time of a new server or pod, from the scale-up decision until it is ready",
+    0,
+  ),
+  scaleFrom: countSetting("initial number of servers when autoscaling; 0 means all servers", 0),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -200,17 +258,17 @@ export function checkBalancer(s: BalancerSettings, nodes: number): void {
   );
   requireSetting(
     s.policy !== "least-loaded" || s.reportInterval > 0,
-    "least-loaded: reportInterval must be > 0 s (at 0 it is shortest-queue)",
+    "least-loaded: reportInterval must be > 0 s (use shortest-queue for instant reports)",
     s.reportInterval,
   );
   requireSetting(
     s.policy !== "shortest-queue" || s.reportInterval === 0,
-    "shortest-queue: reportInterval must be 0 s (above it is least-loaded)",
+    "shortest-queue: reportInterval must be 0 s (use least-loaded for periodic reports)",
     s.reportInterval,
   );
   requireSetting(
     s.scaleInterval === 0 || s.dispatchers === 1,
-    "autoscaling must have 1 dispatcher",
+    "dispatchers must be 1 when autoscaling",
     s.dispatchers,
   );
   checkInformation(s);
@@ -227,13 +285,13 @@ function checkInformation(s: BalancerSettings): void {
 function rejectIneffectiveSettings(s: BalancerSettings): void {
   const kind = policyNamed(s.policy);
   const needs: [keyof BalancerSettings, boolean, string][] = [
-    ["serviceScv", lawOfSetting(s, "serviceTime") === null, "a mean serviceTime"],
+    ["serviceScv", lawOfSetting(s, "serviceTime") === null, "a serviceTime given as a mean"],
     ["fastSpeed", s.fastServers > 0, "fastServers"],
     ["fastServers", s.fastSpeed !== 1, "a fastSpeed other than 1"],
     ["reportInterval", s.information === "reported", "reported information"],
     ["countOwn", s.information === "reported" && s.reportInterval > 0, "a reportInterval"],
     ["cancel", s.hedgeDelay > 0 || s.tied, "hedgeDelay or tied"],
-    ["hedgeDelay", !s.tied, "no tied copies, which are sent at once"],
+    ["hedgeDelay", !s.tied, "tied: false"],
     ["retries", s.tryTimeout > 0 || s.queueLimit > 0, "tryTimeout or queueLimit"],
     ["retryBudget", s.retries > 0, "retries"],
     ["backoff", s.retries > 0, "retries"],
@@ -249,8 +307,8 @@ function rejectIneffectiveSettings(s: BalancerSettings): void {
     ["scaleTarget", s.scaleInterval > 0, "scaleInterval"],
     ["scaleDelay", s.scaleInterval > 0, "scaleInterval"],
     ["scaleTolerance", s.scaleInterval > 0, "scaleInterval"],
-    ["scaleWindow", s.autoscaler === "kubernetes", "autoscaler kubernetes"],
-    ["metricAge", s.autoscaler === "kubernetes", "autoscaler kubernetes"],
+    ["scaleWindow", s.autoscaler === "kubernetes", 'autoscaler: "kubernetes"'],
+    ["metricAge", s.autoscaler === "kubernetes", 'autoscaler: "kubernetes"'],
     ["scaleFrom", s.scaleInterval > 0, "scaleInterval"],
   ];
   for (const other of policies)
@@ -260,7 +318,7 @@ function rejectIneffectiveSettings(s: BalancerSettings): void {
     const parameter = balancerParameters[name];
     requireSetting(
       works || s[name] === parameter.default,
-      `${name} must have ${need} to have an effect`,
+      `${name} must be used with ${need} to have an effect`,
       s[name],
     );
   }

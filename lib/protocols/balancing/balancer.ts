@@ -65,11 +65,13 @@ const dispatchersOf = (nodes: readonly BalancerNode[]): DispatcherNode[] =>
 export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = {
   name: "balancer",
   commits: false,
-  title: "Load balancing over servers",
-  source: "Mitzenmacher 2001; Winston 1977; Lu et al. 2011; Dean, Barroso 2013; and each policy's own",
-  promises: "every request let in is answered once or refused; servers serve first come, first served",
-  assumes: "servers are known by number; a crash loses what a server had",
-  leavesOut: "connections, preemption, requests of unequal kinds",
+  title: "Load balancing across servers",
+  source:
+    "Mitzenmacher 2001; Winston 1977; Lu et al. 2011; Dean, Barroso 2013; see also each policy's source",
+  promises:
+    "every admitted request gets exactly one reply or rejection; servers process requests in FIFO order",
+  assumes: "dispatchers know all servers in advance; a crashed server loses its queued and running requests",
+  leavesOut: "connections, preemption, request classes",
   parameters: balancerParameters,
   derive: deriveBalancer,
   check: checkBalancer,
@@ -169,8 +171,8 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
   },
   describe: (node) =>
     node.role === "dispatcher"
-      ? `dispatcher, ${node.open} in hand, ${node.attempts.size} attempts under way`
-      : `server, ${node.length} here, ${node.served} served`,
+      ? `dispatcher, ${node.open} requests and ${node.attempts.size} attempts in flight`
+      : `server, ${node.length} queued or running, ${node.served} served`,
   counts(node, at) {
     if (node.role === "server") return { served: node.served };
     // Clients see a rejection both when a request is not admitted and when its last attempt fails.
@@ -184,14 +186,15 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     attemptsPerRequest: {
       dimension: "one",
       title: "attempts per request",
-      meaning: "attempts sent to servers per request: parts of a fan-out, retries and copies",
+      meaning:
+        "number of attempts sent to servers per request, including fan-out, retries, and hedged or tied copies",
       of: atLeastOnePer("attempts", "requests"),
     },
     refusedShare: refusedShare("rejectedRequests", "requests"),
     rejectedShare: {
       dimension: "one",
       title: "attempts rejected",
-      meaning: "share of the attempts that found a server's queue full",
+      meaning: "fraction of attempts rejected because the server's queue was full",
       of: partOf("rejected", "attempts"),
     },
     busiestShare: busiestShare("served"),

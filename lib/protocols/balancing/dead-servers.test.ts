@@ -1,4 +1,7 @@
-/** What happens to requests whose server has died, by HAProxy's rules, and to those whose client has gone. */
+/**
+ * Tests how the balancer handles dead servers, following HAProxy's rules, and work whose client has timed
+ * out.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -11,7 +14,10 @@ import { protocolNamed } from "../index.ts";
 const protocol = protocolNamed("balancer");
 const network = networks.lan({ nodes: 5, rtt: 0 });
 
-/** One request every 10 ms to four servers in turn, each of which needs 1 ms; the first one is killed at 1.0205 s, with a request. */
+/**
+ * Sends one request every 10 ms, round robin, to four servers with a mean service time of 1 ms. The first
+ * server is killed mid-request at 1.0205 s.
+ */
 function withDeadServer(settings: object, lasts?: number) {
   const killed = fault.crash({
     node: 1,
@@ -26,9 +32,9 @@ function withDeadServer(settings: object, lasts?: number) {
   return { failed, slow: history.filter((row) => row.outcome === "ok" && row.completed - row.invoked > 0.9) };
 }
 
-test("a killed server fails every fourth request until three checks have found it; a refused one tries for 3 s", () => {
+test("a killed server fails every fourth request, after 3 s of reconnects, until three health checks fail", () => {
   const { failed } = withDeadServer({ reconnects: 3, checkInterval: 0.5 });
-  // The checks at 1.5, 2 and 2.5 s fail. Only the request that the server had is lost at once.
+  // The health checks at 1.5, 2, and 2.5 s fail. Only the request that was in service fails immediately.
   assert.equal(failed.length, 37 + 1);
   assert.ok(failed.every(({ invoked }) => invoked > 1 && invoked < 2.5));
   const waits = failed.slice(1).map(({ invoked, completed }) => completed - invoked);
@@ -38,14 +44,14 @@ test("a killed server fails every fourth request until three checks have found i
   );
 });
 
-test("a server that is back within the tries costs time, not requests; with redispatch others answer at once", () => {
+test("a server that restarts during the reconnects only adds latency, and redispatch avoids even that", () => {
   const back = withDeadServer({ reconnects: 3 }, 1.5);
   assert.deepEqual([back.failed.length, back.slow.length], [1, 37]);
   const others = withDeadServer({ reconnects: 3, redispatch: true, checkInterval: 0.5 });
   assert.deepEqual([others.failed.length, others.slow.length], [1, 0]);
 });
 
-/** Servers at 60 % load stop for 2 s while their clients give up after 400 ms and try again. */
+/** Pauses servers at 60% load for 2 s, while attempts time out after 400 ms and are retried. */
 function afterStop(settings: object) {
   const stops = [1, 2, 3, 4].map((node) => fault.pause({ node, at: 5, lasts: 2 }));
   const system = balancer({
@@ -63,7 +69,7 @@ function afterStop(settings: object) {
   return { counts: outcome as Readonly<Record<string, number>>, recovers: Number.isFinite(own[moment]) };
 }
 
-test("servers that work for clients that have gone do not come back from a stop; those that learn of it do", () => {
+test("a pause causes a metastable failure, unless servers drop work whose client has timed out", () => {
   const [unaware, aware] = [afterStop({}), afterStop({ abort: true })];
   assert.deepEqual([unaware.recovers, aware.recovers], [false, true]);
   assert.ok(
@@ -72,7 +78,7 @@ test("servers that work for clients that have gone do not come back from a stop;
   );
 });
 
-test("without a budget every retry is made, however many are due at once", () => {
+test("without a retry budget, every retry is sent, however many are due at once", () => {
   assert.equal(afterStop({}).counts.withoutBudget, 0);
   assert.ok(afterStop({ retryBudget: 0.1 }).counts.withoutBudget > 50);
 });

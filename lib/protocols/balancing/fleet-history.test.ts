@@ -1,4 +1,4 @@
-/** The size of an autoscaled fleet depends on the load that came before. */
+/** Tests that the size of an autoscaled fleet depends on its load history. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../core/networks.ts";
@@ -7,7 +7,7 @@ import { balancer } from "../builders.ts";
 import type { BalancerSettings } from "./balancer-settings.ts";
 import { fleetAfter } from "./fleet-history.ts";
 
-test("a change of load within the tolerance leaves the fleet as it was, and a larger one does not", () => {
+test("a load change within the tolerance leaves the fleet size unchanged, and a larger one resizes it", () => {
   const network = networks.lan({ nodes: 301, rtt: 0 });
   const { settings } = balancer({ network, serviceTime: 1e-5, autoscaler: "kubernetes", scaleFrom: 100 });
   const after = (rate: number): number =>

@@ -1,4 +1,4 @@
-/** The autoscaler's decisions for scripted utilizations, compared with the rules of Kubernetes' controller. */
+/** Checks the autoscaler's decisions on scripted utilizations against the rules of the Kubernetes HPA. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../core/networks.ts";
@@ -14,7 +14,8 @@ const SERVERS = 40;
 /**
  * Returns the number of servers after each decision. The target utilization is 10%.
  *
- * @param utilizations of every ready server in each interval. The decision on the i-th one is made at 15 (i + 2) s.
+ * @param utilizations the utilization of every ready server in each interval; the decision for interval i is
+ *   made at 15 (i + 2) s
  */
 function decisions(given: Partial<BalancerSettings>, utilizations: readonly number[]): number[] {
   const network = networks.lan({ nodes: SERVERS + 1, rtt: 0 });

@@ -1,4 +1,7 @@
-/** `refusedShare` is the fraction of client requests that end in a rejection, wherever the rejection happens. */
+/**
+ * Tests that `refusedShare` is the fraction of client requests that are rejected, wherever the rejection
+ * happens.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../core/networks.ts";
@@ -9,7 +12,7 @@ import { balancer, station } from "../builders.ts";
 import { protocolNamed } from "../index.ts";
 
 const OPERATIONS = 10_000;
-/** The counters also include the few requests that arrive while the last measured ones finish. */
+/** Tolerance for the few extra requests that are counted while the last measured ones finish. */
 const EDGE = 0.002;
 
 /** Returns the metric, and the fraction of requests that the clients saw fail. */
@@ -44,7 +47,7 @@ test("a balancer counts the requests that full queues reject, as in M/M/1/5", ()
   }
 });
 
-test("a balancer counts each rejected request once, whatever its attempts and limits", () => {
+test("a balancer counts each rejected request once, regardless of its attempts and the limit that it hit", () => {
   for (const settings of [
     { queueLimit: 2, retries: 2 },
     { queueLimit: 3, fanOut: 2, inFlightLimit: 6 },

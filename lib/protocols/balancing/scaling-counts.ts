@@ -96,7 +96,7 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
   machineTime: {
     dimension: "time",
     title: "machine time",
-    meaning: "servers in use or starting, times the time: machine hours; only with an autoscaler",
+    meaning: "total time for which servers were in use or starting (machine hours); only with an autoscaler",
     addsUp: true,
     of: whenScaled("scaledSeconds"),
   },
@@ -104,21 +104,21 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
     dimension: "one",
     title: "servers in use",
     meaning:
-      "mean number of servers that are in use or starting, which is the number billed; only with an autoscaler",
+      "mean number of servers or pods that are in use or starting, and therefore billed; only with an autoscaler",
     of: (nodes, seconds) =>
       whenScaled("scaledSeconds")(nodes, seconds) / whenScaled("scalerClock")(nodes, seconds),
   },
   timeAboveTarget: {
     dimension: "time",
     title: "time above target",
-    meaning: "time in which servers were busier than the autoscaler's target and tolerance allow",
+    meaning: "time for which utilization exceeded the autoscaler's target plus its tolerance",
     addsUp: true,
     of: whenScaled("secondsAbove"),
   },
   scalingReversals: {
     dimension: "one",
     title: "scaling reversals",
-    meaning: "decisions of the autoscaler to add servers after removing some, and the reverse",
+    meaning: "number of times that the autoscaler switched between scaling up and scaling down (flapping)",
     addsUp: true,
     of: whenScaled("reversals"),
   },

@@ -38,25 +38,26 @@ const parameters = {
     choices: DISCIPLINES,
     default: "fcfs",
     meaning:
-      "service order: first come first served, processor sharing, reads before writes, reads that interrupt writes",
+      'scheduling discipline: first come, first served ("fcfs"); processor sharing ("sharing"); reads before writes ("priority"); or reads that interrupt writes ("preemptive")',
   },
-  servers: countSetting("servers of each station", 1, 1),
-  places: countSetting("limit of requests at a station, including those in service; 0: no limit", 0),
+  servers: countSetting("number of servers at each station", 1, 1),
+  places: countSetting(
+    "capacity K: maximum number of requests at a station, including those in service; 0 means no limit",
+    0,
+  ),
   serviceTime: {
-    ...timeSetting(
-      "service: its mean, or its distribution; 0: as long as the processor takes to receive a request",
-      0,
-    ),
+    ...timeSetting("service time, as a mean or a distribution; 0 uses the CPU time to receive a request", 0),
     varies: true,
   },
   serviceScv: serviceScvSetting,
-  readTime: timeSetting("mean service of a read; 0: serviceTime", 0),
+  readTime: timeSetting("mean service time of a read; 0 uses `serviceTime`", 0),
   onward: {
     dimension: "one",
     min: 0,
     below: 1,
     default: 0,
-    meaning: "chance that a served request continues to the next station, from the last to the first",
+    meaning:
+      "probability that a served request moves on to the next station; the last station feeds the first",
   },
   headerBytes: { ...headerBytesSetting, default: 0 },
 } as const;
@@ -140,12 +141,12 @@ function check(settings: Settings): void {
   for (const name of ["discipline", "servers", "places", "serviceScv", "readTime", "onward"] as const) {
     if (serviceTime > 0 || given[name] === parameters[name].default) continue;
     throw new DomainError(
-      `station: ${name} must have a serviceTime to have an effect, got ${show(given[name])}`,
+      `station: ${name} must be used with a serviceTime to have an effect, got ${show(given[name])}`,
     );
   }
   if (lawOfSetting(settings, "serviceTime") !== null && given.serviceScv !== parameters.serviceScv.default)
     throw new DomainError(
-      `station: serviceScv must have a mean serviceTime to have an effect, got ${given.serviceScv}`,
+      `station: serviceScv must be used with a serviceTime given as a mean to have an effect, got ${given.serviceScv}`,
     );
   if (places > 0 && places < servers)
     throw new DomainError(`station: places must be >= servers ${servers}, got ${places}`);
@@ -162,10 +163,10 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
   commits: false,
   title: "Service stations (M/G/c, M/M/c/K, priorities, processor sharing, networks)",
   source: "Kleinrock, Queueing Systems vol. 1, 1975, and vol. 2, 1976",
-  promises: "every request let in is served once, by the rule of its discipline; the others are refused",
-  assumes: "nothing fails",
+  promises: "every admitted request is served once, according to the discipline; all others are rejected",
+  assumes: "no failures",
   leavesOut:
-    "routing by class, more than two ranks, service by size; slow nodes do not slow a serviceTime down",
+    "class-based routing, more than two priority classes, size-based scheduling, the effect of slow-node faults on serviceTime",
   parameters,
   // Remove every delay except the service time. The default is an M/M/1 queue at 80% load.
   defaults: ({ serviceTime }) => ({
@@ -233,20 +234,20 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
       dimension: "time",
       title: "response time of reads",
       meaning:
-        "mean time of a read in the station's queue and service; it excludes the wait for a paused node or its CPU",
+        "mean time that a read spends queued and in service at a station, excluding waits for a paused node or its CPU",
       of: perOther("readSeconds", "reads"),
     },
     writeResponseTime: {
       dimension: "time",
       title: "response time of writes",
       meaning:
-        "mean time of a write in the station's queue and service; it excludes the wait for a paused node or its CPU",
+        "mean time that a write spends queued and in service at a station, excluding waits for a paused node or its CPU",
       of: perOther("writeSeconds", "writes"),
     },
     busyServers: {
       dimension: "one",
       title: "busy servers",
-      meaning: "mean number of servers at work, over all stations",
+      meaning: "mean number of busy servers, summed over all stations",
       of: (counts, seconds) => counts.reduce((sum, count) => sum + count.busySeconds, 0) / seconds,
     },
   },

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { randomStreams } from "../../core/random.ts";
 import { copysetsOf, orderSets, sharedSets } from "./copyset-placement.ts";
 
-test("an order is cut into disjoint sets, every node as likely in each, and the rest left out", () => {
+test("a permutation is split into disjoint, uniformly random sets, and leftover nodes are omitted", () => {
   const stream = randomStreams(1).stream("sets");
   const first = new Array<number>(8).fill(0);
   for (let draw = 0; draw < 8000; draw++) {
@@ -11,11 +11,11 @@ test("an order is cut into disjoint sets, every node as likely in each, and the 
     assert.deepEqual([sets.length, new Set(sets.flat()).size], [2, 6]);
     first[sets[0][0]]++;
   }
-  // Five standard deviations about 1000.
+  // The bound is five standard deviations around the mean of 1000.
   for (const count of first) assert.ok(Math.abs(count - 1000) < 150, first.join());
 });
 
-test("a scatter width of 6 takes three orders; whoever shares a set counts on both sides", () => {
+test("a scatter width of 6 takes three permutations, and shared-set counts are symmetric", () => {
   const copysets = copysetsOf(300, 3, 6, randomStreams(2).stream("sets"));
   assert.equal(copysets.length, 300);
   const shared = sharedSets(300, copysets);

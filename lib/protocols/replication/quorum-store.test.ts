@@ -19,18 +19,18 @@ const run = (given: Given, nodes = 3, reads = 0) =>
     { seed: 1, operations: 20, history: "keep" },
   );
 
-test("a write waits for the W-th replica, the coordinator's own among them, and costs two messages for each other", () => {
+test("a write waits for W replicas, including the coordinator, and costs two messages per remote replica", () => {
   const latencyOf = (given: Given, nodes?: number): number =>
     Math.max(...run(given, nodes).history.map(({ invoked, completed }) => completed - invoked));
   assert.ok(latencyOf({ write: 1 }) < 1e-9);
   assert.ok(Math.abs(latencyOf({ write: 2 }) - 0.002) < 1e-9);
   assert.ok(Math.abs(latencyOf({ write: 5 }, 5) - 0.002) < 1e-9);
-  // Where all must answer, none is on its way when the run ends.
+  // With W = N, no message is still in flight when the run ends.
   const { messages, operations } = run({ write: 5 }, 5);
   assert.equal(messages.sent, operations.issued * 2 * 4);
 });
 
-test("who holds no data asks all who do", () => {
+test("a non-replica coordinator contacts every replica", () => {
   const { history, messages, operations } = simulateRun(
     protocolNamed("quorum-store"),
     quorumStore({ network: networks.lan({ nodes: 4, oneWay: ms(1) }), replicas: 3, read: 1 }),
@@ -41,14 +41,17 @@ test("who holds no data asks all who do", () => {
   assert.ok(history.every(({ value, invoked, completed }) => value === -1 && completed - invoked > 0.0019));
 });
 
-test("sizes that cannot be are refused", () => {
+test("invalid replica and quorum sizes are rejected", () => {
   const refused = (given: Given, message: string): void =>
     assert.throws(() => run(given), { name: "DomainError", message });
   refused({ replicas: 4 }, "quorum-store: replicas must be <= nodes 3, got 4");
   refused({ replicas: 2, read: 3 }, "quorum-store: read must be <= replicas 2, got 3");
 });
 
-/** Keys on which replicas differ 20 s after a partition of 5 s, of 100 keys that are each written every 20 s. */
+/**
+ * Counts the divergent keys 20 s after a 5 s partition. Each of the 100 keys is written about once every 20
+ * s.
+ */
 function divergentAfter(given: Given) {
   const faults = [fault.partition({ groups: [[0, 1], [2]], at: 1, lasts: 5 })];
   const run = simulateRun(
@@ -60,7 +63,7 @@ function divergentAfter(given: Given) {
   return { keys: Number(run.outcome.divergentKeys), byKind: run.messages.byKind };
 }
 
-test("what a partition leaves apart is brought together by read repair, by anti-entropy, and by nothing else", () => {
+test("replicas converge after a partition with read repair or anti-entropy, but not without either", () => {
   const ways: readonly Given[] = [{}, { readRepair: true }, { antiEntropy: 1 }];
   const [left, read, compared] = ways.map(divergentAfter);
   assert.ok(left.keys >= 5, `${left.keys} keys`);
@@ -68,11 +71,11 @@ test("what a partition leaves apart is brought together by read repair, by anti-
   assert.equal(read.keys, 0);
   assert.ok(read.byKind.repair > 0 && read.byKind.versions === 0);
   assert.equal(compared.keys, 0);
-  // Each of three replicas once a second.
+  // Each of the three replicas starts one exchange per second.
   assert.ok(Math.abs(compared.byKind.versions - 3 * 26) <= 25, `${compared.byKind.versions} comparisons`);
 });
 
-test("operations whose answers were lost are forgotten once their clients have given up", () => {
+test("operations with lost replies are garbage-collected once their clients time out", () => {
   const nodes: { readonly pending: ReadonlyMap<number, object> }[] = [];
   for (const name of ["quorum-store", "abd"]) {
     const protocol = protocolNamed(name);

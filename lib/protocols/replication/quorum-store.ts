@@ -41,19 +41,25 @@ import {
 export type { QuorumStoreMessage, QuorumStoreRules } from "./quorum-store-repair.ts";
 
 const parameters = {
-  replicas: countSetting("nodes that hold the data, the first ones; the others only ask them; 0 is all", 0),
-  read: countSetting("replicas whose answers a read waits for; 0 is a majority", 0),
-  write: countSetting("replicas whose answers a write waits for; 0 is a majority", 0),
+  replicas: countSetting(
+    "number of nodes that store data, starting from node 0; the rest only coordinate requests; 0 means all nodes",
+    0,
+  ),
+  read: countSetting("read quorum R: number of replicas that must reply to a read; 0 means a majority", 0),
+  write: countSetting(
+    "write quorum W: number of replicas that must acknowledge a write; 0 means a majority",
+    0,
+  ),
   readRepair: {
     kind: "boolean",
     default: false,
     meaning:
-      "the coordinator of a read sends the newest version to the replicas that answered with an older one",
+      "whether the coordinator of a read sends the newest version to replicas that returned a stale one",
     source: "DeCandia et al., Dynamo, SOSP 2007, §5",
   },
   antiEntropy: {
     ...timeSetting(
-      "time between two comparisons of a replica's versions with those of another, drawn at random; 0 is never",
+      "anti-entropy interval: how often each replica compares its versions with a random peer; 0 disables it",
       0,
     ),
     source:
@@ -187,8 +193,8 @@ export const quorumStore: Protocol<
   name: "quorum-store",
   title: "Quorum store with R and W",
   source: "DeCandia et al., Dynamo, SOSP 2007, §4.5",
-  promises: "a read gives the newest version among the R replicas that answered first",
-  assumes: "persisted records are durable; the coordinator's clock decides which writer was last",
+  promises: "a read returns the newest version among the first R replies",
+  assumes: "persisted records are durable; last-writer-wins uses the coordinator's clock",
   leavesOut: "sloppy quorums, hinted handoff, Merkle trees",
   parameters,
   rules: quorumStoreRules,
@@ -217,5 +223,5 @@ export const quorumStore: Protocol<
   },
   moments: { replicasAgree },
   outcome: (nodes) => ({ divergentKeys: divergentKeys(nodes) }),
-  describe: ({ cells, pending }) => `${cells.size} keys, ${pending.size} operations under way`,
+  describe: ({ cells, pending }) => `${cells.size} keys, ${pending.size} operations in progress`,
 };

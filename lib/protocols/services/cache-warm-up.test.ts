@@ -1,4 +1,4 @@
-/** The default warm-up of caches, compared with closed forms and with the hit rates of simulated runs. */
+/** Checks the default cache warm-up against closed forms and against the hit rates of simulated runs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type PopularitySpec, popularity } from "../../core/key-popularity.ts";

@@ -48,9 +48,9 @@ function placeNodes(
 ): NetworkSpec {
   const siteOf = (name: string, at: string | null | undefined): number => {
     if (at == null)
-      throw new UsageError(`services: ${name}.at must name a place, as other services do, got none`);
+      throw new UsageError(`services: ${name}.at must name a region because other services do, got none`);
     const site = network.sites.indexOf(at);
-    if (site < 0) throw unknownName("services", `place of ${name}`, at, network.sites);
+    if (site < 0) throw unknownName("services", `region of ${name}`, at, network.sites);
     return site;
   };
   const placement = services.flatMap(({ name, at, servers }) =>
@@ -83,7 +83,9 @@ export function services(description: ServicesGiven, options: ServicesOptions = 
     }
     const { protocol, settings, network, cpu, disk, faults } = given;
     if (faults !== undefined)
-      throw new UsageError(`services: ${name} must have no faults of its own; state them for all services`);
+      throw new UsageError(
+        `services: ${name} must have no faults of its own; specify faults in the options for the whole system`,
+      );
     input[name] = { store: protocol, servers: network.placement.length, settings };
     machines[name] = { cpu, disk };
   }

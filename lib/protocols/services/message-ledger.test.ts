@@ -8,7 +8,10 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { protocolNamed } from "../index.ts";
 import { services } from "./describe-services.ts";
 
-/** Sends 200 messages per second for 20 s, in turn to the mail servers on nodes 2 and 3. */
+/**
+ * Returns the fraction of messages lost when 200 per second go round robin to the mail servers (nodes 2 and
+ * 3) for 20 s.
+ */
 function lostWith(faults: FaultSpec[], work = "5 ms"): number {
   const graph = {
     web: { workers: 8, steps: [{ work: "1 ms" }, { queue: "mail" }] },
@@ -31,6 +34,6 @@ test("messages to a crashed server are lost, and so is its queue", () => {
     assert.ok(Math.abs(lost - expected) < 0.02, `${lost}`);
   near(lostWith([fault.crash({ node: 2, at: 0 })]), 0.5);
   near(lostWith([fault.crash({ node: 2, at: 5, lasts: 10 })]), 0.25);
-  // At 20 per second, the server has processed 200 of its 2,000 messages when it crashes for good.
+  // At 20 per second, the server has processed 200 of its 2,000 messages when it crashes permanently.
   near(lostWith([fault.crash({ node: 2, at: 10 })], "50 ms"), 0.45);
 });

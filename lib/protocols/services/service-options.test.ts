@@ -1,4 +1,4 @@
-/** Combinations of call and service options, compared with closed forms and with timelines calculated by hand. */
+/** Checks combinations of call and service options against closed forms and hand-computed timelines. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../core/faults.ts";
@@ -44,7 +44,7 @@ function timeline(graph: ServicesInput, arrivals: readonly number[], options?: S
 }
 
 const work = (ms: number): StepInput => ({ work: `deterministic(value=${ms} ms)` });
-/** A service in which nothing waits for a worker. */
+/** Returns a service with so many workers that no request queues. */
 const wide = (...steps: StepInput[]): ServiceInput => ({ workers: 1000, steps });
 
 function near(actual: number, expected: number, tolerance: number): void {
@@ -170,7 +170,8 @@ test("attempts in flight do not keep a circuit breaker open for longer", () => {
     web: wide({ call: "db", timeout: "100 ms", breaker: { after: 1, for: "200 ms" } }),
     db: wide(work(1000)),
   };
-  // Open from 100 to 300 ms. The request at 320 ms is the trial, and the one at 330 ms is rejected meanwhile.
+  // The breaker is open from 100 to 300 ms. The request at 320 ms is the probe, and the one at 330 ms is
+  // rejected while it runs.
   assert.deepEqual(timeline(graph, [0, 50, 290, 320, 330]).times, [100, 100, 0, 100, 0]);
 });
 
@@ -192,7 +193,7 @@ test("a hedge by key goes to the server that has the key", () => {
     web: wide({ call: "db", hedge: "10 ms", byKey: true }),
     db: { servers: 2, steps: [work(30)] },
   };
-  // That server does both copies: 60 ms of every 100 ms.
+  // That server runs both copies, so it is busy for 60 ms of every 100 ms.
   near(run(graph, workload.deterministic(10, { keys: 1 }), 200).own.busiestWorkers, 0.6, 0.01);
 });
 

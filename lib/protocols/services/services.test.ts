@@ -1,4 +1,6 @@
-/** Services compared with queues that have an exact answer, and with small chains solved here. */
+/**
+ * Checks services against queues with exact solutions, and against small Markov chains solved in this file.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
@@ -41,14 +43,17 @@ const runs = (description: ServicesInput, load: WorkloadSpec, options: ServicesO
 
 const once = (description: ServicesInput, load: WorkloadSpec) => runs(description, load, {}, 1)[0];
 
-/** The exact value must be in the interval of ten runs, at 99.9 %. */
+/**
+ * Asserts that the exact value lies in the 99.9% confidence interval of the runs, and that the interval is
+ * narrow.
+ */
 function covers(values: readonly number[], exact: number): void {
   const { low, high } = replicationInterval(values, 0.999);
   assert.ok(low <= exact && exact <= high, `${low} to ${high}, exact ${exact}`);
-  assert.ok(high - low < 0.3 * exact, `${low} to ${high} says little`);
+  assert.ok(high - low < 0.3 * exact, `the interval from ${low} to ${high} is too wide to be informative`);
 }
 
-test("two services in a row whose workers do not wait are two M/M/1", () => {
+test("an async service that calls another behaves like two M/M/1 queues in series", () => {
   const chain: ServicesInput = {
     first: { async: true, steps: [{ work: "1 ms" }, { call: "second" }] },
     second: { steps: [{ work: "2 ms" }] },
@@ -66,19 +71,19 @@ test("two services in a row whose workers do not wait are two M/M/1", () => {
 
 test("one service with 4 workers is M/M/4", () => {
   const found = runs({ one: { workers: 4, steps: [{ work: 1 }] } }, workload.poisson(2));
-  // Erlang's C of 4 servers at load 2: 4/23.
+  // Erlang C for 4 servers at an offered load of 2 is 4/23.
   covers(
     found.map(({ time }) => time),
     1 + 4 / 23 / 2,
   );
 });
 
-test("a thread that waits for its call stays taken: one thread is M/G/1 of both services together", () => {
+test("one thread that blocks on its call behaves like M/G/1 with both service times combined", () => {
   const chain: ServicesInput = {
     first: { steps: [{ work: "1 ms" }, { call: "second" }] },
     second: { workers: 5, steps: [{ work: "1 ms" }] },
   };
-  // Two exponential stages: E[S] = 2, E[S²] = 6; Pollaczek–Khinchine.
+  // Pollaczek–Khinchine for two exponential stages, with E[S] = 2 and E[S²] = 6.
   const found = runs(chain, workload.poisson(250));
   covers(
     found.map(({ time }) => 1e3 * time),
@@ -86,7 +91,7 @@ test("a thread that waits for its call stays taken: one thread is M/G/1 of both 
   );
 });
 
-/** Steady state of a small chain: flows in and out of every state, solved by repetition. */
+/** Solves a small continuous-time Markov chain for its steady state by power iteration. */
 function steadyState(states: readonly string[], rate: (from: number[], to: number[]) => number): number[] {
   const parsed = states.map((state) => state.split("").map(Number));
   let chances = states.map(() => 1 / states.length);
@@ -103,9 +108,10 @@ function steadyState(states: readonly string[], rate: (from: number[], to: numbe
   return chances;
 }
 
-test("two threads that share one worker of another service, and no queue: a chain of six states", () => {
+test("two threads that share a backend worker, with no queue, match a six-state Markov chain", () => {
   const [arrivals, work, store] = [1, 2, 1.5];
-  const states = ["00", "10", "01", "20", "11", "02"]; // at work, at the store
+  // Digits: requests working in web, and requests at the store.
+  const states = ["00", "10", "01", "20", "11", "02"];
   const chances = steadyState(states, ([i, j], [k, l]) => {
     if (k === i + 1 && l === j) return arrivals;
     if (k === i - 1 && l === j + 1) return i * work;
@@ -130,7 +136,7 @@ test("two threads that share one worker of another service, and no queue: a chai
   );
 });
 
-test("a pool with one connection makes one queue of a service with many workers", () => {
+test("a pool of one connection turns a service with many workers into a single-server queue", () => {
   const pooled: ServicesInput = {
     web: { workers: 1000, steps: [{ call: "store", pool: 1 }] },
     store: { workers: 10, steps: [{ work: "1 ms" }] },
@@ -146,7 +152,7 @@ test("a pool with one connection makes one queue of a service with many workers"
   );
 });
 
-test("a cached key is missed once per time that it is kept", () => {
+test("the cache hit rate follows from the TTL and the capacity", () => {
   const cached: ServicesInput = {
     web: { workers: 100, steps: [{ cache: { entries: 10, expires: "1 s" } }, { work: "1 ms" }] },
   };
@@ -167,15 +173,15 @@ test("a study measures caches once they are full, and over a whole cycle of expi
     });
     return rows[0].measures["cacheHitShare"]?.mean ?? Number.NaN;
   };
-  // A full cache has half of the keys. After the usual warm-up it would have a quarter.
+  // A full cache holds half of the keys. After the usual warm-up, it would hold only a quarter.
   const full = await hits({ entries: 5000 }, 10_000);
   assert.ok(Math.abs(full - 0.5) < 0.02, `${full}`);
-  // Each key is asked 10 times while it is kept, and then missed once. In a short run none would expire.
+  // Each key hits 10 times during its TTL and then misses once. In a short run, no key would expire.
   const expiring = await hits({ entries: 5000, expires: "10 s" }, 1000);
   assert.ok(Math.abs(expiring - 10 / 11) < 0.01, `${expiring}`);
 });
 
-test("timeouts end on a server whose clock is behind", () => {
+test("timeouts still fire on a server whose clock runs slow", () => {
   const system = services(
     {
       web: { workers: 100, steps: [{ call: "store", timeout: "10 ms" }] },
@@ -187,10 +193,10 @@ test("timeouts end on a server whose clock is behind", () => {
     seed: 1,
     operations: 2000,
   });
-  assert.ok(run.operations.ok >= 1990, `${run.operations.ok} answered`);
+  assert.ok(run.operations.ok >= 1990, `${run.operations.ok} completed`);
 });
 
-test("a store that never answers in time: attempts, budget, breaker and fallback as counted by hand", () => {
+test("retries, budgets, circuit breakers, and fallbacks match hand counts when a backend always times out", () => {
   const store = { workers: 1000, steps: [{ work: "deterministic(value=1 s)" }] };
   const web = (call: object): ServicesInput => ({
     web: { workers: 1000, steps: [{ call: "store", timeout: "10 ms", ...call }] },
@@ -200,14 +206,14 @@ test("a store that never answers in time: attempts, budget, breaker and fallback
   const one = (call: object) => once(web(call), load);
   assert.deepEqual([one({ retries: 2 }).attemptsPerCall, one({ retries: 2 }).refused], [3, 1]);
   assert.ok(Math.abs(one({ retries: 2, budget: 0.1 }).attemptsPerCall - 1.1) < 0.01);
-  // One attempt per second, each of 10 requests in between fails at once.
+  // The breaker allows one probe per second, and the 10 requests in between fail immediately.
   assert.ok(one({ breaker: { after: 1, for: "1 s" } }).attemptsPerCall < 0.11);
   const fallback = one({ optional: true });
   assert.equal(fallback.refused, 0);
   assert.ok(Math.abs(fallback.time - 0.01) < 1e-9);
 });
 
-test("calls side by side take as long as the slowest", () => {
+test("parallel calls take as long as the slowest", () => {
   const both: ServicesInput = {
     web: { workers: 100, steps: [{ calls: [{ call: "slow" }, { call: "fast" }] }] },
     slow: { workers: 100, steps: [{ work: "deterministic(value=3 ms)" }] },
@@ -216,7 +222,7 @@ test("calls side by side take as long as the slowest", () => {
   assert.ok(Math.abs(once(both, workload.deterministic(100)).time - 0.003) < 1e-9);
 });
 
-test("a call by key finds the server that has it: caches of one key each miss only once", () => {
+test("routing by key makes each key miss only once across all servers", () => {
   const sharded = (byKey: boolean): ServicesInput => ({
     web: { workers: 100, steps: [{ call: "store", byKey }] },
     store: { servers: 5, steps: [{ cache: { entries: 100 } }, { work: "1 us" }] },
@@ -240,7 +246,7 @@ test("a call by key finds the server that has it: caches of one key each miss on
   assert.equal(misses(false), 250);
 });
 
-test("mistakes in a description are reported with their place", () => {
+test("errors in a description name the offending field", () => {
   const refused = (description: object, message: string | RegExp): void =>
     assert.throws(() => services(description as ServicesInput), { message });
   refused({ web: {} }, 'services: web.steps must be a list such as [{ work: "1 ms" }], got undefined');
@@ -259,7 +265,7 @@ test("mistakes in a description are reported with their place", () => {
   );
 });
 
-/** Latencies in milliseconds of one request after the other, without any chance. */
+/** Returns the latencies in milliseconds of sequential requests, with −1 for a failure. */
 function latencies(
   description: Parameters<typeof services>[0],
   options: ServicesOptions,
@@ -279,10 +285,10 @@ function latencies(
 }
 const exactly = (seconds: string): string => `deterministic(value=${seconds})`;
 
-test("a store answers as its protocol does alone: a round trip and a write more than the call", () => {
+test("calling a store adds exactly its protocol's commit latency", () => {
   const group = { network: networks.lan({ nodes: 3, rtt: "2 ms" }), disk: disk.fsync("1 ms") };
   const system = { web: { steps: [{ work: exactly("1 ms") }, { call: "database" }] }, database: raft(group) };
-  // Two calls of 2 ms, 1 ms of work, and Raft's commit of 2 ms + 1 ms.
+  // Two 2 ms calls, 1 ms of work, and a Raft commit of 2 ms + 1 ms.
   assert.deepEqual([...new Set(latencies(system, { rtt: "2 ms" }))], [8]);
   const quorum = { ...system, database: { store: "quorum-store" } };
   assert.deepEqual([...new Set(latencies(quorum, { rtt: "2 ms" }))], [7]);
@@ -293,7 +299,7 @@ test("a store answers as its protocol does alone: a round trip and a write more 
   );
 });
 
-test("a store whose leader has crashed answers again, and callers find the new one", () => {
+test("a store recovers from a leader crash, and callers find the new leader", () => {
   const [web, database] = [
     { steps: [{ call: "database", timeout: "50 ms", retries: 20 }] },
     { store: "raft" },
@@ -304,7 +310,7 @@ test("a store whose leader has crashed answers again, and callers find the new o
   assert.ok(found.every((latency) => latency > 0) && found.at(-1) === 6, String(found));
 });
 
-test("another server is asked after a while, and the first answer counts", () => {
+test("a hedged request goes to another server after its delay, and the first reply wins", () => {
   const slow = [{ node: 2, factor: 20, at: 0, lasts: "1 h" }].map(fault.slowNode);
   const calling = (call: object) => ({
     web: { steps: [{ call: "catalogue", ...call }] },
@@ -316,14 +322,14 @@ test("another server is asked after a while, and the first answer counts", () =>
     [9, 104],
   );
   const hedged = latencies(calling({ hedge: "10 ms" }), { rtt: "2 ms", faults: slow });
-  // 10 ms of patience, then another call and its work.
+  // The hedge adds its 10 ms delay to a normal call.
   assert.deepEqual(
     [...new Set(hedged)].sort((a, b) => a - b),
     [9, 19],
   );
 });
 
-test("a message left for a service costs the request nothing, and is worked on all the same", () => {
+test("a queued message adds no latency to the request, and is still processed", () => {
   const description = {
     web: { steps: [{ work: exactly("1 ms") }, { queue: "mailer" }] },
     mailer: { workers: 2, steps: [{ work: exactly("1 s") }] },
@@ -337,7 +343,7 @@ test("a message left for a service costs the request nothing, and is worked on a
   assert.ok(Math.abs((run.own["busiestWorkers"] as number) - 0.5) < 0.05, String(run.own["busiestWorkers"]));
 });
 
-test("services stand where they say, and callers prefer the nearest servers", () => {
+test("services run in the region that they name, and a missing or unknown region is rejected", () => {
   const rtt = [
     [1, 100],
     [100, 1],
@@ -349,9 +355,12 @@ test("services stand where they say, and callers prefer the nearest servers", ()
     far: { at: "B", steps: [{ work: exactly("1 ms") }] },
   };
   assert.deepEqual([...new Set(latencies(description, { network }))], [102]);
-  assert.throws(() => services({ ...description, web: { steps } }, { network }), /web\.at must name a place/);
+  assert.throws(
+    () => services({ ...description, web: { steps } }, { network }),
+    /web\.at must name a region/,
+  );
   assert.throws(
     () => services({ ...description, web: { at: "C", steps } }, { network }),
-    /unknown place of web "C"/,
+    /unknown region of web "C"/,
   );
 });

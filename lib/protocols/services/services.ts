@@ -54,14 +54,14 @@ const parameters = {
     kind: "text",
     default: "",
     meaning:
-      "services by name, as JSON or a .json file: servers, workers and the steps of a request; empty: a gateway and a database",
+      "the service graph, as JSON or a .json file, giving each service's servers (pods), workers, and request steps; if empty, a gateway calls a database",
   },
   balancing: {
     kind: "choice",
     choices: ["round-robin", "random", "nearest"],
     default: "round-robin",
     meaning:
-      "how a caller chooses one of a service's servers; nearest: in turns among those in its own region, if there are any",
+      "client-side load balancing across a service's servers; \"nearest\" uses round robin within the caller's region if the service has servers there",
   },
   headerBytes: headerBytesSetting,
 } as const;
@@ -161,7 +161,7 @@ const sum = (nodes: readonly Counts[], name: string): number =>
 const shareOfTime = (kind: (typeof KINDS)[number], title: string, meaning: string): OwnMeasure => ({
   dimension: "one",
   title,
-  meaning: `share of the response time: ${meaning}`,
+  meaning: `fraction of the response time spent ${meaning}`,
   of: (nodes) =>
     sum(nodes, `${kind}Seconds`) / KINDS.reduce((all, one) => all + sum(nodes, `${one}Seconds`), 0),
 });
@@ -179,11 +179,11 @@ function byKind(parts: readonly number[]): Counts {
 const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown> = {
   name: "services",
   commits: false,
-  title: "Services that call services",
+  title: "Microservice call graph",
   source: "Bronson et al. 2021; Beyer et al. 2016, ch. 21–22; Nygard 2007",
-  promises: "every request is answered or refused once; workers serve first come, first served",
-  assumes: "callers know all servers; a crash is noticed by timeouts alone",
-  leavesOut: "connection set-up, health checks, processors shared by services, data that writes change",
+  promises: "every request gets exactly one reply or rejection; workers serve requests in FIFO order",
+  assumes: "callers know all servers; only timeouts detect a crash",
+  leavesOut: "connection setup, health checks, CPUs shared between services, cache invalidation by writes",
   parameters,
   defaults: ({ services: given }) => ({
     nodes: typeof given !== "string" || !given.startsWith("{") ? 3 : nodesOf(readServices(where, given)),
@@ -197,7 +197,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     const needed = nodesOf(servicesOf(settings));
     if (nodes !== needed)
       throw new DomainError(
-        `services: nodes must be ${needed}, one for clients and one per server, got ${nodes}`,
+        `services: nodes must be ${needed} (one for the clients and one per server), got ${nodes}`,
       );
   },
   fills: (settings, { rate, keys, popularity = { kind: "uniform", keys } }) =>
@@ -257,7 +257,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
   isBilled: (node) => node > 0,
   sometimes: { somethingAnswered: (nodes) => nodes.some(({ counts }) => counts.answered > 0) },
   describe: ({ service, taken, queue, calls }) =>
-    `${service.name}, ${taken} in hand, ${queue.length} waiting, ${calls.length} calls under way`,
+    `${service.name}, ${taken} workers busy, ${queue.length} queued, ${calls.length} calls in flight`,
   counts: (node, at) =>
     node.service === CLIENTS
       ? { ...byKind(node.spent), ...node.ledger?.counts() }
@@ -267,40 +267,37 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
           heldSeconds: node.heldSeconds(at?.now ?? node.now) / node.service.workers,
         },
   measures: {
-    waitingShare: shareOfTime(
-      "waiting",
-      "share of time: waiting for a worker",
-      "requests that wait for a worker",
-    ),
+    waitingShare: shareOfTime("waiting", "share of time: waiting for a worker", "waiting for a worker"),
     workShare: shareOfTime("work", "share of time: work", "work"),
     poolShare: shareOfTime(
       "pool",
       "share of time: waiting for a connection",
-      "calls that wait for a connection of their pool",
+      "waiting for a connection from a pool",
     ),
     retryShare: shareOfTime(
       "retries",
       "share of time: failed attempts",
-      "attempts that failed, and pauses before retries",
+      "on failed attempts and retry backoff",
     ),
-    networkShare: shareOfTime("network", "share of time: network", "messages between services"),
+    networkShare: shareOfTime("network", "share of time: network", "on the network between services"),
     busiestWorkers: {
       dimension: "one",
-      title: "workers taken, busiest server",
-      meaning: "share of the time in which the workers of the busiest server are taken",
+      title: "worker utilization, busiest server",
+      meaning:
+        "mean fraction of the busiest server's workers that are in use, including those blocked on calls",
       of: (nodes, seconds) =>
         Math.min(1, nodes.reduce((most, { heldSeconds }) => Math.max(most, heldSeconds ?? 0), 0) / seconds),
     },
     attemptsPerCall: {
       dimension: "one",
       title: "attempts per call",
-      meaning: "attempts sent per call of a service",
+      meaning: "retry amplification: number of attempts sent per call, including retries and hedged requests",
       of: perOther("attempts", "calls"),
     },
     abandonedShare: {
       dimension: "one",
-      title: "answers too late",
-      meaning: "share of the attempts answered after their caller gave up",
+      title: "late replies",
+      meaning: "fraction of attempts whose reply arrived after the caller had stopped waiting",
       of: partOf("late", "attempts"),
     },
     lostMessageShare: {
@@ -314,7 +311,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     cacheHitShare: {
       dimension: "one",
       title: "cache hits",
-      meaning: "share of the requests that a cache answered",
+      meaning: "cache hit rate: fraction of cache lookups that hit",
       of: (nodes) => sum(nodes, "hits") / (sum(nodes, "hits") + sum(nodes, "misses")),
     },
   },

@@ -6,7 +6,7 @@ import { KINDS } from "./task.ts";
 /** A callee is blamed for its caller's load if its utilization is at least this fraction of the caller's. */
 const NEARLY_AS_BUSY = 0.9;
 
-const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
+const percent = (share: number): string => `${(100 * share).toFixed(1)}%`;
 
 /** Returns the worker utilization of each service. */
 function busyByService(nodes: readonly ServiceNode[]): Map<string, number> {
@@ -42,8 +42,8 @@ function limitOf(name: string, nodes: readonly ServiceNode[], workers: number): 
   for (const node of nodes.filter(({ service, now }) => service.name === name && now > 0))
     for (const { name: pool, busy = 0, waiting } of node.resources(node.now).slice(1))
       if (waiting > 0 && busy / node.now >= NEARLY_AS_BUSY * workers)
-        return `${name}, ${pool} ${percent(busy / node.now)} taken`;
-  return `${name}, workers ${percent(workers)} taken`;
+        return `${name}, ${pool} ${percent(busy / node.now)} busy`;
+  return `${name}, workers ${percent(workers)} busy`;
 }
 
 /** Returns each service's percentage of the response time by kind of delay, and the bottleneck. */

@@ -42,7 +42,9 @@ export function layoutOf(settings: ShardedStoreSettings): ShardLayout {
 
 function checkedKey(key: number, keySpace: number): number {
   if (key < keySpace) return key;
-  throw new DomainError(`sharded-store: keySpace must be more than every key, ${key}, got ${keySpace}`);
+  throw new DomainError(
+    `sharded-store: keySpace must be greater than every key, including ${key}, got ${keySpace}`,
+  );
 }
 
 const serversFrom = (routers: number, servers: number): NodeId[] =>

@@ -7,7 +7,7 @@ import { blockStore } from "./block-store.ts";
 
 const counts = { walks: cases(200_000), schedules: cases(2000) };
 
-test("the block store is safe, and serves again after every schedule", () =>
+test("the block store stays safe and recovers from every fault schedule", () =>
   assertSafe(erased(blockStore), { ...counts, nodes: FUZZ_NODES, settings: FUZZ_SETTINGS }));
 
 for (const mutant of blockStoreMutants)

@@ -1,4 +1,7 @@
-/** Blocks of a dead node are copied again: GFS's own figure, the bound of the formula, racks, and nodes that come back. */
+/**
+ * Tests the block store's re-replication time against the model, plus rack placement, erasure coding, and
+ * transfer times.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -21,7 +24,7 @@ function run(nodes: number, given: Given, seed = 1, protocol = blockStore): RunR
   return simulateRun(erased(protocol), system, null, options);
 }
 
-test("the slowest of orders, disks and streams decides: never faster than the formula, nor much slower", () => {
+test("recovery time is close to the model's bound, whether scheduling, disks, or streams are the bottleneck", () => {
   const cases: [Given, keyof ReturnType<typeof models.blockRecovery>][] = [
     [{ streams: 10 }, "streamTime"],
     [{ blockBytes: 4e6, streamRate: 1e9, heartbeat: 10 }, "orderTime"],
@@ -30,21 +33,22 @@ test("the slowest of orders, disks and streams decides: never faster than the fo
   for (const [given, slowest] of cases) {
     const settings = { blocks: 600, deadAfter: 60, ...given };
     const { own } = run(41, settings);
-    // The dead node holds about as many blocks as the others.
+    // The dead node's block count is random, so give the model the actual number.
     const law = models.blockRecovery({ ...settings, liveNodes: 39, blocks: own.restored });
     assert.equal(law[slowest], law.copyTime);
     const took = own.allCopiedAfterCrash / law.allCopiedAfterCrash;
-    // Tolerance, stated before the first run: 40 % for ends at which not every stream is busy.
+    // The 40% tolerance, chosen before the first run, covers the start and end of recovery, when some streams
+    // are idle.
     assert.ok(took > 0.97 && took < 1.4, `${slowest}: ${took} times ${law.allCopiedAfterCrash} s`);
   }
 });
 
-test("an erasure code of 6 + 3 moves six pieces for each lost one, and bears three dead nodes", () => {
+test("a 6 + 3 erasure code reads six fragments per rebuild and tolerates three dead nodes", () => {
   const code = { copies: 9, rebuiltFrom: 6, blocks: 200, deadAfter: 30 };
   const { own, messages } = run(21, code);
   const packets = Math.ceil(64e6 / 1e6);
   assert.equal(messages.byKind.packet, 6 * packets * own.restored);
-  // Another node dies while it sends pieces: without them no block counts as made again.
+  // A second node dies while sending fragments. A block must not count as rebuilt without all six.
   const faults = [fault.crash({ node: 3, at: 10 }), fault.crash({ node: 4, at: 48 })];
   const cut = run(21, { ...code, faults });
   assert.ok(cut.messages.byKind.packet >= 6 * packets * cut.own.restored);
@@ -58,38 +62,38 @@ test("an erasure code of 6 + 3 moves six pieces for each lost one, and bears thr
   assert.ok(dead(4).lostBlocks > 0);
 });
 
-test("no repair puts all copies of a block on one rack, unless a bug lets it", () => {
+test("repair never puts all replicas of a block in one rack, and the invariant catches a mutant that does", () => {
   const given = { blocks: 100, racks: 2, deadAfter: 30 };
   assert.ok(run(9, given).own.restored > 50);
   const careless = { ...blockStore, rules: { ...blockStoreRules, mayHold: () => true } };
   assert.throws(() => run(9, given, 1, careless), /repairsUseTwoRacks/);
 });
 
-test("a node that is back before it counts as dead costs nothing", () => {
+test("a node that recovers before it is declared dead triggers no re-replication", () => {
   const faults = [fault.crash({ node: 3, at: 10, lasts: 20 })];
   assert.equal(run(9, { blocks: 100, deadAfter: 30, faults }).own.restored, 0);
 });
 
-test("a write takes one transfer and a packet's time for each further copy, a read of a near copy one transfer", () => {
+test("a pipelined write takes one transfer plus one packet per extra replica; a read takes one transfer", () => {
   const [nodes, rtt, bandwidth] = [8, 0.0005, 1e9];
   const network = networks.lan({ nodes, rtt, bandwidth });
   const transfer = (8 * (64e6 + 64 * 64)) / bandwidth;
   for (const copies of [2, 3, 5]) {
-    // The client's node holds no blocks, so that every copy goes over the network.
+    // The client's node stores no blocks, so every replica crosses the network.
     const system = build({ network, copies, clientNodes: 1, diskRate: 1e12, blocks: 20 });
     const load = (reads: number) => workload.closed(1, { clients: "node 7", reads, payload: 64e6 });
-    // One client, always busy: the time of an operation is the inverse of its rate.
+    // With one closed-loop client, the mean latency is the inverse of the throughput.
     const mean = (reads: number): number => {
       const options = { seed: 1, operations: 30, maxSeconds: 100 };
       return 1 / simulateRun(erased(blockStore), system, load(reads), options).throughput;
     };
     const law = models.blockPipeline({ copies, hop: rtt / 2, bandwidth });
-    // Tolerance, stated before the first run: 2 % for headers and questions to the name node.
+    // The 2% tolerance, chosen before the first run, covers headers and name node requests.
     for (const [ours, formula] of [
       [mean(0), law.writeTime],
       [mean(1), transfer],
     ])
-      assert.ok(Math.abs(ours / formula - 1) < 0.02, `${copies}: ${ours} s, by the formula ${formula} s`);
+      assert.ok(Math.abs(ours / formula - 1) < 0.02, `${copies}: ${ours} s, model ${formula} s`);
   }
 });
 
@@ -103,7 +107,8 @@ test("a read or write takes as long as its slowest resource needs, even if that 
       simulateRun(erased(blockStore), system, load, { seed: 1, operations: 3, maxSeconds: 1e4 }).throughput
     );
   };
-  // One packet, 64 packets, and a block that takes longer than the name node waits for an abandoned write.
+  // The sizes are one packet, 64 packets, and a block that outlasts the name node's timeout for abandoned
+  // writes.
   for (const megabytes of [1, 64, 700])
     for (const reads of [0, 1])
       for (const given of [{ diskRate: 8e6 }, { clientRate: 8e6 }]) {
@@ -112,14 +117,14 @@ test("a read or write takes as long as its slowest resource needs, even if that 
       }
 });
 
-test("a copy that takes longer than copyTimeout is finished, and no sooner than its cap allows", () => {
+test("a re-replication that outlasts copyTimeout completes at its rate limit without being rescheduled", () => {
   const given = { blocks: 3, blockBytes: 2.5e9, packetBytes: 1e8, deadAfter: 30 };
   const { own, messages } = run(6, given);
   assert.equal(messages.byKind.copy, own.restored);
   assert.ok(own.allCopiedAfterCrash > 427 && own.allCopiedAfterCrash < 440, `${own.allCopiedAfterCrash} s`);
 });
 
-test("more streams do not make the name node schedule copies faster, but more orders do", () => {
+test("nodeOrders limits the re-replication rate, however many streams are allowed", () => {
   const given = { blocks: 2000, blockBytes: 1e6, deadAfter: 30, nodeStreams: 20 };
   const { own } = run(22, given);
   const least = models.blockRecovery({ ...given, liveNodes: 20, blocks: own.restored }).allCopiedAfterCrash;
@@ -131,8 +136,8 @@ test("more streams do not make the name node schedule copies faster, but more or
   assert.ok(run(22, { ...given, nodeOrders: 20 }).own.allCopiedAfterCrash < 60);
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   assert.throws(() => run(1, { faults: [] }), {
-    message: "block-store: nodes must be >= 2, a name node, a data node and 0 for clients, got 1",
+    message: "block-store: nodes must be >= 2 (one name node, one data node, and 0 client nodes), got 1",
   });
 });

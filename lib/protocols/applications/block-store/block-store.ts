@@ -32,34 +32,62 @@ const bandwidth = (meaning: string, fallback: number, source: string) =>
   ({ dimension: "bandwidth", above: 0, default: fallback, meaning, source }) as const;
 
 const parameters = {
-  blocks: countSetting("copies of blocks on each data node at the start", 1000),
+  blocks: countSetting("number of block replicas that each data node starts with", 1000),
   blockBytes: size("size of a block", 64e6),
-  packetBytes: size("size of the pieces in which a block is sent", 1e6),
-  copies: { ...countSetting("copies of a block, at most one on each data node", 3, 1), max: 20 },
-  rebuiltFrom: {
-    ...countSetting("others from which a lost copy is made: 1, or the data blocks of an erasure code", 1, 1),
+  packetBytes: size("size of the packets that a block is streamed in", 1e6),
+  copies: {
+    ...countSetting(
+      "replication factor: number of replicas of each block, each on a different data node",
+      3,
+      1,
+    ),
     max: 20,
-    source: "HDFS: 6 for RS-6-3, with 9 copies, which are then the pieces of a code",
   },
-  racks: countSetting("racks, which the data nodes fill in turn", 4, 1),
-  heartbeat: { ...timeSetting("time between two heartbeats of a data node", 3, HDFS), above: 0 },
-  deadAfter: timeSetting("silence after which a data node is dead", 630, "HDFS: 2 × 5 min + 10 × 3 s"),
-  nodeStreams: { ...countSetting("copies that a node sends at a time", 2, 1), source: HDFS },
+  rebuiltFrom: {
+    ...countSetting(
+      "number of replicas that must be read to rebuild a lost one: 1 for replication, or the number of data blocks for erasure coding",
+      1,
+      1,
+    ),
+    max: 20,
+    source: "HDFS: 6 for RS-6-3, where `copies` is 9 and counts the data and parity blocks",
+  },
+  racks: countSetting("number of racks; data nodes are assigned to them round-robin", 4, 1),
+  heartbeat: { ...timeSetting("heartbeat interval of the data nodes", 3, HDFS), above: 0 },
+  deadAfter: timeSetting(
+    "time without a heartbeat after which a data node is declared dead",
+    630,
+    "HDFS: 2 × 5 min + 10 × 3 s",
+  ),
+  nodeStreams: {
+    ...countSetting("maximum number of concurrent re-replication streams that one node sends", 2, 1),
+    source: HDFS,
+  },
   nodeOrders: {
-    ...countSetting("copies that the name node schedules per live node and heartbeat", 2, 1),
+    ...countSetting(
+      "number of re-replications that the name node schedules per live node per heartbeat",
+      2,
+      1,
+    ),
     source: "HDFS, BlockManager.computeDatanodeWork: the replication work multiplier",
   },
-  streams: countSetting("copies under way at a time in the whole store; 0: no limit", 0),
+  streams: countSetting(
+    "maximum number of concurrent re-replication streams in the whole cluster; 0 means no limit",
+    0,
+  ),
   streamRate: bandwidth(
-    "cap on the bandwidth of one copy, as in GFS; for HDFS, set it to the bandwidth of the link",
+    "bandwidth limit for one re-replication stream, as in GFS; for HDFS, set it to the link bandwidth",
     50e6,
     GFS,
   ),
-  diskRate: bandwidth("bandwidth of a node's disks, for reads and writes together", 800e6, HDFS),
-  clientRate: bandwidth("cap on the bandwidth of one client's read or write", 10e9, "no limit"),
-  clientNodes: countSetting("last nodes, which only serve clients and hold no blocks", 0),
-  patience: timeSetting("time without progress after which a read or write is tried again", 60, "HDFS"),
-  copyTimeout: timeSetting("time without progress after which a copy is ordered again", 300, "HDFS"),
+  diskRate: bandwidth("disk bandwidth of a node, shared by reads and writes", 800e6, HDFS),
+  clientRate: bandwidth("bandwidth limit for one client read or write", 10e9, "no limit"),
+  clientNodes: countSetting(
+    "number of nodes, counting from the last, that only serve clients and store no blocks",
+    0,
+  ),
+  patience: timeSetting("time without progress after which a read or write is retried", 60, "HDFS"),
+  copyTimeout: timeSetting("time without progress after which a re-replication is rescheduled", 300, "HDFS"),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -135,10 +163,10 @@ export const blockStore: Protocol<
   title: "Block store",
   source: "Shvachko et al., MSST 2010; Ghemawat et al., SOSP 2003",
   promises:
-    "a block that has a copy left gets its others back, and not all on one rack if another has a node",
-  assumes: "one name node, whose map of blocks survives a crash; data nodes keep their blocks on disk",
+    "a block with a surviving replica is restored to full replication, on more than one rack if possible",
+  assumes: "there is one name node, and its block map survives crashes; data nodes keep their blocks on disk",
   leavesOut:
-    "the sizes of written blocks (repair copies whole ones), files and directories, checksums, balancing, moving copies when a rack comes back, clients of erasure-coded blocks",
+    "partially filled blocks (repair copies full ones), files and directories, checksums, rebalancing, moving replicas when a rack recovers, client access to erasure-coded blocks",
   parameters,
   defaults: { nodes: 31, clients: "none", horizon: "2 h", bandwidth: "1 Gbit/s" },
   rules: blockStoreRules,
@@ -158,12 +186,12 @@ export const blockStore: Protocol<
   check(settings, nodes) {
     if (dataNodesOf(settings, nodes) < 1)
       throw new DomainError(
-        `block-store: nodes must be >= ${2 + settings.clientNodes}, a name node, a data node and ${settings.clientNodes} for clients, got ${nodes}`,
+        `block-store: nodes must be >= ${2 + settings.clientNodes} (one name node, one data node, and ${settings.clientNodes} client nodes), got ${nodes}`,
       );
     const { copies, rebuiltFrom } = settings;
     if (rebuiltFrom > 1 && Math.min(copies, dataNodesOf(settings, nodes)) <= rebuiltFrom)
       throw new DomainError(
-        `block-store: copies must be > rebuiltFrom = ${rebuiltFrom}, on as many data nodes, got ${copies} on ${dataNodesOf(settings, nodes)}`,
+        `block-store: copies must be > rebuiltFrom = ${rebuiltFrom}, and so must the number of data nodes, got ${copies} copies on ${dataNodesOf(settings, nodes)} data nodes`,
       );
   },
   boot(context, disk) {
@@ -178,7 +206,7 @@ export const blockStore: Protocol<
   request(node, operation, context) {
     if (context.settings.rebuiltFrom > 1)
       throw new DomainError(
-        "block-store: rebuiltFrom must be 1 where clients read and write: of erasure codes only repair is simulated",
+        "block-store: rebuiltFrom must be 1 when clients read or write, because only repair is simulated for erasure coding",
       );
     if (node.role === "data node") node.request(operation, context);
     else context.refuse(operation, 1 + context.random.integer(context.nodes - 1));
@@ -262,32 +290,32 @@ export const blockStore: Protocol<
   },
   describe: (node) =>
     node.role === "name node"
-      ? `${node.missing} copies missing, ${node.copying.size} being made`
+      ? `${node.missing} replicas missing, ${node.copying.size} being re-replicated`
       : `data node`,
   counts: (node): Counts =>
     node.role === "name node" ? { atOneCopy: node.atOneCopy, lost: node.lost, restored: node.restored } : {},
   measures: {
     repairTime: observed({
-      title: "time without a copy",
-      meaning: "from the last heartbeat of a dead node until a copy that it held exists again",
+      title: "re-replication time",
+      meaning: "time from a dead node's last heartbeat until a replica that it held has been re-created",
     }),
     atOneCopy: {
       dimension: "one",
-      title: "blocks with one copy left",
-      meaning: "blocks that the death of a node left with one copy",
+      title: "blocks down to one replica",
+      meaning: "number of blocks that a node failure left with a single replica",
       of: total("atOneCopy"),
     },
     lostBlocks: {
       dimension: "one",
-      title: "blocks without a copy",
-      meaning: "blocks that the death of a node left without any copy, until one comes back",
+      title: "blocks with no replica",
+      meaning: "number of blocks that a node failure left with no replica, even if the node later recovered",
       of: total("lost"),
       isLoss: true,
     },
     restored: {
       dimension: "one",
-      title: "copies made again",
-      meaning: "copies that repair has made",
+      title: "replicas re-created",
+      meaning: "number of replicas created by re-replication",
       of: total("restored"),
     },
   },

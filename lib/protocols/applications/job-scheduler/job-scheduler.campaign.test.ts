@@ -1,15 +1,18 @@
-/** Jobs under faults: every output comes from one attempt at its task, jobs are done again after faults, and known bugs are caught. */
+/**
+ * Fuzzes the job scheduler: each output must come from one attempt at its task, jobs must resume after
+ * faults, and every mutant must be caught.
+ */
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
 import { protocolNamed } from "../../index.ts";
 import { jobSchedulerMutants } from "./job-scheduler.mutants.ts";
 
-test("job-scheduler: walks and fault schedules without a violation", () => {
+test("job-scheduler: stays safe in random walks and fault schedules", () => {
   const protocol = protocolNamed("job-scheduler");
   assertSafe(protocol, { walks: 200_000, schedules: 2000 });
   assertSafe(protocol, { walks: 20_000, schedules: 200, settings: { slots: 2 } });
 });
 
-test("job-scheduler: every known bug is caught", () => {
+test("job-scheduler: every mutant is caught", () => {
   for (const mutant of jobSchedulerMutants) assertCaught(mutant, { walks: 40_000, schedules: 400 });
 });

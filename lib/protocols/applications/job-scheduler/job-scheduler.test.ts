@@ -1,4 +1,4 @@
-/** Jobs: times calculated by hand, second attempts, lost workers, and settings that are refused. */
+/** Tests the job scheduler: hand-computed job times, speculative execution, worker loss, and validation. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../../../core/distributions.ts";
@@ -16,7 +16,7 @@ type Given = Omit<Parameters<typeof build>[0], "network">;
 const RTT = 0.002;
 const LOAD = workload.closed(1, { clients: "node 0", timeout: 1000 });
 
-/** Jobs one after the other, with the mean of their times. */
+/** Runs jobs one after another, and adds their mean duration to the result. */
 function run(workers: number, jobs: number, given: Given): RunResult & { readonly jobTime: number } {
   const system = build({ network: networks.lan({ nodes: workers + 1, rtt: RTT }), ...given });
   const result = simulateRun(erased(jobScheduler), system, LOAD, {
@@ -26,19 +26,19 @@ function run(workers: number, jobs: number, given: Given): RunResult & { readonl
   return { ...result, jobTime: 1 / result.throughput };
 }
 
-test("a job takes its start-up, and each wave a round trip, the launch and the longest task", () => {
+test("a job takes its start-up time plus, for each wave, a round trip, the launch time, and the longest task", () => {
   const stages = [
     { tasks: 10, duration: 3 },
     { tasks: 5, duration: 2, after: [1] },
   ];
-  // 10 tasks in 4 slots are 3 waves, 5 tasks are 2.
+  // With 4 slots, 10 tasks take 3 waves and 5 tasks take 2.
   const { jobTime, messages, own } = run(2, 1, { stages, slots: 2, startUp: 7, launch: 0.5 });
   assert.ok(Math.abs(jobTime - (7 + 3 * (3.5 + RTT) + 2 * (2.5 + RTT))) < 1e-9, `${jobTime}`);
   assert.deepEqual([messages.sentByKind.run, messages.sentByKind.ran, messages.sentByKind.stop], [15, 15, 0]);
   assert.deepEqual([own.wastedShare, own.secondAttemptsPerTask], [0, 0]);
 });
 
-test("stages that wait for nothing share the slots; a stage waits for all that it names", () => {
+test("independent stages share the slots, and a stage waits for all of its dependencies", () => {
   const stages = [
     { tasks: 1, duration: 5 },
     { tasks: 1, duration: 2 },
@@ -47,14 +47,14 @@ test("stages that wait for nothing share the slots; a stage waits for all that i
   assert.ok(Math.abs(run(2, 1, { stages }).jobTime - (6 + 2 * RTT)) < 1e-9);
 });
 
-test("the longest of n exponential tasks takes H(n) means", () => {
+test("a stage of n parallel exponential tasks takes H(n) times the mean", () => {
   const stages = [{ tasks: 20, duration: exponential(1) }];
   const harmonic = Array.from({ length: 20 }, (_, i) => 1 / (i + 1)).reduce((a, b) => a + b);
   const { jobTime } = run(20, 2000, { stages, secondAttempts: false });
-  assert.ok(Math.abs(jobTime / harmonic - 1) < 0.03, `${jobTime}, by the formula ${harmonic}`);
+  assert.ok(Math.abs(jobTime / harmonic - 1) < 0.03, `${jobTime}, model ${harmonic}`);
 });
 
-test("waves and slow tasks take what the formula says, within 2 % in one wave and 5 % in several", () => {
+test("stage time with stragglers matches the model within 2% for one wave and 5% for several", () => {
   for (const [tasks, tolerance, jobs] of [
     [5, 0.02, 10_000],
     [12, 0.05, 2500],
@@ -66,28 +66,25 @@ test("waves and slow tasks take what the formula says, within 2 % in one wave an
       const stages = [{ tasks, duration: 10 }];
       const { jobTime } = run(5, jobs, { stages, secondAttempts, ...slow });
       const truth = secondAttempts ? law.stageTime : law.stageTimeAlone;
-      assert.ok(
-        Math.abs(jobTime / truth - 1) < tolerance,
-        `${tasks} tasks: ${jobTime}, by the formula ${truth}`,
-      );
+      assert.ok(Math.abs(jobTime / truth - 1) < tolerance, `${tasks} tasks: ${jobTime}, model ${truth}`);
     }
   }
 });
 
-test("a second attempt replaces a task on a slow worker, and the first one is called off", () => {
+test("a speculative attempt overtakes a task on a slow worker, and the original is canceled", () => {
   const stages = [{ tasks: 8, duration: 10 }];
   const faults = [fault.slowNode({ node: 3, factor: 10, at: 0 })];
   assert.ok(Math.abs(run(8, 1, { stages, faults, secondAttempts: false }).jobTime - 100) < 0.1);
   const { jobTime, own, messages } = run(8, 1, { stages, faults });
-  // It begins at the first look after 15 s.
+  // The speculative attempt starts at the first check after 15 s.
   assert.ok(jobTime > 25 && jobTime < 25.2, `${jobTime}`);
   assert.equal(own.secondAttemptsPerTask, 1 / 8);
   assert.equal(messages.sentByKind.stop, 1);
-  // The slow worker is free again: the next job does not wait for the end of its task.
+  // Canceling frees the slow worker, so the next job does not wait for it.
   assert.ok(run(8, 2, { stages, faults }).jobTime < 25.3);
 });
 
-test("a lost worker's tasks are repeated, and its outputs while a later stage needs them", () => {
+test("a lost worker's tasks are rerun, and its outputs are recomputed if a later stage needs them", () => {
   const stages = [
     { tasks: 4, duration: 10 },
     { tasks: 4, duration: 20, after: [1] },
@@ -96,22 +93,24 @@ test("a lost worker's tasks are repeated, and its outputs while a later stage ne
   const lost = (at: number): RunResult & { readonly jobTime: number } =>
     run(4, 1, { ...given, faults: [fault.crash({ node: 2, at, lasts: 1 })] });
   assert.ok(Math.abs(run(4, 1, given).jobTime - 30) < 0.1);
-  // In the first stage one attempt begins again; in the second one its output is made again first.
+  // A crash in the first stage reruns one attempt. A crash in the second must recompute the lost output
+  // first.
   const [early, late] = [lost(5), lost(15)];
   assert.ok(Math.abs(early.jobTime - 36) < 0.1, `${early.jobTime}`);
   assert.ok(Math.abs(late.jobTime - 46) < 0.1, `${late.jobTime}`);
   assert.deepEqual([early.own.remadePerTask, late.own.remadePerTask], [0, 1 / 9]);
-  // A worker that stays away is missed at the search after 130 s. The other three then need 10 s, and two waves of 20 s.
+  // A worker that never returns is declared lost at the check at 130 s. The other three then need 10 s, plus
+  // two waves of 20 s.
   const away = run(4, 1, { ...given, faults: [fault.crash({ node: 2, at: 5 })] });
   assert.ok(Math.abs(away.jobTime - 180) < 0.1, `${away.jobTime}`);
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   assert.throws(() => run(0, 1, {}), {
-    message: "job-scheduler: nodes must be >= 2: a scheduler and workers, got 1",
+    message: "job-scheduler: nodes must be >= 2 (a scheduler and at least one worker), got 1",
   });
   assert.throws(() => run(2, 1, { stages: [{ tasks: 1 }, { tasks: 1, after: [2] }] }), {
-    message: "job-scheduler: stages[1].after must have numbers of earlier stages, 1 to 1, got 2",
+    message: "job-scheduler: stages[1].after must list only earlier stages (1 to 1), got 2",
   });
   assert.throws(() => run(2, 1, { heartbeat: 2, deadAfter: 1 }), {
     message: "job-scheduler: deadAfter must be > heartbeat 2 s, got 1 s",

@@ -41,55 +41,60 @@ const parameters = {
   stages: {
     kind: "table",
     fields: {
-      tasks: countSetting("tasks of the stage", 1, 1),
+      tasks: countSetting("number of tasks in the stage", 1, 1),
       duration: {
         kind: "distribution",
         dimension: "time",
         default: "100 ms",
-        meaning: "how long an attempt at one of its tasks takes",
+        meaning: "duration of one task attempt",
       },
       after: {
         kind: "list",
         of: { dimension: "one", integer: true, min: 1, meaning: "number of an earlier stage" },
         default: [],
-        meaning: "stages that it waits for, counted from 1",
+        meaning: "stages that must finish before this one starts, numbered from 1",
       },
     },
     default: [],
-    meaning: "what a job consists of; empty: two tasks of 10 ms per worker, and then one",
+    meaning:
+      "stages of each job; if empty, a stage with two 10 ms tasks per worker is followed by a stage with one per worker",
   },
-  slots: { ...countSetting("tasks that a worker runs at the same time", 1, 1), max: 64 },
-  startUp: timeSetting("time from a job's arrival to its first task", 0),
-  launch: timeSetting("time that a slot needs before each attempt, such as the start of a process", 0),
-  slowTasks: fractionSetting("share of the attempts that take longer, wherever they run", 0),
-  slowWorkers: fractionSetting("share of the workers on which every attempt takes longer", 0),
+  slots: { ...countSetting("number of tasks that a worker can run concurrently", 1, 1), max: 64 },
+  startUp: timeSetting("delay from a job's arrival until its first task can start", 0),
+  launch: timeSetting("launch overhead of each task attempt, such as starting a process", 0),
+  slowTasks: fractionSetting("fraction of attempts that are stragglers, regardless of the worker", 0),
+  slowWorkers: fractionSetting("fraction of workers that run every attempt slowly", 0),
   slowFactor: {
     dimension: "one",
     min: 1,
     default: 5,
-    meaning: "how many times longer slow attempts and slow workers take",
+    meaning: "slowdown factor for stragglers and slow workers",
   },
   secondAttempts: {
     kind: "boolean",
     default: true,
-    meaning: "whether a free slot repeats a task that takes too long: the first attempt to finish wins",
+    meaning:
+      "whether to use speculative execution: a free slot runs a second attempt of a slow task, and the first to finish wins",
   },
-  doneShare: fractionSetting("share of a stage's tasks that must be done before second attempts", 0.75),
+  doneShare: fractionSetting(
+    "fraction of a stage's tasks that must finish before speculative execution starts",
+    0.75,
+  ),
   slowerThan: {
     dimension: "one",
     min: 0,
     default: 1.5,
     source: SPARK,
-    meaning: "how many times the median of its stage a task must have run before a second attempt",
+    meaning: "multiple of the stage's median task time after which a task gets a speculative attempt",
   },
-  lookEvery: { ...timeSetting("time between two searches for slow tasks", 0.1, SPARK), above: 0 },
+  lookEvery: { ...timeSetting("interval between checks for stragglers", 0.1, SPARK), above: 0 },
   heartbeat: timeSetting(
-    "time between two reports of a worker; 0: the mean time of the longest tasks, from 100 ms to 10 s",
+    "heartbeat interval of the workers; 0 means the mean task time of the slowest stage, limited to between 100 ms and 10 s",
     0,
     SPARK,
   ),
   deadAfter: timeSetting(
-    "time without a report after which a worker is taken for lost; 0: twelve heartbeats, and at least four round trips",
+    "time without a heartbeat after which a worker is considered lost; 0 means twelve heartbeat intervals, but at least four round trips",
     0,
     SPARK,
   ),
@@ -166,12 +171,14 @@ function derive(given: JobSchedulerSettings, { nodes, longestRtt }: SystemFacts)
 
 function check({ stages, heartbeat, deadAfter }: JobSchedulerSettings, nodes: number): void {
   if (nodes < 2)
-    throw new DomainError(`job-scheduler: nodes must be >= 2: a scheduler and workers, got ${nodes}`);
+    throw new DomainError(
+      `job-scheduler: nodes must be >= 2 (a scheduler and at least one worker), got ${nodes}`,
+    );
   for (const [i, { after, duration }] of stages.entries()) {
     const wrong = after.find((one) => one > i);
     if (wrong !== undefined)
       throw new DomainError(
-        `job-scheduler: stages[${i}].after must have numbers of earlier stages, 1 to ${i}, got ${wrong}`,
+        `job-scheduler: stages[${i}].after must list only earlier stages (1 to ${i}), got ${wrong}`,
       );
     if (distributionFrom(duration).minimum < 0)
       throw new DomainError(`job-scheduler: stages[${i}].duration must be >= 0 s`);
@@ -191,12 +198,13 @@ const sum = (nodes: readonly Counts[], name: string): number =>
  */
 export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, object, JobRules> = {
   name: "job-scheduler",
-  title: "Scheduler of jobs (MapReduce, Spark)",
+  title: "Job scheduler (MapReduce, Spark)",
   source: "Dean and Ghemawat, OSDI 2004; Spark, TaskSetManager.scala",
-  promises: "each task's output comes from one attempt at this task; a job ends with its last task",
+  promises:
+    "each task's output comes from exactly one attempt at that task; a job finishes when its last task does",
   assumes:
-    "a worker's outputs are gone with it, except those of a last stage; running tasks have read their input",
-  leavesOut: "where data is, transfers between stages, a scheduler that survives its own crash",
+    "a failed worker loses its outputs, except those of a final stage; a running task has already read its input",
+  leavesOut: "data locality, shuffle traffic between stages, scheduler recovery",
   parameters,
   defaults: { nodes: 11, arrivals: "closed", clients: "node 0", operations: 500 },
   rules: jobRules,
@@ -246,38 +254,38 @@ export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, obje
   },
   describe: (node) =>
     node.role === "worker"
-      ? `${node.running} attempts in hand`
-      : `${node.jobs.length} jobs, ${node.open.size} attempts in hand, ${node.freeCount} free slots`,
+      ? `${node.running} attempts running`
+      : `${node.jobs.length} jobs, ${node.open.size} attempts in progress, ${node.freeCount} free slots`,
   counts: (node) => (node.role === "scheduler" ? node.counts : {}),
   measures: {
     slotWait: observed({
-      title: "waiting for a slot",
-      meaning: "from when a task could start to its first attempt",
+      title: "slot wait time",
+      meaning: "time from when a task is ready to run until it gets a slot",
     }),
     firstStageTime: observed({
-      title: "time of the first stage",
-      meaning: "from when it could start to the end of its last task",
+      title: "first stage duration",
+      meaning: "time from when a job's first stage is ready to run until its last task finishes",
     }),
     lastStageTime: observed({
-      title: "time of the last stage",
-      meaning: "from when it could start to the end of its last task",
+      title: "last stage duration",
+      meaning: "time from when a job's last stage is ready to run until its last task finishes",
     }),
     wastedShare: {
       dimension: "one",
       title: "wasted work",
-      meaning: "share of the slots' time spent on attempts and outputs that no job used",
+      meaning: "fraction of busy slot time spent on attempts whose output was discarded or lost",
       of: (nodes) => sum(nodes, "wastedSeconds") / sum(nodes, "slotSeconds"),
     },
     secondAttemptsPerTask: {
       dimension: "one",
-      title: "second attempts per task",
-      meaning: "second attempts per task done",
+      title: "speculative attempts per task",
+      meaning: "number of speculative attempts per completed task",
       of: perOther("second", "tasks"),
     },
     remadePerTask: {
       dimension: "one",
-      title: "outputs made again per task",
-      meaning: "outputs that were lost with a worker and made again, per task done",
+      title: "recomputations per task",
+      meaning: "number of outputs recomputed after a worker was lost, per completed task",
       of: perOther("remade", "tasks"),
     },
   },

@@ -1,4 +1,4 @@
-/** The replicated log under faults: lost records, failover times, and rebalances. */
+/** Tests the replicated log under faults: lost records, failover times, and rebalances. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../../cases.fixture.ts";
@@ -58,7 +58,7 @@ test("unread records on the only replica are lost only if it never returns", () 
   assert.equal(lost(1000), 0);
 });
 
-/** Runs the log and records, from outside its own accounting, which operations a consumer processed. */
+/** Runs the log and records which operations were consumed, independently of the log's own audit. */
 function runAndWatchConsumers(settings: object, seed: number): { result: RunResult; consumed: Set<number> } {
   const consumed = new Set<number>();
   const worked: AnyProtocol["timers"][string] = (node, context) => {
@@ -123,7 +123,7 @@ function longestWait(settings: object, nodes: number, producer: number): number 
   return longest;
 }
 
-test("writes resume 7 to 10.1 s after any broker crashes, whenever it does", () => {
+test("writes resume 7 to 10.1 s after any broker crashes, regardless of the crash time", () => {
   for (const node of [0, 1, 2])
     for (const at of [5, 5.99, 7.3, 10.01]) {
       const seconds = longestWait({ faults: [fault.crash({ node, at })] }, 5, 3);
@@ -158,7 +158,8 @@ test("an eager rebalance stops each consumer until the last one has sent its nex
       simulateRun(log, group, load, { seed, operations: 60, observation });
     return seen;
   };
-  // One of two survivors waits for the other. Their heartbeats are a third of the 2 s interval apart on average.
+  // One of the two surviving consumers waits for the other. On average, their heartbeats are a third of the 2
+  // s interval apart.
   const eager = pauses("eager");
   const mean = eager.reduce((sum, pause) => sum + pause, 0) / eager.length;
   assert.ok(Math.abs(mean - 1 / 3) < 0.12, `${mean} s`);

@@ -1,4 +1,4 @@
-/** The replicated log under faults: what was committed stays, and each of its known bugs is caught. */
+/** Fuzzes the replicated log: committed batches must survive faults, and every mutant must be caught. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -7,7 +7,7 @@ import { logMutants } from "./log.mutants.ts";
 
 const protocol = protocolNamed("log");
 
-test("log: walks and fault schedules without a violation, served again after each", () => {
+test("log: stays safe and recovers in random walks and fault schedules", () => {
   assertSafe(protocol, { walks: 100_000, schedules: 1000 });
   const groups = { partitions: 2, consumers: 2, minInSync: 2 };
   for (const rebalance of ["eager", "cooperative"])
@@ -15,7 +15,7 @@ test("log: walks and fault schedules without a violation, served again after eac
   assertSafe(protocol, { walks: 5000, schedules: 100, settings: { acks: "leader" } });
 });
 
-test("log: every known bug is caught", () => {
+test("log: every mutant is caught", () => {
   assert.equal(logMutants.length, 3);
   for (const mutant of logMutants) assertCaught(mutant, { walks: 20_000, schedules: 0 });
 });

@@ -1,4 +1,7 @@
-/** The replicated log: latencies and messages by hand, a follower that falls silent, records that a fail-over loses. */
+/**
+ * Tests the replicated log: hand-computed latencies and message counts, stalled followers, and records lost
+ * in a failover.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -13,10 +16,10 @@ import { buildSystem } from "../../system.ts";
 const log = protocolNamed("log");
 const system = (settings: object) =>
   buildSystem(log, { network: networks.lan({ nodes: 5, rtt: ms(1) }), ...settings });
-/** Records far apart, from a producer that is no broker. */
+/** A light load from a producer that is not a broker. */
 const quiet = workload.deterministic(10, { clients: "node 3" });
 
-/** Latencies of all operations, in milliseconds. */
+/** Returns the distinct operation latencies, in milliseconds. */
 function latencies(settings: object, load = quiet): number[] {
   const seen = new Set<number>();
   const completion = (commit: number): void => void seen.add(Number((1000 * commit).toFixed(6)));
@@ -24,10 +27,10 @@ function latencies(settings: object, load = quiet): number[] {
   return [...seen];
 }
 
-test("a producer waits for no message, one round trip, or two, and for linger before", () => {
+test("produce latency is zero, one, or two round trips depending on acks, plus linger", () => {
   assert.deepEqual(latencies({ acks: "none" }), [0]);
   assert.deepEqual(latencies({ acks: "leader" }), [1]);
-  // To the leader, to the followers, their next fetch, and back.
+  // Four hops: producer to leader, leader to followers, their next fetch, and the acknowledgment.
   assert.deepEqual(latencies({ acks: "all" }), [2]);
   assert.deepEqual(latencies({ acks: "all", replicas: 1 }), [1]);
   assert.deepEqual(latencies({ acks: "all", linger: ms(5) }), [7]);
@@ -36,19 +39,20 @@ test("a producer waits for no message, one round trip, or two, and for linger be
   assert.deepEqual(latencies({ acks: "all", linger: ms(5) }, full), [2]);
 });
 
-test("a batch costs two messages, two for each follower, and two for the consumer", () => {
+test("a batch costs two messages for the producer, two for each follower, and two for the consumer", () => {
   for (const replicas of [1, 2, 3]) {
     const settings = { replicas, resend: 1000, heartbeatInterval: 1000, brokerSession: 1e4 };
     const { messages } = simulateRun(log, system(settings), quiet, { seed: 1, operations: 100 });
     const { produce, produced, fetched, fetch, polled, poll } = messages.sentByKind;
     assert.deepEqual([produce, produced, fetched], [100, 100, 100 * (replicas - 1)]);
-    // The first fetch of each follower, and the first poll, come before any batch; what follows the last batch is cut off.
+    // Each follower and the consumer fetch once before the first batch. Messages after the last batch may be
+    // cut off.
     assert.equal(fetch, 100 * (replicas - 1) + (replicas - 1));
     assert.ok(polled >= 99 && poll >= 99 && poll <= 101, `${polled}, ${poll}`);
   }
 });
 
-test("a follower that cannot fetch stops writes for 30 to 45 s; one that is dead, for its session of 9 s", () => {
+test("a follower that cannot fetch blocks writes for 30 to 45 s; a dead one blocks them for its 9 s session", () => {
   const load = workload.poisson(20, { clients: "node 3", timeout: 100 });
   const pause = (kind: "Cut" | "Pause", at: number): number => {
     const when = { at, lasts: 100 };
@@ -68,7 +72,7 @@ test("a follower that cannot fetch stops writes for 30 to 45 s; one that is dead
   assert.ok(seconds >= 7 && seconds <= 10.5, `${seconds} s`);
 });
 
-test("a leader that dies takes records with it that only it had: not with acks=all", () => {
+test("a leader crash loses unreplicated records with acks=leader, but none with acks=all", () => {
   const lost = (acks: string): number => {
     const faults = [fault.crash({ node: 0, at: 1, lasts: 1 })];
     const soon = { brokerSession: 0.5, heartbeatInterval: 0.1 };
@@ -81,7 +85,7 @@ test("a leader that dies takes records with it that only it had: not with acks=a
   assert.ok(lost("leader") > 0);
 });
 
-test("when a consumer dies and comes back, all pause in an eager group, and only what moves in a cooperative one", () => {
+test("when a consumer leaves and rejoins, eager pauses all partitions, and cooperative only those that move", () => {
   const pauses = (rebalance: string): number => {
     const faults = [fault.crash({ node: 4, at: 2, lasts: 6 })];
     const settings = {
@@ -98,23 +102,24 @@ test("when a consumer dies and comes back, all pause in an eager group, and only
     simulateRun(log, system(settings), load, { seed: 2, operations: 700, observation });
     return count;
   };
-  // The survivor stops its two partitions, then all four; or it gives two of the four back.
+  // With eager, the survivor pauses its two partitions and later all four. With cooperative, it only hands
+  // two back.
   assert.deepEqual([pauses("eager"), pauses("cooperative")], [6, 2]);
 });
 
-test("what a dead consumer has worked on and not committed is read again", () => {
+test("records that a crashed consumer processed but did not commit are read again", () => {
   const repeated = (commitInterval: number): number => {
     const faults = [fault.crash({ node: 4, at: 5.45, lasts: 1 })];
     const load = workload.deterministic(100, { clients: "node 3", timeout: 30 });
     return simulateRun(log, system({ commitInterval, faults }), load, { seed: 1, operations: 1000 }).own
       .repeatedRecords;
   };
-  // Committed at 5 s and at 5.4 s: the records of 0.45 s and 0.05 s, of 1000.
+  // The last commit is at 5 s or 5.4 s, so 45 or 5 of the 1000 records are read again.
   const shares = [repeated(5), repeated(0.6)];
   assert.ok(Math.abs(shares[0] - 0.045) < 0.003 && Math.abs(shares[1] - 0.005) < 0.003, `${shares}`);
 });
 
-test("a batch that is slow to arrive is sent only once, to the leader, to each follower, and to the consumer", () => {
+test("a slow batch is sent only once to the leader, each follower, and the consumer", () => {
   const network = networks.lan({ nodes: 5, rtt: ms(0.5), bandwidth: 20e6 });
   const load = workload.poisson(0.5, { clients: "node 3", payload: 1e6, timeout: 60 });
   const { operations, utilisation, seconds } = simulateRun(log, system({ network }), load, {
@@ -145,7 +150,7 @@ test("pollRecords does not limit how much a consumer fetches per round trip, but
   assert.ok(untilConsumed({ fetchBytes: 50_000 }) > 2);
 });
 
-test("producers are no faster than the leader's disk with acks=leader, or than their link with acks=none", () => {
+test("produce throughput is limited by the leader's disk with acks=leader, and by the link with acks=none", () => {
   const load = workload.closed(4, { clients: "node 3", payload: 1e5, think: ms(1) });
   const rate = (settings: object): number =>
     simulateRun(log, system({ replicas: 1, consumers: 0, ...settings }), load, { seed: 1, operations: 300 })
@@ -158,7 +163,7 @@ test("producers are no faster than the leader's disk with acks=leader, or than t
   for (const found of rates) assert.ok(Math.abs(found - 10) < 0.2, `${rates}`);
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (settings: object, message: string): void =>
     void assert.throws(() => system(settings), { message });
   refused({ brokers: 6 }, "log: brokers must be <= nodes 5, got 6");

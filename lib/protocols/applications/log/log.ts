@@ -230,35 +230,38 @@ const acknowledgedRate = (counts: readonly Counts[], seconds: number): number =>
 const measures: Readonly<Record<string, OwnMeasure>> = {
   untilConsumed: observed({
     title: "time until consumed",
-    meaning: "from a client's request until a consumer has worked on its records",
+    meaning:
+      "end-to-end latency (consumer lag in time): from a client's request until a consumer has processed its records",
   }),
   consumerPause: observed({
-    title: "pause of a rebalance",
-    meaning: "from the end of a consumer's reading of a partition until another one, or the same, reads on",
+    title: "rebalance pause",
+    meaning:
+      "time for which a partition is not consumed during a rebalance, from revocation until it is assigned again",
   }),
   recordRate: {
     dimension: "rate",
     title: "records per second",
-    meaning: "records whose producer was answered, per second",
+    meaning: "produce throughput: records acknowledged to producers per second",
     of: acknowledgedRate,
   },
   batchRecords: {
     dimension: "one",
     title: "records per batch",
-    meaning: "records that a producer sends together",
+    meaning: "mean number of records in a producer's batch",
     of: counted.per("records", "batches"),
   },
   lostRecords: {
     dimension: "one",
     title: "lost records",
     isLoss: true,
-    meaning: "fraction of the records confirmed to clients that no consumer can ever read",
+    meaning: "fraction of the records acknowledged to clients that no consumer can ever read",
     of: counted.part("lost", "confirmed"),
   },
   repeatedRecords: {
     dimension: "one",
     title: "records read twice",
-    meaning: "share of the consumed records that a consumer had worked on before, and not committed",
+    meaning:
+      "fraction of consumed records that were duplicates, because they had been processed before but their offsets were not committed",
     of: counted.part("repeated", "consumed"),
   },
 };
@@ -284,11 +287,11 @@ const highWatermarks = (nodes: readonly LogNode[]): number[] =>
 export const log: Handlers = {
   name: "log",
   title: "Replicated log with producers and consumers",
-  source: "Kreps, Narkhede, Rao, NetDB 2011; Kafka's design pages and KIP-101, 429, 497",
+  source: "Kreps, Narkhede, Rao, NetDB 2011; Kafka's design documentation and KIP-101, 429, 497",
   promises:
-    "with acks=all answered records are kept while an in-sync replica keeps its disk; consumers work on each at least once",
-  assumes: "crash-recovery nodes; messages lost, repeated, reordered, never forged",
-  leavesOut: "failures of the controller quorum, several batches in one request, compaction, transactions",
+    "with acks=all, acknowledged records survive as long as one in-sync replica keeps its disk; consumers process each record at least once",
+  assumes: "nodes crash and recover; messages may be lost, duplicated, or reordered, but not forged",
+  leavesOut: "failures of the controller quorum, multiple batches per request, compaction, transactions",
   parameters,
   rules: logRules,
   defaults: { nodes: 5, clients: "node 3" },

@@ -5,56 +5,63 @@ import { countSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   brokers: countSetting(
-    "nodes that keep the log: the first ones; 0: three, or all nodes if there are fewer",
+    "number of brokers, starting from node 0; 0 means three, or all nodes if there are fewer",
     0,
   ),
   partitions: countSetting(
-    "partitions, led by the brokers in turn; an operation goes to that of its key",
+    "number of partitions; leaders are spread round-robin over the brokers, and a record's key selects its partition",
     1,
     1,
   ),
-  replicas: countSetting("brokers that hold each partition; 0: three, or all brokers if there are fewer", 0),
+  replicas: countSetting(
+    "replication factor: number of brokers that store each partition; 0 means three, or all brokers if there are fewer",
+    0,
+  ),
   acks: {
     kind: "choice",
     choices: ["all", "leader", "none"],
     default: "all",
     meaning:
-      "replicas that a producer waits for: all that are in sync, the leader, or none (acks = all, 1, 0)",
+      "acknowledgments that a producer waits for: all in-sync replicas, the leader only, or none (acks=all, 1, or 0 in Kafka)",
     source: "Kafka, ProducerConfig: acks",
   },
   minInSync: {
-    ...countSetting("in-sync replicas below which writes with acks=all wait (min.insync.replicas)", 1, 1),
+    ...countSetting(
+      "minimum number of in-sync replicas (ISR) for a write with acks=all; with fewer, writes wait (min.insync.replicas)",
+      1,
+      1,
+    ),
     source: "Kafka, ServerLogConfigs",
   },
   lagLimit: {
-    ...timeSetting("time without catching up after which a follower leaves the in-sync set", 30),
+    ...timeSetting("time that a follower may lag before it is removed from the in-sync replicas (ISR)", 30),
     above: 0,
-    source: "Kafka, ReplicationConfigs: replica.lag.time.max.ms; checked every half of it",
+    source: "Kafka, ReplicationConfigs: replica.lag.time.max.ms; checked twice per period",
   },
   batchSize: {
     dimension: "size",
     min: 1,
     default: 16384,
-    meaning: "bytes at which a batch is full (batch.size)",
+    meaning: "size at which a producer's batch is full (batch.size)",
     source: "Kafka, ProducerConfig",
   },
   linger: {
-    ...timeSetting("time that a batch waits for more records (linger.ms)", 0),
-    source: "Kafka, ProducerConfig: 0, from version 4.0 on 5 ms",
+    ...timeSetting("time that a producer waits for more records before sending a batch (linger.ms)", 0),
+    source: "Kafka, ProducerConfig: 0 before version 4.0, then 5 ms",
   },
   inFlight: {
-    ...countSetting("batches on the way from a producer to a broker", 5, 1),
+    ...countSetting("maximum number of unacknowledged batches from one producer to one broker", 5, 1),
     source: "Kafka, ProducerConfig: max.in.flight.requests.per.connection",
   },
   recordsPerRequest: countSetting(
-    "records that one operation stands for; payload is the size of all of them",
+    "number of records that one operation represents; `payload` is their combined size",
     1,
     1,
   ),
-  consumers: countSetting("members of the consumer group: the last nodes", 1),
+  consumers: countSetting("number of consumers in the consumer group; they run on the last nodes", 1),
   pollRecords: {
     ...countSetting(
-      "records that a consumer processes per poll, at least one batch; does not limit fetching",
+      "maximum number of records that a consumer processes per poll, but at least one batch; does not limit fetching",
       500,
       1,
     ),
@@ -64,12 +71,12 @@ export const parameters = {
     dimension: "size",
     min: 1,
     default: 2 ** 20,
-    meaning: "bytes that a consumer fetches from a partition per round trip, at least one batch",
+    meaning: "maximum size of a consumer's fetch from one partition, but at least one batch",
     source: "Kafka, ConsumerConfig: max.partition.fetch.bytes",
   },
-  work: timeSetting("work of a consumer for each record", 0),
+  work: timeSetting("time that a consumer takes to process one record", 0),
   commitInterval: {
-    ...timeSetting("time between two commits of a consumer's offsets", 5),
+    ...timeSetting("interval between a consumer's offset commits", 5),
     above: 0,
     source: "Kafka, ConsumerConfig: auto.commit.interval.ms",
   },
@@ -78,21 +85,24 @@ export const parameters = {
     choices: ["eager", "cooperative"],
     default: "eager",
     meaning:
-      "eager: every consumer stops until all have rejoined, which can take a heartbeat interval plus a poll; cooperative: only reassigned partitions pause",
+      "rebalance protocol: with eager, all consumers stop until every member has rejoined, which can take a heartbeat interval plus a poll; with cooperative, only reassigned partitions pause",
     source: "Kafka, KIP-429",
   },
   heartbeatInterval: {
-    ...timeSetting("time between two heartbeats of a node", 2),
+    ...timeSetting("heartbeat interval of brokers and consumers", 2),
     above: 0,
     source: "Kafka, KRaftConfigs: broker.heartbeat.interval.ms (consumers: 3 s)",
   },
   brokerSession: {
-    ...timeSetting("silence after which a broker counts as dead", 9),
+    ...timeSetting("session timeout: time without a heartbeat after which a broker is considered dead", 9),
     above: 0,
-    source: "Kafka, KRaftConfigs: broker.session.timeout.ms; checked every eighth of it",
+    source: "Kafka, KRaftConfigs: broker.session.timeout.ms; checked eight times per session",
   },
   consumerSession: {
-    ...timeSetting("silence after which a consumer counts as dead", 45),
+    ...timeSetting(
+      "session timeout: time without a heartbeat after which a consumer is removed from the group",
+      45,
+    ),
     above: 0,
     source: "Kafka, ConsumerConfig: session.timeout.ms",
   },
@@ -102,7 +112,8 @@ export const parameters = {
       0.5,
     ),
     above: 0,
-    source: "Kafka, ReplicationConfigs: replica.fetch.wait.max.ms; for producers in place of TCP's resending",
+    source:
+      "Kafka, ReplicationConfigs: replica.fetch.wait.max.ms; for producers, it replaces TCP retransmission",
   },
   headerBytes: headerBytesSetting,
 } as const;

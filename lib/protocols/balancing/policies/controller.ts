@@ -18,7 +18,7 @@ const SMOOTHING = 0.3;
 
 export const controller: PolicyKind = {
   name: "controller",
-  source: "own composition of measured rates and Tantawi, Towsley, J. ACM 32(2), 1985",
+  source: "Protolab's design, combining measured rates with Tantawi, Towsley, J. ACM 32(2), 1985",
   reads: "nothing",
   settings: ["controlInterval"],
   create(view) {

@@ -1,4 +1,4 @@
-/** The parts of policies, each against something worked out by other means. */
+/** Tests each load-balancing policy against an independently derived result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -37,7 +37,7 @@ const counts = (know: Knowledge, draws: number, done?: (server: number) => void)
   return list;
 };
 
-test("least connections is always one of the least loaded, each as often, while servers come and go", () => {
+test("least connections always picks a least loaded server, fairly, while servers join and leave", () => {
   const know = knowing(7, { policy: "least-connections" });
   const random = randomStreams(1).stream("test");
   const chosen = new Array<number>(7).fill(0);
@@ -58,12 +58,12 @@ test("least connections is always one of the least loaded, each as often, while 
   assert.ok(Math.min(...chosen) > 0.6 * Math.max(...chosen), `${chosen}`);
 });
 
-test("ties of an empty system are broken evenly", () => {
+test("ties in an empty system are broken evenly", () => {
   const list = counts(knowing(4, { policy: "least-connections" }), 40_000);
   for (const count of list) assert.ok(Math.abs(count - 10_000) < 5 * Math.sqrt(7500), `${list}`);
 });
 
-test("two choices without replacement: the k-th loaded of n is taken with chance 2(n − k)/(n(n − 1))", () => {
+test("two choices without replacement picks the kth least loaded of n with probability 2(n − k)/(n(n − 1))", () => {
   const know = knowing(5, { policy: "d-choices" });
   for (let server = 0; server < 5; server++) for (let i = 0; i < server; i++) know.sent(server);
   const list = counts(know, 50_000);
@@ -74,14 +74,14 @@ test("two choices without replacement: the k-th loaded of n is taken with chance
   }
 });
 
-test("with replacement the most loaded is taken when it is drawn twice: 1/n²", () => {
+test("two choices with replacement picks the most loaded server with probability 1/n²", () => {
   const know = knowing(5, { policy: "d-choices", replacement: true });
   for (let i = 0; i < 3; i++) know.sent(4);
   const share = counts(know, 50_000)[4] / 50_000;
   assert.ok(Math.abs(share - 0.04) < 5 * Math.sqrt((0.04 * 0.96) / 50_000), `${share}`);
 });
 
-test("round robin deals to all in turn; weighted, each prefix within one turn of the speeds", () => {
+test("round robin is exactly even, and weighted round robin stays within one turn of the speed ratio", () => {
   assert.deepEqual(counts(knowing(6, { policy: "round-robin" }), 600), [100, 100, 100, 100, 100, 100]);
   const know = knowing(3, { policy: "weighted-round-robin", fastServers: 1, fastSpeed: 3 });
   let [fast, all] = [0, 0];
@@ -92,7 +92,7 @@ test("round robin deals to all in turn; weighted, each prefix within one turn of
   });
 });
 
-test("hash affinity: a key keeps its server, and another's failure moves no key but that server's", () => {
+test("hash affinity moves only the keys of a server that leaves", () => {
   const know = knowing(10, { policy: "hash-affinity" });
   const before = Array.from({ length: 2000 }, (_, key) => choose(know, key));
   know.leave(4);
@@ -104,7 +104,7 @@ test("hash affinity: a key keeps its server, and another's failure moves no key 
   assert.ok(new Set(after.filter((_, key) => before[key] === 4)).size === 9, "spread over all the others");
 });
 
-test("join-idle-queue takes idle servers in the order of their reports, each report once", () => {
+test("join-idle-queue uses idle servers in the order of their reports, once per report", () => {
   const know = knowing(50, { policy: "idle-queue" });
   know.policy.idle?.(31);
   know.policy.idle?.(7);
@@ -117,21 +117,21 @@ test("join-idle-queue takes idle servers in the order of their reports, each rep
   );
 });
 
-test("peak EWMA takes a peak over at once and forgets it by e^(−t/decay)", () => {
+test("peak EWMA adopts a latency spike immediately and decays it by e^(−t/decay)", () => {
   const know = knowing(2, { policy: "peak-ewma", decay: 10 });
   for (const server of [0, 1]) know.policy.answered?.(server, 1, 1);
   know.policy.answered?.(0, 5, 1);
   know.time = 10;
   know.policy.answered?.(0, 1, 1); // 5/e + 1 − 1/e = 2.47
   const share = (): number => counts(know, 4000)[0] / 4000;
-  // Server 1 at cost 1·(1 + k): dearer than 2.47 from two requests outstanding on.
+  // Server 1 costs 1 + k with k requests outstanding, which exceeds 2.47 from k = 2 on.
   know.sent(1);
-  assert.ok(share() < 0.3, "2 is less than 2.47: server 0 only when drawn twice");
+  assert.ok(share() < 0.3, "cost 2 < 2.47, so server 0 should win only when sampled twice");
   know.sent(1);
-  assert.ok(share() > 0.7, "3 is more");
+  assert.ok(share() > 0.7, "cost 3 > 2.47, so server 0 should win whenever it is sampled");
 });
 
-test("best shares by bisection are those of the closed form, on 1,000 random groups", () => {
+test("the split found by bisection matches the closed form for 1,000 random server groups", () => {
   const random = randomStreams(5).stream("test");
   for (let i = 0; i < 1000; i++) {
     const rates = Array.from({ length: 1 + random.integer(8) }, () => 0.1 + 10 * random.uniform());
@@ -144,7 +144,7 @@ test("best shares by bisection are those of the closed form, on 1,000 random gro
   }
 });
 
-test("the controller's shares become those of the measured rates, every server keeping a floor", () => {
+test("the controller converges to the optimal split for the measured rates, with a minimum share per server", () => {
   const know = knowing(2, { policy: "controller", controlInterval: 1 });
   for (let interval = 0; interval < 60; interval++) {
     for (let i = 0; i < 100; i++) choose(know);
@@ -153,12 +153,13 @@ test("the controller's shares become those of the measured rates, every server k
     know.policy.control?.();
   }
   const share = counts(know, 40_000)[1] / 40_000;
-  // 100/s on rates 400 and 100: the slow one is not worth its price (optimalSplit gives [100, 0]); 1 % is the floor.
+  // At 100/s with service rates of 400 and 100, the optimum leaves the slow server idle, so it gets only the
+  // 1% minimum.
   assert.deepEqual(optimalSplit([400, 100], 100), [100, 0]);
   assert.ok(Math.abs(share - 0.01) < 0.003, `${share}`);
 });
 
-test("reports: what was sent since counts on top only where asked", () => {
+test("requests sent since the last load report count only with countOwn", () => {
   for (const countOwn of [false, true]) {
     const know = knowing(2, { policy: "least-loaded", reportInterval: 1, countOwn });
     know.report(0, 2);
@@ -170,7 +171,7 @@ test("reports: what was sent since counts on top only where asked", () => {
   }
 });
 
-test("a queue in an array gives back what an array does", () => {
+test("Fifo behaves like a plain array under random operations", () => {
   const random = randomStreams(2).stream("test");
   const [queue, plain]: [Fifo<number>, number[]] = [new Fifo(), []];
   for (let i = 0; i < 20_000; i++) {

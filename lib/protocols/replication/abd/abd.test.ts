@@ -1,4 +1,7 @@
-/** The atomic register: rounds and messages counted by hand, what it rests on, and the anomaly of reads that do not write back. */
+/**
+ * Tests ABD against hand-computed latencies and message counts, and shows the anomaly that appears without
+ * write-back.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { linearizable } from "../../../checkers/linearizable.ts";
@@ -14,7 +17,7 @@ import { protocolNamed } from "../../index.ts";
 
 type Given = Omit<Parameters<typeof abd>[0], "network">;
 
-/** One operation at a time at node 0, links of 5 ms, writes of 1 ms. */
+/** Runs one operation at a time from node 0, with 5 ms links and 1 ms disk writes. */
 function run(given: Given, { nodes = 5, reads = 0, operations = 20, keys = 1 } = {}): RunResult {
   const system = abd({ network: networks.lan({ nodes, oneWay: ms(5) }), disk: disk.fsync(ms(1)), ...given });
   const load = workload.deterministic(10, { clients: "node 0", reads, keys, timeout: 30 });
@@ -27,9 +30,9 @@ const near = (value: number, expected: number): void =>
 const latencies = ({ history }: RunResult, kind: "read" | "write"): number[] =>
   history.filter((row) => row.kind === kind).map(({ invoked, completed }) => completed - invoked);
 
-test("a write takes two round trips and one write to the disk; a read as many, or one where all agree", () => {
+test("a write takes two round trips and one disk write; a read takes two round trips, or one without write-back", () => {
   for (const latency of latencies(run({}), "write")) near(latency, 4 * 0.005 + 0.001);
-  // The value is there already: nothing is written for it a second time.
+  // Replicas already have the value, so a write-back needs no disk write.
   const reads = (writeBack: "always" | "if needed" | "off") =>
     latencies(run({ writeBack }, { reads: 0.5, operations: 60 }), "read").slice(5);
   for (const latency of reads("always")) near(latency, 4 * 0.005);
@@ -37,16 +40,16 @@ test("a write takes two round trips and one write to the disk; a read as many, o
   for (const latency of reads("off")) near(latency, 2 * 0.005);
 });
 
-test("4 N messages an operation, those to itself left out (Lynch and Shvartsman 1997, §3)", () => {
+test("an operation costs 4(N − 1) network messages (Lynch and Shvartsman 1997, §3)", () => {
   for (const nodes of [3, 5, 7]) {
     const { messages, operations } = run({}, { nodes, reads: 0.5, operations: 200 });
-    // The run ends with the last answer: a minority's are on their way by then.
+    // The run ends at the last client reply, while a minority's acknowledgments are still in flight.
     const each = messages.sent / operations.issued;
     assert.ok(Math.abs(each / (4 * (nodes - 1)) - 1) < 0.02, `${nodes} nodes: ${each}`);
   }
 });
 
-test("who holds no data asks all who do, and a minority that is down is not missed", () => {
+test("a failed minority adds no latency, and a non-replica coordinator contacts every replica", () => {
   const faults = [
     fault.crash({ node: 3, at: 0.05, lasts: 60 }),
     fault.crash({ node: 4, at: 0.05, lasts: 60 }),
@@ -58,12 +61,12 @@ test("who holds no data asks all who do, and a minority that is down is not miss
     workload.deterministic(10, { clients: "node 3" }),
     { seed: 1, operations: 1 },
   );
-  // The second answer is enough.
+  // Two acknowledgments complete the write, so the run ends before the third arrives.
   const { askTag, tag, put, stored } = messages.byKind;
   assert.deepEqual([askTag, tag, put, stored], [3, 3, 3, 2]);
 });
 
-/** Many clients that write and read one key at once; what node 0 writes reaches node 1 long before the others. */
+/** Runs many clients on one key. Node 0's messages reach node 1 long before they reach the other nodes. */
 function contended(writeBack: "always" | "if needed" | "off", seed: number): RunResult {
   const links = [2, 3, 4].map((to) => [0, to] as const);
   const system = abd({
@@ -76,7 +79,7 @@ function contended(writeBack: "always" | "if needed" | "off", seed: number): Run
   return simulateRun(protocolNamed("abd"), system, load, { seed, operations: 300, history: "keep" });
 }
 
-test("reads that write back are atomic; those that do not go back, and only while a write is open", () => {
+test("reads are atomic with write-back, and only regular without it", () => {
   const anomalies = new Set<string>();
   for (let seed = 1; seed <= 20; seed++) {
     for (const writeBack of ["always", "if needed"] as const)
@@ -85,23 +88,24 @@ test("reads that write back are atomic; those that do not go back, and only whil
     if (witness !== undefined) anomalies.add(witness.anomaly);
   }
   assert.ok(anomalies.delete("new-old inversion"));
-  // Back and forth while the write is open looks as if it was done twice. Nothing that had ended is missed: it is regular.
+  // A value that flips back and forth during a write also looks like a double apply. Both anomalies are
+  // allowed in a regular register, because no completed write is missed.
   anomalies.delete("double apply");
   assert.deepEqual([...anomalies], []);
 });
 
-test("a read writes back where replicas disagree, and no more often", () => {
+test('with "if needed", only some contended reads write back', () => {
   const { own } = contended("if needed", 1);
   assert.ok(own.writeBackShare > 0.1 && own.writeBackShare < 0.9, `${own.writeBackShare}`);
   assert.equal(contended("always", 1).own.writeBackShare, 1);
   assert.equal(contended("off", 1).own.writeBackShare, 0);
 });
 
-test("the formula by hand: both rounds with what processors take", () => {
+test("the latency model and the simulation match a hand calculation that includes CPU time", () => {
   const oneWay = Array.from({ length: 3 }, () => [ms(5), ms(5), ms(5)]);
   const clients = [{ replica: 0, share: 1, roundTrip: null }];
   const given = { oneWay, clients, arrivalRate: 1e-9, cpuReceive: us(10), cpuSend: us(20) };
-  // In, the first question, there in and out, the answer in, the first value, there in and out, in, the answer.
+  // CPU times in µs along the critical path: five receives of 10 and five sends of 20.
   const steps = 10 + 20 + 10 + 20 + 10 + 20 + 10 + 20 + 10 + 20;
   near(models.abdCommitLatency(given).commitLatency, 0.02 + steps / 1e6);
   near(models.abdCommitLatency({ ...given, reads: 1, writeBack: "off" }).commitLatency, 0.01 + 90 / 1e6);
@@ -118,7 +122,7 @@ test("the formula by hand: both rounds with what processors take", () => {
   for (const { invoked, completed } of history) near(completed - invoked, 0.02 + steps / 1e6);
 });
 
-test("what cannot be is refused", () => {
+test("invalid settings and write retries are rejected", () => {
   const refused = (act: () => unknown, name: string, message: string): void =>
     assert.throws(act, { name, message });
   refused(() => run({ replicas: 6 }), "DomainError", "abd: replicas must be <= nodes 5, got 6");

@@ -28,16 +28,19 @@ import { headerBytesSetting } from "../../consensus/settings.ts";
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 
 const parameters = {
-  replicas: countSetting("nodes that hold the data, the first ones; the others only ask them; 0 is all", 0),
+  replicas: countSetting(
+    "number of nodes that store data, starting from node 0; the rest only coordinate requests; 0 means all nodes",
+    0,
+  ),
   writeBack: {
     kind: "choice",
     choices: ["always", "if needed", "off"],
     default: "always",
     meaning:
-      "whether a read stores what it returns at a majority: always; only if those that answered did not all hold it; off is a regular register, whose reads may go back (new-old inversion)",
+      'when a read writes its result back to a majority: "always"; "if needed", only if the replies differ; or "off", which gives a regular register that allows new-old inversions',
   },
   patience: timeSetting(
-    "time after which replicas that have not answered are asked again; 0 follows the longest round trip and the disk",
+    "timeout before a request is resent to replicas that have not replied; 0 derives it from the longest round-trip time and the disk write time",
     0,
   ),
   headerBytes: headerBytesSetting,
@@ -237,7 +240,7 @@ export const abd: Abd = {
   promises: "each key is an atomic register while a majority of the replicas is up",
   assumes:
     "messages are never forged; persisted records are durable; clients do not retry a write, which would write it twice",
-  leavesOut: "changing the replicas; quorums other than majorities",
+  leavesOut: "reconfiguration; quorums other than majorities",
   parameters,
   rules: abdRules,
   entry: "any",
@@ -284,13 +287,13 @@ export const abd: Abd = {
     replicasDisagreed: (nodes) => nodes.some(({ disagreements }) => disagreements > 0),
     askedAgain: (nodes) => nodes.some(({ retransmissions }) => retransmissions > 0),
   },
-  describe: ({ cells, pending }) => `${cells.size} keys, ${pending.size} operations under way`,
+  describe: ({ cells, pending }) => `${cells.size} keys, ${pending.size} operations in progress`,
   counts: ({ reads, writtenBack }) => ({ answeredReads: reads, writtenBack }),
   measures: {
     writeBackShare: {
       dimension: "one",
       title: "reads written back",
-      meaning: "share of the reads that stored what they returned: a second round",
+      meaning: "fraction of reads that needed a second round trip to write back their result",
       of: partOf("writtenBack", "answeredReads"),
     },
   },

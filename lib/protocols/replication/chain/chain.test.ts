@@ -1,4 +1,6 @@
-/** Chain replication and CRAQ: hops, messages and work counted by hand, failures of every server, and a new tail. */
+/**
+ * Tests chain replication and CRAQ: latency, message counts, throughput, server failures, and adding a tail.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { linearizable } from "../../../checkers/linearizable.ts";
@@ -16,7 +18,7 @@ import { protocolNamed } from "../../index.ts";
 type Given = Omit<Parameters<typeof chain>[0], "network">;
 type Load = Parameters<typeof workload.deterministic>[1];
 
-/** One operation at a time, links of 5 ms, writes of 1 ms; three servers and the master. */
+/** Runs three servers and the master, with 5 ms links and 1 ms disk writes. */
 function run(
   build: typeof chain | typeof craq,
   given: Given,
@@ -40,25 +42,25 @@ const near = (value: number, expected: number): void =>
 const latencies = ({ history }: RunResult, kind = "write"): number[] =>
   history.filter((row) => row.kind === kind).map(({ invoked, completed }) => completed - invoked);
 
-test("an update takes every hop and every disk, and the tail's answer comes back; a query asks the tail alone", () => {
+test("an update pays for every hop and disk plus the tail's reply; a query contacts only the tail", () => {
   for (const latency of latencies(run(chain, {}, {}))) near(latency, 2 * 0.005 + 3 * 0.001 + 0.005);
   for (const latency of latencies(run(chain, {}, { clients: "node 2", reads: 1 }), "read").slice(1))
     near(latency, 0);
   for (const latency of latencies(run(chain, {}, { reads: 1 }), "read").slice(1)) near(latency, 0.01);
-  // Who holds no data passes an update on.
+  // A node outside the chain forwards the update to the head.
   for (const latency of latencies(run(chain, { servers: 2 }, { clients: "node 2" })))
     near(latency, 2 * 0.005 + 2 * 0.001 + 0.005);
 });
 
-test("t - 1 updates and as many acknowledgements for an update (van Renesse and Schneider 2004, §2)", () => {
+test("a write costs t - 1 update messages and t - 1 acknowledgments (van Renesse and Schneider 2004, §2)", () => {
   const { update, ack } = run(chain, {}, {}, 200).messages.byKind;
-  // The last acknowledgements are on their way when the run ends.
+  // The last acknowledgments are still in flight when the run ends.
   assert.deepEqual([update, ack], [400, 398]);
 });
 
-test("CRAQ answers at once where it is asked, and asks the tail for the version of what is dirty", () => {
+test("CRAQ reads clean objects locally and sends the tail a version query for dirty ones", () => {
   for (const latency of latencies(run(craq, {}, { reads: 1 }), "read").slice(1)) near(latency, 0);
-  // Of one key, written all the time: there and back for a version.
+  // The only key is written constantly, so most reads need a round trip to the tail.
   const busy = run(craq, {}, { reads: 0.5, keys: 1 }, 400, 500);
   const reads = latencies(busy, "read").slice(20);
   assert.ok(busy.own.dirtyShare > 0.9, `${busy.own.dirtyShare}`);
@@ -68,7 +70,7 @@ test("CRAQ answers at once where it is asked, and asks the tail for the version 
 
 const halted = (node: number): FaultSpec => fault.crash({ node, at: 1, lasts: 60 });
 
-test("whoever halts is replaced: served again after its lease, and nothing that was answered is lost", () => {
+test("the chain recovers from any server's crash once its lease expires, and stays linearizable", () => {
   for (const build of [chain, craq])
     for (const node of [0, 1, 2]) {
       const clients = `node ${(node + 1) % 3}`;
@@ -76,13 +78,14 @@ test("whoever halts is replaced: served again after its lease, and nothing that 
       const { history, own } = run(build, given, { clients, reads: 0.5, keys: 3, timeout: 1 }, 400, 100);
       assert.equal(linearizable(history).verdict, "linearizable");
       assert.equal(own.serversRemoved, 1);
-      // Lease and drift, up to a heartbeat until the master looks, and up to one since it was heard; then an update's way.
+      // Recovery takes the drift-adjusted lease, up to two heartbeat intervals for detection, and one pass
+      // through the chain.
       const open = history.slice(0, -1).filter(({ invoked }) => invoked > 1 + 0.2 * (1.1 / 0.9) + 0.1 + 0.02);
       assert.ok(open.length > 200 && open.every(({ outcome }) => outcome === "ok"), `${build.name} ${node}`);
     }
 });
 
-test("a new tail takes the place of one that halted, once it has been sent the volume", () => {
+test("a spare server joins as the new tail once the volume has been copied to it", () => {
   const at = (volumeBytes: number): RunResult => {
     const network = networks.lan({ nodes: 5, oneWay: ms(5), bandwidth: Mbps(800) });
     const system = chain({ network, replicas: 3, volumeBytes, faults: [halted(1)], lease: ms(200) });
@@ -91,14 +94,17 @@ test("a new tail takes the place of one that halted, once it has been sent the v
   };
   assert.equal(at(0).own.chainsCopied, 1);
   assert.equal(at(1e8).own.chainsCopied, 1);
-  // 100 MB a second: this volume is still on its way after the five seconds that are left.
+  // At 100 MB/s, this volume cannot be copied in the five seconds that remain.
   assert.equal(at(1e9).own.chainsCopied, 0);
   assert.ok(at(1e8).history.filter(({ outcome }) => outcome === "ok").length > 560);
 });
 
 const times = { queryTime: ms(5), updateTime: ms(50), applyTime: ms(20) };
 
-/** 25 clients that never think, as many beside each server; the throughput over that of the formula, and the run. */
+/**
+ * Saturates the chain with 25 closed-loop clients spread evenly over the servers. Returns the run and the
+ * ratio of simulated to modeled throughput.
+ */
 function saturated(build: typeof chain | typeof craq, replicas: number, reads: number) {
   const network = networks.lan({ nodes: replicas + 1, oneWay: ms(1) });
   const system = build({ network, ...times });
@@ -110,10 +116,10 @@ function saturated(build: typeof chain | typeof craq, replicas: number, reads: n
   return { ratio: result.throughput / throughput, result };
 }
 
-/** Stated before the run. */
+/** Chosen before running the test. */
 const TOLERANCE = 0.02;
 
-test("throughput is that of the slowest server, whatever the length of the chain and the share of updates", () => {
+test("the busiest server limits throughput, for any chain length and write fraction", () => {
   const within = (build: typeof chain | typeof craq, shares: readonly number[]): void => {
     for (const replicas of [2, 3])
       for (const reads of shares) {
@@ -128,10 +134,11 @@ test("throughput is that of the slowest server, whatever the length of the chain
   within(craq, [0, 1]);
 });
 
-test("CRAQ under a mixed load carries more than the formula says: clients beside servers with less work ask more", () => {
+test("CRAQ exceeds the model under a mixed load, because clients at less busy servers send more requests", () => {
   const { ratio, result } = saturated(craq, 2, 0.95);
   assert.ok(ratio > 1 + TOLERANCE, `${ratio}`);
-  // By the queries that the head was really asked it is as stated. The first 13 clients stand beside it.
+  // The model holds when given the head's actual fraction of the queries. The first 13 clients are colocated
+  // with the head.
   const { history, throughput } = result;
   const shareOf = (is: (row: (typeof history)[number]) => boolean): number =>
     history.filter(is).length / history.length;
@@ -141,25 +148,25 @@ test("CRAQ under a mixed load carries more than the formula says: clients beside
   assert.ok(Math.abs(throughput / expected - 1) < TOLERANCE, `${throughput} is not ${expected}`);
 });
 
-test("what cannot be is refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void =>
     assert.throws(() => run(chain, given, {}), { name: "DomainError", message });
-  refused({ servers: 4 }, "chain: servers must be < nodes 4, the last being the master, got 4");
+  refused({ servers: 4 }, "chain: servers must be < nodes 4 because the last node is the master, got 4");
   refused({ replicas: 4 }, "chain: replicas must be <= servers 3, got 4");
   refused(
     { lease: ms(10) },
-    "chain: lease must be > heartbeatInterval 0.05 s, by which it is renewed, got 0.01 s",
+    "chain: lease must be > heartbeatInterval 0.05 s so that it can be renewed in time, got 0.01 s",
   );
 });
 
-test("a retry gets the answer that was lost, although newer updates of its key are always under way", () => {
+test("a retry after a lost reply succeeds, even while newer updates to its key are always in flight", () => {
   for (const build of [chain, craq]) {
-    // The tail's answers to the clients at the head are lost for 50 ms; the chain itself works.
+    // For 50 ms, the tail's replies to clients at the head are lost. The chain itself keeps working.
     const faults = [fault.cut({ links: [[2, 0]], at: 0.2, lasts: ms(50) })];
     const result = run(build, { faults }, { keys: 1, retry: ms(100) }, 1000, 500);
     const early = result.history.filter(({ invoked }) => invoked < 1);
     assert.deepEqual(new Set(early.map(({ outcome }) => outcome)), new Set(["ok"]));
-    // The retry goes to the next node, which passes it on to the head.
+    // The retry goes to the next node, which forwards it to the head.
     near(Math.max(...early.map(({ invoked, completed }) => completed - invoked)), 0.1 + 2 * 0.005);
     assert.equal(linearizable(result.history).verdict, "linearizable");
   }

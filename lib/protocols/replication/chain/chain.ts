@@ -250,9 +250,10 @@ export const chain: ChainProtocol = {
   title: "Chain replication with a master",
   source:
     "van Renesse & Schneider, Chain Replication for Supporting High Throughput and Availability, OSDI 2004",
-  promises: "every object is linearizable while a server of its chain is left; an update is done once",
-  assumes: "clocks drift within a bound; the master comes back; persisted records are durable",
-  leavesOut: "copying a chain's objects in parts; the master's own replication",
+  promises:
+    "every object is linearizable as long as one server in its chain survives; each update is applied once",
+  assumes: "clock drift is bounded; the master always recovers; persisted records are durable",
+  leavesOut: "incremental state transfer; replication of the master",
   parameters,
   rules: chainRules,
   entry: "any",
@@ -284,7 +285,7 @@ export const chain: ChainProtocol = {
       : [...copies.values()]
           .map(
             ({ chain, last, settled }) =>
-              `chain ${chain.id} ${chain.members.join(">")}: ${settled} of ${last} settled`,
+              `chain ${chain.id} ${chain.members.join(">")}: ${settled} of ${last} committed`,
           )
           .join(", "),
   counts: ({ removals, joins }) => ({ removals, joins }),
@@ -292,13 +293,13 @@ export const chain: ChainProtocol = {
     serversRemoved: {
       dimension: "one",
       title: "servers removed",
-      meaning: "how often the master removed silent servers from a chain",
+      meaning: "number of times the master removed unresponsive servers from a chain",
       of: total("removals"),
     },
     chainsCopied: {
       dimension: "one",
       title: "chains copied",
-      meaning: "copies of a chain's objects that new tails have taken in",
+      meaning: "number of state transfers to new tails",
       of: total("joins"),
     },
   },

@@ -59,7 +59,7 @@ export const craq: ChainProtocol = {
     dirtyShare: {
       dimension: "one",
       title: "dirty reads",
-      meaning: "share of the queries at other servers than the tail that had to ask it for the version",
+      meaning: "fraction of queries at non-tail servers that needed a version query to the tail",
       of: partOf("dirtyReads", "readsElsewhere"),
     },
   },

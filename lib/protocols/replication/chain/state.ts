@@ -10,21 +10,28 @@ import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/se
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
-  servers: countSetting("nodes that hold data, the first ones; 0 is all but the last, the master", 0),
-  replicas: countSetting("length of a chain; 0 is all servers", 0),
-  chains: countSetting("chains (volumes) that keys are spread over; chain i begins at server i", 1, 1),
-  queryTime: timeSetting("work of a server for a query", 0),
-  updateTime: timeSetting("work of the head for an update", 0),
-  applyTime: timeSetting("work of every other server of the chain for an update", 0),
+  servers: countSetting(
+    "number of nodes that store data, starting from node 0; 0 means all but the last node, which is the master",
+    0,
+  ),
+  replicas: countSetting("number of servers in each chain; 0 means all servers", 0),
+  chains: countSetting(
+    "number of chains (volumes) that keys are spread over; chain i starts at server i",
+    1,
+    1,
+  ),
+  queryTime: timeSetting("service time of a query", 0),
+  updateTime: timeSetting("service time of an update at the head", 0),
+  applyTime: timeSetting("service time of an update at each server after the head", 0),
   volumeBytes: {
     dimension: "size",
     min: 0,
     default: 0,
-    meaning: "bytes of a chain's objects before the run, which a new tail must copy",
+    meaning: "initial size of each chain's data, which a new tail must copy",
   },
   heartbeatInterval: heartbeatIntervalSetting,
   lease: timeSetting(
-    "time for which a server may serve after it has asked the master; one that is silent for longer is removed; 0 is four heartbeats",
+    "duration of a server's lease from the master; a server that fails to renew it is removed; 0 means four heartbeat intervals",
     0,
   ),
   clockDriftBound: {
@@ -32,7 +39,8 @@ export const parameters = {
     min: 0,
     below: 1,
     default: 0.1,
-    meaning: "largest clock drift; the master waits longer by this share",
+    meaning:
+      "maximum clock drift, as a fraction; the master waits correspondingly longer for a lease to expire",
   },
   headerBytes: headerBytesSetting,
 } as const;
@@ -337,16 +345,16 @@ export function busiestServer(
 export function settingsValidator(name: string): (settings: Settings, nodes: number) => void {
   return ({ servers, replicas, lease, heartbeatInterval }, nodes) => {
     if (nodes < 2)
-      throw new DomainError(`${name}: nodes must be >= 2, the last being the master, got ${nodes}`);
+      throw new DomainError(`${name}: nodes must be >= 2 because the last node is the master, got ${nodes}`);
     if (servers >= nodes)
       throw new DomainError(
-        `${name}: servers must be < nodes ${nodes}, the last being the master, got ${servers}`,
+        `${name}: servers must be < nodes ${nodes} because the last node is the master, got ${servers}`,
       );
     if (replicas > servers)
       throw new DomainError(`${name}: replicas must be <= servers ${servers}, got ${replicas}`);
     if (lease <= heartbeatInterval)
       throw new DomainError(
-        `${name}: lease must be > heartbeatInterval ${heartbeatInterval} s, by which it is renewed, got ${lease} s`,
+        `${name}: lease must be > heartbeatInterval ${heartbeatInterval} s so that it can be renewed in time, got ${lease} s`,
       );
   };
 }

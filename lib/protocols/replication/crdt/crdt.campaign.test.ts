@@ -1,4 +1,6 @@
-/** Conflict-free types under faults: equal updates give equal states in every walk and schedule; each known bug is caught. */
+/**
+ * Fuzzes the CRDTs: replicas with the same updates must have the same state, and every mutant must be caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -7,7 +9,7 @@ import { crdtMutants } from "./crdt.mutants.ts";
 
 const protocol = protocolNamed("crdt");
 
-test("crdt: 200,000 walks and 2,000 fault schedules: replicas with equal updates are equal", () => {
+test("crdt: keeps strong eventual consistency in 200,000 random walks and 2,000 fault schedules", () => {
   assertSafe(protocol, { walks: 40_000, schedules: 400 });
   assertSafe(protocol, { walks: 40_000, schedules: 400, semantics: "counter", settings: { deltas: true } });
   assertSafe(protocol, { walks: 40_000, schedules: 400, semantics: "set", settings: { deltas: true } });
@@ -15,7 +17,7 @@ test("crdt: 200,000 walks and 2,000 fault schedules: replicas with equal updates
   assertSafe(protocol, { walks: 40_000, schedules: 400, semantics: "set", settings: { set: "LWW" } });
 });
 
-test("crdt: every bug is caught", () => {
+test("crdt: every mutant is caught", () => {
   assert.ok(crdtMutants.length >= 4);
   for (const mutant of crdtMutants) assertCaught(mutant, { walks: 20_000, schedules: 200 });
 });

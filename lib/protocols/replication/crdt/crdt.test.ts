@@ -13,7 +13,7 @@ import { protocolNamed } from "../../index.ts";
 import { requireCalls } from "../../require-calls.ts";
 import { crdtRules, dataTypes, initialState, type KeyState, merged, type TypeName } from "./types.ts";
 
-/** Three replicas of one key after random updates and merges. */
+/** Returns the states of three replicas of one key after random updates and merges. */
 function replicas(type: TypeName, random: RandomStream): KeyState[] {
   const states = [0, 1, 2].map(() => initialState(type));
   for (let time = 1; time <= 25; time++) {
@@ -36,7 +36,7 @@ function replicas(type: TypeName, random: RandomStream): KeyState[] {
   return states;
 }
 
-test("merging is idempotent, commutative and associative, and knows when there is nothing new", () => {
+test("merging is idempotent, commutative, and associative, and returns the same object if nothing is new", () => {
   const random = new RandomStream(1, 2, 3, 4);
   const join = (a: KeyState, b: KeyState): KeyState => merged(a, b, crdtRules);
   const plain = ({ clock, content }: KeyState) => ({ clock: [0, 1, 2].map((i) => clock[i] ?? 0), content });
@@ -51,7 +51,7 @@ test("merging is idempotent, commutative and associative, and knows when there i
     }
 });
 
-test("of an add and a remove at the same time the add wins, or the later", () => {
+test("a concurrent add beats a remove in an OR-set; the later one wins in an LWW-set", () => {
   const tag = (origin: number, number: number, time: number, isIn: boolean) => ({
     origin,
     number,
@@ -75,7 +75,7 @@ test("of an add and a remove at the same time the add wins, or the later", () =>
 
 type Given = Omit<Parameters<typeof crdt>[0], "network">;
 
-/** A counter on three nodes, 20 calls a second for 20 s, of which node 2 is alone for 5. */
+/** Runs a counter on three nodes at 20 requests per second for 20 s. Node 2 is partitioned for 5 s. */
 function counted(given: Given, keys = 1) {
   const faults = [fault.partition({ groups: [[0, 1], [2]], at: 5, lasts: 5 })];
   return simulateRun(
@@ -92,10 +92,11 @@ function counted(given: Given, keys = 1) {
   );
 }
 
-test("every replica answers at once, in a partition too, and the counter has lost nothing in the end", () => {
+test("replicas reply immediately during a partition, and the counter catches up afterward", () => {
   const { history, messages } = counted({});
   assert.ok(history.every(({ outcome, invoked, completed }) => outcome === "ok" && completed === invoked));
-  // Each of three replicas twice a second; two thirds of those in the 5 s of the partition are lost.
+  // Three replicas each gossip twice per second. During the 5 s partition, two thirds of the messages are
+  // lost.
   const heard = 3 * 2 * (20 - (2 / 3) * 5);
   assert.ok(Math.abs(messages.byKind.states - heard) <= 8, `${messages.byKind.states} messages`);
   const adds = (until: number): number =>
@@ -108,7 +109,7 @@ test("every replica answers at once, in a partition too, and the counter has los
   assert.ok(worst(9, 10) > 15 && worst(14, 20) <= 15, `${worst(9, 10)} and ${worst(14, 20)} updates behind`);
 });
 
-test("deltas carry what has changed: of many keys a small part", () => {
+test("deltas use much less bandwidth than full states when there are many keys", () => {
   const bytesOf = (given: Given): number => {
     const { own } = counted(given, 200);
     return own.gossipTraffic;
@@ -117,7 +118,7 @@ test("deltas carry what has changed: of many keys a small part", () => {
   assert.ok(deltas < states / 3, `${deltas} and ${states} bit/s`);
 });
 
-test("calls that cannot be merged are refused", () => {
+test("data types that cannot be merged are rejected", () => {
   const protocol = protocolNamed("crdt");
   assert.throws(() => requireCalls("simulate", protocol, {}, { semantics: "lock" }), {
     message:

@@ -155,7 +155,7 @@ const MAX_SIBLINGS = 2000;
 
 const tooManySiblingsMessage = (ctx: Ctx): string =>
   `dynamo-store: siblings of a key must be <= ${MAX_SIBLINGS}, got more at ${ctx.localTime().toPrecision(4)} s: ` +
-  "writes arrive faster than they are answered, and each carries all versions that no client has seen";
+  "writes arrive faster than they complete, and each one carries every version that no client has seen";
 
 /**
  * Creates the cell for a write. The new version supersedes those that local clients have seen and is

@@ -1,4 +1,7 @@
-/** Dynamo's store under faults: acknowledged writes are held, no sibling is dropped unseen; each of its known bugs is caught. */
+/**
+ * Fuzzes the Dynamo store: acknowledged writes and unseen siblings must survive faults, and every mutant must
+ * be caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -7,7 +10,7 @@ import { dynamoStoreMutants } from "./dynamo-store.mutants.ts";
 
 const protocol = protocolNamed("dynamo-store");
 
-test("dynamo-store: 200,000 walks and 2,000 fault schedules: acknowledged writes are held, siblings kept", () => {
+test("dynamo-store: keeps acknowledged writes and siblings in 200,000 random walks and 2,000 fault schedules", () => {
   const repaired = { readRepair: true, antiEntropy: 0.5 };
   assertSafe(protocol, { walks: 80_000, schedules: 800, nodes: 5 });
   assertSafe(protocol, { walks: 60_000, schedules: 600, nodes: 5, settings: repaired });
@@ -15,7 +18,7 @@ test("dynamo-store: 200,000 walks and 2,000 fault schedules: acknowledged writes
   assertSafe(protocol, { walks: 60_000, schedules: 600, nodes: 5, settings: lastWriter });
 });
 
-test("dynamo-store: every bug is caught", () => {
+test("dynamo-store: every mutant is caught", () => {
   assert.ok(dynamoStoreMutants.length >= 4);
   for (const mutant of dynamoStoreMutants) assertCaught(mutant, { walks: 20_000, schedules: 200 });
 });

@@ -22,8 +22,9 @@ const run = (given: Given, load: WorkloadSpec, operations: number) =>
     { seed: 1, operations, history: "keep" },
   );
 
-test("an operation waits for the slowest answer it needs; a node without a copy of the key forwards it to a home", () => {
-  // Key 0 is at home at nodes 0, 1 and 2. Each message takes 1 ms; a coordinator sends its own copy no message.
+test("an operation waits for its quorum, and a non-replica forwards it according to the coordinator setting", () => {
+  // Key 0 is stored on nodes 0, 1, and 2. Each message takes 1 ms, and a coordinator's message to itself is
+  // free.
   const all = { read: 3, write: 3 };
   for (const [client, coordinator, reads, messages, latency] of [
     ["node 0", "home", 0, 4, 2],
@@ -43,17 +44,17 @@ test("an operation waits for the slowest answer it needs; a node without a copy 
   }
 });
 
-test("ten nodes, three copies of each key: seven requests in ten take a second round trip, 17 ms on average", () => {
+test("with ten nodes and three replicas, 70% of requests are forwarded, for a mean latency of 17 ms", () => {
   const load = workload.poisson(20, { clients: "node 3", keys: 10 });
   const lan = { network: networks.lan({ nodes: 10, rtt: ms(10) }) };
   const { history } = run(lan, load, 4000);
   const mean = history.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / history.length;
-  // Four standard errors of the share that is forwarded.
+  // The bound is four standard errors of the forwarded fraction.
   assert.ok(Math.abs(mean - 0.017) < 4 * 0.01 * Math.sqrt((0.7 * 0.3) / 4000), `${mean}`);
 });
 
-test("a write whose home crashes before it answers is forwarded to the next one and stays one write", () => {
-  // Node 0 has taken the write in and asked the other homes when it crashes.
+test("a write whose coordinator crashes is forwarded to the next replica and keeps its version", () => {
+  // Node 0 crashes just after it has received a write and sent it to the other replicas.
   const load = workload.deterministic(10, { clients: "node 4", keys: 1, timeout: 1 });
   const faults = [fault.crash({ node: 0, at: 1.0015 })];
   const { history, messages, own } = run({ faults, patience: 0.05 }, load, 30);
@@ -62,7 +63,7 @@ test("a write whose home crashes before it answers is forwarded to the next one 
   assert.equal(own.lostUpdates, 0);
 });
 
-test("nobody is asked for clients that have given up: an outage costs messages by its length, not by its square", () => {
+test("abandoned requests are not retried, so message count grows linearly with the length of an outage", () => {
   const sentIn = (lasts: number, operations: number): number => {
     const faults = [1, 2].map((node) => fault.crash({ node, at: 0.5, lasts }));
     const load = workload.poisson(200, { clients: "node 0", keys: 1, timeout: 0.3 });
@@ -72,7 +73,7 @@ test("nobody is asked for clients that have given up: an outage costs messages b
   assert.ok(long < 6 * short, `${long} after ${short}`);
 });
 
-/** Ten keys, written and read on both sides of a partition of 5 s and for 3 s after it. */
+/** Reads and writes ten keys on both sides of a 5 s partition, and for 3 s afterward. */
 const parted = (given: Given) =>
   run(
     {
@@ -93,7 +94,7 @@ const parted = (given: Given) =>
     900,
   );
 
-test("who stands in keeps both sides served; a strict quorum does not; hints are delivered when it is over", () => {
+test("a sloppy quorum serves both sides of a partition and hands off hints afterward; a strict one does not", () => {
   const [sloppy, strict] = [parted({}), parted({ sloppy: false })];
   const answered = ({ history }: typeof sloppy): number =>
     history.filter(({ outcome }) => outcome === "ok").length / history.length;
@@ -102,21 +103,22 @@ test("who stands in keeps both sides served; a strict quorum does not; hints are
   assert.ok(sloppy.messages.byKind.handedOff > 0);
   assert.ok(Number(sloppy.outcome.divergentKeys) <= 1);
   const [longest] = sloppy.history.map(({ invoked, completed }) => completed - invoked).sort((a, b) => b - a);
-  // Silence is noticed after the patience, looked at as often: of the first home, then of the second.
+  // Detecting a dead node takes one or two timeouts, and a request may have to detect two in a row.
   assert.ok(longest > 0.05 && longest < 0.21, `${longest}`);
 });
 
-test("siblings keep every write until it has been seen; the last writer loses one in three", () => {
+test("siblings lose no updates, while last-writer-wins loses one in three", () => {
   const load = workload.poisson(100, { reads: 0.5, keys: 10, clients: ["node 0", "node 4"] });
   const [kept, last] = [run({}, load, 8000), run({ conflicts: "last writer wins" }, load, 8000)];
   assert.equal(kept.own.lostUpdates, 0);
   assert.ok(kept.own.siblingsPerRead > 1.3, `${kept.own.siblingsPerRead}`);
   assert.ok(last.own.siblingsPerRead <= 1);
-  // The next write comes from the other place half the time, and in two of three such cases nobody has read there since.
+  // Half of the time, the next write comes from the other node. In two thirds of those cases, that node has
+  // not read the key in between.
   assert.ok(Math.abs(last.own.lostUpdates - 1 / 3) < 0.03, `${last.own.lostUpdates}`);
 });
 
-test("a version replaces those that its writer had seen, and stands beside the others", () => {
+test("a version supersedes those that its writer had seen, and becomes a sibling of the rest", () => {
   const version = (origin: number, number: number): Version => ({ origin, number, value: number, bytes: 8 });
   const [a, b, c] = [version(1, 10), version(2, 11), version(3, 12)];
   const cell = (versions: Version[], seen: number[], lastWins = false): Siblings =>
@@ -132,10 +134,10 @@ test("a version replaces those that its writer had seen, and stands beside the o
   assert.deepEqual(of(cell([a], [1, 10], true), cell([b], [2, 11], true)), [b]);
 });
 
-/** As in runs, where they are drawn: never whole numbers. */
+/** Fractions, like the random origins in real runs, so that they never equal a version number. */
 const ORIGINS = [0.25, 0.5, 0.75];
 
-test("cells of random writers join to what no writer had seen, in order, whichever comes first", () => {
+test("merging random cells in either order leaves exactly the versions that no writer superseded", () => {
   const random = new RandomStream(1, 2, 3, 4);
   const join = (given: readonly (Siblings | undefined)[]) =>
     given.reduce((one, other) => (other === undefined ? one : (joined(other, one) as Siblings)), undefined);
@@ -143,7 +145,8 @@ test("cells of random writers join to what no writer had seen, in order, whichev
     const [all, replaced] = [[] as Version[], new Set<Version>()];
     const [cells, own] = [[] as Siblings[], new Map<number, Siblings>()];
     for (let number = 1; number <= 12; number++) {
-      // A writer knows its own last cell and any other, and replaces the oldest versions of an origin that it read.
+      // Each writer knows its own last cell and one random other. It supersedes the versions of one random
+      // origin.
       const origin = ORIGINS[random.integer(3)];
       const known = join([own.get(origin), cells[random.integer(number)]]);
       const versions = known?.versions ?? [];
@@ -163,18 +166,19 @@ test("cells of random writers join to what no writer had seen, in order, whichev
   }
 });
 
-test("writes that arrive faster than they are answered end the run with the cause", () => {
+test("write overload aborts the run with an error that explains the cause", () => {
   const load = workload.poisson(30_000, { payload: 1024 });
   const network = networks.lan({ nodes: 3, rtt: ms(0.5), bandwidth: "1 Gbit/s" });
   assert.throws(() => run({ network }, load, 6000), {
     name: "LimitError",
     message:
-      /^dynamo-store: siblings of a key must be <= 2000, got more at 0\.\d+ s: writes arrive faster than they are answered/,
+      /^dynamo-store: siblings of a key must be <= 2000, got more at 0\.\d+ s: writes arrive faster than they complete/,
   });
 });
 
-test("a replica that crashes is not asked in vain for what it had told of", () => {
-  // In this walk it loses a version that had not reached its disk between the two messages of a comparison.
+test("anti-entropy tolerates a replica that loses a version it has advertised", () => {
+  // In this walk, a replica crashes in the middle of an anti-entropy exchange and loses a version that was
+  // not yet durable.
   const settings = { readRepair: true, antiEntropy: 0.5 };
   const { walks } = campaign(protocolNamed("dynamo-store"), {
     walks: 1,
@@ -186,7 +190,7 @@ test("a replica that crashes is not asked in vain for what it had told of", () =
   assert.equal(walks.violation, null);
 });
 
-test("sizes that cannot be are refused", () => {
+test("invalid replica and quorum sizes are rejected", () => {
   const load = workload.deterministic(10);
   const refused = (given: Given, message: string): void =>
     assert.throws(() => run(given, load, 10), { name: "DomainError", message });

@@ -47,7 +47,7 @@ const { read, write, readRepair, antiEntropy } = quorumStore.parameters;
 
 const parameters = {
   replicas: countSetting(
-    "N: homes of each key, one after the other on the ring of nodes; 0 is 3, or all of fewer",
+    "replication factor N: number of consecutive nodes on the ring that store each key; 0 means 3, or all nodes if there are fewer",
     0,
   ),
   read,
@@ -55,14 +55,16 @@ const parameters = {
   sloppy: {
     kind: "boolean",
     default: true,
-    meaning: "nodes that stand in for silent homes count for R and W; else they only keep hints",
+    meaning:
+      "whether to use a sloppy quorum, in which fallback nodes for unreachable replicas count toward R and W; otherwise, they only store hints",
     source: `${DYNAMO}, §4.6`,
   },
   conflicts: {
     kind: "choice",
     choices: ["siblings", "last writer wins"],
     default: "siblings",
-    meaning: "which concurrent writes are kept: all until a client has seen them, or only the last one",
+    meaning:
+      "conflict resolution: keep concurrent writes as siblings until a client has seen them, or keep only the last write",
     source: `${DYNAMO}, §4.4, §6.1`,
   },
   coordinator: {
@@ -70,18 +72,19 @@ const parameters = {
     choices: ["home", "home for writes", "any"],
     default: "home",
     meaning:
-      "home: a node without a copy of the key forwards the request to the first home that answers; home for writes: it coordinates reads itself; any: writes as well",
+      'which node coordinates a request: with "home", a node that is not a replica of the key forwards it to the first healthy replica; with "home for writes", it forwards only writes; with "any", it never forwards',
     source: `${DYNAMO}, §4.5, §6.4`,
   },
   patience: timeSetting(
-    "time without an answer after which a node is considered down; 0 is twice the longest round trip and five disk writes, at least 50 ms",
+    "timeout after which an unresponsive node is considered down; 0 means twice the longest round-trip time plus five disk writes, at least 50 ms",
     0,
   ),
   handoff: {
     dimension: "time",
     above: 0,
     default: 1,
-    meaning: "time between two attempts to deliver hints, and to find out whether silent nodes are back",
+    meaning:
+      "hinted handoff interval: time between attempts to deliver hints and to probe nodes that are considered down",
     source: `${DYNAMO}, §4.6`,
   },
   readRepair,
@@ -256,14 +259,15 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   ...stalenessMeasures,
   availability: {
     dimension: "one",
-    title: "requests answered",
-    meaning: "answers per request",
+    title: "requests completed",
+    meaning: "fraction of requests that received a reply",
     of: partOf("answered", "asked"),
   },
   siblingsPerRead: {
     dimension: "one",
     title: "siblings per read",
-    meaning: "concurrent versions that a read finds; 0 for a key that was never written",
+    meaning:
+      "mean number of concurrent versions that a read returns; a key that was never written counts as 0",
     of: perOther("siblingsRead", "answeredReads"),
   },
   lostUpdates: {
@@ -275,7 +279,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   repairTraffic: {
     dimension: "bandwidth",
     title: "repair traffic",
-    meaning: "traffic of read repair, handoff and anti-entropy, for all nodes together",
+    meaning: "total traffic for read repair, hinted handoff, and anti-entropy across all nodes",
     of: (counts, seconds) => (8 * total("repairBytes")(counts, seconds)) / seconds,
   },
 };
@@ -302,9 +306,9 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
   title: "Dynamo: sloppy quorums and hinted handoff",
   source: DYNAMO,
   promises:
-    "an acknowledged write is on W disks, at homes of its key or as hints for them; no sibling is dropped unseen",
+    "an acknowledged write is on W disks, at the key's replicas or as hints for them; no sibling is dropped before a writer has seen it",
   assumes: "persisted records are durable; clients do not retry a write",
-  leavesOut: "deletes, virtual nodes, Merkle trees, joining and leaving",
+  leavesOut: "deletes, virtual nodes, Merkle trees, membership changes",
   parameters,
   rules: dynamoRules,
   entry: "any",
@@ -366,6 +370,6 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
     ).length,
   }),
   describe: ({ cells, hints, pending }) =>
-    `${cells.size} keys, hints for ${hints.size} nodes, ${pending.size} operations under way`,
+    `${cells.size} keys, hints for ${hints.size} nodes, ${pending.size} operations in progress`,
   counts: ({ counts }) => counts,
 };

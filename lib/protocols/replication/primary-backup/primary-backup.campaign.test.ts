@@ -1,4 +1,7 @@
-/** Primary and backups under faults: linearizable where a quorum holds what is answered; each of its known bugs is caught. */
+/**
+ * Fuzzes primary-backup: it must stay linearizable when a quorum stores each acknowledged write, and every
+ * mutant must be caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -7,7 +10,7 @@ import { primaryBackupMutants } from "./primary-backup.mutants.ts";
 
 const protocol = protocolNamed("primary-backup");
 
-test("primary-backup: walks and fault schedules without a violation, served again after each", () => {
+test("primary-backup: stays safe and recovers in random walks and fault schedules", () => {
   assertSafe(protocol, { walks: 10_000, schedules: 200 });
   assertSafe(protocol, { walks: 10_000, schedules: 200, settings: { mode: "semi-synchronous" } });
   const five = { mode: "semi-synchronous", acks: 2 };
@@ -18,7 +21,7 @@ test("primary-backup: walks and fault schedules without a violation, served agai
   assertSafe(protocol, { walks: 2000, schedules: 50, settings: loose });
 });
 
-test("primary-backup: every known bug is caught", () => {
+test("primary-backup: every mutant is caught", () => {
   assert.equal(primaryBackupMutants.length, 6);
   for (const mutant of primaryBackupMutants) assertCaught(mutant, { walks: 0, schedules: 400 });
 });

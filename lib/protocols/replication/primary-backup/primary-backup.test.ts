@@ -28,7 +28,7 @@ const near = (actual: number, expected: number): void =>
 
 const MODES = ["asynchronous", "semi-synchronous", "synchronous"] as const;
 
-test("a write: its own disk, and where copies are waited for a round trip and a second disk; one more round elsewhere", () => {
+test("write latency is one disk write, plus a round trip and a second one if backups are awaited, plus forwarding", () => {
   const stored = { ...QUIET, disk: disk.fsync(ms(3)) };
   for (const [mode, expected] of [
     ["asynchronous", 0.003],
@@ -38,13 +38,13 @@ test("a write: its own disk, and where copies are waited for a round trip and a 
     near(longest({ ...stored, mode }), expected);
     near(longest({ ...stored, mode }, "node 3"), expected + 0.002);
   }
-  // A read costs nothing beside the primary, and nothing anywhere if it may be old.
+  // A read is free at the primary, and at any node if stale reads are allowed.
   near(longest(stored, "node 0", { reads: 1 }), 0);
   near(longest(stored, "node 3", { reads: 1 }), 0.002);
   near(longest({ ...stored, reads: "nearest" }, "node 3", { reads: 1 }), 0);
 });
 
-test("messages of a write: one to each of n − 1 backups, and one back where copies are waited for", () => {
+test("a write costs one message per backup, plus one acknowledgment each unless the mode is asynchronous", () => {
   for (const mode of MODES) {
     const { byKind } = run({ ...QUIET, mode }, "node 0", {}, 5).messages;
     assert.ok(
@@ -52,13 +52,13 @@ test("messages of a write: one to each of n − 1 backups, and one back where co
       `${mode}: ${byKind.copy}`,
     );
   }
-  const sent = MODES.map((mode) => run({ ...QUIET, mode }).messages.sent - 4 /* the first beat */);
+  const sent = MODES.map((mode) => run({ ...QUIET, mode }).messages.sent - 4 /* the first heartbeat */);
   const [asynchronous, , synchronous] = sent;
   assert.equal(asynchronous, 4 * OPERATIONS + 4);
   assert.equal(synchronous, 8 * OPERATIONS + 4);
 });
 
-test("a primary that is cut off: it answers while its lease lasts, and what it answered is lost", () => {
+test("a partitioned asynchronous primary acknowledges writes until its lease expires, and loses them", () => {
   const cutOff = (mode: (typeof MODES)[number]) => {
     const rate = 200;
     const faults = [fault.isolation({ node: 0, at: 1, lasts: 2 })];
@@ -75,8 +75,9 @@ test("a primary that is cut off: it answers while its lease lasts, and what it a
     return { lost: done.own.lostWrites * acknowledged.length, inTheDark, outcome: done.outcome };
   };
   const { lost, inTheDark, outcome } = cutOff("asynchronous");
-  // The lease is 0.5 s · 0.9 / 1.1, from a beat that is up to 50 ms old: 0.36 s to 0.41 s at 200 writes a second.
-  assert.ok(inTheDark.length >= 71 && inTheDark.length <= 83, `${inTheDark.length} answered`);
+  // The lease lasts 0.5 s · 0.9 / 1.1 from a heartbeat up to 50 ms old, leaving 0.36 s to 0.41 s at 200
+  // writes per second.
+  assert.ok(inTheDark.length >= 71 && inTheDark.length <= 83, `${inTheDark.length} acknowledged`);
   assert.ok(Math.abs(lost - inTheDark.length) <= 1, `${lost} lost`);
   assert.notEqual(outcome.leader, 0);
   const safe = cutOff("semi-synchronous");
@@ -84,8 +85,9 @@ test("a primary that is cut off: it answers while its lease lasts, and what it a
   assert.equal(safe.inTheDark.length, 0);
 });
 
-test("lost writes are those that were answered and are gone, whatever the old primary went through", () => {
-  // Cut off and crashed: what it comes back with are writes that it answered and others that it did not.
+test("lostWrites counts exactly the acknowledged writes that the new primary lacks, even after a crash", () => {
+  // The primary is partitioned and then crashes, so it recovers with both acknowledged and unacknowledged
+  // writes.
   const faults = [
     fault.isolation({ node: 0, at: 1, lasts: 1.5 }),
     fault.crash({ node: 0, at: 2, lasts: 0.8 }),
@@ -112,12 +114,12 @@ test("lost writes are those that were answered and are gone, whatever the old pr
   }
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void =>
     assert.throws(() => run(given, "node 0", {}, 3), { name: "DomainError", message });
   refused(
     { mode: "semi-synchronous", acks: 3 },
-    "primary-backup: acks must be >= 1 and < nodes 3 where mode is semi-synchronous, got 3",
+    "primary-backup: acks must be >= 1 and < nodes 3 in semi-synchronous mode, got 3",
   );
   refused(
     { heartbeatInterval: 1, failoverTimeout: 1 },

@@ -252,12 +252,10 @@ function check(settings: Settings, nodes: number): void {
   const { mode, acks, heartbeatInterval: interval, failoverTimeout: timeout } = settings;
   checkGroup("primary-backup", settings, nodes);
   if (settings.detector === "nfd-s")
-    throw new DomainError(
-      'primary-backup: detector must be one that needs no synchronised clocks, got "nfd-s"',
-    );
+    throw new DomainError('primary-backup: detector must not require synchronized clocks, got "nfd-s"');
   if (mode === "semi-synchronous" && (acks < 1 || acks >= nodes))
     throw new DomainError(
-      `primary-backup: acks must be >= 1 and < nodes ${nodes} where mode is semi-synchronous, got ${acks}`,
+      `primary-backup: acks must be >= 1 and < nodes ${nodes} in semi-synchronous mode, got ${acks}`,
     );
   if (timeout <= interval)
     throw new DomainError(
@@ -315,7 +313,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
     title: "lost writes",
     isLoss: true,
     meaning:
-      "share of the acknowledged writes that a failover has lost, counted when the old primary follows the new one",
+      "fraction of acknowledged writes lost in a failover, counted when the old primary rejoins as a backup",
     of: partOf("lost", "acknowledged"),
   },
   ...leaderMeasures,
@@ -334,12 +332,13 @@ export const primaryBackup: Protocol<
   PrimaryBackupRules
 > = {
   name: "primary-backup",
-  title: "Primary and backups",
+  title: "Primary-backup replication",
   source: "Budhiraja, Marzullo, Schneider, Toueg, The Primary-Backup Approach, 1993",
   promises:
-    "linearizable, where a quorum holds what is answered and reads are the primary's; else staleness and loss are measured",
-  assumes: "crash-recovery nodes; messages lost, repeated, reordered, never forged; bounded drift of clocks",
-  leavesOut: "taking a backup that is down out of the group",
+    "linearizable if a quorum stores each acknowledged write and the primary serves all reads; otherwise, staleness and lost writes are measured",
+  assumes:
+    "nodes crash and recover; messages may be lost, duplicated, or reordered, but not forged; clock drift is bounded",
+  leavesOut: "removing a failed backup from the group",
   parameters,
   rules: primaryBackupRules,
   entry: "any",

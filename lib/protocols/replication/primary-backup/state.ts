@@ -19,44 +19,49 @@ export const parameters = {
     choices: ["synchronous", "semi-synchronous", "asynchronous"],
     default: "synchronous",
     meaning:
-      "when a write is answered: once all backups hold it (one that is down holds up all writes), once `acks` of them do, or at once",
+      "when a write is acknowledged: once all backups have it (synchronous; one failed backup blocks all writes), once `acks` backups have it (semi-synchronous), or without waiting for backups (asynchronous)",
     source: "PostgreSQL, synchronous_standby_names; MySQL, rpl_semi_sync_source_wait_for_replica_count",
   },
-  acks: countSetting("backups that a semi-synchronous write waits for; other modes set it themselves", 1),
+  acks: countSetting(
+    "number of backups that a semi-synchronous write waits for; ignored in the other modes",
+    1,
+  ),
   reads: {
     kind: "choice",
     choices: ["primary", "nearest"],
     default: "primary",
-    meaning: "which node answers a read: the primary, or the contacted node at once, however old its copy is",
+    meaning:
+      "which node serves reads: the primary, or the node that the client contacted, which may return stale data",
   },
   initialLeader: { ...initialLeaderSetting, meaning: "node that is the primary at time 0" },
   heartbeatInterval: {
     ...heartbeatIntervalSetting,
-    meaning: "time between the primary's heartbeats to its backups; 0 follows the longest round trip",
+    meaning: "time between the primary's heartbeats; 0 derives it from the longest round-trip time",
   },
   quorum: {
     ...quorumSetting,
     meaning:
-      "nodes that must agree to promote a backup, itself among them (no write is lost that as many held when it was answered); 0 is a majority",
-    source: "Redis, High availability with Sentinel; a majority there, too",
+      "number of votes needed to promote a backup, including its own (a write stored on this many nodes before it is acknowledged is never lost); 0 means a majority",
+    source: "Redis, High availability with Sentinel, which also requires a majority",
   },
   failoverTimeout: timeSetting(
-    "silence of the primary after which a backup asks to be promoted; 0 is five heartbeats, as MongoDB's 10 s are",
+    "time without contact from the primary after which a backup starts a failover; 0 means five heartbeat intervals, as in MongoDB, or two with an adaptive detector",
     0,
   ),
   ...detectorSettings,
   detector: {
     ...detectorSettings.detector,
     meaning:
-      "what decides that the primary has failed: the failover timeout alone, or also a detector that uses its heartbeats (not `nfd-s`, which needs synchronised clocks)",
+      "failure detector for the primary: the failover timeout alone, or combined with a heartbeat-based detector (except `nfd-s`, which needs synchronized clocks)",
   },
   clockDriftBound: {
     dimension: "one",
     min: 0,
     below: 1,
     default: 0.1,
-    meaning: "largest clock drift; the primary's lease is shorter by this share",
-    source: "Gray, Cheriton, Leases, SOSP 1989, §5; the default is an own choice, far above quartz",
+    meaning: "maximum clock drift, as a fraction; the primary's lease is shortened to allow for it",
+    source:
+      "Gray, Cheriton, Leases, SOSP 1989, §5; the default is Protolab's choice, far above the drift of quartz clocks",
   },
   headerBytes: headerBytesSetting,
 } as const;

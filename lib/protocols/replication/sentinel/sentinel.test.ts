@@ -1,4 +1,4 @@
-/** Sentinels replace a primary in the time that their rounds take, and what a cut-off primary answers is lost. */
+/** Tests Sentinel's failover time, and the loss of writes that a partitioned primary acknowledged. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fault } from "../../../core/faults.ts";
@@ -15,7 +15,7 @@ const protocol = protocolNamed("sentinel");
 const network = networks.lan({ nodes: 6, oneWay: ms(5) });
 const CUT = { groups: [[0, 3]], at: 10, lasts: 10 };
 
-/** Seconds until another primary stands, by seed. */
+/** Returns the seconds from the primary's crash until a new one is promoted, for each seed. */
 function outages(killed: boolean, runs: number): number[] {
   const moment = "leaderStandsAfterCrash";
   return Array.from({ length: runs }, (_, seed) => {
@@ -25,19 +25,20 @@ function outages(killed: boolean, runs: number): number[] {
   });
 }
 
-test("a killed primary is replaced after downAfter and six rounds, a silent one when a ping was missed, too", () => {
+test("failover takes downAfter plus six ticks for a killed primary, plus the wait for a ping for a silent one", () => {
   const [killed, silent] = [outages(true, 24), outages(false, 24)];
-  // Rounds take 1/19 s to 1/10 s. Of the first two, the one in which it is noticed and the one after downAfter, a part counts.
+  // A tick takes 1/19 s to 1/10 s. Two of the six ticks are partial: the one that notices the crash, and the
+  // first after downAfter.
   for (const seconds of killed)
     assert.ok(seconds > 2 + 4 / 19 && seconds < 2 + 6 / 10 + 0.02, `killed: ${seconds} s`);
-  // Pings are a second apart, and the second of three sentinels decides.
+  // Pings are one second apart, and the quorum is reached when the second of three sentinels misses one.
   const mean = (times: readonly number[]): number =>
     times.reduce((sum, time) => sum + time, 0) / times.length;
   const later = mean(silent) - mean(killed);
   assert.ok(later > 0.3 && later < 0.7, `silent: ${later} s later`);
 });
 
-/** Writes of a client beside the primary, which is cut off with its sentinel from 10 s to 20 s. */
+/** Writes from a client at the primary, which is partitioned together with one sentinel from 10 s to 20 s. */
 function cutOff(given: Given): {
   readonly lost: number;
   readonly meanwhile: number;
@@ -55,21 +56,25 @@ function cutOff(given: Given): {
   };
 }
 
-test("a primary that is cut off goes on answering, and these writes are lost; minReplicas stops it", () => {
+test("a partitioned primary keeps acknowledging writes and loses them, unless minReplicas stops it", () => {
   const free = cutOff({});
   assert.notEqual(free.leader, 0);
   assert.equal(free.meanwhile, 1000);
-  // It answers until the sentinels make it a replica: they ask what it is when they reach it again, and 10 s later.
+  // The old primary accepts writes until it is demoted. That takes two INFO requests: one when the partition
+  // heals, and one 10 s later.
   assert.ok(free.lost >= 2000 && free.lost < 2110, `${free.lost} lost`);
   const careful = cutOff({ minReplicas: 1, maxLag: 2 });
-  assert.ok(careful.meanwhile > 100 && careful.meanwhile <= 200, `${careful.meanwhile} answered`);
+  assert.ok(careful.meanwhile > 100 && careful.meanwhile <= 200, `${careful.meanwhile} acknowledged`);
   assert.ok(careful.lost <= careful.meanwhile + 1, `${careful.lost} lost`);
 });
 
-test("settings that cannot be are refused", () => {
+test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void =>
     assert.throws(() => sentinel({ network, ...given }), { name: "DomainError", message });
-  refused({ servers: 6 }, "sentinel: servers must be >= 1 and < nodes 6, the others being sentinels, got 6");
+  refused(
+    { servers: 6 },
+    "sentinel: servers must be >= 1 and < nodes 6 (the remaining nodes are sentinels), got 6",
+  );
   refused({ quorum: 4 }, "sentinel: quorum must be <= sentinels 3, got 4");
   refused({ minReplicas: 3 }, "sentinel: minReplicas must be < servers 3, got 3");
   refused({ downAfter: 0 }, "sentinel: downAfter must be > 0 s, got 0");

@@ -76,7 +76,7 @@ function check({ servers, quorum, minReplicas, downAfter }: Settings, nodes: num
     throw new DomainError(`sentinel: ${name} must be ${must}, got ${got}`);
   };
   if (servers < 1 || servers >= nodes)
-    fail("servers", `>= 1 and < nodes ${nodes}, the others being sentinels`, servers);
+    fail("servers", `>= 1 and < nodes ${nodes} (the remaining nodes are sentinels)`, servers);
   if (quorum > nodes - servers) fail("quorum", `<= sentinels ${nodes - servers}`, quorum);
   if (minReplicas >= servers) fail("minReplicas", `< servers ${servers}`, minReplicas);
   if (downAfter === 0) fail("downAfter", "> 0 s", downAfter);
@@ -118,10 +118,10 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
   name: "sentinel",
   title: "Primary with replicas and sentinels (Redis)",
   source: "Redis 7.0, src/sentinel.c",
-  promises: "one primary for each epoch; how many writes a failover loses is measured",
+  promises: "at most one primary per epoch; writes lost in a failover are measured",
   assumes:
-    "crash-recovery nodes; messages lost, repeated, reordered, never forged; servers keep an append-only file",
-  leavesOut: "partial resynchronisation, priorities of replicas, how clients' libraries look for the primary",
+    "nodes crash and recover; messages may be lost, duplicated, or reordered, but not forged; servers keep an append-only file",
+  leavesOut: "partial resynchronization, replica priorities, primary discovery in client libraries",
   parameters,
   defaults: { nodes: 6 },
   rules: sentinelRules,
@@ -204,7 +204,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
   describe: (node) =>
     node.kind === "server"
       ? `${isPrimary(node) ? "primary" : `replica of ${node.primary}`} in epoch ${node.epoch}, ${node.offset} writes`
-      : `sentinel, primary ${node.primary}${node.isDown ? " (down)" : ""}, ${node.stage === "none" ? "watches" : node.stage}`,
+      : `sentinel, primary ${node.primary}${node.isDown ? " (down)" : ""}, ${node.stage === "none" ? "monitoring" : node.stage}`,
   counts: (node) =>
     node.kind === "server"
       ? { timesLed: node.timesLed, acknowledged: node.acknowledged, lost: node.lost }
@@ -219,7 +219,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
       title: "lost writes",
       isLoss: true,
       meaning:
-        "share of the acknowledged writes that a failover has lost, counted when the old primary follows the new one",
+        "fraction of acknowledged writes lost in a failover, counted when the old primary rejoins as a replica",
       of: partOf("lost", "acknowledged"),
     },
     ...leaderMeasures,

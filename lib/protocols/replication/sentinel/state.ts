@@ -9,29 +9,29 @@ const SOURCE = "Redis 7.0, src/sentinel.c";
 
 export const parameters = {
   servers: countSetting(
-    "servers: the first nodes, node 0 being the primary at first; all others are sentinels; 0: half of the nodes",
+    "number of Redis servers, starting from node 0, which is the initial primary; the remaining nodes are sentinels; 0 means half of the nodes",
     0,
   ),
   downAfter: timeSetting(
-    "time without an answer after which a sentinel takes a server to be down",
+    "time without a reply after which a sentinel considers a server down (down-after-milliseconds in Redis)",
     30,
     `${SOURCE}, sentinel_default_down_after`,
   ),
   quorum: countSetting(
-    "sentinels that must take the primary to be down before one of them may replace it; 0 is a majority. That one needs the votes of a majority, too",
+    "number of sentinels that must agree that the primary is down before a failover starts; the failover also needs votes from a majority; 0 means a majority",
     0,
   ),
   failoverTimeout: timeSetting(
-    "time after which an attempt to replace the primary has failed; the next one begins twice as long after the last",
+    "time after which a failover attempt is abandoned; the next attempt starts no sooner than twice this long after the previous one began",
     180,
     `${SOURCE}, sentinel_default_failover_timeout`,
   ),
   minReplicas: countSetting(
-    "replicas that must have reported lately, or the primary refuses writes; 0: it takes them without any",
+    "number of replicas that must have reported within `maxLag` for the primary to accept writes (min-replicas-to-write in Redis); 0 disables the check",
     0,
   ),
   maxLag: timeSetting(
-    "of `minReplicas`: how old a replica's last report may be",
+    "maximum age of a replica's last report for it to count toward `minReplicas`",
     10,
     "Redis 7.0, redis.conf: min-replicas-max-lag",
   ),
@@ -39,7 +39,8 @@ export const parameters = {
     kind: "choice",
     choices: ["primary", "nearest"],
     default: "primary",
-    meaning: "which server answers a read: the primary, or the contacted server, however old its copy is",
+    meaning:
+      "which server serves reads: the primary, or the server that the client contacted, which may return stale data",
   },
   headerBytes: headerBytesSetting,
 } as const;

@@ -1,4 +1,7 @@
-/** Servers of a language model: steps and tokens by hand, the formula under load, a full memory, shared prefixes. */
+/**
+ * Tests LLM serving: hand-computed step times, agreement with the model under load, a full KV cache, and
+ * prefix caching.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -39,18 +42,18 @@ const mean = (list: readonly number[]): number => list.reduce((sum, x) => sum + 
 const near = (got: number, expected: number, tolerance = 1e-9): void =>
   assert.ok(Math.abs(got / expected - 1) < tolerance, `${got}, expected ${expected}`);
 
-test("one request by hand: its prompt in pieces of a step's tokens, then a token per step", () => {
+test("a single request is prefilled in chunks of stepTokens, then generates one token per step", () => {
   const { values, latencies } = run(1, workload.replay([0, 100]), 2, {
     ...STEPS,
     requests: [{ prompt: 5000, answer: 4 }],
   });
-  // 2048 + 2048 + 904 tokens; the last piece gives the first token.
+  // The chunks are 2048, 2048, and 904 tokens. The last one also generates the first output token.
   near(values.firstToken[0], 3 * 0.011 + 5000e-5);
   near(latencies[0], 6 * 0.011 + 5000e-5);
   near(mean(values.betweenTokens), 0.011);
 });
 
-test("steps, requests and answers under half the load are the formula's within 5 %", () => {
+test("at half load, step time, batch size, and latency match the model within 5%", () => {
   const arrivalRate = 8;
   const { own, values, latencies } = run(1, workload.poisson(arrivalRate), 6000, {});
   const law = models.batchedAnswers({ arrivalRate });
@@ -60,7 +63,7 @@ test("steps, requests and answers under half the load are the formula's within 5
   near(mean(latencies), law.answerTime, 0.05);
 });
 
-test("a full memory puts the latest request back, and every answer is whole all the same", () => {
+test("a full KV cache preempts requests, and all of them still complete", () => {
   const requests = [{ prompt: 100, answer: 300 }];
   const { own, latencies } = run(1, workload.replay(Array.from({ length: 20 }, (_, i) => i / 100)), 20, {
     ...STEPS,
@@ -69,12 +72,12 @@ test("a full memory puts the latest request back, and every answer is whole all 
   });
   assert.equal(latencies.length, 20);
   assert.ok(own.evictions > 0);
-  // A request that is longer than the memory ends when it is full.
+  // A request that is too long for the KV cache is truncated.
   const long = { ...STEPS, requests: [{ prompt: 900, answer: 200 }], memory: 1000 };
   near(run(1, workload.replay([0, 100]), 2, long).own.tokenRate, 2, 0.05);
 });
 
-test("requests with the same prefix go to the server that has it, and read it once", () => {
+test("prefix routing raises the prefix cache hit rate and lowers TTFT", () => {
   const given = { ...STEPS, prefixes: 40, prefixTokens: 2000, memory: 60_000, prompt: 100, answer: 20 };
   const [apart, together] = (["round-robin", "prefix"] as const).map((routing) =>
     run(4, workload.poisson(40), 3000, { ...given, routing }),
@@ -83,7 +86,7 @@ test("requests with the same prefix go to the server that has it, and read it on
   assert.ok(mean(together.values.firstToken) < 0.8 * mean(apart.values.firstToken));
 });
 
-test("a prefix is read once and held once, and a question that is asked again is not read at all", () => {
+test("a shared prefix is prefilled and stored once, and a repeated question needs no prefill", () => {
   const given = {
     ...STEPS,
     routing: "prefix",
@@ -94,12 +97,14 @@ test("a prefix is read once and held once, and a question that is asked again is
   } as const;
   const firsts = (more: Given) =>
     run(1, workload.replay([0, 100, 200]), 3, { ...given, ...more }).values.firstToken;
-  // 901 tokens, then 101 without the prefix, or the last one alone.
+  // The first request prefills 901 tokens. Later ones prefill 101, or only the last token if the question
+  // repeats too.
   const step = STEPS.stepBase + STEPS.stepRequest;
   for (const [i, tokens] of [901, 101, 101].entries()) near(firsts({})[i], step + tokens * STEPS.promptToken);
   for (const [i, tokens] of [901, 1, 1].entries())
     near(firsts({ questions: 1 })[i], step + (tokens === 1 ? 0 : tokens * STEPS.promptToken));
-  // Ten at once need 800 + 10 · 111 tokens together; each with its own prefix would need 9,110.
+  // Ten concurrent requests need 800 + 10 · 111 tokens with a shared prefix, and would need 9,110 without
+  // sharing.
   const together = Array.from({ length: 10 }, (_, i) => i / 1e4);
   assert.equal(run(1, workload.replay(together), 10, { ...given, memory: 2000 }).own.evictions, 0);
   assert.ok(run(1, workload.replay(together), 10, { ...given, memory: 1700 }).own.running < 9);

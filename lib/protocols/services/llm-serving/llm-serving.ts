@@ -34,42 +34,45 @@ const stepTimeSetting = (meaning: string, fallback: number): SettingWithDefault 
   timeSetting(meaning, fallback, FIT);
 
 const parameters = {
-  servers: countSetting("servers; 0: all nodes except the router", 0),
+  servers: countSetting("number of GPU servers; 0 means all nodes except the router", 0),
   routing: {
     kind: "choice",
     choices: ["round-robin", "random", "least-requests", "least-tokens", "prefix"],
     default: "least-requests",
     meaning:
-      "which server gets a request: the next one, any, the one with the fewest requests or tokens, or one that has its prefix unless it is busier",
+      "routing policy: round robin, random, fewest outstanding requests, fewest outstanding tokens, or prefix-aware, which prefers a server that has the prefix cached unless it is much busier",
   },
   prompt: {
     ...({ kind: "distribution", dimension: "one" } as const),
     default: exponential(850),
-    meaning: "tokens of a prompt, without a shared prefix",
+    meaning: "prompt (input) length in tokens, excluding any shared prefix",
   },
   answer: {
     ...({ kind: "distribution", dimension: "one" } as const),
     default: exponential(200),
-    meaning: "tokens of an answer",
+    meaning: "output length in tokens",
   },
   requests: {
     kind: "table",
     fields: {
-      prompt: countSetting("tokens of the prompt", 1, 1),
-      answer: countSetting("tokens of the answer", 1, 1),
+      prompt: countSetting("prompt length in tokens", 1, 1),
+      answer: countSetting("output length in tokens", 1, 1),
     },
     default: [],
-    meaning: "recorded lengths, used in turn instead of `prompt` and `answer`",
+    meaning: "trace of request lengths, replayed in a loop instead of sampling `prompt` and `answer`",
   },
-  prefixes: countSetting("different prefixes that prompts begin with; 0: none are shared", 0),
-  prefixTokens: countSetting("tokens of such a prefix", 0),
+  prefixes: countSetting(
+    "number of distinct shared prefixes, such as system prompts, for prefix caching; 0 means no sharing",
+    0,
+  ),
+  prefixTokens: countSetting("length of each shared prefix in tokens", 0),
   questions: countSetting(
-    "different questions that follow each prefix and are asked again; 0: all differ",
+    "number of distinct questions that can follow each prefix, so that whole prompts repeat; 0 makes every question unique",
     0,
   ),
   mostRunning: {
     ...countSetting(
-      "maximum requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
+      "maximum batch size: number of requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
       256,
       1,
     ),
@@ -77,17 +80,17 @@ const parameters = {
   },
   stepTokens: {
     ...countSetting(
-      "maximum tokens processed per step (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
+      "maximum number of tokens processed per step (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
       2048,
       1,
     ),
     source: SMALL_GPU,
   },
-  memory: { ...countSetting("tokens that a server's memory holds", 400_000, 1), max: 1e9 },
-  stepBase: stepTimeSetting("time of a step, whatever it does", 0.0132),
-  stepRequest: stepTimeSetting("time that each request adds to a step", 20.4e-6),
-  stepContext: stepTimeSetting("time that each token in memory adds to a step", 87.8e-9),
-  promptToken: stepTimeSetting("time that each token of a prompt adds to the step that reads it", 40.5e-6),
+  memory: { ...countSetting("KV cache capacity of a server, in tokens", 400_000, 1), max: 1e9 },
+  stepBase: stepTimeSetting("fixed time of each step (one forward pass over the batch)", 0.0132),
+  stepRequest: stepTimeSetting("additional step time per request in the batch", 20.4e-6),
+  stepContext: stepTimeSetting("additional step time per context token in the KV cache", 87.8e-9),
+  promptToken: stepTimeSetting("prefill time per prompt token", 40.5e-6),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -188,12 +191,12 @@ const sum = (nodes: readonly Counts[], name: string): number =>
  */
 export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMessage> = {
   name: "llm-serving",
-  title: "Serving a language model",
+  title: "LLM inference serving",
   source: "Yu et al., OSDI 2022; Kwon et al., SOSP 2023",
-  promises: "every request is answered once; a server never holds more tokens than its memory",
-  assumes: "a step takes a fixed time, and more for each request and token",
-  leavesOut: "blocks of memory, speculative decoding, separate servers for prompts",
-  latencyTitle: "time to the whole answer",
+  promises: "every request gets exactly one reply; a server never exceeds its KV cache capacity",
+  assumes: "step time is a constant plus a cost per request and per token",
+  leavesOut: "KV cache paging, speculative decoding, disaggregated prefill and decode",
+  latencyTitle: "time to last token",
   // Allow for an output six times the mean length, at twice the minimum step time.
   stay: ({ answer, stepBase }) => 12 * distributionFrom(answer).mean * stepBase,
   demands: gpuDemand,
@@ -216,7 +219,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   check({ servers }, nodes) {
     if (servers < 1 || nodes !== servers + 1)
       throw new DomainError(
-        `llm-serving: nodes must be ${Math.max(1, servers) + 1}, a router and ${Math.max(1, servers)} server${servers > 1 ? "s" : ""}, got ${nodes}`,
+        `llm-serving: nodes must be ${Math.max(1, servers) + 1} (a router and ${Math.max(1, servers)} server${servers > 1 ? "s" : ""}), got ${nodes}`,
       );
   },
   boot: ({ self, nodes }) =>
@@ -264,46 +267,47 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   },
   describe: (node) =>
     node.role === "router"
-      ? `${node.requests.reduce((a, b) => a + b, 0)} requests sent and not answered`
-      : `${node.running.length} running, ${node.waiting.length} waiting, ${node.used} tokens in memory`,
+      ? `${node.requests.reduce((a, b) => a + b, 0)} requests outstanding`
+      : `${node.running.length} running, ${node.waiting.length} waiting, ${node.used} tokens in the KV cache`,
   counts: (node) => (node.role === "server" ? node.counts : {}),
   measures: {
     firstToken: observed({
       title: "time to first token",
-      meaning: "from a request to the first token of its answer",
+      meaning: "TTFT: time from a request until its first output token",
     }),
     betweenTokens: observed({
       title: "time between tokens",
-      meaning: "from a token to the next, on average over an answer",
+      meaning: "time per output token (TPOT): mean time between consecutive tokens of one response",
     }),
     tokenRate: {
       dimension: "rate",
       title: "tokens per second",
-      meaning: "tokens answered per second by all servers",
+      meaning: "output tokens per second across all servers",
       of: (nodes, seconds) => sum(nodes, "tokens") / seconds,
     },
     running: {
       dimension: "one",
       title: "requests per step",
-      meaning: "requests that a step serves, on average",
+      meaning: "mean batch size: number of requests in a step",
       of: perOther("inSteps", "steps"),
     },
     busyShare: {
       dimension: "one",
-      title: "servers busy",
-      meaning: "share of the time in which a server computes",
+      title: "GPU utilization",
+      meaning: "fraction of time that a server's GPU is running a step, averaged over the servers",
       of: (nodes, seconds) => sum(nodes, "busy") / (nodes.length - 1) / seconds,
     },
     evictions: {
       dimension: "one",
-      title: "answers begun again",
-      meaning: "times that a request lost its place in a full memory, per request",
+      title: "preemptions per request",
+      meaning:
+        "number of times that a request was preempted and recomputed because the KV cache was full, per request",
       of: perOther("evicted", "prompts"),
     },
     prefixHits: {
       dimension: "one",
-      title: "prefixes in memory",
-      meaning: "share of the prompts whose prefix a server still had",
+      title: "prefix cache hit rate",
+      meaning: "fraction of prompts whose prefix was at least partly in the server's KV cache",
       of: partOf("hits", "prompts"),
     },
   },

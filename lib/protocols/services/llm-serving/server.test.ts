@@ -1,4 +1,4 @@
-/** Admission and preemption of one saturated server, driven step by step. */
+/** Tests admission and preemption by driving one saturated server step by step. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../../../core/networks.ts";
@@ -51,7 +51,8 @@ test("long prompts do not thrash the KV cache, and never overfill it", () => {
 });
 
 test("a chunk that no longer fits preempts its request", () => {
-  // Two prompts fit with 8 tokens to spare. The first request uses those up while the second prompt is being read.
+  // Two prompts fit with 8 tokens to spare. The first request uses those up while the second is still in
+  // prefill.
   const { peak, server } = saturate(20_700, 20);
   assert.ok(server.counts.evicted > 0);
   assert.ok(peak <= MEMORY, `${peak} tokens`);

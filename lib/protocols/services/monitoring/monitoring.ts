@@ -40,43 +40,75 @@ const period = (meaning: string, fallback: number, source: string): SettingWithD
 });
 
 const parameters = {
-  scrapeInterval: period("time between two readings of a target", 60, PROMETHEUS),
+  scrapeInterval: period("time between scrapes of a target (scrape_interval)", 60, PROMETHEUS),
   scrapeTimeout: period(
-    "time without an answer after which a target has no reading: its alert ends",
+    "time after which a scrape fails; the target then has no sample, so its alert resolves (scrape_timeout)",
     10,
     PROMETHEUS,
   ),
-  evaluationInterval: period("time between two evaluations of a rule", 60, PROMETHEUS),
-  hold: timeSetting("`for`: time that a rule must be true before its alert fires", 0, PROMETHEUS),
-  resendDelay: timeSetting("time after which the monitor sends a firing alert again", 60, PROMETHEUS),
-  managers: countSetting("Alertmanagers: each gets all alerts, and they share a log of notifications", 1, 1),
+  evaluationInterval: period(
+    "time between evaluations of an alerting rule (evaluation_interval)",
+    60,
+    PROMETHEUS,
+  ),
+  hold: timeSetting(
+    "time that a rule's condition must hold before its alert fires (`for` in Prometheus)",
+    0,
+    PROMETHEUS,
+  ),
+  resendDelay: timeSetting(
+    "interval at which Prometheus resends a firing alert to the Alertmanagers",
+    60,
+    PROMETHEUS,
+  ),
+  managers: countSetting(
+    "number of Alertmanager replicas; each receives every alert, and they share a notification log",
+    1,
+    1,
+  ),
   oneGroup: {
     kind: "boolean",
     default: false,
-    meaning: "true: alerts of all targets are notified together; false: each target is a separate group",
+    meaning: "whether the alerts of all targets form one notification group, instead of one group per target",
   },
-  groupWait: timeSetting("time from the first alert of a group to its first notification", 30, ALERTMANAGER),
-  groupInterval: period("time between two notifications of a group that has news", 300, ALERTMANAGER),
-  repeatInterval: period("time after which a notification without news is sent again", 14_400, ALERTMANAGER),
-  peerWait: timeSetting("time that a manager gives each one before it to notify first", 15, ALERTMANAGER),
+  groupWait: timeSetting(
+    "time from a group's first alert until its first notification (group_wait)",
+    30,
+    ALERTMANAGER,
+  ),
+  groupInterval: period(
+    "minimum time between notifications for a group whose alerts have changed (group_interval)",
+    300,
+    ALERTMANAGER,
+  ),
+  repeatInterval: period(
+    "time after which an unchanged notification is sent again (repeat_interval)",
+    14_400,
+    ALERTMANAGER,
+  ),
+  peerWait: timeSetting(
+    "time that an Alertmanager waits for each lower-numbered peer to notify first (cluster.peer-timeout)",
+    15,
+    ALERTMANAGER,
+  ),
   betweenProblems: {
     kind: "distribution",
     dimension: "time",
     default: exponential(3600),
-    meaning: "time from the end of a target's problem to its next",
+    meaning: "time from the end of one problem (incident) at a target until the next",
   },
   problemLength: {
     kind: "distribution",
     dimension: "time",
     default: uniform(600, 1800),
-    meaning: "how long a problem lasts",
+    meaning: "duration of a problem (incident)",
   },
   falseReadings: {
     dimension: "one",
     min: 0,
     max: 1,
     default: 0,
-    meaning: "share of a healthy target's readings that show a problem",
+    meaning: "false positive rate: fraction of a healthy target's samples that show a problem",
   },
   headerBytes: headerBytesSetting,
 } as const;
@@ -213,9 +245,9 @@ export const monitoring: Protocol<
   title: "Monitoring and alerts",
   source: PROMETHEUS,
   promises:
-    "a problem that lasts for longer than all waits is notified while monitor and managers are up, unless an earlier alert of its target is still unresolved",
-  assumes: "one rule per target, true while its last reading shows a problem",
-  leavesOut: "queries over a window, silences and inhibition, what a mail or a phone adds",
+    "while the monitor and Alertmanagers are up, a problem that outlasts all delays triggers a notification, unless an earlier alert for its target is still unresolved",
+  assumes: "each target has one rule, which is true while its latest sample shows a problem",
+  leavesOut: "range queries, silences and inhibition, email and pager delivery time",
   parameters,
   defaults: { nodes: 23, clients: "none", horizon: "7 d" },
   rules,
@@ -228,7 +260,7 @@ export const monitoring: Protocol<
     const least = FIRST_MANAGER + managers;
     if (nodes < least || nodes >= MOST_TARGETS)
       throw new DomainError(
-        `monitoring: nodes must be >= ${least} and < ${MOST_TARGETS}: a monitor, a receiver, ${managers} manager${managers === 1 ? "" : "s"} and targets, got ${nodes}`,
+        `monitoring: nodes must be >= ${least} and < ${MOST_TARGETS} (a monitor, a receiver, ${managers} manager${managers === 1 ? "" : "s"}, and the targets), got ${nodes}`,
       );
     if (scrapeTimeout > scrapeInterval)
       throw new DomainError(
@@ -313,30 +345,31 @@ export const monitoring: Protocol<
   },
   measures: {
     alertDelay: observed({
-      title: "delay of an alert",
-      meaning: "from the beginning of a problem to its first notification, of those notified",
+      title: "time to alert",
+      meaning: "time from the start of a problem until its first notification; excludes missed problems",
     }),
     endDelay: observed({
-      title: "delay of the all-clear",
-      meaning: "from the end of a notified problem to the notification that it is over",
+      title: "time to resolved notification",
+      meaning: "time from the end of a notified problem until the notification that it has resolved",
     }),
     missedShare: {
       dimension: "one",
       title: "problems missed",
       meaning:
-        "fraction of problems that end without a notification of their own, also because an earlier alert of the target was still unresolved",
+        "fraction of problems that ended without their own notification, including those masked by an unresolved earlier alert for the same target",
       of: partOf("missed", "over"),
     },
     falseAlertShare: {
       dimension: "one",
       title: "false alerts",
-      meaning: "share of the alerts notified without a problem",
+      meaning: "fraction of notified alerts that had no real problem behind them",
       of: partOf("falseAlerts", "alerts"),
     },
     repeatedPages: {
       dimension: "one",
       title: "repeated notifications",
-      meaning: "notifications without news before the repeat interval is over, per alert",
+      meaning:
+        "number of duplicate notifications per alert: those sent with no change before `repeatInterval` has elapsed",
       of: perOther("repeated", "alerts"),
     },
   },

@@ -14,7 +14,7 @@ import { mutantNamed } from "../../mutants.ts";
 type Given = Omit<Parameters<typeof multiRaft>[0], "network">;
 const protocol = protocolNamed("multi-raft");
 
-/** Clients beside every node, keys even over the groups. */
+/** Runs with clients at every node and keys spread evenly over the groups. */
 function run(nodes: number, given: Given, { rate = 2000, keys = 240, operations = 4000 } = {}) {
   const system = multiRaft({ network: networks.lan({ nodes, rtt: ms(1) }), ...given });
   const clients = Array.from({ length: nodes }, (_, node) => `node ${node}`);
@@ -26,7 +26,7 @@ function run(nodes: number, given: Given, { rate = 2000, keys = 240, operations 
   };
 }
 
-test("an operation takes a round trip in its group, and another where its leader stands elsewhere", () => {
+test("an operation takes one round trip in its group, plus another if the leader is on a different node", () => {
   const { result } = run(3, { disk: disk.fsync(ms(1)) }, { rate: 10, keys: 3, operations: 200 });
   const times = result.history.map(({ invoked, completed }) => Math.round(1e6 * (completed - invoked)));
   assert.deepEqual(
@@ -35,7 +35,7 @@ test("an operation takes a round trip in its group, and another where its leader
   );
 });
 
-test("messages of an operation: two a follower, and two more for all but the nth whose leader was asked", () => {
+test("an operation costs two messages per follower, plus two if it has to be forwarded to the leader", () => {
   for (const [nodes, groups, replicas] of [
     [3, 3, 3],
     [5, 10, 3],
@@ -43,7 +43,7 @@ test("messages of an operation: two a follower, and two more for all but the nth
   ]) {
     const { messages, operations } = run(nodes, { groups, replicas }).result;
     const { askGroup, append = 0, appended = 0 } = messages.byKind;
-    // The last ones are on their way.
+    // The last requests are still in flight.
     assert.ok(Math.abs(operations.issued - askGroup) < 10, `${askGroup}`);
     const sentOn = (messages.sent - append - appended) / operations.ok;
     assert.ok(Math.abs(sentOn / (2 * (1 - 1 / nodes)) - 1) < 0.05, `${sentOn} in ${groups} groups`);
@@ -51,10 +51,13 @@ test("messages of an operation: two a follower, and two more for all but the nth
   }
 });
 
-/** Stated before the first run: the formula counts messages, and leaves out heartbeats and chance. */
+/**
+ * Chosen before the first run. The model counts only request messages, and ignores heartbeats and sampling
+ * noise.
+ */
 const TOLERANCE = 0.05;
 
-test(`the busiest processor against the number of groups, within ${100 * TOLERANCE} % of the formula`, () => {
+test(`the busiest CPU's utilization is within ${100 * TOLERANCE}% of the model for any number of groups`, () => {
   for (const [nodes, groups] of [
     [3, 1],
     [3, 2],
@@ -75,13 +78,13 @@ test(`the busiest processor against the number of groups, within ${100 * TOLERAN
   }
 });
 
-test("a bug of the log inside is caught", () => {
+test("a bug in the underlying log is caught", () => {
   const { protocol: broken, settings = {} } = mutantNamed("multi-raft", "G3");
   const { violation } = campaign(broken, { walks: 5000, schedules: 0, stopAtFirst: true, settings }).walks;
   assert.ok(violation !== null);
 });
 
-test("groups larger than the system are refused", () => {
+test("groups larger than the system are rejected", () => {
   assert.throws(() => run(3, { replicas: 4 }), {
     name: "DomainError",
     message: "multi-raft: replicas must be <= nodes 3, got 4",

@@ -33,16 +33,25 @@ import { type Holder, type Own, partIn, type SharedDisk, withParts } from "../..
 import { countSetting, timeSetting } from "../../setting-shapes.ts";
 
 const parameters = {
-  groups: countSetting("groups that the keys are spread over; 0 is one for each node", 0),
-  replicas: countSetting("nodes of each group; 0 is three, or all where there are fewer", 0),
+  groups: countSetting(
+    "number of consensus groups (shards) that keys are spread over; 0 means one per node",
+    0,
+  ),
+  replicas: countSetting(
+    "replication factor: number of nodes in each group; 0 means three, or all nodes if there are fewer",
+    0,
+  ),
   log: logSetting,
   patience: timeSetting(
-    "time without an answer after which a request is sent to another node of the group; 0 follows the longest round trip and the disk",
+    "timeout after which a request is resent to another member of its group; 0 derives it from the longest round-trip time and the disk write time",
     0,
   ),
   heartbeatInterval: heartbeatIntervalSetting,
-  electionTimeoutMin: timeSetting("shortest election timeout of the groups; 0 is their log's own choice", 0),
-  electionTimeoutMax: timeSetting("longest election timeout of the groups; 0 is twice the shortest", 0),
+  electionTimeoutMin: timeSetting(
+    "minimum election timeout of the groups; 0 uses the consensus protocol's default",
+    0,
+  ),
+  electionTimeoutMax: timeSetting("maximum election timeout of the groups; 0 means twice the minimum", 0),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -132,11 +141,11 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
 
 const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unknown> = {
   name: "multi-raft",
-  title: "Multi-Raft: keys over many groups",
+  title: "Multi-Raft: keys sharded across consensus groups",
   source: "Huang et al., TiDB, VLDB 2020, §3; Taft et al., CockroachDB, SIGMOD 2020, §2",
   promises: "every key is linearizable",
-  assumes: "what the log of the groups assumes",
-  leavesOut: "splitting and moving groups, shared heartbeats",
+  assumes: "the same as the groups' consensus protocol",
+  leavesOut: "splitting and moving groups, coalesced heartbeats",
   parameters,
   entry: "any",
   calls: true,

@@ -78,7 +78,7 @@ class Jump implements Placement {
     const last = this.nodes[this.nodes.length - 1];
     if (node !== last)
       throw new DomainError(
-        `jump: node to remove must be the last, ${last} (Lamping, Veach §2), got ${node}`,
+        `jump: node to remove must be the last one, ${last} (Lamping, Veach §2), got ${node}`,
       );
     return new Jump(left, this.seed);
   }

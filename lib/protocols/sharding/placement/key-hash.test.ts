@@ -6,7 +6,7 @@ import { hashKey, hashNode } from "./key-hash.ts";
 
 const PRIME = 2654435761;
 
-/** The buffer of the reference implementation's own sanity check: the top bytes of successive squares. */
+/** Returns the input of the reference implementation's sanity check: the top bytes of successive squares. */
 function sanityBuffer(): Uint8Array {
   const bytes = new Uint8Array(101);
   let square = BigInt(PRIME);
@@ -17,7 +17,7 @@ function sanityBuffer(): Uint8Array {
   return bytes;
 }
 
-/** xxHash32 in big integers, written from its specification. */
+/** An independent BigInt implementation of xxHash32, written from the specification. */
 function reference(bytes: Uint8Array, seed: number): number {
   const [p1, p2, p3, p4, p5] = [0x9e3779b1n, 0x85ebca77n, 0xc2b2ae3dn, 0x27d4eb2fn, 0x165667b1n];
   const word = (x: bigint): bigint => x & 0xffffffffn;
@@ -41,7 +41,7 @@ function reference(bytes: Uint8Array, seed: number): number {
   return Number(h ^ (h >> 16n));
 }
 
-test("xxHash32 gives the reference vectors of its author's sanity check (Cyan4973/xxHash, xxhsum.c)", () => {
+test("xxHash32 matches the reference test vectors (Cyan4973/xxHash, xxhsum.c)", () => {
   const buffer = sanityBuffer();
   const vectors = [
     [0, 0, 0x02cc5d05],
@@ -59,7 +59,7 @@ test("xxHash32 gives the reference vectors of its author's sanity check (Cyan497
   }
 });
 
-test("keys hash as their bytes: numbers as 8 little-endian bytes, texts as UTF-8; nodes with a salt", () => {
+test("numbers hash as 8 little-endian bytes, strings as UTF-8, and nodes with a salt", () => {
   const asBytes = (value: bigint): Uint8Array =>
     Uint8Array.from({ length: 8 }, (_, i) => Number((value >> BigInt(8 * i)) & 255n));
   for (const seed of [0, 1, 12345, 0xffffffff]) {
@@ -94,16 +94,16 @@ test("keys hash as their bytes: numbers as 8 little-endian bytes, texts as UTF-8
         reference(asBytes(BigInt(node) + (BigInt(index) << 32n)), (seed ^ 0x9e3779b9) >>> 0),
       );
   }
-  // Otherwise key 5 would always lie at the first point of node 5.
+  // Without the salt, key 5 would always land on the first point of node 5.
   assert.notEqual(hashKey(5, 0), hashNode(5, 0, 0));
 });
 
-test("what is no key is refused", () => {
+test("invalid keys are rejected", () => {
   for (const key of [-1, 0.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53])
     assert.throws(
       () => hashKey(key),
       (error) =>
         error instanceof DomainError &&
-        error.message === `placement: key must be a text or an integer >= 0, got ${key}`,
+        error.message === `placement: key must be a string or an integer >= 0, got ${key}`,
     );
 });

@@ -37,7 +37,7 @@ function writeWord(at: number, word: number): void {
 export function hashKey(key: Key, seed = 0): number {
   if (typeof key === "string") return hash(key, seed);
   if (!(key >= 0 && key <= Number.MAX_SAFE_INTEGER) || Math.floor(key) !== key)
-    throw new DomainError(`placement: key must be a text or an integer >= 0, got ${show(key)}`);
+    throw new DomainError(`placement: key must be a string or an integer >= 0, got ${show(key)}`);
   writeWord(0, key | 0);
   writeWord(4, key < TWO_32 ? 0 : Math.floor(key / TWO_32));
   return hash(bytes, seed);

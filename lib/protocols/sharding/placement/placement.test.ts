@@ -1,5 +1,6 @@
 /**
- * Balance and disruption of every placement, against theory: what n nodes own, and what moves from n to n ± 1.
+ * Checks every placement against theory: how evenly it spreads keys, and how many keys move when a node joins
+ * or leaves.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -14,7 +15,7 @@ import { hashKey, hashNode } from "./key-hash.ts";
 import type { Placement } from "./placement.ts";
 
 const KEYS = cases(1_000_000);
-/** How much coarser fewer keys and points on rings are. */
+/** Factor that widens the tolerances when the test runs with fewer keys and ring points. */
 const COARSER = Math.sqrt(1_000_000 / KEYS);
 const nodesUpTo = (n: number): NodeId[] => Array.from({ length: n }, (_, i) => 10 * i + 3);
 const owners = (placement: Placement): Int32Array =>
@@ -26,7 +27,10 @@ function countsOf(placement: Placement, held: Int32Array): number[] {
   return placement.nodes.map((node) => counts.get(node) ?? 0);
 }
 
-/** Share of keys whose owner differs, and how many of those neither come to `joined` nor leave `left`. */
+/**
+ * Returns the fraction of keys whose owner changed, and the number that moved neither to nor from the
+ * `changed` node.
+ */
 function moves(before: Int32Array, after: Int32Array, changed: NodeId): { share: number; stray: number } {
   let [moved, stray] = [0, 0];
   for (let key = 0; key < KEYS; key++) {
@@ -43,26 +47,29 @@ const within = (actual: number, expected: number, relative: number, what: string
     `${what}: got ${actual}, expected ${expected} within ${relative}`,
   );
 
-/** Relative standard deviation of one node's share on a ring. */
+/** Returns the relative standard deviation of one node's share of a ring. */
 const spread = (n: number, points: number): number => Math.sqrt((n - 1) / (points * n + 1));
 
 interface Case {
   readonly name: string;
   readonly build: (nodes: readonly NodeId[], seed: number) => Placement;
-  /** Builds that are averaged, each with hashes of its own. */
+  /** Number of placements to average over, each with its own hash seed. */
   readonly builds: number;
-  /** Deviation of a node's share that one build has by itself, relative to the share, among n nodes. */
+  /** Relative standard deviation of a node's share in a single placement of n nodes. */
   readonly spread: (n: number) => number;
-  /** Share of keys that moves when one node comes to n, or goes and leaves n. */
+  /** Expected fraction of keys that move when a node joins or leaves. */
   readonly moved: (four: Placement, five: Placement) => number;
-  /** Keys that may move between nodes that stay, as a share of all. */
+  /** Maximum fraction of keys that may move between the unchanged nodes. */
   readonly stray: number;
 }
 
 const POINTS = cases(100_000);
 const none = (): number => 0;
 const consistent = (four: Placement): number => 1 / (four.nodes.length + 1);
-/** Maglev moves what its table moves, which is known exactly: the least, and entries that change hands beyond it. */
+/**
+ * Returns the fraction of Maglev table entries that changed, which is exactly the expected fraction of keys
+ * that move.
+ */
 function changedEntries(four: Placement, five: Placement): number {
   const [before, after] = [four, five] as [MaglevPlacement, MaglevPlacement];
   let changed = 0;
@@ -94,24 +101,28 @@ const CASES: readonly Case[] = [
     name: "maglev",
     build: (nodes) => placements.maglev({ nodes, size: 655373 }),
     moved: changedEntries,
-    // Entries change hands beyond the least: 0.3 to 0.6 % of them with 1000 nodes at these sizes (NSDI 2016, §5.3).
+    // With 1000 nodes at these table sizes, 0.3% to 0.6% of entries move unnecessarily (NSDI 2016, §5.3).
     stray: 0.006,
   },
   {
     ...plain,
     name: "bounded loads",
-    // Twice the points and one build; a bound that a share of 0.2 with its spread does not reach.
+    // Use twice the points, since there is only one build. The load bound is loose enough that no node
+    // reaches it.
     build: (nodes) => placements.boundedLoads({ nodes, keys: KEYS, factor: 1.05, points: 2 * POINTS }),
     spread: (n) => spread(n, 2 * POINTS),
   },
 ];
 
-/** The tolerance, stated before; a test of it only where chance alone is well below: standard errors under 0.3 %. */
+/**
+ * Chosen before running the test. It is meaningful only if the standard error is far smaller, so that must be
+ * below 0.3%.
+ */
 const TOLERANCE = 0.01 * COARSER;
 const LEAST_ERROR = 0.003 * COARSER;
 
 for (const { name, build, builds, spread: own, moved, stray } of CASES) {
-  test(`${name}: keys on 4 → 5 → 4 nodes: balance, and what moves, as in theory`, () => {
+  test(`${name}: balance and key movement match theory when going from 4 to 5 nodes and back`, () => {
     const sums = [new Float64Array(4), new Float64Array(5)];
     let [share, theory] = [0, 0];
     for (let seed = 0; seed < builds; seed++) {
@@ -135,12 +146,16 @@ for (const { name, build, builds, spread: own, moved, stray } of CASES) {
       theory += moved(four, five) / builds;
       assert.ok(up.stray <= stray * KEYS, `${name}: ${up.stray} keys moved between nodes that stayed`);
       if (stray === 0)
-        assert.equal(up.share * KEYS, countsOf(five, after)[4], "what moves is the newcomer's share");
-      assert.deepEqual(back, before, "taken away again, everything is where it was");
+        assert.equal(
+          up.share * KEYS,
+          countsOf(five, after)[4],
+          "the keys that move must be exactly the new node's",
+        );
+      assert.deepEqual(back, before, "removing the new node must restore the original placement");
     }
     for (const shares of sums) {
       const n = shares.length;
-      // The spread of the algorithm and that of a sample of keys.
+      // Combine the algorithm's own variance with that of sampling the keys.
       assert.ok(Math.hypot(own(n), Math.sqrt((n - 1) / KEYS)) / Math.sqrt(builds) < LEAST_ERROR);
       for (const part of shares) within(part, 1 / n, TOLERANCE, `${name}: balance`);
     }
@@ -148,11 +163,11 @@ for (const { name, build, builds, spread: own, moved, stray } of CASES) {
   });
 }
 
-test("bounded loads: a bound that binds holds the keys of 5 nodes to it, whatever the ring says", () => {
+test("bounded loads: a tight bound keeps 5 nodes balanced on an uneven ring", () => {
   const nodes = nodesUpTo(5);
   const placement = placements.boundedLoads({ nodes, keys: KEYS, factor: 1.002, points: 10 });
   const counts = countsOf(placement, owners(placement));
-  // 10 points a node spread by 28 %: all but one node are full, and the last has the rest. Exact.
+  // With 10 points per node, ring shares vary by 28%, so the largest nodes fill to exactly the bound.
   const full = 1.002 * (KEYS / 5);
   const sorted = counts.sort((a, b) => b - a);
   assert.deepEqual(sorted.slice(0, 3), [full, full, full]);
@@ -160,7 +175,7 @@ test("bounded loads: a bound that binds holds the keys of 5 nodes to it, whateve
   assert.ok(Math.max(...placement.ring.shares()) > 1.1 / 5);
 });
 
-test("removing a node in the middle moves its keys only, and the others get equal parts of them", () => {
+test("removing a middle node moves only its keys, and spreads them evenly over the others", () => {
   for (const { name, build, stray } of CASES.filter(
     (c) => !["modulo", "jump", "bounded loads"].includes(c.name),
   )) {
@@ -181,11 +196,11 @@ test("removing a node in the middle moves its keys only, and the others get equa
     () => placements.jump({ nodes: [4, 5, 6] }).without(5),
     (error) =>
       error instanceof DomainError &&
-      error.message === "jump: node to remove must be the last, 6 (Lamping, Veach §2), got 5",
+      error.message === "jump: node to remove must be the last one, 6 (Lamping, Veach §2), got 5",
   );
 });
 
-test("the tests see the classic mistakes: modulo moves too much, a ring without virtual nodes is out of balance", () => {
+test("modulo moves too many keys, and a ring without virtual nodes is unbalanced", () => {
   const [four, five] = [nodesUpTo(4), nodesUpTo(5)];
   const mod = moves(
     owners(placements.modulo({ nodes: four })),
@@ -197,7 +212,7 @@ test("the tests see the classic mistakes: modulo moves too much, a ring without 
   assert.ok(Math.max(...shares) > 1.5 / 5, `bare ring: ${shares}`);
 });
 
-test("ring: the spread of shares over many rings is √((n − 1)/(kn + 1)), exactly known", () => {
+test("ring: the relative standard deviation of shares is √((n − 1)/(kn + 1))", () => {
   for (const [n, points, rings] of [
     [10, 1, 4000],
     [10, 20, 1000],
@@ -207,12 +222,12 @@ test("ring: the spread of shares over many rings is √((n − 1)/(kn + 1)), exa
     for (let seed = 0; seed < rings; seed++)
       for (const share of placements.ring({ nodes: nodesUpTo(n), points, seed }).shares())
         squares += (share * n - 1) ** 2;
-    // The sample's own error: below 5 % for so many shares, for bare rings with their heavier tail too.
+    // With this many shares, the sampling error is below 5%, even for the heavier tail of single-point rings.
     within(Math.sqrt(squares / (n * rings)), spread(n, points), 0.05, `n ${n}, k ${points}`);
   }
 });
 
-test("ring: every key belongs to the first point clockwise, by a walk over all points", () => {
+test("ring: every key belongs to the first point clockwise, as found by a linear scan", () => {
   const [n, points, seed] = [7, 13, 5];
   const ring = placements.ring({ nodes: nodesUpTo(n), points, seed });
   const all = ring.nodes
@@ -235,7 +250,7 @@ test("ring: every key belongs to the first point clockwise, by a walk over all p
     within(share, (arcs.get(ring.nodes[i]) ?? 0) / 2 ** 32, 1e-12, "arc");
 });
 
-test("replicas: as many different nodes as asked for, the owner first; one that fails is followed by the next", () => {
+test("replicas are distinct nodes starting with the owner, and the second takes over if the owner is removed", () => {
   for (const placement of [
     placements.modulo({ nodes: nodesUpTo(6) }),
     placements.ring({ nodes: nodesUpTo(6) }),
@@ -247,7 +262,7 @@ test("replicas: as many different nodes as asked for, the owner first; one that 
       assert.equal(new Set(three).size, 3);
       assert.equal(three[0], placement.owner(key));
       if (placement.name === "modulo") continue;
-      // Consistent: without the owner, the second copy's node owns the key.
+      // If the owner is removed, the second replica's node becomes the owner.
       assert.equal(placement.without(three[0]).owner(key), three[1], placement.name);
     }
     assert.throws(() => placement.replicas?.(1, 7), DomainError);
@@ -255,7 +270,7 @@ test("replicas: as many different nodes as asked for, the owner first; one that 
   assert.equal(placements.jump({ nodes: [1, 2] }).replicas, undefined);
 });
 
-test("weighted rendezvous: shares in proportion to the weights, and a changed weight moves no more than it must", () => {
+test("weighted rendezvous: shares are proportional to weights, and a weight change moves the minimum of keys", () => {
   const nodes = nodesUpTo(4);
   const before = placements.rendezvous({ nodes, weights: [1, 2, 3, 4] });
   const held = owners(before);
@@ -265,17 +280,17 @@ test("weighted rendezvous: shares in proportion to the weights, and a changed we
       [0.1, 0.2, 0.3, 0.4].map((p) => p * KEYS),
     ) > 1e-7,
   );
-  // Node 0 from 1/10 to 2/11 of the weight: it gains from all the others and nobody else does.
+  // Node 0 grows from 1/10 to 2/11 of the total weight. Keys may move only to node 0.
   const after = owners(placements.rendezvous({ nodes, weights: [2, 2, 3, 4] }));
   const { share, stray } = moves(held, after, nodes[0]);
   assert.equal(stray, 0);
   within(share, 2 / 11 - 1 / 10, 0.02, "moved");
 });
 
-test("jump: the published C++ code's values, by others' tests and by big integers", () => {
+test("jump: matches published test vectors and a BigInt implementation", () => {
   const bucket = (key: bigint, n: number): number =>
     jumpBucket(Number(key >> 32n), Number(key & 0xffffffffn), n);
-  // ClickHouse, tests/queries/0_stateless/00580_consistent_hashing_functions.
+  // Test vectors from ClickHouse, tests/queries/0_stateless/00580_consistent_hashing_functions.
   assert.deepEqual(
     [bucket(1n, 1), bucket(42n, 57), bucket(256n, 1024), bucket(0xdead10ccn, 1), bucket(0xdead10ccn, 666)],
     [0, 43, 520, 0, 361],
@@ -283,7 +298,8 @@ test("jump: the published C++ code's values, by others' tests and by big integer
   assert.equal(bucket(16045690984833335023n, 255), 237);
   const generated = (before: bigint): bigint =>
     (before * 6364136223846793005n + 1442695040888963407n) & 0xffffffffffffffffn;
-  // The first key is one whose lower half wraps to 0 and carries: the inverse of the multiplier, negated.
+  // The first key exercises the carry when the lower half wraps to 0. It is the negated inverse of the
+  // multiplier.
   let inverse = 1n;
   for (let i = 0; i < 6; i++) inverse = (inverse * (2n - 2862933555777941757n * inverse)) & 0xffffffffn;
   let key = 0x0123456700000000n + 0x100000000n - (inverse & 0xffffffffn);
@@ -300,7 +316,7 @@ test("jump: the published C++ code's values, by others' tests and by big integer
   }
 });
 
-test("maglev: entries differ by one at most, and as few change hands as §5.3 reports", () => {
+test("maglev: entry counts differ by at most one, and disruption matches §5.3 of the paper", () => {
   for (const [n, size] of [
     [3, 7],
     [100, 10007],
@@ -314,7 +330,8 @@ test("maglev: entries differ by one at most, and as few change hands as §5.3 re
     assert.equal(least, Math.floor(size / n));
     assert.ok(most === least + 1, `${least} … ${most}`);
   }
-  // 1 of 1000 removed at M = 65537: 0.71 % of entries change (recomputed in data/published/maglev_imbalance.csv).
+  // Removing 1 of 1000 nodes at M = 65537 changes 0.71% of entries (recomputed in
+  // data/published/maglev_imbalance.csv).
   const before = placements.maglev({ nodes: nodesUpTo(1000) });
   let changed = 0;
   const trials = 20;
@@ -326,7 +343,7 @@ test("maglev: entries differ by one at most, and as few change hands as §5.3 re
   assert.throws(() => placements.maglev({ nodes: [1, 2], size: 15 }), DomainError);
 });
 
-test("bounded loads: nobody above the bound, nobody pushed past a node with room, and loads free of the order of keys", () => {
+test("bounded loads: no node exceeds the bound, no key skips a non-full node, and loads ignore key order", () => {
   for (const [factor, points] of [
     [1.02, 1],
     [1.25, 1],
@@ -350,12 +367,12 @@ test("bounded loads: nobody above the bound, nobody pushed past a node with room
         key,
         (place) => nodes[place] !== holder && counts[place] >= capacity,
       );
-      assert.equal(nodes[reached], holder, `factor ${factor}: key ${key} was pushed past a node with room`);
+      assert.equal(nodes[reached], holder, `factor ${factor}: key ${key} skipped a node that was not full`);
       if (placement.ring.owner(key) !== holder) displaced++;
     }
     assert.equal(placement.displaced, displaced);
     if (points > 1) continue;
-    // Keys from the last to the first, one by one.
+    // Insert the keys in reverse order. The loads must be the same.
     const loads = new Int32Array(50);
     for (let key = 19_999; key >= 0; key--)
       loads[firstAccepting(placement.ring, key, (place) => loads[place] >= capacity)]++;
@@ -368,7 +385,7 @@ test("bounded loads: nobody above the bound, nobody pushed past a node with room
   assert.throws(() => boundedLoads({ nodes: [1], keys: 10, factor: 1 }), DomainError);
 });
 
-test("bounded loads: a generous bound is plain consistent hashing; a tight one still moves far less than modulo", () => {
+test("bounded loads: a loose bound equals plain consistent hashing, and a tight one moves far less than modulo", () => {
   const nodes = nodesUpTo(20);
   const options = { nodes, keys: 100_000, points: 100 };
   const loose = boundedLoads({ ...options, factor: 2 });
@@ -380,6 +397,6 @@ test("bounded loads: a generous bound is plain consistent hashing; a tight one s
   for (let key = 0; key < 100_000; key++) if (tight.owner(key) !== less.owner(key)) moved++;
   assert.ok(
     moved >= less.keys * tight.shares()[3] && moved < 0.25 * 100_000,
-    `${moved} moved; modulo would move 95 %`,
+    `${moved} moved; modulo would move 95%`,
   );
 });

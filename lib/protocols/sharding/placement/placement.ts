@@ -43,7 +43,7 @@ export function checkedNodes(where: string, nodes: readonly NodeId[]): readonly 
     if (!Number.isInteger(node) || node < 0 || node > 0x7fffffff)
       throw new DomainError(`${where}: node must be an integer >= 0 and < 2^31, got ${show(node)}`);
   if (new Set(nodes).size !== nodes.length)
-    throw new DomainError(`${where}: nodes must be all different, got ${show(nodes)}`);
+    throw new DomainError(`${where}: nodes must be distinct, got ${show(nodes)}`);
   return [...nodes];
 }
 

@@ -5,7 +5,7 @@ import { cases } from "../../../cases.fixture.ts";
 import { DomainError } from "../../../core/errors.ts";
 import { type RangeMap, ranges } from "./ranges.ts";
 
-/** The owner of every key, by walking over the ranges. */
+/** Returns the owner of every key by scanning the ranges, and checks that they have no gaps or overlaps. */
 function byWalking(map: RangeMap): number[] {
   const held: number[] = [];
   for (const { first, end, owner } of map.ranges) {
@@ -17,7 +17,7 @@ function byWalking(map: RangeMap): number[] {
   return held;
 }
 
-test("any sequence of splits, merges, moves, nodes that come and go: no gap, no key with two owners, epochs rise", () => {
+test("any sequence of splits, merges, moves, and membership changes keeps one owner per key and rising epochs", () => {
   const step = fc.tuple(fc.constantFrom("split", "merge", "move", "with", "without"), fc.nat(199), fc.nat(9));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
@@ -37,7 +37,7 @@ test("any sequence of splits, merges, moves, nodes that come and go: no gap, no 
         held.forEach((owner, key) => {
           assert.equal(map.owner(key), owner);
           const [old, now] = [before.map.ranges[before.map.rangeOf(key)], map.ranges[map.rangeOf(key)]];
-          if (old.owner !== owner) assert.ok(now.epoch > old.epoch, "an old owner can tell that it is none");
+          if (old.owner !== owner) assert.ok(now.epoch > old.epoch, "a change of owner must raise the epoch");
         });
         if (what === "split" || what === "merge") assert.deepEqual(held, before.held);
         if (what === "with")
@@ -54,7 +54,7 @@ test("any sequence of splits, merges, moves, nodes that come and go: no gap, no 
   );
 });
 
-test("a node that comes takes 1/(n + 1), one that goes leaves 1/n, within 1 % for a million keys; the rest stays", () => {
+test("adding or removing a node moves only its share of a million keys, to within 1%", () => {
   const four = ranges({ nodes: [0, 1, 2, 3], keys: 1_000_000 });
   const five = four.with(9);
   for (const share of five.shares()) assert.ok(Math.abs(share - 0.2) < 0.01 * 0.2);
@@ -63,15 +63,15 @@ test("a node that comes takes 1/(n + 1), one that goes leaves 1/n, within 1 % fo
   for (const share of five.without(1).shares()) assert.ok(Math.abs(share - 0.25) < 0.01 * 0.25);
 });
 
-test("a merge joins neighbours of one node only; a split and a merge give the map back", () => {
+test("only adjacent ranges with the same owner can merge, and a merge undoes a split", () => {
   const map = ranges({ nodes: [0, 1], keys: 10 });
   assert.deepEqual(map.split(3).merge(0), map);
-  assert.equal(map.split(5), map, "a boundary is there already");
+  assert.equal(map.split(5), map, "splitting at an existing boundary must do nothing");
   assert.throws(
     () => map.merge(0),
     (error) =>
       error instanceof DomainError &&
-      error.message === "ranges: merge needs a next range of the same node, 0, got 1",
+      error.message === "ranges: merge needs a next range with the same owner, 0, got 1",
   );
   assert.throws(() => map.merge(9), DomainError);
   assert.throws(() => map.owner(10), DomainError);

@@ -84,7 +84,7 @@ export class RangeMap implements Placement {
     const [left, right] = [this.ranges[i], this.ranges[i + 1]];
     if (right === undefined || right.owner !== left.owner)
       throw new DomainError(
-        `ranges: merge needs a next range of the same node, ${left.owner}, got ${right === undefined ? "none" : right.owner}`,
+        `ranges: merge needs a next range with the same owner, ${left.owner}, got ${right === undefined ? "none" : right.owner}`,
       );
     return this.replaced(i, 2, [{ ...left, end: right.end, epoch: Math.max(left.epoch, right.epoch) }]);
   }

@@ -43,7 +43,7 @@ function checkedWeights(nodes: readonly NodeId[], weights: readonly number[] | u
   if (weights === undefined) return null;
   if (weights.length !== nodes.length)
     throw new DomainError(
-      `rendezvous: weights must be as many as nodes, ${nodes.length}, got ${weights.length}`,
+      `rendezvous: weights must have one entry per node, ${nodes.length}, got ${weights.length}`,
     );
   for (const weight of weights)
     if (!(weight > 0 && Number.isFinite(weight)))

@@ -11,18 +11,23 @@ export const shardedStoreParameters = {
     kind: "choice",
     choices: ["range", "modulo", "ring", "rendezvous", "jump"],
     default: "range",
-    meaning: "where keys belong at first: equal ranges of keys, or slots of hashes placed by an algorithm",
+    meaning:
+      "initial sharding scheme: equal key ranges, or hash slots assigned by modulo, a consistent hashing ring, rendezvous hashing, or jump hash",
   },
-  servers: countSetting("servers; 0: all nodes except the routers", 0),
-  routers: countSetting("routers: the first nodes; node 0 is also the monitor", 1, 1),
-  startServers: countSetting("servers that own keys at first, the first ones; 0: all", 0),
-  keySpace: { ...countSetting("keys that the store holds", 8, 1), tex: "N" },
-  slots: countSetting("slots of hashed placements; a slot moves as a whole", 64, 1),
+  servers: countSetting("number of servers; 0 means all nodes except the routers", 0),
+  routers: countSetting(
+    "number of routers, starting from node 0, which is also the monitor that rebalances shards",
+    1,
+    1,
+  ),
+  startServers: countSetting("number of servers that own keys at the start; 0 means all servers", 0),
+  keySpace: { ...countSetting("number of keys in the store", 8, 1), tex: "N" },
+  slots: countSetting("number of hash slots for a hashed placement; a slot always migrates as a unit", 64, 1),
   valueBytes: {
     dimension: "size",
     min: 0,
     default: 1024,
-    meaning: "size of a stored value, which determines the cost of a move",
+    meaning: "size of a stored value, which determines the cost of a migration",
   },
   serviceTime: {
     varies: true,
@@ -30,46 +35,51 @@ export const shardedStoreParameters = {
     min: 0,
     default: 1e-3,
     tex: "S",
-    meaning: "time of a server's worker for one request: its mean, or its distribution; 0: none",
+    meaning: "service time of a request at a server, as a mean or a distribution; 0 means instantaneous",
   },
   serviceScv: { ...serviceScvSetting, tex: "c_s^2" },
-  scanTime: timeSetting("the same for each further key of a scan", 0),
+  scanTime: timeSetting("additional service time for each key in a scan after the first", 0),
   chunkBytes: {
     dimension: "size",
     above: 0,
     default: 65536,
-    meaning: "data per message of a copy",
+    meaning: "size of each chunk of data sent during a migration",
   },
-  copyWindow: countSetting("limit of unacknowledged chunks per server", 2, 1),
+  copyWindow: countSetting("maximum number of unacknowledged migration chunks per server", 2, 1),
   copyRate: {
     dimension: "bandwidth",
     min: 0,
     default: 0,
-    meaning: "bandwidth limit for copying from one server; 0: no limit",
+    meaning: "bandwidth limit for migrating data from one server; 0 means no limit",
   },
-  moves: countSetting("ranges that may move at the same time", 4, 1),
-  planInterval: timeSetting("time between two checks of the loads by the monitor; 0: never", 0),
+  moves: countSetting("maximum number of concurrent shard migrations", 4, 1),
+  planInterval: timeSetting(
+    "interval between the monitor's checks for hot shards; 0 disables automatic rebalancing",
+    0,
+  ),
   imbalance: {
     dimension: "one",
     above: 0,
     default: 0.2,
-    meaning:
-      "how far the hottest server's load may exceed the mean, relative to the mean, before the monitor acts",
+    meaning: "fraction by which the hottest server's load may exceed the mean before the monitor rebalances",
   },
-  askRetry: timeSetting("time after which a router retries", 1),
+  askRetry: timeSetting("timeout after which a router retries a request", 1),
   copyRetry: timeSetting(
-    "time without an answer after which monitor and servers resend the messages of a move",
+    "timeout after which the monitor and servers resend unacknowledged migration messages",
     0.2,
   ),
-  frontKeys: { ...countSetting("size of a cache at the router, in keys; 0: no cache", 0), tex: "c" },
+  frontKeys: {
+    ...countSetting("capacity of the front cache at the router, in keys; 0 disables the cache", 0),
+    tex: "c",
+  },
   frontCache: {
     kind: "choice",
     choices: ["lru", "perfect"],
     default: "lru",
     meaning:
-      "keys in the cache: the most recently read ones (LRU), or the first keys, which are the most popular unless popularity shifts",
+      'front cache policy: "lru" keeps the most recently read keys; "perfect" keeps the lowest-numbered keys, which are the most popular unless popularity shifts',
   },
-  frontTime: timeSetting("time of the router's worker for a read that its cache answers; 0: none", 0),
+  frontTime: timeSetting("service time of a front cache hit at the router; 0 means instantaneous", 0),
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -109,12 +119,16 @@ export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void 
   requireSetting(s.frontKeys <= s.keySpace, `frontKeys must be <= keySpace ${s.keySpace}`, s.frontKeys);
   requireSetting(
     s.frontKeys === 0 || s.routers === 1,
-    "routers must be 1 with frontKeys, one door for all",
+    "routers must be 1 with frontKeys, so that every request passes through the same cache",
     s.routers,
   );
   const needs: [keyof ShardedStoreSettings, boolean, string][] = [
     ["slots", s.placement !== "range", "a hashed placement"],
-    ["serviceScv", s.serviceTime > 0 && lawOfSetting(s, "serviceTime") === null, "a mean serviceTime"],
+    [
+      "serviceScv",
+      s.serviceTime > 0 && lawOfSetting(s, "serviceTime") === null,
+      "a serviceTime given as a mean",
+    ],
     ["scanTime", s.serviceTime > 0, "a serviceTime"],
     ["imbalance", s.planInterval > 0, "a planInterval"],
     ["frontCache", s.frontKeys > 0, "frontKeys"],
@@ -124,7 +138,7 @@ export function checkShardedStore(s: ShardedStoreSettings, nodes: number): void 
     const parameter = shardedStoreParameters[name];
     requireSetting(
       works || s[name] === parameter.default,
-      `${name} must have ${need} to have an effect`,
+      `${name} must be used with ${need} to have an effect`,
       s[name],
     );
   }

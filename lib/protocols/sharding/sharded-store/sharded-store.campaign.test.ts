@@ -1,4 +1,7 @@
-/** The sharded store under faults: one owner, nothing lost, served again; each of its known bugs is caught. */
+/**
+ * Fuzzes the sharded store: each key must keep one owner, no write may be lost, and every reachable mutant
+ * must be caught.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCaught, assertSafe } from "../../../campaign/campaign.fixture.ts";
@@ -7,10 +10,11 @@ import { shardedStoreMutants } from "./sharded-store.mutants.ts";
 
 const protocol = protocolNamed("sharded-store");
 
-test("sharded-store: walks and fault schedules without a violation, served again after each", () => {
+test("sharded-store: stays safe and recovers in random walks and fault schedules", () => {
   assertSafe(protocol, { walks: 9000, schedules: 100 });
   const anywhere = { ...protocol, sometimes: {} };
-  // Two routers, three servers, a monitor that plans; small chunks, so that a move takes several messages and rounds.
+  // Two routers and three servers with rebalancing on. Small chunks make each migration take several messages
+  // and rounds.
   const settings = { routers: 2, planInterval: 0.5, chunkBytes: 2048, imbalance: 0.1 };
   assertSafe(anywhere, { walks: 4000, schedules: 40, nodes: 5, settings });
   const hashed = { placement: "modulo", slots: 6, startServers: 2, copyRate: 1e6, serviceTime: 0 };
@@ -24,14 +28,14 @@ test("sharded-store: walks and fault schedules without a violation, served again
   });
 });
 
-/** Bugs that schedules of timed faults show sooner than walks. */
+/** Mutants that timed fault schedules expose sooner than random walks do. */
 const BY_SCHEDULES: readonly string[] = ["S1", "S2", "S6", "S9", "S10", "S17"];
 
-test("sharded-store: every bug that can show itself is caught", () => {
+test("sharded-store: every mutant that fuzzing can reach is caught", () => {
   assert.ok(shardedStoreMutants.length >= 21);
   for (const mutant of shardedStoreMutants) {
     const timed = BY_SCHEDULES.includes(mutant.id);
-    if (mutant.kind === "scripted") continue; // scenarios show these
+    if (mutant.kind === "scripted") continue; // The scenario files cover these.
     assertCaught(mutant, timed ? { walks: 0, schedules: 80 } : { walks: 4000, schedules: 0 });
   }
 });

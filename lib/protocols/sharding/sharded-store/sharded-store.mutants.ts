@@ -56,7 +56,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     "takes-over-before-all-has-come",
     MIGRATION,
     { lacks: () => complete },
-    scripted("sharded-store-lost-copy", "the target must crash between two messages of one move"),
+    scripted("sharded-store-lost-copy", "the target must crash between two messages of one migration"),
   ),
   mutant("S8", "looks-at-ownership-on-arrival-only", "own list: check, then act", {
     rechecksOwnership: false,
@@ -70,7 +70,7 @@ export const shardedStoreMutants: readonly Mutant[] = [
     { mayDrop: () => true },
     scripted(
       "sharded-store-late-confirmation",
-      "one message must be later than a whole move back, and nothing written meanwhile",
+      "a confirmation must be delayed until the shard has migrated back, with no writes in between",
     ),
   ),
   mutant(
@@ -80,7 +80,8 @@ export const shardedStoreMutants: readonly Mutant[] = [
     { mayGive: ({ self, map }, { first, end }) => map.ownsAll(self, first, end) },
     {
       kind: "equivalent",
-      reason: "an old epoch changes no map: the source keeps serving, and the target already had that epoch",
+      reason:
+        "a stale epoch changes no map: the source keeps serving, and the target has already seen that epoch",
     },
   ),
   mutant(
@@ -88,7 +89,10 @@ export const shardedStoreMutants: readonly Mutant[] = [
     "old-hand-over-taken",
     SLICER,
     { mayTake: () => true },
-    scripted("sharded-store-old-hand-over", "copies of two messages of one move must come late, in order"),
+    scripted(
+      "sharded-store-old-hand-over",
+      "duplicates of two messages from one migration must arrive late and in order",
+    ),
   ),
   mutant("S14", "plan-not-durable", SLICER, { savePlan: nothing }),
   mutant("S15", "write-answered-before-durable", "Gray, Reuter, Transaction Processing, 1993, §9.4", {
@@ -99,7 +103,10 @@ export const shardedStoreMutants: readonly Mutant[] = [
     "reads-what-a-crash-takes-back",
     "Gray, Reuter, Transaction Processing, 1993, §7.6",
     { beforeReply: nothing },
-    scripted("sharded-store-dirty-read", "a read must be answered between a write and its way to the disk"),
+    scripted(
+      "sharded-store-dirty-read",
+      "a read must be served after a write is applied but before it is durable",
+    ),
   ),
   mutant(
     "S17",

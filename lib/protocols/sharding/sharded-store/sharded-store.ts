@@ -230,11 +230,13 @@ function owned({ map, self }: ServerNode): string {
  */
 export const shardedStore: Store = {
   name: "sharded-store",
-  title: "A sharded store with a monitor that re-shards",
+  title: "Sharded store with automatic rebalancing",
   source: "Chang et al., Bigtable, OSDI 2006; Adya et al., Slicer, OSDI 2016; Clark et al., NSDI 2005",
-  promises: "one owner of every key at every moment; no answered write lost; keys linearizable",
-  assumes: "crashed nodes come back with their disks; messages may be lost, repeated, reordered; no clocks",
-  leavesOut: "replication, abandoning a move, transactions (a scan reads each key at its own moment)",
+  promises:
+    "each key has at most one owner at any time; no acknowledged write is lost; every key is linearizable",
+  assumes:
+    "crashed nodes recover with their disks; messages may be lost, duplicated, or reordered; safety does not depend on clocks",
+  leavesOut: "replication, aborting a migration, transactions (a scan is not a snapshot)",
   parameters: shardedStoreParameters,
   // Use several keys, because a single key would load only one server.
   defaults: { keys: 8 },
@@ -265,9 +267,11 @@ export const shardedStore: Store = {
   moments: { dataInPlace: () => dataInPlace },
   describe: ({ router, server, monitor }) =>
     [
-      monitor === null ? "" : `monitor, ${monitor.planned.size} moves to go`,
-      server === null ? "router" : `server of ${owned(server)}, ${server.outgoing.length} moves out`,
-      `${router.pending.size} asked`,
+      monitor === null ? "" : `monitor, ${monitor.planned.size} migrations pending`,
+      server === null
+        ? "router"
+        : `server of ${owned(server)}, ${server.outgoing.length} outgoing migrations`,
+      `${router.pending.size} requests pending`,
     ]
       .filter((part) => part !== "")
       .join(", "),
@@ -283,21 +287,22 @@ export const shardedStore: Store = {
   measures: {
     hitShare: {
       dimension: "one",
-      title: "hits of the front cache",
-      meaning: "share of the reads that the cache in front answered",
+      title: "front cache hit rate",
+      meaning: "fraction of reads served by the front cache",
       of: partOf("hits", "reads"),
     },
     partsPerRequest: {
       dimension: "one",
-      title: "parts of a request",
-      meaning: "pieces of the map that a request was sent to: more than one where a scan meets several",
+      title: "shards per request",
+      meaning:
+        "mean number of shards that a request was sent to; above 1 when scans span shards or requests are redirected",
       of: atLeastOnePer("parts", "requests"),
     },
     busiestShare: busiestShare("served"),
     movedBytes: {
       dimension: "size",
       title: "bytes moved",
-      meaning: "values that servers copied to others, repeated copies included",
+      meaning: "bytes that servers copied during migrations, including retransmissions and recopied keys",
       of: total("sentBytes"),
     },
   },
