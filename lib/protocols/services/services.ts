@@ -268,7 +268,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
         },
   measures: {
     waitingShare: shareOfTime("waiting", "share of time: waiting for a worker", "waiting for a worker"),
-    workShare: shareOfTime("work", "share of time: work", "work"),
+    workShare: shareOfTime("work", "share of time: work", "doing work"),
     poolShare: shareOfTime(
       "pool",
       "share of time: waiting for a connection",

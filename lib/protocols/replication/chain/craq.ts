@@ -4,7 +4,7 @@
  * Source: Terrace & Freedman, "Object Storage on CRAQ: High-throughput chain replication for read-mostly
  * workloads", ATC 2009.
  *
- * Promises and Assumes: The same as for chain replication (see `chain.ts`).
+ * Promises and assumptions: The same as for chain replication (see `chain.ts`).
  *
  * Leaves out: Weaker read consistency (§2.4), chains that span data centers (§3.1), and incremental state
  * transfer.

@@ -32,6 +32,8 @@ export interface BoundedLoadsOptions {
  *
  * @param refuses given a node's index in `ring.nodes`, returns true if that node is full
  * @returns the node's index in `ring.nodes`, or −1 if every node is full
+ * @example
+ * firstAccepting(placements.ring({ nodes: [4, 7] }), "key", (index) => index === 0); // => 1
  */
 export function firstAccepting(ring: Ring, key: Key, refuses: (index: number) => boolean): number {
   const first = ring.pointOf(key);
