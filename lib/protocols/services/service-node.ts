@@ -16,7 +16,7 @@ import { MessageLedger, NO_REPLY } from "./message-ledger.ts";
 import { type ActiveCall, ServiceCalls } from "./service-calls.ts";
 import { callDepth } from "./service-demands.ts";
 import type { CallMessage, ServicesContext } from "./services.ts";
-import { StoreGateway } from "./store-door.ts";
+import { StoreGateway } from "./store-gateway.ts";
 import { addSpent, KINDS, type LatencyBreakdown, Task } from "./task.ts";
 import { Workers } from "./workers.ts";
 
