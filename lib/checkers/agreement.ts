@@ -1,13 +1,21 @@
 /**
- * Agreement: did processes that decide the same question decide alike, and on something that was proposed?
+ * Checks the safety properties of consensus.
  *
- * Source: L. Lamport, "Paxos made simple", ACM SIGACT News 32(4), 2001, §2: only a proposed value may be chosen
- * (validity), only one is chosen (agreement), and a process that learns one never learns another (integrity). For a
- * replicated log each position is a question; state-machine safety is agreement on what each position holds.
+ * Source: L. Lamport, "Paxos made simple", ACM SIGACT News 32(4), 2001, §2.
+ *
+ * - Validity: only a proposed value is chosen.
+ * - Agreement: only one value is chosen.
+ * - Integrity: a process never changes its decision.
+ *
+ * In a replicated log, each index is a consensus instance, and state machine safety is agreement at each
+ * index.
  */
 import { DomainError } from "../core/errors.ts";
 
-/** A process has decided a question, or applied a log's position; time in seconds. */
+/**
+ * A process's decision in one consensus instance. `question` is the instance or log index, and `time` is in
+ * seconds.
+ */
 export interface Decision {
   readonly process: number;
   readonly question: number;
@@ -15,7 +23,7 @@ export interface Decision {
   readonly time: number;
 }
 
-/** What was decided wrongly, by the decisions that show it. */
+/** A violation of a consensus safety property, with the decisions that demonstrate it. */
 export interface Disagreement {
   readonly broken: "agreement" | "integrity" | "validity";
   readonly decisions: readonly Decision[];
@@ -23,11 +31,11 @@ export interface Disagreement {
 }
 
 /**
- * The first wrong decision in order of time, or null.
+ * Returns the earliest violation of agreement, integrity, or validity, or null if there is none.
  *
- * @param decisions in any order
- * @param proposed the values somebody proposed; not judged without it
- * @throws DomainError when there are no decisions: that is no evidence of anything
+ * @param decisions decisions in any order
+ * @param proposed all proposed values. If omitted, validity is not checked.
+ * @throws DomainError if there are no decisions, because the check would pass vacuously
  * @example
  * disagreement([{ process: 0, question: 7, value: 1, time: 2 }, { process: 1, question: 7, value: 2, time: 3 }])?.broken; // => "agreement"
  */

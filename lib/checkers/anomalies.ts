@@ -1,14 +1,14 @@
 /**
- * What is wrong with a register's history, by name.
+ * Classifies linearizability violations on a register.
  *
- * A name says what clients saw, not which bug they met: a replica behind the others, a lost log entry and a retry
- * without a session can look alike for a while. The rules are written so that each tells what the witness shows.
+ * Each name describes the symptom that the witness shows, not the underlying bug. A lagging replica, a lost
+ * log entry, and a retry without deduplication can all look alike to clients.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 import type { RegisterRules } from "./register-rules.ts";
 import type { Zone, ZoneConflict } from "./register-zones.ts";
 
-/** Each anomaly with what it means. */
+/** The kinds of linearizability violations, each with a description. */
 export const ANOMALIES = {
   "phantom value": "a read returned what nobody wrote to its key",
   "read of a failed write": "a read returned the value of a write that surely was not done",
@@ -24,15 +24,15 @@ export const ANOMALIES = {
   "wrong answer": "no order of the calls explains these answers, whatever came of the others",
 } as const;
 
-/** The name of an anomaly: a key of `ANOMALIES`. */
+/** The name of a linearizability anomaly, as a key of `ANOMALIES`. */
 export type Anomaly = keyof typeof ANOMALIES;
 
-/** The two zones of a cycle by age, and the read of the older value that gives it away. */
+/** Two conflicting zones, and the read of the older value that exposes the conflict. */
 interface Relapse {
   readonly older: Zone;
   readonly newer: Zone;
   readonly read: CheckedOperation;
-  /** Whether the older write had ended before the newer began. */
+  /** True if the older write ended before the newer one began. */
   readonly ordered: boolean;
 }
 
@@ -41,7 +41,10 @@ function endedBefore(a: Zone, b: Zone, rules: RegisterRules): boolean {
   return a.write === null || rules.ends(a.write) < rules.begins(b.write);
 }
 
-/** By real time where the writes did not overlap, else the value that was still read last is the older. */
+/**
+ * Decides which zone is older. Uses real-time order if the writes do not overlap. Otherwise, the value that
+ * was read last is taken as the older one.
+ */
 function relapseOf(zones: readonly [Zone, Zone], rules: RegisterRules): Relapse {
   const [a, b] = zones;
   const [first, second] = [endedBefore(a, b, rules), endedBefore(b, a, rules)];
@@ -51,8 +54,8 @@ function relapseOf(zones: readonly [Zone, Zone], rules: RegisterRules): Relapse 
 }
 
 /**
- * Whether the newer value never returned once the older had been read again, twice at least. One read may have asked
- * a replica that lags; when all of them miss a write, it is gone.
+ * Returns true if the newer write appears lost: after it ended, the older value was read at least twice and
+ * the newer value never returned. A single stale read could come from a lagging replica.
  */
 function isGone({ older, newer }: Relapse, rules: RegisterRules): boolean {
   if (newer.write === null) return false;
@@ -63,9 +66,9 @@ function isGone({ older, newer }: Relapse, rules: RegisterRules): boolean {
 }
 
 /**
- * Names a conflict.
+ * Returns the name of the anomaly that a zone conflict shows.
  *
- * @param history all operations on the register, failed ones too
+ * @param history all operations on the register, including failed ones
  */
 export function nameConflict(
   conflict: ZoneConflict,
@@ -83,7 +86,7 @@ export function nameConflict(
   return isGone(relapse, rules) ? "lost write" : "stale read";
 }
 
-/** The failed write whose value a read returned. */
+/** Returns the failed write whose value a read returned, if there is one. */
 export function failedWriteOf(
   read: CheckedOperation,
   history: readonly CheckedOperation[],

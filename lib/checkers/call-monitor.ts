@@ -1,7 +1,7 @@
 /**
- * The calls of a run, judged at its end by `linearizableCalls`.
+ * Collects the calls of a run and checks them with `linearizableCalls` when the run ends.
  *
- * Where very many overlap on one key no order may be found in time. Nothing wrong has been found then either, and the run is not refused.
+ * If many calls overlap on one key, the search may hit its step limit. That does not count as a violation.
  */
 import type { CheckedOperation, OperationColumns } from "../core/history-types.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
@@ -9,16 +9,16 @@ import type { CalledOperation } from "./call-search.ts";
 import { linearizableCalls } from "./linearizable-calls.ts";
 import { describeWitness } from "./witness.ts";
 
-/** Finished operations with what each asked. */
+/** Completed operations, with the call and the result of each. */
 export interface CallColumns extends OperationColumns {
   readonly called?: readonly { readonly call: Call; readonly answer?: Plain }[];
 }
 
-/** Steps of the search beyond those that any history takes. */
+/** Step budget for backtracking, in addition to two steps per operation. */
 const SEARCHING = 50_000;
 const OUTCOMES = ["ok", "failed", "unknown"] as const;
 
-/** Columns as the rows that those who judge calls take. */
+/** Converts columns to the row objects that the call checkers take. */
 export function calledRows({ rows, called = [], ...columns }: CallColumns): CalledOperation[] {
   const { id, client, isRead, key, value, invoked, completed, outcome } = columns;
   return Array.from({ length: rows }, (_, i) => ({
@@ -41,7 +41,7 @@ export class CallMonitor {
     for (const row of calledRows(columns)) this.history.push(row);
   }
 
-  /** @param inProgress operations that had not ended when the run did */
+  /** @param inProgress operations that were still in progress when the run ended */
   finish(inProgress: readonly CheckedOperation[] = []): {
     readonly violation?: { readonly message: string };
   } {

@@ -1,30 +1,40 @@
 /**
- * How the search for an order of calls reads a history: all that it takes for granted, in one object.
+ * The rules that the linearizability search for calls uses to interpret a history.
  *
- * Tests patch it, one rule at a time, as they do with `REGISTER_RULES`, and every patch must be found out.
+ * As with `REGISTER_RULES`, mutation tests replace one rule at a time and must detect each change.
  */
 import type { Call, Plain } from "../semantics/semantics.ts";
 import type { CalledOperation } from "./call-search.ts";
 import { Place, type UnseenValues } from "./unseen-values.ts";
 
 export interface CallRules {
-  /** Whether the call surely took effect. */
+  /** Returns true if the call definitely took effect. */
   isDone(operation: CalledOperation): boolean;
-  /** Whether it may have, though nobody was answered: one that only reads makes no difference. */
+  /** Returns true if the call got no reply but may have changed the state. False for read-only calls. */
   mayBeDone(operation: CalledOperation): boolean;
-  /** From when a call may take effect, in seconds. */
+  /** Returns the earliest time at which the call can take effect, in seconds. */
   begins(operation: CalledOperation): number;
-  /** By when one that was answered has, in seconds. */
+  /** Returns the latest time at which a completed call can take effect, in seconds. */
   ends(operation: CalledOperation): number;
-  /** Whether what semantics give is what was answered; that may tell what stands at a place. */
+  /**
+   * Returns true if the specification's result matches the observed one. May resolve placeholders in
+   * `unseen`.
+   */
   isAnswer(given: unknown, answer: Plain | undefined, unseen: UnseenValues): boolean;
-  /** Whether a call cannot have changed anything, answered as it was: then nothing else need be tried in its place. */
+  /**
+   * Returns true if a call with this result cannot have changed the state, so no alternative needs to be
+   * tried.
+   */
   changesNothing(call: Call, answer: Plain | undefined): boolean;
-  /** Equal for calls without an answer that do the same: the first asked for then goes first. */
+  /**
+   * Returns a key that is equal for interchangeable pending calls, which are then tried in invocation order.
+   */
   alike(call: Call): string;
-  /** By when a value was asked for that has taken effect before `end`. */
+  /** Returns the latest invocation time of a call whose value took effect before `end`. */
   askedBy(end: number): number;
-  /** What makes two half-finished searches the same: who is in the order, and what they have left. */
+  /**
+   * Returns the memoization key of a search state, given the set of linearized calls and the object's state.
+   */
   memo(order: string, state: string): string;
 }
 

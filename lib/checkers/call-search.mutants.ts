@@ -1,7 +1,7 @@
 /**
- * Known ways to misread a history of calls, each a patch of the rules. Tests must find every one of them out.
+ * Mutants of `CALL_RULES`, each of which misinterprets a history. The tests must detect all of them.
  *
- * Not among them, since it changes no verdict: to try calls without an answer that only read.
+ * Trying pending read-only calls is not included, because it never changes the verdict.
  */
 import { CALL_RULES, type CallRules } from "./call-rules.ts";
 

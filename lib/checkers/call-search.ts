@@ -1,38 +1,41 @@
 /**
- * An order of calls that explains their answers: is there one that keeps the order of time, and in which each call, applied to what those
- * before it have left, is answered as it was?
+ * Searches for a linearization of calls on an object with any sequential specification: an order that
+ * respects real time and in which each call returns the result that was observed.
  *
- * Sources: J. M. Wing & C. Gong, J. Parallel and Distributed Computing 17, 1993 (the search); G. Lowe, "Testing for linearizability",
- * Concurrency and Computation: Practice and Experience 29(4), 2017 (what has failed once is remembered by state and set of calls).
+ * The search is from J. M. Wing & C. Gong, J. Parallel and Distributed Computing 17, 1993. Dead ends are
+ * memoized by state and set of calls, as in G. Lowe, "Testing for linearizability", Concurrency and
+ * Computation: Practice and Experience 29(4), 2017.
  *
- * Calls are tried in the order in which they ended, which is nearly that in which a log has applied them: an ordinary history is gone through
- * once. What failed is written down only when the search turns back, so that states, which may be large, are mostly never compared.
+ * Calls are tried in order of completion, which is close to log order, so a typical history needs one pass.
+ * Dead ends are recorded only on backtracking, so large states are rarely serialized.
  *
- * A call without an answer may take effect at any later time, or never: it is tried where nothing else fits. Of several that ask the same, the
- * one that was asked first goes first: which of them took effect nobody can tell. In general the problem is NP-complete (Gibbons & Korach
- * 1997), so the search has a limit of steps.
+ * A *pending* call, one that got no reply, may take effect at any later time or never. It is tried only after
+ * the completed calls. Identical pending calls are interchangeable, so they are tried in invocation order.
+ * The problem is NP-complete (Gibbons & Korach 1997), so the search has a step limit.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
 import { CALL_RULES, type CallRules } from "./call-rules.ts";
 import { UnseenValues } from "./unseen-values.ts";
 
-/** An operation that asked for a call; `value` means nothing. */
+/** An operation that invoked a method of an object, such as a counter or a queue. Its `value` is unused. */
 export interface CalledOperation extends CheckedOperation {
   readonly call: Call;
-  /** What came back; absent where nothing did, or nothing that counts. */
+  /** The result. Absent if there was no reply or the result is irrelevant. */
   readonly answer?: Plain;
 }
 
-/** What the search found; at a violation the first end by which there is no order any more. */
+/**
+ * The search result. On a violation, `by` is the earliest completion time by which no linearization exists.
+ */
 export type CallSearch =
   | { readonly verdict: "linearizable" | "unknown"; readonly steps: number }
   | { readonly verdict: "violation"; readonly steps: number; readonly by: number };
 
 /**
- * Searches an order of the calls on one key.
+ * Searches for a linearization of the calls on one key.
  *
- * @param steps the most calls to try before giving up with `unknown`
+ * @param steps maximum number of calls to try before returning `unknown`
  */
 export function searchCalls(
   operations: readonly CalledOperation[],
@@ -46,33 +49,36 @@ export function searchCalls(
 }
 
 class Search {
-  /** Those that were answered, in the order in which they ended, then those that were not, in the order in which they began. */
+  /** Completed calls in order of completion, followed by pending calls in order of invocation. */
   private readonly all: readonly CalledOperation[];
   private readonly answered: number;
   private readonly rules: CallRules;
-  /** When each began, and when those that were answered ended. */
+  /** Invocation time of each call, and completion time of each completed call. */
   private readonly begins: Float64Array;
   private readonly ends: Float64Array;
-  /** The earliest beginning from a place among the answered on. */
+  /** Entry i is the earliest invocation time among the completed calls at index i and later. */
   private readonly beginsFrom: Float64Array;
-  /** Of a call without an answer the one before it that asks the same, or −1. */
+  /** For each pending call, the index of the previous identical pending call, or −1. */
   private readonly twin: Int32Array;
   private readonly done: Uint8Array;
-  /** The first answered call that is not in the order yet. */
+  /** Index of the first completed call that has not been linearized. */
   private low = 0;
   private state: unknown;
-  /** The order so far, and what was before each. */
+  /** The linearization so far. The parallel stacks below hold the search state before each call. */
   private readonly order: number[] = [];
   private readonly states: unknown[] = [];
   private readonly lows: number[] = [];
   private readonly marks: UnseenValues["mark"][] = [];
   private readonly unseen = new UnseenValues();
-  /** Whether each could not have changed anything, answered as it was: whatever else is possible is possible after it too. */
+  /**
+   * For each linearized call, whether it left the state unchanged. If so, backtracking skips its
+   * alternatives.
+   */
   private readonly free: boolean[] = [];
   private hasTurned = false;
-  /** Calls without an answer that only carry a value, by name. */
+  /** Pending calls whose argument is an opaque value, grouped by method name. */
   private readonly carrying: Readonly<Record<string, readonly CalledOperation[]>>;
-  /** By length of the order: what was found to lead nowhere. */
+  /** Memoized dead ends, indexed by the length of the linearization. */
   private readonly dead: (Map<string, (readonly number[])[]> | undefined)[] = [];
 
   constructor(answered: readonly CalledOperation[], open: readonly CalledOperation[], rules: CallRules) {
@@ -119,12 +125,16 @@ class Search {
     return { verdict: "linearizable", steps: taken };
   }
 
-  /** Puts the first call from a place on that fits next into the order; −1 where none does. */
+  /**
+   * Linearizes the first eligible call at index `from` or later and returns its index, or −1 if there is
+   * none.
+   */
   private tryFrom(from: number): number {
     const { all, answered, begins, beginsFrom, done, twin } = this;
-    const end = this.ends[this.low]; // whatever began later comes after this one
+    const end = this.ends[this.low]; // Any call invoked after this time must follow call `low`.
     let i = Math.max(from, this.low);
-    // Looking for them first pays only where the search has to turn back.
+    // Prefer calls that leave the state unchanged. The extra pass pays off only once the search has
+    // backtracked.
     if (this.hasTurned && from === 0)
       for (let j = i; j < answered && beginsFrom[j] <= end; j++)
         if (done[j] === 0 && begins[j] <= end && this.take(j, true)) return j;
@@ -135,7 +145,7 @@ class Search {
     return -1;
   }
 
-  /** Puts a call next if it is answered so; one without an answer only if it changes something. */
+  /** Linearizes call `i` if its result matches or, for a pending call, if it changes the state. */
   private take(i: number, onlyFree = false): boolean {
     const { call, answer } = this.all[i];
     const { state, unseen, rules } = this;
@@ -160,7 +170,7 @@ class Search {
     return true;
   }
 
-  /** The call with a place instead of its value. */
+  /** Returns the call with a placeholder as its argument. */
   private withPlace({ semantics, name }: Call): Call {
     return semantics.call(
       name,
@@ -168,7 +178,7 @@ class Search {
     );
   }
 
-  /** Takes the last call out of the order again; returns from where on others may stand there. */
+  /** Undoes the last linearized call. Returns the index from which to try alternatives. */
   private back(): number {
     const i = this.order.pop() as number;
     this.state = this.states.pop();
@@ -196,7 +206,7 @@ class Search {
     return dead.get(text)?.some((known) => bounds.every((by, i) => by <= known[i])) === true;
   }
 
-  /** What the rest of the search depends on: which calls are in the order, and what they have left. */
+  /** Returns the memoization key: the set of linearized calls and the resulting state. */
   private key(): ReturnType<UnseenValues["key"]> {
     const { all, answered, beginsFrom, done, ends, low } = this;
     const beyond: number[] = [low];

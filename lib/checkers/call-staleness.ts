@@ -1,29 +1,32 @@
 /**
- * How old the answers to counters and sets are, for stores whose replicas answer before they have heard of everything.
+ * Measures the staleness of reads of counters and sets in eventually consistent stores.
  *
- * A reading call is *stale* when no order of the updates that had ended before it began, with any of those under way at the same
- * time, explains its answer. It is then explained by going back in time: as many updates as must not have been there yet were
- * missed, and the age is the time since the first of them had ended. Updates that cancel out are not seen to be missed, so all three
- * are lower bounds; of a counter that only counts up they are exact but for updates at the same time.
+ * A read is *stale* if its result cannot be explained by all updates that completed before it began plus any
+ * subset of the concurrent updates. The checker then steps back through the completed updates until it finds
+ * a state that explains the result. The updates that it skipped are the missed ones, and the read's age is
+ * the time since the first of them completed.
  *
- * Source: as `StalenessMonitor`, with a sequential specification in the place of a register.
+ * Updates that cancel out go undetected, so the count of stale reads, the missed updates, and the age are
+ * lower bounds. For a grow-only counter, they are exact apart from concurrent updates.
+ *
+ * This generalizes `StalenessMonitor` from registers to other objects. See that class for sources.
  */
 import type { CalledOperation } from "./call-search.ts";
 import type { Staleness } from "./staleness-monitor.ts";
 
-/** The updates of a key or of a member, in the order in which they ended; what never did ends at infinity. */
+/** The updates to one counter or set member, in order of completion. Pending updates complete at Infinity. */
 interface Updates {
   readonly began: readonly number[];
   readonly ended: readonly number[];
-  /** What each adds; of a member 1 for in and 0 for out. */
+  /** Increment of each update. For a set member, 1 means added and 0 means removed. */
   readonly by: readonly number[];
-  /** Sum of `by` before each. */
+  /** Prefix sums of `by`. */
   readonly totals: readonly number[];
-  /** The earliest beginning from each on: whoever looks for what was under way may stop there. */
+  /** Suffix minima of `began`, which let a scan for concurrent updates stop early. */
   readonly earliest: readonly number[];
 }
 
-/** What an answer missed: how many updates, and the place of the first. */
+/** The number of updates that a read missed and the index of the first, or null if it is not stale. */
 type Missed = readonly [count: number, first: number] | null;
 
 const endedBefore = ({ ended }: Updates, time: number): number => {
@@ -36,14 +39,16 @@ const endedBefore = ({ ended }: Updates, time: number): number => {
   return low;
 };
 
-/** What the updates add that were under way while a call was. */
+/** Returns the increments of the updates at index `from` or later that began by time `until`. */
 function underWay({ began, by, earliest }: Updates, from: number, until: number): number[] {
   const found: number[] = [];
   for (let i = from; i < by.length && earliest[i] <= until; i++) if (began[i] <= until) found.push(by[i]);
   return found;
 }
 
-/** Goes back until the total, with some of what was under way, is the answer. */
+/**
+ * Steps back through a counter's updates until their total, plus some concurrent ones, can equal the result.
+ */
 function missedByCount(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
   const known = endedBefore(updates, invoked);
   const meanwhile = underWay(updates, known, completed);
@@ -54,10 +59,11 @@ function missedByCount(updates: Updates, { invoked, completed, answer }: CalledO
     const above = Number(answer) - (updates.totals[first] ?? 0);
     if (less <= above && above <= more) return first === known ? null : [known - first, first];
   }
-  return null; // no moment explains it: it is not old, but has some updates without others
+  // No past state explains the result, so the read saw updates out of order and does not count as stale.
+  return null;
 }
 
-/** Goes back until the last word on the member may have been the answer's. */
+/** Steps back through a set member's updates to the last one that agrees with the result. */
 function missedByMember(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
   const { began, ended, by } = updates;
   const known = endedBefore(updates, invoked);
@@ -69,18 +75,18 @@ function missedByMember(updates: Updates, { invoked, completed, answer }: Called
   return missed.length === 0 ? null : [missed.length, missed[0]];
 }
 
-/** Judges the calls of a run at its end. */
+/** Collects the calls of a run and measures their staleness when it ends. */
 export class CallStaleness {
   private readonly from: number;
   private readonly reads: CalledOperation[] = [];
   private readonly updates: CalledOperation[] = [];
 
-  /** @param from id of the first operation whose answer counts; updates always do */
+  /** @param from ID of the first read to count. All updates are considered, regardless of ID. */
   constructor(from = 0) {
     this.from = from;
   }
 
-  /** Takes in an operation that has ended. */
+  /** Records a completed operation. */
   take(operation: CalledOperation): void {
     const { kind, outcome, id } = operation;
     if (kind === "write") {
@@ -114,7 +120,7 @@ export class CallStaleness {
 
 const isOfSet = ({ call }: CalledOperation): boolean => call.semantics.name === "set";
 
-/** What a call is about: a key, or a member of the key's set. */
+/** Identifies the target of a call: a key, or one member of the set at a key. */
 const placeOf = (operation: CalledOperation): string =>
   isOfSet(operation) ? `${operation.key} ${operation.call.given[0]}` : String(operation.key);
 

@@ -1,4 +1,4 @@
-/** What every checker asks of a history before it judges it. */
+/** Input validation shared by the checkers of operation histories. */
 import { DomainError, show } from "../core/errors.ts";
 import { type CheckedOperation, NO_VALUE } from "../core/history-types.ts";
 
@@ -7,10 +7,10 @@ export const KINDS: readonly unknown[] = ["read", "write"];
 export const OUTCOMES: readonly unknown[] = ["ok", "failed", "unknown"];
 
 /**
- * Refuses a history that cannot be judged: one without rows, or with a row that no run can have.
+ * Rejects a history that is empty or malformed. An empty history would pass every check vacuously.
  *
- * @throws DomainError when it is empty, which is no evidence of anything; when a row lacks a field or has another kind of
- *   value there; when an operation ends before it begins, writes nothing, or has the id of another
+ * @throws DomainError if the history is empty, a field is missing or has the wrong type, an operation ends
+ *   before it begins, a write's value is `NO_VALUE`, or an ID is repeated
  */
 export function checkHistory(where: string, history: readonly CheckedOperation[]): void {
   if (!Array.isArray(history))
@@ -36,7 +36,10 @@ export function checkHistory(where: string, history: readonly CheckedOperation[]
   }
 }
 
-/** An unknown outcome, say, would not count, and what does not count is never wrong. */
+/**
+ * Checks field types. Without this, an operation with a misspelled outcome would be ignored and hide
+ * violations.
+ */
 function checkFields(where: string, operation: CheckedOperation, row: number): void {
   const refuse = (what: string, value: unknown): never => {
     throw new DomainError(`${where}: history[${row}]${what}, got ${show(value)}`);

@@ -1,4 +1,4 @@
-/** What is asked of a history of transactions before it is judged. */
+/** Input validation for transaction histories. */
 import { DomainError, show } from "../core/errors.ts";
 import { type Access, type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 import { KINDS, OUTCOMES } from "./check-history.ts";
@@ -6,10 +6,10 @@ import { KINDS, OUTCOMES } from "./check-history.ts";
 const NUMBERS = ["id", "client", "invoked", "completed"] as const;
 
 /**
- * Refuses a history that cannot be judged: one without transactions, or with one that no run can have.
+ * Rejects a transaction history that is empty or malformed.
  *
- * @throws DomainError when it is empty; when a transaction or an access lacks a field or has another kind of value there;
- *   when a transaction ends before it begins or has the id of another
+ * @throws DomainError if the history is empty, a field of a transaction or access is missing or has the wrong
+ *   type, a transaction ends before it begins, or an ID is repeated
  */
 export function checkTransactions(where: string, history: readonly CheckedTransaction[]): void {
   if (!Array.isArray(history))
@@ -50,7 +50,7 @@ function checkFields(place: string, transaction: CheckedTransaction): void {
 
 const isNumber = (value: unknown): boolean => typeof value === "number" && !Number.isNaN(value);
 
-/** What is wrong with an access, as the end of a message. */
+/** Returns the end of an error message if an access is malformed, or null if it is valid. */
 function faultOf(access: Access): string | null {
   if (access === null || typeof access !== "object") return ` must be a read or a write, got ${show(access)}`;
   const { kind, key, value, replaced } = access;

@@ -1,15 +1,15 @@
 /**
- * Draws from any finite distribution in constant time: the alias method.
+ * The alias method: constant-time sampling from any finite distribution.
  *
- * Source: Walker, ACM Trans. Math. Software 3(3), 1977; built in linear time after Vose, "A linear algorithm for
- * generating random numbers with a given distribution", IEEE Trans. Software Engineering 17(9), 1991. Each of n cells
- * holds a part of one outcome and, above it, of one other.
+ * Each of n cells is split between its own outcome and one other outcome, its alias. Source: Walker, ACM
+ * Trans. Math. Software 3(3), 1977. The linear-time construction is from Vose, "A linear algorithm for
+ * generating random numbers with a given distribution", IEEE Trans. Software Engineering 17(9), 1991.
  */
 import { DomainError, show } from "./errors.ts";
 import type { RandomStream } from "./random.ts";
 
 /**
- * A table to draw 0 … n − 1 with given weights, with one uniform number per draw.
+ * Samples an index from 0 to n − 1 with the given weights, using one uniform random number per sample.
  *
  * @example
  * new AliasTable([0, 1, 0]).draw(randomStreams(1).stream("keys")); // => 1
@@ -20,8 +20,8 @@ export class AliasTable {
   private readonly others: Int32Array;
 
   /**
-   * @param weights in proportion to the probabilities
-   * @throws DomainError when a weight is negative or not finite, or all are 0
+   * @param weights relative probabilities, which need not sum to 1
+   * @throws DomainError if a weight is negative or not finite, or if all weights are 0
    */
   constructor(weights: ArrayLike<number>) {
     const n = weights.length;
@@ -38,10 +38,10 @@ export class AliasTable {
     this.pair();
   }
 
-  /** Fills each cell that has less than its share from one that has more. */
+  /** Pairs each underfull cell (scaled weight below 1) with an overfull cell, which becomes its alias. */
   private pair(): void {
     const { parts, others, length } = this;
-    // Both lists in one array: cells with less from the front, cells with more from the back.
+    // One array holds both work lists: underfull cells at the front, overfull cells at the back.
     const cells = new Int32Array(length);
     let small = 0;
     let large = length;
@@ -59,12 +59,12 @@ export class AliasTable {
         cells[small++] = more;
       }
     }
-    // What rounding has left over is whole.
+    // Any remaining cell differs from 1 only by rounding error, so treat it as full.
     while (small > 0) parts[cells[--small]] = 1;
     while (large < length) parts[cells[large++]] = 1;
   }
 
-  /** One draw. */
+  /** Returns a random index. */
   draw(stream: RandomStream): number {
     const u = stream.uniform() * this.length;
     const cell = Math.floor(u);

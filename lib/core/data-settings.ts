@@ -1,8 +1,8 @@
 /**
- * Settings that are data: a list, a table of records, a distribution, a text.
+ * Structured settings: strings, lists, tables of records, and distributions.
  *
- * They are stated in code, as JSON on a command line, or in a file, and are checked item by item: an error names the place inside, as in
- * `shop: steps[1].call must be a text, got 5`.
+ * Values come from code, from JSON on the command line, or from a file. Each item is validated, and errors
+ * give its path, as in `shop: steps[1].call must be a string, got 5`.
  */
 import {
   type Distribution,
@@ -16,7 +16,7 @@ import type { Parameter, ValueOf } from "./parameters.ts";
 import type { RandomStream } from "./random.ts";
 import type { Dimension } from "./units.ts";
 
-/** Any words, such as a name. */
+/** Declares a free-form string setting, such as a name. */
 export interface TextParameter {
   readonly kind: "text";
   readonly meaning: string;
@@ -24,7 +24,11 @@ export interface TextParameter {
   readonly source?: string;
 }
 
-/** Values of one kind, in order: `{ kind: "list", of: { dimension: "time", meaning: "pause" }, … }`. */
+/**
+ * Declares a setting that is a list of values of one kind.
+ *
+ * For example: `{ kind: "list", of: { dimension: "time", meaning: "pause" }, … }`.
+ */
 export interface ListParameter {
   readonly kind: "list";
   readonly of: Parameter;
@@ -33,7 +37,9 @@ export interface ListParameter {
   readonly source?: string;
 }
 
-/** Records with the same fields, in order. A field without a default may be missing in a record. */
+/**
+ * Declares a setting that is a list of records with the same fields. Fields without a default are optional.
+ */
 export interface TableParameter {
   readonly kind: "table";
   readonly fields: Readonly<Record<string, Parameter>>;
@@ -42,7 +48,7 @@ export interface TableParameter {
   readonly source?: string;
 }
 
-/** A quantity that varies; handlers draw from it by `drawFrom`. */
+/** Declares a setting that is a probability distribution. Handlers sample from it with `drawFrom`. */
 export interface DistributionParameter {
   readonly kind: "distribution";
   readonly dimension: Dimension;
@@ -53,7 +59,7 @@ export interface DistributionParameter {
 
 export type DataParameter = TextParameter | ListParameter | TableParameter | DistributionParameter;
 
-/** The fields of a record: those with a default are always there. */
+/** One record of a table setting. Fields that have a default are always present. */
 type RecordOf<Fields extends Readonly<Record<string, Parameter>>> = {
   readonly [K in keyof Fields as Fields[K] extends { readonly default: unknown } ? K : never]: ValueOf<
     Fields[K]
@@ -64,7 +70,7 @@ type RecordOf<Fields extends Readonly<Record<string, Parameter>>> = {
   >;
 };
 
-/** The value that a protocol reads; of a setting of which no more is known than its kind, any text. */
+/** The type of a structured setting's value. Falls back to `string` if `P` specifies only the kind. */
 export type DataOf<P extends DataParameter> = P extends TextParameter
   ? string
   : P extends ListParameter
@@ -81,13 +87,13 @@ export type DataOf<P extends DataParameter> = P extends TextParameter
 
 const KINDS: readonly string[] = ["text", "list", "table", "distribution"];
 
-/** Whether a setting is data, and neither a number, a switch nor one of some words. */
+/** Returns true if a setting is structured, as opposed to a number, a boolean, or a choice. */
 export const isData = (p: Parameter): p is DataParameter => KINDS.includes(p.kind ?? "number");
 
-/** Reads one value of a setting. */
+/** Parses and validates one value of a setting. */
 type Read = (where: string, name: string, given: unknown, p: Parameter) => unknown;
 
-/** What a command line or a file gives for a list or a table. */
+/** Parses a list or table that was given as a JSON string. Returns any other value unchanged. */
 function parsed(where: string, name: string, given: unknown): unknown {
   if (typeof given !== "string") return given;
   try {
@@ -97,7 +103,7 @@ function parsed(where: string, name: string, given: unknown): unknown {
   }
 }
 
-/** Reads a setting that is data; `read` reads what it consists of. */
+/** Parses and validates a structured setting, calling `read` for each item or field. */
 export function readData(where: string, name: string, given: unknown, p: DataParameter, read: Read): unknown {
   if (p.kind === "text") {
     if (typeof given !== "string")
@@ -136,7 +142,7 @@ function readRecord(
 const laws = new WeakMap<DistributionSpec, Distribution>();
 
 /**
- * Draws from a distribution in a protocol's settings.
+ * Draws one sample from a distribution spec, such as the value of a protocol's distribution setting.
  *
  * @example drawFrom(deterministic(ms(5)).spec, randomStreams(1).stream("demo")); // => 0.005
  */

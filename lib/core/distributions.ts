@@ -1,8 +1,9 @@
 /**
- * The distributions: one object each, for the simulator to draw from and the models to read.
+ * Probability distributions. The simulator samples from the same objects that the analytical models read.
  *
- * Each family stands in a file of its own under distributions/; here they are listed, read from data and texts, and
- * combined. To add one: its file, its line in `FAMILIES`, its type in `DistributionSpec`, its line in the test's list.
+ * Each family has its own file under `distributions/`. This module registers the families, parses specs and
+ * strings, and combines distributions. To add a family, write its file, then add it to `FAMILIES`, to
+ * `DistributionSpec`, and to the list in `distributions.test.ts`.
  */
 import { deterministicFamily } from "./distributions/deterministic.ts";
 import type { Distribution, DistributionSpec } from "./distributions/distribution.ts";
@@ -58,12 +59,12 @@ const FAMILIES: readonly Family[] = [
   scaledFamily,
 ];
 
-/** The names and how each is written, for help texts. */
+/** The name of each distribution family, with an example of its syntax for help text. */
 export const DISTRIBUTIONS: readonly { readonly name: string; readonly example: string }[] = FAMILIES.map(
   ({ name, example }) => ({ name, example }),
 );
 
-/** What a caller may give for a distribution: the object, its data, an SI number or a text. */
+/** Any accepted form of a distribution: the object, its spec, a constant in SI units, or a string. */
 export type DistributionInput = Distribution | DistributionSpec | TimeInput;
 
 function familyOf(where: string, name: unknown): Family {
@@ -90,7 +91,7 @@ function fromData(
   const { distribution, ...given } = data;
   const family = familyOf(prefix === "" ? "distributionFrom" : prefix, distribution);
   const where = prefix === "" ? family.name : `${prefix}: ${family.name}`;
-  // A hyperexponential has lists as data and two numbers as text: what is there decides.
+  // A hyperexponential takes either lists (`p`, `means`) or two numbers (`mean`, `scv`).
   if (family.fromData !== undefined && !(family.forms.length > 0 && Object.hasOwn(given, "scv")))
     return family.fromData(
       where,
@@ -120,7 +121,7 @@ function fromText(where: string, text: string, dimension: Dimension): Distributi
   return family.fromData(at, given, read, dimension, true);
 }
 
-/** The data of a distribution as text, as settings hold it. */
+/** Parses a distribution spec that is stored as a JSON string, as it is in settings. */
 function fromJson(where: string, text: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(text);
@@ -130,9 +131,10 @@ function fromJson(where: string, text: string): Readonly<Record<string, unknown>
 }
 
 /**
- * Makes the distribution that a spec describes.
+ * Creates a distribution from its spec.
  *
- * @throws UsageError for an unknown family or parameter, DomainError for a value outside its domain
+ * @throws UsageError if the family or a parameter is unknown
+ * @throws DomainError if a value is out of range
  * @example distributionFrom({ distribution: "exponential", mean: 0.001 }).variance; // => 1e-6
  */
 export function distributionFrom(spec: DistributionSpec): Distribution {
@@ -142,9 +144,11 @@ export function distributionFrom(spec: DistributionSpec): Distribution {
 }
 
 /**
- * The mean of the distribution that a spec describes. A constant is not made for it: a sweep builds systems by the million.
+ * Returns the mean of the distribution that a spec describes.
  *
- * @throws as `distributionFrom` does
+ * For a constant, it avoids creating the distribution, because a sweep can build millions of systems.
+ *
+ * @throws the same errors as `distributionFrom`
  * @example meanOf({ distribution: "exponential", mean: 0.001 }); // => 0.001
  */
 export function meanOf(spec: DistributionSpec): number {
@@ -158,12 +162,15 @@ function isDistribution(given: object): given is Distribution {
 }
 
 /**
- * Reads a distribution in any accepted form: the object, its spec, a number (the constant, in SI), or a text: `5 ms`,
- * `exponential(mean=1 ms)`, `lognormal(p50=1 ms, p99=6 ms)`, `shifted(of=…, by=5 ms)`.
+ * Converts a spec, a number, or a string to a distribution.
  *
- * @param where first words of any error, for instance `network.lan: rtt`
- * @param dimension what units the texts have; default time
- * @throws UsageError for an unknown name, missing value or unreadable text, DomainError for a value outside its domain
+ * A number is a constant in SI units. A string looks like `5 ms`, `exponential(mean=1 ms)`, `lognormal(p50=1
+ * ms, p99=6 ms)`, or `shifted(of=…, by=5 ms)`. A distribution object is returned unchanged.
+ *
+ * @param where prefix for error messages, such as `network.lan: rtt`
+ * @param dimension dimension of the units in strings. Defaults to time.
+ * @throws UsageError if a name is unknown, a value is missing, or a string cannot be parsed
+ * @throws DomainError if a value is out of range
  * @example toDistribution("demo: rtt", "5 ms").mean; // => 0.005
  * @example toDistribution("demo: rtt", "exponential(mean=1 ms)").scv; // => 1
  */
@@ -183,9 +190,11 @@ export function toDistribution(
 }
 
 /**
- * A mixture: each draw comes from one part, chosen by weight; only the ratios of weights count.
+ * Creates a mixture distribution, which draws each sample from one of its parts, chosen by weight.
  *
- * @throws DomainError when there is no part or a weight is not > 0
+ * Weights need not sum to 1.
+ *
+ * @throws DomainError if there are no parts or a weight is not positive
  * @example mixture([{ weight: 0.9, of: "1 ms" }, { weight: 0.1, of: "11 ms" }]).mean; // => 0.002
  */
 export function mixture(
@@ -195,7 +204,9 @@ export function mixture(
 }
 
 /**
- * A distribution plus a constant, which may be negative: propagation plus jitter.
+ * Adds a constant to a distribution, for example a propagation delay to jitter.
+ *
+ * The constant may be negative.
  *
  * @example shifted(exponential("1 ms"), "5 ms").mean; // => 0.006
  */
@@ -204,9 +215,9 @@ export function shifted(of: DistributionInput, by: TimeInput): Distribution {
 }
 
 /**
- * A distribution times a factor > 0.
+ * Multiplies a distribution by a positive factor.
  *
- * @throws DomainError when the factor is not > 0 and finite
+ * @throws DomainError if the factor is not positive and finite
  * @example scaled(exponential("10 ms"), 0.5).mean; // => 0.005
  */
 export function scaled(of: DistributionInput, factor: number): Distribution {

@@ -1,20 +1,21 @@
 /**
- * The three errors a user can cause, in one grammar: `where: what must hold, got value`.
+ * Error classes for problems that a user can cause, and helpers that format their messages.
  *
- * `where` names the model, protocol, file or command; `what` names the parameter and the rule; the value is
- * printed as the user would write it. Scripts map `DomainError` and `DataError` to exit code 1, `UsageError` to 2.
+ * Messages have the form `where: name must be X, got Y`. The prefix names the model, protocol, file, or
+ * command, and the value is printed as the user would write it. Scripts exit with code 1 on `DomainError` and
+ * `DataError`, and with code 2 on `UsageError`.
  */
 
 import { belongsTo, synonym } from "./guesses.ts";
 
-/** Numbers as a user wrote them: 0.15 and not 0.15000000000000002, as which 3 · 0.05 is stored. */
+/** Removes floating-point noise from a message, so that 3 · 0.05 prints as 0.15, not 0.15000000000000002. */
 const withPlainNumbers = (message: string): string =>
   message.replace(/\d+\.\d{13,}/g, (text) => {
     const short = String(Number(Number(text).toPrecision(12)));
     return text.length - short.length > 6 ? short : text;
   });
 
-/** A value outside the domain of a parameter, or a relation between parameters that does not hold. */
+/** Thrown if a value is out of range or parameters are inconsistent with each other. */
 export class DomainError extends Error {
   override readonly name = "DomainError";
 
@@ -23,22 +24,29 @@ export class DomainError extends Error {
   }
 }
 
-/** A wrong call: unknown parameters, unknown models, missing arguments. */
+/** Thrown on an incorrect call, such as an unknown parameter, an unknown model, or a missing argument. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-/** A data file, notebook or journal with invalid content; the message starts with `path:line:`. */
+/** Thrown if a data file, notebook, or journal has invalid content. The message starts with `path:line:`. */
 export class DataError extends Error {
   override readonly name = "DataError";
 }
 
-/** A run that reached a stated limit (events, queue length, virtual time) before it finished. */
+/** Thrown if a run reaches a limit on events, queue length, or virtual time before it finishes. */
 export class LimitError extends Error {
   override readonly name = "LimitError";
 }
 
-/** Shows any value as a user would write it: strings in quotes, NaN and BigInt by name, long values cut. */
+/**
+ * Formats a value for an error message, as the user would write it.
+ *
+ * Strings are quoted. Strings and JSON longer than 60 characters are truncated.
+ *
+ * @example
+ * show("5 ms"); // => '"5 ms"'
+ */
 export function show(value: unknown): string {
   if (typeof value === "string")
     return JSON.stringify(value.length > 60 ? `${value.slice(0, 57)}...` : value);
@@ -53,7 +61,9 @@ export function show(value: unknown): string {
   return json.length > 60 ? `${json.slice(0, 57)}...` : json;
 }
 
-/** Edit distance with swaps of neighbours (optimal string alignment), used to find the nearest known name. */
+/**
+ * Returns the edit distance, counting a swap of adjacent characters as one edit (optimal string alignment).
+ */
 function distance(a: string, b: string): number {
   const rows = a.length + 1;
   const cols = b.length + 1;
@@ -78,7 +88,7 @@ function distance(a: string, b: string): number {
 }
 
 /**
- * The known name nearest to a misspelt one, or `undefined` when none is near.
+ * Returns the known name that is closest to a misspelled one, or `undefined` if none is close.
  *
  * @example
  * nearest("lamda", ["lambda", "mu"]); // => "lambda"
@@ -97,9 +107,14 @@ export function nearest(name: string, known: readonly string[]): string | undefi
 }
 
 /**
- * Refuses names that are not known: `mm1: unknown parameter "lamda" (known: lambda, mu; did you mean lambda?)`.
+ * Throws if any of `names` is not in `known`.
  *
- * Own keys only, so `__proto__` and `constructor` are unknown like any other stray name.
+ * The message looks like `mm1: unknown parameter "lamda" (known: lambda, mu; did you mean lambda?)`. Names
+ * such as `__proto__` and `constructor` get no special treatment.
+ *
+ * @throws UsageError for the first unknown name
+ * @example
+ * refuseUnknown("mm1", "parameter", ["lambda"], ["lambda", "mu"]); // => undefined
  */
 export function refuseUnknown(
   where: string,
@@ -113,15 +128,26 @@ export function refuseUnknown(
   }
 }
 
-/** The error for an unknown name: it lists the known names and the most similar one. */
+/**
+ * Returns a `UsageError` for an unknown name, listing the known names and suggesting the closest one.
+ *
+ * @example
+ * unknownName("mm1", "parameter", "nu", ["mu"]).message; // => 'mm1: unknown parameter "nu" (known: mu; did you mean mu?)'
+ */
 export function unknownName(where: string, what: string, name: string, known: readonly string[]): UsageError {
   const near = synonym(name, known) ?? nearest(name, known);
   return refusal(where, what, name, known, near && `did you mean ${near}?`);
 }
 
 /**
- * Refuses options of a program's call that are not known, and says in which call an option belongs:
- * `raft: unknown parameter "nodes" (known: …; nodes belongs to network.lan({ nodes, rtt }))`.
+ * Throws if an options object has an unknown key, and says so if the key belongs to a different call.
+ *
+ * The message looks like `raft: unknown parameter "nodes" (known: …; nodes belongs to network.lan({ nodes,
+ * rtt }))`.
+ *
+ * @throws UsageError for the first unknown key
+ * @example
+ * refuseMisplaced("demo", "option", { seed: 1 }, ["seed", "duration"]); // => undefined
  */
 export function refuseMisplaced(where: string, what: string, given: object, known: readonly string[]): void {
   for (const name of Object.getOwnPropertyNames(given)) {
@@ -133,10 +159,14 @@ export function refuseMisplaced(where: string, what: string, given: object, know
 }
 
 /**
- * Refuses a part of an option that has fields nothing reads, in lists and objects alike:
- * `workload: unknown option of clients[0] "reads" (known: at, share; …)`.
+ * Throws unless a nested option is an object whose keys are all known.
  *
- * @throws UsageError naming the field; DomainError for a part that is no object
+ * The message looks like `workload: unknown option of clients[0] "reads" (known: at, share; …)`.
+ *
+ * @throws UsageError for the first unknown key
+ * @throws DomainError if `given` is not an object
+ * @example
+ * refuseStray("workload", "clients[0]", { at: 0 }, ["at", "share"]); // => undefined
  */
 export function refuseStray(where: string, part: string, given: unknown, known: readonly string[]): void {
   if (given === null || typeof given !== "object" || Array.isArray(given))
@@ -157,7 +187,7 @@ function refusal(
   );
 }
 
-/** More names than this are a wall of text: those most like the one asked for are shown. */
+/** If there are more known names than this, an error lists only the closest ones. */
 const MANY = 30;
 const SHOWN = 8;
 

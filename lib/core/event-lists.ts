@@ -1,22 +1,24 @@
 /**
- * The lists of the event queue's rungs and of its far events (see `event-queue.ts`): nodes in columns, reused.
+ * Pooled linked lists for the event queue's rungs and far-future events (see `event-queue.ts`). Nodes are
+ * stored in parallel typed arrays.
  *
- * What the queue is built on and not a part of it: a step more on the way to every node would cost it a thirtieth.
+ * The queue inherits from this class, because reaching the nodes through a field would make it about 3%
+ * slower.
  */
 
-/** The end of a list. */
+/** Marks the end of a list. */
 const NIL = -1;
 const FIRST_CAPACITY = 256;
 
-/** Linked lists of events, each named by its first node. */
+/** Linked lists of events. Each list is identified by the index of its first node. */
 export class EventLists {
   protected nodeTime = new Float64Array(0);
   protected nodePayload = new Int32Array(0);
-  /** The node behind each in its list. */
+  /** Index of each node's successor in its list. */
   protected nodeNext = new Int32Array(0);
   private freeNode = NIL;
 
-  /** A node, not yet linked, for one event. */
+  /** Allocates an unlinked node for an event and returns its index. */
   protected node(time: number, payload: number): number {
     if (this.freeNode === NIL) this.growNodes();
     const k = this.freeNode;
@@ -26,7 +28,7 @@ export class EventLists {
     return k;
   }
 
-  /** Takes back a whole list, by its first and last node. */
+  /** Returns a whole list to the pool, given its first and last nodes. */
   protected giveNodes(first: number, last: number): void {
     this.nodeNext[last] = this.freeNode;
     this.freeNode = first;

@@ -1,69 +1,79 @@
 /**
- * The queue of pending events: earliest time first, events of equal time in the order in which they were pushed.
+ * Priority queue of pending events, ordered by time. Events with equal times come out in FIFO order.
  *
- * It is a ladder queue (W. T. Tang, R. S. M. Goh, I. L.-J. Thng, "Ladder queue: an O(1) priority queue structure
- * for large-scale discrete event simulation", ACM TOMACS 15(3), 2005) with a sorted short array in front:
+ * This is a ladder queue (W. T. Tang, R. S. M. Goh, I. L.-J. Thng, "Ladder queue: an O(1) priority queue
+ * structure for large-scale discrete event simulation", ACM TOMACS 15(3), 2005). It has three tiers:
  *
- * - *near*: the next few events, sorted. As long as no more than `CROWDED` events are pending it holds all of them and
- *   is an insertion sort from the nearer end, which at that size beats every heap.
- * - *rungs*: buckets of equal width. Each rung but the first cuts one crowded bucket of the rung before it, so the
- *   last rung is the earliest.
- * - *far*: everything later than the first rung, in one unsorted list. When the rungs are used up it becomes the next
- *   first rung.
+ * - The *near array* holds the next few events in sorted order. Up to `MAX_NEAR` pending events fit in it. At
+ *   that size, insertion sort from the closer end is faster than a heap.
+ * - *Rungs* are arrays of equal-width buckets. Each rung after the first subdivides one overfull bucket of
+ *   the previous rung, so the last rung holds the earliest events.
+ * - The *far list* holds, unsorted, all events later than the first rung. When the rungs are empty, it
+ *   becomes the new first rung.
  *
- * Lists are newest first and every move keeps the order of equal times, so no sequence number is stored, compared or
- * able to overflow. Push and pop cost O(1) amortised, whatever the number of pending events. A cluster of times too
- * narrow for `DEPTH` nested rungs is sorted as a whole.
+ * Lists are ordered newest first, and every move preserves the order of equal times, so no sequence numbers
+ * are needed. Push and pop take amortized O(1) time. A cluster of times that `MAX_DEPTH` nested rungs cannot
+ * separate is sorted directly.
  */
 import { DomainError, show, UsageError } from "./errors.ts";
 import { EventLists } from "./event-lists.ts";
 import { EventRung } from "./event-rung.ts";
 
-/** The end of a list; not imported: a constant of another module is a call where modules are CommonJS. */
+/**
+ * Marks the end of a list. Defined locally because, under CommonJS, reading an imported constant is a call.
+ */
 const NIL = -1;
-/** Near events above which a push cuts the near array into a rung. */
+/** A push that finds this many events in the near array moves them into a new rung. */
 const CROWDED = 96;
-/** Events of one bucket (or of the far list) that are sorted in place; more become a rung of their own. */
+/** Largest bucket or far list that is insertion-sorted. Larger ones are split into a new rung. */
 const SPLIT = 32;
-/** Events to be near at least, where there are as many. */
+/** A refill takes buckets until the near array holds at least this many events, if possible. */
 const HANDFUL = 16;
-/** Most rungs one below another; each divides a width by at least 64, and 64^12 is past a number's precision. */
+/**
+ * Maximum number of nested rungs. Each divides the width by at least 64, and 64^12 exceeds double precision.
+ */
 const DEPTH = 12;
-/** Near events later than the first by this many times the median's distance are put behind. */
+/**
+ * `shedTail` evicts events whose distance from the first event exceeds this multiple of the median distance.
+ */
 const FAR = 16;
-/** First length of the near array: long enough that its drift is corrected only once in hundreds of pushes. */
+/**
+ * Initial capacity of the near array. Large enough that recentering is needed only every few hundred pushes.
+ */
 const NEAR_LENGTH = 1024;
 
-/** Stands for "no rung": no time is below its maximum. */
+/** Sentinel rung. Its `max` is -Infinity, so no event belongs to it. */
 const NO_RUNG = new EventRung();
 
 /**
- * Pending events by time; events at equal times are returned in the order in which they were added.
+ * A priority queue of events, ordered by time and then by insertion order.
  *
- * `payload` is any 32-bit integer, usually an index into the caller's event records. Times are finite numbers in any
- * unit; they may be pushed in any order, also before an event already popped.
+ * A payload is any 32-bit integer, usually an index into the caller's event records. Times are finite numbers
+ * in any unit. An event may be pushed with a time earlier than that of an event already popped.
  *
  * @example
  * ((queue) => [queue.push(2, 20), queue.push(1, 10), queue.push(1, 11), queue.pop(), queue.pop(), queue.peekTime()].slice(3))(new EventQueue()); // => [10, 11, 2]
  */
 export class EventQueue extends EventLists {
-  /** The time of the event popped last. Read only for callers. */
+  /** Time of the most recently popped event. Callers must not modify it. */
   time = 0;
 
-  /** Events in the rungs and the far list; the near ones are told by where they stand. */
+  /** Number of events in the rungs and the far list. */
   private behind = 0;
 
-  // The near events stand in [nearStart, nearEnd), earliest first.
+  // The near events occupy indexes [nearStart, nearEnd), earliest first.
   private nearTime = new Float64Array(NEAR_LENGTH);
   private nearPayload = new Int32Array(NEAR_LENGTH);
   private nearStart = NEAR_LENGTH >> 1;
   private nearEnd = NEAR_LENGTH >> 1;
-  /** Times below this go to the near array: nothing in it is later, nothing outside it is earlier. */
+  /**
+   * Events before this time go into the near array. No near event is later, and no other event is earlier.
+   */
   private nearMax = Number.POSITIVE_INFINITY;
 
   private readonly rungs: EventRung[] = [];
   private depth = 0;
-  /** The earliest rung, `rungs[depth - 1]`. */
+  /** The rung with the earliest events, `rungs[depth - 1]`. */
   private rung = NO_RUNG;
 
   private far = NIL;
@@ -71,20 +81,21 @@ export class EventQueue extends EventLists {
   private farMin = Number.POSITIVE_INFINITY;
   private farMax = Number.NEGATIVE_INFINITY;
 
-  /** How many events are pending. */
+  /** Number of pending events. */
   get size(): number {
     return this.nearEnd - this.nearStart + this.behind;
   }
 
   /**
-   * Adds one event.
+   * Adds an event.
    *
-   * @throws DomainError when the time is NaN or Infinity, or the payload is no 32-bit integer
+   * @throws DomainError if the time is NaN or Infinity, or the payload is not a 32-bit integer
    */
   push(time: number, payload: number): void {
     if (payload !== (payload | 0)) refusePayload(payload);
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
-    // Rare: behind the near events, among too many of them, at the end of their memory, or in their earlier half.
+    // Take the slow path if the event is too late for the near array, the array is full or has reached the
+    // end of its buffer, or the event belongs in its first half.
     if (
       !(time < this.nearMax) ||
       end - start >= CROWDED ||
@@ -94,7 +105,7 @@ export class EventQueue extends EventLists {
       this.pushRare(time, payload);
       return;
     }
-    // Sorted insertion by moving the later events one place up.
+    // Insert in sorted order by shifting later events up one slot.
     let i = end;
     while (i > start) {
       const before = times[i - 1];
@@ -111,15 +122,15 @@ export class EventQueue extends EventLists {
   private pushRare(time: number, payload: number): void {
     const { nearStart: start, nearEnd: end } = this;
     if (!(time < this.nearMax)) this.pushBehind(time, payload);
-    // The start never drifts down to 0: it falls by one a push, and rises by one a pop of what was pushed.
+    // `nearStart` cannot reach 0: each push lowers it by at most one, and popping that event raises it again.
     else if (end - start >= CROWDED || end === this.nearTime.length) this.pushCrowded(time, payload);
     else this.insertFromStart(time, payload);
   }
 
   /**
-   * Removes the earliest event and returns its payload; its time is then in `time`.
+   * Removes the earliest event, stores its time in `time`, and returns its payload.
    *
-   * @throws UsageError when the queue is empty
+   * @throws UsageError if the queue is empty
    */
   pop(): number {
     if (this.nearStart === this.nearEnd) this.refill();
@@ -129,8 +140,9 @@ export class EventQueue extends EventLists {
   }
 
   /**
-   * Removes the earliest event if its time is before `limit` and not after `last`, and returns its payload; its time is
-   * then in `time`. Otherwise −1. A look and a pop in one step, for callers whose payloads are not negative.
+   * Pops the earliest event if its time is < `limit` and ≤ `last`, and returns −1 otherwise.
+   *
+   * Combines `peekTime` and `pop` in one step. Use it only if payloads are never negative.
    */
   popBefore(limit: number, last: number): number {
     const i = this.nearStart;
@@ -146,7 +158,7 @@ export class EventQueue extends EventLists {
     return this.nearPayload[i];
   }
 
-  /** The time of the earliest event without removing it; Infinity when the queue is empty. */
+  /** Returns the time of the earliest event without removing it, or Infinity if the queue is empty. */
   peekTime(): number {
     if (this.nearStart === this.nearEnd) {
       if (this.behind === 0) return Number.POSITIVE_INFINITY;
@@ -155,7 +167,10 @@ export class EventQueue extends EventLists {
     return this.nearTime[this.nearStart];
   }
 
-  /** Sorted insertion by moving the earlier events one place down, equal ones too; some near event must be later. */
+  /**
+   * Inserts in sorted order by shifting earlier and simultaneous events down one slot. Requires that the near
+   * array holds at least one later event.
+   */
   private insertFromStart(time: number, payload: number): void {
     const { nearTime: times, nearPayload: payloads } = this;
     let i = --this.nearStart;
@@ -168,7 +183,7 @@ export class EventQueue extends EventLists {
     payloads[i] = payload;
   }
 
-  /** A push to the earliest rung whose span holds the time, or to the far list. */
+  /** Adds an event to the earliest rung that covers its time, or else to the far list. */
   private pushBehind(time: number, payload: number): void {
     if (!(time < Number.POSITIVE_INFINITY)) {
       throw new DomainError(`event queue: time must be finite, got ${show(time)}`);
@@ -188,7 +203,7 @@ export class EventQueue extends EventLists {
     if (time > this.farMax) this.farMax = time;
   }
 
-  /** A push into a near array that is full, or has drifted to the end of its memory. */
+  /** Handles a push when the near array is full or has reached the end of its buffer. */
   private pushCrowded(time: number, payload: number): void {
     const count = this.nearEnd - this.nearStart;
     this.centreNear(count + 1);
@@ -197,7 +212,7 @@ export class EventQueue extends EventLists {
       this.push(time, payload);
       return;
     }
-    // Whatever is not before the last near event may as well wait behind; so a burst of equal times costs O(1) each.
+    // Events at or after the last near event can go to the rungs, so a burst of equal times costs O(1) each.
     this.nearMax = this.nearTime[this.nearEnd - 1];
     if (time >= this.nearMax) {
       this.pushBehind(time, payload);
@@ -217,11 +232,12 @@ export class EventQueue extends EventLists {
   }
 
   /**
-   * Puts behind what is far later than the rest, timers mostly, which each push would move. Called once in hundreds.
+   * Moves outliers, mostly timers, out of the near array so that pushes need not keep shifting them. Runs
+   * once every few hundred pushes.
    */
   private shedTail(): void {
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
-    // Of equal times the ones behind are the later pushed: none of those may go in front of them.
+    // Other tiers may hold newer events at time `nearMax`. Evicting older ones would break FIFO order.
     if (end === start || times[end - 1] >= this.nearMax) return;
     const first = times[start];
     const horizon = first + FAR * (times[(start + end) >> 1] - first);
@@ -233,7 +249,7 @@ export class EventQueue extends EventLists {
     for (let i = cut; i < end; i++) this.pushBehind(times[i], payloads[i]);
   }
 
-  /** Moves the earliest bucket into the (empty) near array, cutting it first where it is crowded. */
+  /** Refills the empty near array from the earliest buckets, first splitting a bucket that is too large. */
   private refill(): void {
     if (this.behind === 0) throw new UsageError("event queue: pop must follow a push, got an empty queue");
     for (;;) {
@@ -243,7 +259,7 @@ export class EventQueue extends EventLists {
         const list = this.takeFar();
         if (!opened) {
           this.drain(list, count);
-          // Nothing is left behind, so all times are near: a small queue lives here alone.
+          // The other tiers are empty, so every new event goes into the near array until it fills up.
           this.nearMax = Number.POSITIVE_INFINITY;
           return;
         }
@@ -266,7 +282,10 @@ export class EventQueue extends EventLists {
     }
   }
 
-  /** Moves the earliest buckets into the (empty) near array until it holds a handful; false when the first is crowded. */
+  /**
+   * Moves the earliest buckets into the empty near array until it holds `MIN_REFILL` events. Returns false if
+   * the first bucket is too large to sort.
+   */
   private takeBuckets(rung: EventRung): boolean {
     const start = this.nearTime.length >> 1;
     let end = start;
@@ -288,7 +307,7 @@ export class EventQueue extends EventLists {
     return true;
   }
 
-  /** Makes a rung of a list; false when no rung can tell its times apart. */
+  /** Splits a list into a new rung. Returns false if its times are too close or no more rungs are allowed. */
   private splitList(list: number, count: number): boolean {
     let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     for (let k = list; k !== NIL; k = this.nodeNext[k]) {
@@ -300,7 +319,9 @@ export class EventQueue extends EventLists {
     return true;
   }
 
-  /** Opens an empty rung below the present one; false when the depth or the span forbids it. */
+  /**
+   * Opens an empty rung below the current one. Returns false at the depth limit or if the span is too narrow.
+   */
   private openRung(min: number, max: number, count: number): boolean {
     if (this.depth === DEPTH) return false;
     if (this.depth === this.rungs.length) this.rungs.push(new EventRung());
@@ -318,7 +339,7 @@ export class EventQueue extends EventLists {
     rung.count++;
   }
 
-  /** Spreads a list over the present rung: oldest first, because the newest must come to stand first again. */
+  /** Distributes a list over the current rung. Reverses it first, so that each bucket stays newest first. */
   private scatter(list: number): void {
     let oldest = NIL;
     for (let k = list; k !== NIL; ) {
@@ -334,7 +355,7 @@ export class EventQueue extends EventLists {
     }
   }
 
-  /** Sorts a list into the empty near array and frees its nodes. */
+  /** Sorts a list into the empty near array and releases its nodes. */
   private drain(list: number, count: number): void {
     if (this.nearTime.length < 4 * count) this.centreNear(count);
     this.nearStart = this.nearEnd = (this.nearTime.length - count) >> 1;
@@ -344,14 +365,14 @@ export class EventQueue extends EventLists {
   }
 
   /**
-   * Sorts a list into the near array from `start` on and frees its nodes. Returns where it ends: `start` when there are more
-   * than `SPLIT`, which are left as they were.
+   * Insertion-sorts a list into the near array at index `start`, releases its nodes, and returns the end
+   * index. If the list has more than `SPLIT_THRESHOLD` events, leaves it intact and returns `start`.
    */
   private insertAll(list: number, start: number): number {
     const { nearTime: times, nearPayload: payloads, nodeNext } = this;
     let end = start;
     let last = list;
-    // Newest first, so an older event of equal time goes before those already there.
+    // The list is newest first, so each event goes before any already inserted event with the same time.
     for (let k = list; k !== NIL; k = nodeNext[k]) {
       if (end - start === SPLIT) return start;
       const time = this.nodeTime[k];
@@ -373,7 +394,7 @@ export class EventQueue extends EventLists {
     const nodes = new Array<number>(count);
     let n = count;
     for (let k = list; k !== NIL; k = this.nodeNext[k]) nodes[--n] = k;
-    // The sort is stable and begins with the oldest first.
+    // The nodes are now oldest first, and the sort is stable, so equal times stay in FIFO order.
     nodes.sort((a, b) => this.nodeTime[a] - this.nodeTime[b]);
     for (const k of nodes) {
       this.nearTime[this.nearEnd] = this.nodeTime[k];
@@ -382,7 +403,7 @@ export class EventQueue extends EventLists {
     }
   }
 
-  /** Moves the near events to the middle of memory that holds `count` of them twice. */
+  /** Moves the near events to the middle of their buffer, growing it if it holds fewer than 4 · `count`. */
   private centreNear(count: number): void {
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
     if (times.length < 4 * count) {
@@ -397,7 +418,7 @@ export class EventQueue extends EventLists {
       this.nearPayload.set(payloads.subarray(start, end), to);
       return;
     }
-    // The usual case, after some hundred pushes: a few dozen moves, cheaper than making views.
+    // Common case. Copying a few dozen elements is cheaper than creating subarray views.
     for (let i = 0; i < end - start; i++) {
       this.nearTime[to + i] = times[start + i];
       this.nearPayload[to + i] = payloads[start + i];

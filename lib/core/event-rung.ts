@@ -1,39 +1,43 @@
 /**
- * One rung of the event queue's ladder: buckets of equal width over a span of times (see `event-queue.ts`).
+ * One rung of the ladder queue: equal-width buckets that cover a time span (see `event-queue.ts`).
  *
- * A bucket is the head of a linked list whose nodes the queue keeps. Which bucket a time belongs to is a monotone
- * function of the time, rounding included, so buckets never disagree with the order of the times in them.
+ * Each bucket is a linked list whose nodes the queue owns. The mapping from time to bucket is monotonic even
+ * after rounding, so bucket order always agrees with time order.
  */
 
-/** The end of a list of nodes. */
+/** Marks the end of a list. */
 const NIL = -1;
 
-/** Buckets per event: few empty ones to skip, few events in each. */
+/** Balances the cost of skipping empty buckets against the cost of sorting full ones. */
 const BUCKETS_PER_EVENT = 2;
 
-/** A span of times cut into buckets. */
+/** A time span divided into buckets. */
 export class EventRung {
-  /** Times below this belong here, or to an earlier rung; -Infinity: none do. */
+  /**
+   * Events before this time belong to this rung or to an earlier one. -Infinity if the rung was never opened.
+   */
   max = Number.NEGATIVE_INFINITY;
-  /** The list of each bucket, newest node first. */
+  /** First node of each bucket's list. Lists are ordered newest first. */
   head = new Int32Array(256).fill(NIL);
-  /** Events in all buckets together. */
+  /** Total number of events in all buckets. */
   count = 0;
-  /** Buckets before this one are used up. */
+  /** Index of the first bucket that has not been consumed. */
   next = 0;
-  /** The bucket taken last. */
+  /** Index of the bucket that `takeFirst` last emptied. */
   private taken = 0;
   private start = 0;
   private bucketsPerSecond = 0;
-  /** The bucket behind the regular ones; it may be emptied and filled again. */
+  /** Index of the overflow bucket after the regular ones. Unlike them, it can be emptied and refilled. */
   private spare = 0;
 
-  /** Prepares the empty rung for `count` events in [min, max]; false when no bucket width tells them apart. */
+  /**
+   * Prepares this empty rung for `count` events in [min, max]. Returns false if the span cannot be divided.
+   */
   open(min: number, max: number, count: number): boolean {
     const buckets = BUCKETS_PER_EVENT * count;
     const rate = buckets / (max - min);
     if (!(rate > 0 && rate < Number.POSITIVE_INFINITY)) return false;
-    // Bucket `buckets` holds max itself; the spare one comes after it.
+    // Two extra buckets are needed: one for `max` itself and one for overflow.
     let length = this.head.length;
     if (length < buckets + 2) {
       while (length < buckets + 2) length *= 2;
@@ -48,13 +52,19 @@ export class EventRung {
     return true;
   }
 
-  /** The bucket for a time below `max`. Where the right one is used up it is the next: later ones hold later times. */
+  /**
+   * Returns the bucket for a time below `max`. If that bucket has been consumed, returns the first unconsumed
+   * one, which keeps the order because all its other events are later.
+   */
   bucketOf(time: number): number {
     const x = (time - this.start) * this.bucketsPerSecond;
     return x > this.next ? x | 0 : this.next;
   }
 
-  /** Takes the list of the earliest bucket in use; only when `count` is not 0. The caller lowers `count`. */
+  /**
+   * Removes and returns the list of the first nonempty bucket. Requires `count` > 0. The caller updates
+   * `count`.
+   */
   takeFirst(): number {
     const head = this.head;
     let b = this.next;
@@ -66,7 +76,7 @@ export class EventRung {
     return list;
   }
 
-  /** Puts back the list that was taken last. */
+  /** Undoes the last `takeFirst`. */
   putBack(list: number): void {
     this.head[this.taken] = list;
     this.next = this.taken;

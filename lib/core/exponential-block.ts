@@ -1,15 +1,15 @@
 /**
- * Exponential draws made ahead, a block at a time: the numbers of `stream.exponential()`, in its order.
+ * Generates exponential samples in blocks. The sequence is identical to that of `stream.exponential()`.
  *
- * A single draw loads and stores the whole state of its generator; in a block the state stays in registers, and what
- * is left at the place of use is a load, small enough to be compiled into the caller. For a stream nobody else draws from.
+ * Drawing one sample loads and stores the generator's whole state. Filling a block keeps that state in
+ * registers, and the remaining array read is small enough to inline. No other code may draw from the stream.
  */
 import type { RandomStream } from "./random.ts";
 
-/** Short, because a short run throws most of its last block away. */
+/** Block size. Kept small because a short run discards most of its last block. */
 const LENGTH = 64;
 
-/** The exponential draws of one stream. */
+/** A buffer of exponential samples from one stream. */
 export class ExponentialBlock {
   private readonly draws = new Float64Array(LENGTH);
   private next = LENGTH;
@@ -19,7 +19,7 @@ export class ExponentialBlock {
     this.stream = stream;
   }
 
-  /** The next draw of mean 1. */
+  /** Returns the next sample, from an exponential distribution with mean 1. */
   draw(): number {
     if (this.next === LENGTH) this.fill();
     return this.draws[this.next++];

@@ -1,13 +1,18 @@
 /**
- * Faults as plain data: part of the system description, so they cross threads and files and name the results.
+ * Fault specs. They are plain data within the system spec, so they can be sent to worker threads, saved to
+ * files, and used to identify results.
  *
- * A fault is what it does and when. It happens either on a schedule (`at`, for `lasts`, again every `every`) or at random
- * (well for a draw of `mttf`, then faulty for a draw of `mttr`, alternating); by `until` it is over for good. All in
+ * Each spec gives the fault's effect and its timing, which is either scheduled or random. All times are in
  * seconds.
  */
 import type { DistributionSpec } from "./distributions.ts";
 
-/** When a fault begins and ends; null: never ends, happens once, goes on for ever. */
+/**
+ * Timing of a scheduled fault, which starts at `at`, lasts for `lasts`, and repeats with period `every`.
+ *
+ * The fault ends for good at `until`. A null `lasts` means that it never heals, a null `every` that it occurs
+ * once, and a null `until` that there is no cutoff.
+ */
 export interface ScheduledTimes {
   readonly times: "scheduled";
   readonly at: number;
@@ -16,7 +21,11 @@ export interface ScheduledTimes {
   readonly until: number | null;
 }
 
-/** Alternates between a time to failure and a time to repair, both drawn; `until` as above. */
+/**
+ * Timing of a random fault, which alternates between a sampled time to failure and a sampled time to repair.
+ *
+ * The fault ends for good at `until`, unless that is null.
+ */
 export interface RandomTimes {
   readonly times: "random";
   readonly mttf: DistributionSpec;
@@ -26,10 +35,13 @@ export interface RandomTimes {
 
 export type FaultTimes = ScheduledTimes | RandomTimes;
 
-/** A node by number; `leader` and `random` are found when the fault begins; `each` is every node on its own. */
+/**
+ * The node that a fault affects. `leader` and `random` are resolved when the fault starts. `each` applies the
+ * fault to every node independently.
+ */
 export type FaultTarget = number | "leader" | "random" | "each";
 
-/** Directed links (sender, receiver) by number of node; null is every link. */
+/** Directed links, as (sender, receiver) pairs of node IDs. Null means all links. */
 export type FaultLinks = readonly (readonly [from: number, to: number])[] | null;
 
 interface Timed {
@@ -37,102 +49,126 @@ interface Timed {
 }
 interface AtNode extends Timed {
   readonly node: FaultTarget;
-  /** With `each`: only nodes of this role of the protocol. */
+  /** Restricts `each` to nodes with this protocol role. */
   readonly role?: string;
-  /** With `each`: only these nodes. */
+  /** Restricts `each` to these nodes. */
   readonly nodes?: readonly number[];
-  /** With `random`: this share of the nodes, found when the fault begins. */
+  /** Makes `random` pick this fraction of the nodes when the fault starts. */
   readonly share?: number;
 }
 
-/** The process dies; at the end of the fault it starts again from its disk. */
+/** A fault that crashes a node. When the fault ends, the node restarts from its disk. */
 export interface CrashFault extends AtNode {
   readonly fault: "crash";
-  /** true: the machine lives on and closes the connections of its process, so that other nodes notice. */
+  /** If true, only the process dies. The machine closes its connections, so peers notice the crash. */
   readonly killed?: boolean;
 }
-/** The process stands still (a long garbage collection, a stopped virtual machine); nothing is lost. */
+/** A fault that pauses a process without losing state, like a long GC pause or a suspended VM. */
 export interface PauseFault extends AtNode {
   readonly fault: "pause";
 }
-/** The processor takes `factor` times as long. */
+/** A fault that multiplies a node's CPU times by `factor`. */
 export interface SlowNodeFault extends AtNode {
   readonly fault: "slow node";
   readonly factor: number;
 }
-/** Writes take `factor` times as long. */
+/** A fault that multiplies a node's disk write times by `factor`. */
 export interface SlowDiskFault extends AtNode {
   readonly fault: "slow disk";
   readonly factor: number;
 }
-/** Writes fail: a node whose write fails stops (it must not answer for what it could not keep) and starts again at the end. */
+/**
+ * A fault that makes disk writes fail.
+ *
+ * A node whose write fails stops, because it must not acknowledge data that it could not persist. It restarts
+ * when the fault ends.
+ */
 export interface FailingDiskFault extends AtNode {
   readonly fault: "failing disk";
 }
 /**
- * The node's wall clock is set `offset` seconds forward (below 0: back), and stays so; while the fault lasts both its clocks run
- * `drift` too fast (0.01: 1 %), timers included. The clock that protocols time by never jumps.
+ * A fault that skews a node's clocks.
+ *
+ * The wall clock jumps forward by `offset` seconds (backward if negative) and keeps that offset. While the
+ * fault lasts, the wall clock, the monotonic clock, and timers all run fast by `drift` (0.01 is 1%). The
+ * monotonic clock never jumps.
  */
 export interface ClockFault extends AtNode {
   readonly fault: "clock";
   readonly offset: number;
   readonly drift: number;
 }
-/** Each message is lost with a probability. */
+/** A fault that drops each message with the given probability. */
 export interface LossFault extends Timed {
   readonly fault: "loss";
   readonly links: FaultLinks;
   readonly probability: number;
 }
-/** Each message arrives a second time, by a delay of its own, with a probability. */
+/** A fault that duplicates each message with the given probability. The copy has an independent delay. */
 export interface DuplicationFault extends Timed {
   readonly fault: "duplication";
   readonly links: FaultLinks;
   readonly probability: number;
 }
-/** Each message is held back by `extra` with a probability, and others overtake it, even on stream links. */
+/**
+ * A fault that delays each message by `extra` with the given probability, so that later messages overtake it.
+ *
+ * This also reorders messages on stream links.
+ */
 export interface ReorderingFault extends Timed {
   readonly fault: "reordering";
   readonly links: FaultLinks;
   readonly probability: number;
   readonly extra: DistributionSpec;
 }
-/** Every message takes `extra` longer; the order within a stream link is kept. */
+/** A fault that adds `extra` to the delay of every message. Stream links still deliver in order. */
 export interface DelayFault extends Timed {
   readonly fault: "delay";
   readonly links: FaultLinks;
   readonly extra: DistributionSpec;
 }
 /**
- * Groups that cannot talk to one another, both ways; nodes that are in no group form one more. Clients beside a node stand
- * on its side. Those of a site reach whom half of the site's nodes reach, or more: of a LAN all but the few cut off.
+ * A network partition, which blocks all traffic between groups of nodes in both directions.
+ *
+ * Nodes that are not listed form one more group. Clients that are colocated with a node are on that node's
+ * side. Clients at a site can reach any node that at least half of the site's nodes can reach, so on a LAN
+ * they stay with the majority.
  */
 export interface PartitionFault extends Timed {
   readonly fault: "partition";
   readonly groups: readonly (readonly number[])[];
 }
-/** Directed links that carry nothing: one-way and partial partitions. */
+/** A fault that drops all messages on the given directed links, for one-way and partial partitions. */
 export interface CutFault extends Timed {
   readonly fault: "cut";
   readonly links: readonly (readonly [from: number, to: number])[];
 }
-/** One node, found when it begins, cannot talk to any other: the leader cut off, say. */
+/**
+ * A fault that disconnects one node, such as the leader, from all others.
+ *
+ * The node is resolved when the fault starts.
+ */
 export interface IsolationFault extends AtNode {
   readonly fault: "isolation";
-  /** Which way nothing passes. */
+  /** Direction of the blocked traffic, from the node's point of view. */
   readonly way: "both" | "in" | "out";
 }
-/** An operator orders a node to do something: one of the protocol's `commands`. */
+/** An operator action that sends one of the protocol's `commands` to a node. */
 export interface CommandFault extends AtNode {
   readonly fault: "command";
   readonly command: string;
   readonly argument: number;
 }
 
-/** A node deviates from the protocol: it runs a known bug, or lies as its handlers choose while `context.lies` is true. */
+/**
+ * A Byzantine fault, in which a node deviates from the protocol.
+ *
+ * The node either runs one of the protocol's known bugs, or misbehaves as its handlers choose while
+ * `context.lies` is true.
+ */
 export interface LyingFault extends AtNode {
   readonly fault: "lying";
-  /** Name of a known bug of the protocol; absent: it lies. */
+  /** Name of one of the protocol's known bugs. If absent, `context.lies` is true instead. */
   readonly bug?: string;
 }
 

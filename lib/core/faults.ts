@@ -1,4 +1,4 @@
-/** Faults: builders of `FaultSpec`, every field checked. */
+/** Builders that validate their options and return a `FaultSpec`. */
 import { builders } from "./builder-family.ts";
 import { type Distribution, type DistributionSpec, exponential, toDistribution } from "./distributions.ts";
 import { DomainError, refuseUnknown, show, UsageError } from "./errors.ts";
@@ -27,7 +27,12 @@ import { parseQuantity, type TimeInput } from "./units.ts";
 
 type DurationInput = TimeInput | Distribution | DistributionSpec;
 
-/** When a fault happens: on a schedule (`at` …), or at random (`mttf` and `mttr`: a mean for exponential times, or a distribution). */
+/**
+ * Timing options for a fault: either a schedule (`at`, `lasts`, `every`) or random times (`mttf`, `mttr`).
+ *
+ * `mttf` and `mttr` are distributions. A plain duration is taken as the mean of an exponential distribution.
+ * With either kind of timing, the fault ends for good at `until`.
+ */
 export interface TimesGiven {
   readonly at?: TimeInput;
   readonly lasts?: TimeInput;
@@ -36,12 +41,15 @@ export interface TimesGiven {
   readonly mttf?: DurationInput;
   readonly mttr?: DurationInput;
 }
-/** Nodes that a fault strikes: `[3, 4]`, or `{ share: 0.1 }` of all. */
+/**
+ * The nodes that a fault affects: a single target, a list such as `[3, 4]`, or a fraction such as `{ share:
+ * 0.1 }`.
+ */
 export type NodesGiven = FaultTarget | readonly number[] | { readonly share: number };
 
 interface OnNode extends TimesGiven {
   readonly node: NodesGiven;
-  /** With `node: "each"`: only nodes of this role of the protocol, such as `server`. */
+  /** Restricts `node: "each"` to nodes with this protocol role, such as `server`. */
   readonly role?: string;
 }
 interface OnLinks extends TimesGiven {
@@ -102,7 +110,8 @@ function timesOf(where: string, given: TimesGiven, whenNothing?: TimesGiven): Fa
   const begins = seconds(where, "at", at);
   if (end !== null && end <= begins)
     throw new DomainError(`${where}: until must be > at ${begins} s, got ${end} s`);
-  // An order is given, and a clock set, in a moment; everything else would be over before it began.
+  // Commands and clock jumps can be instantaneous. Any other fault needs a positive duration to have an
+  // effect.
   const isMoment = where === "command" || where === "clock";
   const length = lasts === undefined ? null : seconds(where, "lasts", lasts, isMoment ? undefined : 0);
   if (period !== null && length === null)
@@ -118,7 +127,7 @@ const given_ = (given: TimesGiven): string =>
 const SHARE = { dimension: "one", above: 0, max: 1, meaning: "share of the nodes" } as const;
 const isNode = (one: unknown): one is number => Number.isInteger(one) && (one as number) >= 0;
 
-/** The nodes that a fault strikes: one, those of a list, or a share of all. */
+/** Validates the `node` option and converts it to the target fields of a spec. */
 function targetOf(where: string, node: NodesGiven): Pick<CrashFault, "node" | "nodes" | "share"> {
   if (node === "leader" || node === "random" || node === "each" || isNode(node)) return { node };
   if (Array.isArray(node) && node.length > 0 && node.every(isNode) && new Set(node).size === node.length)
@@ -145,7 +154,7 @@ const onNode = <F extends string>(fault: F, given: OnNode, more: readonly string
   return { fault, ...struck, when: timesOf(fault, given) };
 };
 
-/** Refuses links that carry nothing anyway: none at all, or one from a node to itself. */
+/** Rejects an empty or malformed list of links, and any link from a node to itself. */
 function checkLinks(where: string, links: FaultLinks | undefined): void {
   const isList = Array.isArray(links) && links.length > 0 && links.every((link) => Array.isArray(link));
   if (links !== null && !isList)
@@ -175,8 +184,11 @@ const factorOf = (where: string, factor: number): number =>
 
 const members = {
   /**
-   * A node stops; it comes back from its disk when the crash is over. With `killed`, only its process dies: the machine closes its
-   * connections and refuses new ones, which protocols that go by connections notice at once.
+   * Crashes a node, which restarts from its disk when the fault ends.
+   *
+   * With `killed`, only the process dies. The machine closes its connections and rejects new ones, so
+   * protocols that monitor connections detect the crash immediately.
+   *
    * @example fault.crash({ node: "leader", at: "5 s", lasts: "4 s" }).node; // => "leader"
    */
   crash: (given: OnNode & { readonly killed?: boolean }): CrashFault => {
@@ -185,53 +197,56 @@ const members = {
       throw new DomainError(`crash: killed must be true or false, got ${show(killed)}`);
     return { ...onNode("crash", given, ["killed"]), ...(killed ? { killed } : {}) };
   },
-  /** A node stands still and goes on where it was: a garbage collection, a frozen virtual machine. */
+  /** Pauses a node and later resumes it with its state intact, like a GC pause or a suspended VM. */
   pause: (given: OnNode): PauseFault => {
     const made = onNode("pause", given);
     if (made.when.times === "scheduled" && made.when.lasts === null)
       throw new UsageError("pause: lasts must be given (a pause that never ends is a crash), got at alone");
     return made;
   },
-  /** A processor takes `factor` times as long. */
+  /** Multiplies a node's CPU times by `factor`. */
   slowNode: (given: OnNode & { readonly factor: number }): SlowNodeFault => ({
     ...onNode("slow node", given, ["factor"]),
     factor: factorOf("slow node", given.factor),
   }),
-  /** A disk takes `factor` times as long. */
+  /** Multiplies a node's disk write times by `factor`. */
   slowDisk: (given: OnNode & { readonly factor: number }): SlowDiskFault => ({
     ...onNode("slow disk", given, ["factor"]),
     factor: factorOf("slow disk", given.factor),
   }),
-  /** A disk on which nothing is written. */
+  /** Makes all writes to a node's disk fail. */
   failingDisk: (given: OnNode): FailingDiskFault => onNode("failing disk", given),
   /**
-   * Nodes that do not follow the protocol: with `bug`, they run this known bug; without it, `context.lies` is true in their handlers.
+   * Makes nodes Byzantine. With `bug`, they run that known bug. Otherwise, `context.lies` is true in their
+   * handlers.
+   *
    * @example fault.lying({ node: [0, 1], at: 0 }).nodes; // => [0, 1]
    */
   lying: (given: OnNode & { readonly bug?: string }): LyingFault => ({
     ...onNode("lying", given, ["bug"]),
     ...(given.bug === undefined ? {} : { bug: given.bug }),
   }),
-  /** A clock that is off by `offset`, or runs fast by the share `drift`. */
+  /** Shifts a node's wall clock by `offset`, and makes its clocks run fast by the fraction `drift`. */
   clock: (given: OnNode & { readonly offset?: TimeInput; readonly drift?: number }): ClockFault => ({
     ...onNode("clock", given, ["offset", "drift"]),
     offset: parseQuantity("clock: offset", given.offset ?? 0, "time"),
     drift: checkNumber("clock", "drift", given.drift ?? 0, { dimension: "one", above: -1, meaning: "drift" }),
   }),
   /**
-   * Messages are lost with a probability, on all links or those given.
+   * Drops each message with the given probability, on the given links or on all links.
+   *
    * @example fault.loss({ probability: 0.01 }).probability; // => 0.01
    */
   loss: (given: OnLinks & { readonly probability: number }): LossFault => ({
     ...onLinks("loss", given, ["probability"]),
     probability: probabilityOf("loss", given.probability),
   }),
-  /** Messages arrive twice with a probability. */
+  /** Delivers each message twice with the given probability. */
   duplication: (given: OnLinks & { readonly probability: number }): DuplicationFault => ({
     ...onLinks("duplication", given, ["probability"]),
     probability: probabilityOf("duplication", given.probability),
   }),
-  /** Messages take `extra` time with a probability, so that later ones overtake them. */
+  /** Delays each message by `extra` with the given probability, so that later messages overtake it. */
   reordering: (
     given: OnLinks & { readonly probability: number; readonly extra: DurationInput },
   ): ReorderingFault => ({
@@ -239,13 +254,14 @@ const members = {
     probability: probabilityOf("reordering", given.probability),
     extra: extraOf("reordering", given.extra),
   }),
-  /** Every message takes `extra` time. */
+  /** Adds `extra` to the delay of every message. */
   delay: (given: OnLinks & { readonly extra: DurationInput }): DelayFault => ({
     ...onLinks("delay", given, ["extra"]),
     extra: extraOf("delay", given.extra),
   }),
   /**
-   * Groups of nodes that hear nothing of one another.
+   * Partitions the network into groups of nodes that cannot reach each other.
+   *
    * @example fault.partition({ groups: [[0, 1], [2, 3, 4]], at: "20 s", lasts: "2 s" }).groups.length; // => 2
    */
   partition: (given: TimesGiven & { readonly groups: readonly (readonly number[])[] }): PartitionFault => {
@@ -257,7 +273,7 @@ const members = {
       );
     return { fault: "partition", groups: given.groups, when: timesOf("partition", given) };
   },
-  /** Links on which nothing arrives, each in one direction. */
+  /** Drops all messages on the given directed links. */
   cut: (
     given: TimesGiven & { readonly links: readonly (readonly [from: number, to: number])[] },
   ): CutFault => {
@@ -265,14 +281,14 @@ const members = {
     checkLinks("cut", given.links);
     return { fault: "cut", links: given.links, when: timesOf("cut", given) };
   },
-  /** A node that hears nobody, is heard by nobody, or both. */
+  /** Blocks a node's incoming traffic, its outgoing traffic, or both (the default). */
   isolation: (given: OnNode & { readonly way?: "both" | "in" | "out" }): IsolationFault => {
     const way = given.way ?? "both";
     if (way !== "both" && way !== "in" && way !== "out")
       throw new DomainError(`isolation: way must be both, in or out, got ${show(way)}`);
     return { ...onNode("isolation", given, ["way"]), way };
   },
-  /** An operator gives a node a command of its protocol. */
+  /** Sends one of the protocol's operator commands to a node. */
   command: (given: OnNode & { readonly command: string; readonly argument?: number }): CommandFault => ({
     ...onNode("command", { ...given, ...(given.lasts === undefined ? { lasts: 0 } : {}) }, [
       "command",
@@ -284,15 +300,17 @@ const members = {
 };
 type Members = typeof members;
 
-/** What `fault` builds faults by. */
+/** The builder functions in `fault`. */
 export interface FaultBuilders extends Members {}
 
 /**
- * Faults of a system: `raft({ network, faults: [fault.crash({ node: "leader", at: "1 s", lasts: "2 s" })] })`.
+ * Builders for faults to inject into a system, such as crashes, partitions, and message loss.
  *
- * Link faults without times last for the whole run.
+ * Use them as in `raft({ network, faults: [fault.crash({ node: "leader", at: "1 s", lasts: "2 s" })] })`.
+ * Loss, duplication, reordering, and delay last for the whole run if no timing is given.
  *
- * @throws DomainError on values outside their domain, UsageError on unknown options and times that do not go together
+ * @throws DomainError if a value is out of range
+ * @throws UsageError if an option is unknown or the timing options conflict
  * @example fault.crash({ node: "leader", at: "1 s", lasts: "2 s" }).when.times; // => "scheduled"
  */
 export const fault: FaultBuilders = builders("fault", members);

@@ -1,5 +1,6 @@
 /**
- * What a system may have that a model may leave out: the closed list behind "not represented" in a comparison.
+ * The fixed list of system and workload features that an analytical model may ignore. Comparisons report
+ * those in use as "not represented."
  */
 import { distributionFrom } from "./distributions.ts";
 import { refuseUnknown } from "./errors.ts";
@@ -9,7 +10,9 @@ import type { SystemSpec, WorkloadSpec } from "./system.ts";
 const hasJitter = (s: SystemSpec): boolean =>
   s.network.oneWay.some((row) => row.some((link) => distributionFrom(link).variance > 0));
 
-/** Whether clients stand anywhere but beside the node that they turn to: the leader, or any where there is none. */
+/**
+ * Returns true if any clients are not colocated with the leader or, in a leaderless protocol, with a node.
+ */
 function hasDistantClients({ settings }: SystemSpec, { clients }: WorkloadSpec): boolean {
   const { initialLeader } = settings;
   return clients.some(({ at }) => {
@@ -18,22 +21,25 @@ function hasDistantClients({ settings }: SystemSpec, { clients }: WorkloadSpec):
   });
 }
 
-/** Share of operations above which it matters that they meet others of their key on the way. */
+/** Conflicts between concurrent operations matter if they affect more than this fraction of operations. */
 const MEET_OFTEN = 0.005;
 
-/** Of protocols that order only what interferes: whether operations often meet one of their key that is under way. */
+/** Returns true if EPaxos commands often interfere with an in-flight command on the same key. */
 function meetOften(
   { protocol, network }: SystemSpec,
   { arrivals, keys, popularity, reads }: WorkloadSpec,
 ): boolean {
   if (protocol !== "epaxos") return false;
   if (popularity !== undefined || arrivals.process === "closed") return true;
-  // Of two commands one must write; they miss each other where neither is there before the other leaves: a way each.
+  // Two commands interfere if at least one writes. The conflict window is one one-way delay in each
+  // direction, which adds up to a round trip.
   const interfering = (arrivals.rate * (1 - reads * reads)) / keys;
   return interfering * longestRtt(network, "sites") > MEET_OFTEN;
 }
 
-/** Of protocols whose nodes take slots of one log: whether several propose while others' proposals are under way. */
+/**
+ * Returns true if, in Fast Paxos or Mencius, proposals from different client locations often overlap in time.
+ */
 function proposeAtOnce({ protocol, network }: SystemSpec, { arrivals, clients }: WorkloadSpec): boolean {
   if (protocol !== "fast-paxos" && protocol !== "mencius") return false;
   if (new Set(clients.filter(({ share }) => share > 0).map(({ at }) => at)).size < 2) return false;
@@ -41,31 +47,43 @@ function proposeAtOnce({ protocol, network }: SystemSpec, { arrivals, clients }:
   return arrivals.rate * longestRtt(network, "sites") > MEET_OFTEN;
 }
 
-/** Whether the rate of a load changes over time, so that it has no steady state. */
+/**
+ * Returns true if a workload's rate varies over time, so that it has no steady state.
+ *
+ * @example
+ * changes(workload.poisson(100)); // => false
+ */
 export const changes = ({ arrivals }: WorkloadSpec): boolean =>
   arrivals.process === "schedule" || arrivals.process === "replay";
 
 const costsTime = ({ cpu }: SystemSpec): boolean =>
   distributionFrom(cpu.receive).mean > 0 || distributionFrom(cpu.send).mean > 0 || cpu.perByte > 0;
 
-/** Squared coefficient of variation from which on a law's mean does not stand for its quantiles: beyond the exponential's. */
+/**
+ * Above this SCV, quantiles cannot be inferred from the mean. An exponential distribution has an SCV of 1.
+ */
 const UNEVEN = 1.5;
 const isUneven = (law: Parameters<typeof distributionFrom>[0]): boolean => {
   const { mean, variance } = distributionFrom(law);
   return variance > UNEVEN * mean * mean;
 };
 
-/** Share of its time from which on a processor is called busy, for what means hide and for messages that come in bursts. */
+/** CPU utilizations above which a CPU counts as busy: in general, and when messages arrive in bursts. */
 const BUSY = 0.7;
 const BUSY_IN_BURSTS = 0.2;
 
-/** Whether a message is back before the processor of the busiest node is done with the operation that it was sent for. */
+/**
+ * Returns true if the busiest CPU is busy and a round trip is shorter than its service time per operation.
+ */
 function isBackEarly({ network, cpu }: SystemSpec, { arrivals }: WorkloadSpec, busiest: number): boolean {
   if (busiest < BUSY || arrivals.process === "closed" || !("rate" in arrivals)) return false;
   return longestRtt(network, "nodes") < (busiest * cpu.cores) / arrivals.rate;
 }
 
-/** Every feature with how to see whether a system or its load uses it; `busiest` is the busiest processor's utilisation by the model. */
+/**
+ * Maps each feature to a test of whether a system or its workload uses it. `busiest` is the model's estimate
+ * of the highest CPU utilization.
+ */
 const SEEN = {
   "client distance": hasDistantClients,
   "payload size": (_s, w) => distributionFrom(w.payload).mean > 0,
@@ -85,9 +103,10 @@ const SEEN = {
   jitter: hasJitter,
   "unequal links": (s) => new Set(s.network.placement).size > 1,
   "in-order links": (s) => s.network.order === "stream",
-  // What a link of that kind held back behind one request comes to the leader together with it.
+  // On an in-order link, requests that are held up behind a slow one reach the leader in a burst.
   "bunched requests": (s, w) => s.network.order === "stream" && hasJitter(s) && hasDistantClients(s, w),
-  // A follower refuses what overtakes (Raft: Ongaro 2014, §3.5; Zab's links are TCP's), and it is sent again.
+  // A follower rejects an out-of-order append, which must then be resent (Raft: Ongaro 2014, §3.5; Zab
+  // assumes TCP).
   "overtaken appends": (s) =>
     (s.protocol === "raft" || s.protocol === "zab") && s.network.order === "datagram" && hasJitter(s),
   cpu: costsTime,
@@ -101,13 +120,13 @@ const SEEN = {
   "disk bandwidth": (s) => s.disk !== null && s.disk.bandwidth !== null,
   headers: (s) => Number(s.settings.headerBytes ?? 0) > 0,
   batching: (s) => Number(s.settings.batchMax ?? 1) > 1,
-  // Without a delay what gathers while the leader's processor is busy leaves together.
+  // With no batch delay, a batch consists of the requests that arrive while the leader's CPU is busy.
   "batches of a busy leader": (s) =>
     Number(s.settings.batchMax ?? 1) > 1 && Number(s.settings.batchDelay ?? 0) === 0 && costsTime(s),
   "batch delay": (s) => Number(s.settings.batchDelay ?? 0) > 0,
   "limited pipeline": (s) => Number(s.settings.pipeline ?? 0) > 0,
   heartbeats: (s) => Number(s.settings.heartbeatInterval ?? 0) > 0,
-  // A late message holds back those after it on its link, and they reach the processor together.
+  // Head-of-line blocking makes messages reach the CPU in bursts.
   "jitter at a busy processor": (s, _w, busiest) =>
     s.network.order === "stream" && hasJitter(s) && busiest > BUSY_IN_BURSTS,
   "quantiles at a busy processor": (_s, _w, busiest) => busiest > BUSY,
@@ -116,24 +135,29 @@ const SEEN = {
 
 export type Feature = keyof typeof SEEN;
 
-/** The closed list, in the order of the path of an operation. */
+/** All features that a model may ignore, in the order in which an operation encounters them. */
 export const FEATURES: readonly Feature[] = Object.keys(SEEN) as Feature[];
 
-/** What concerns those models alone that have quantiles and represent the mean. */
+/** Features that are relevant only to models that predict quantiles as well as the mean. */
 const OF_QUANTILES: readonly Feature[] = [
   "quantiles of mixed sizes",
   "quantiles of uneven processor times",
   "quantiles at a busy processor",
 ];
 
-/** What concerns those models alone that represent jitter and processors, and do not have them together. */
+/**
+ * Features that are relevant only to models that represent jitter and CPU time, but not their interaction.
+ */
 const OF_BOTH: readonly Feature[] = ["jitter at a busy processor", "short round trips at a busy processor"];
 
-/** What no model represents: each is told, whether it says so or not. */
+/** Features that no model represents. They are reported even if a model does not list them. */
 const OF_NO_MODEL: readonly Feature[] = ["unequal machines"];
 
 /**
- * The list that a simple model ignores: all features except those that it represents.
+ * Returns the features that a simple model ignores, given the ones that it represents.
+ *
+ * Omits features that apply only to quantile predictions or to the interaction of jitter and CPU time.
+ *
  * @example allFeaturesBut("cpu").includes("disk"); // => true
  */
 export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
@@ -142,10 +166,11 @@ export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
 }
 
 /**
- * The features of a system and load that a model says it does not represent.
+ * Returns the features that a system and workload use but a model does not represent.
  *
- * @param busiest utilisation of the busiest processor by the model, where it has one
- * @returns words of `FEATURES`; empty when the model represents all that is used
+ * @param busiest the model's estimate of the highest CPU utilization, if it has one
+ * @returns members of `FEATURES`, or an empty list if the model represents every feature in use
+ * @throws UsageError if the model's `ignores` lists an unknown feature
  */
 export function unrepresented(
   model: { readonly id: string; readonly ignores?: readonly Feature[] },

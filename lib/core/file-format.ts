@@ -1,31 +1,33 @@
 /**
- * The formats of what Protolab stores, by number, and the refusal of files that a later version wrote.
+ * Format version numbers of the files that Protolab writes.
  *
- * A format's number rises when an older reader would misread it. A field more is no other format. Files of before there
- * were numbers are of format 1.
+ * Increment a version when an older reader would misread the file. Adding a field does not require a new
+ * version. Files with no version number are version 1.
  */
 import { DataError, show } from "./errors.ts";
 
-/** The number that is written, which is the highest that is read. */
+/**
+ * The format version that is written for each kind of file. It is also the highest version that can be read.
+ */
 export const FILE_FORMATS = {
   /** `result.json`. */
   result: 1,
-  /** `columns.json`, which says it in every entry: the file is a list. */
+  /** `columns.json`. The file is a list, so each entry carries the version. */
   columns: 1,
-  /** The journal of a study: 2 has a checksum a line. */
+  /** A study's journal. Version 2 adds a checksum to each line. */
   journal: 2,
-  /** `asked.json` of a study in parts. */
+  /** `asked.json` of a study that is split into parts. */
   parts: 1,
   /** `metadata.protolab.format` of an executed notebook. */
   notebook: 1,
 } as const;
 
 /**
- * The format of a file, told by what stands in it.
+ * Validates and returns the format version found in a file.
  *
- * @param where the file, and the line where there are lines; a function where finding it takes time
- * @param given the number in the file; undefined where there is none
- * @throws DataError naming the file when a later version wrote it, or when it is no number
+ * @param where file name and optional line number, or a function that computes them if that is expensive
+ * @param given the version in the file, or undefined if it has none
+ * @throws DataError if the version is not a positive integer or is too new to read
  */
 export function readFormat(
   where: string | (() => string),

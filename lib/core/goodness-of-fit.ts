@@ -1,17 +1,18 @@
 /**
- * Tests of a sample against a stated distribution: Kolmogorov–Smirnov and chi-square, with their p-values.
+ * Kolmogorov–Smirnov and chi-square goodness-of-fit tests.
  *
- * They judge the samplers of this folder and any other generator; small p-values (here usually below 1e-7) mean that
- * the sample did not come from the distribution.
+ * They are used to test the samplers in this folder and work for any other generator. A small p-value (the
+ * tests here usually use 1e-7) means that the sample did not come from the distribution.
  */
 import { DomainError, show } from "./errors.ts";
 import { incompleteGammaQ } from "./special.ts";
 
 /**
- * The largest distance between a sample's cdf and a stated one.
+ * Returns the Kolmogorov–Smirnov statistic: the largest gap between a sample's CDF and a reference CDF.
  *
- * @param sorted the sample in ascending order
- * @param below P(X < x), for distributions with atoms; `cdf` itself when there are none
+ * @param sorted the sample, in ascending order
+ * @param below P(X < x), needed if the distribution has point masses. Defaults to `cdf`.
+ * @throws DomainError if the sample is empty
  * @example
  * kolmogorovDistance([0.25, 0.75], (x) => x); // => 0.25
  */
@@ -33,12 +34,12 @@ export function kolmogorovDistance(
 }
 
 /**
- * The p-value of a Kolmogorov–Smirnov distance over n draws.
+ * Returns the p-value of a Kolmogorov–Smirnov statistic for a sample of size `n`.
  *
- * Kolmogorov's limit with Stephens's correction (1970, J. Royal Stat. Soc. B 32), good from n = 5 on and conservative
- * when the distribution has atoms.
+ * Uses Kolmogorov's limiting distribution with Stephens's correction (1970, J. Royal Stat. Soc. B 32). It is
+ * accurate for n ≥ 5, and conservative if the distribution has point masses.
  *
- * @throws DomainError when n is not an integer >= 5
+ * @throws DomainError if `n` is not an integer >= 5
  * @example
  * kolmogorovPValue(1.3580986 / 1000, 1_000_000) < 0.05; // => true
  */
@@ -47,7 +48,7 @@ export function kolmogorovPValue(distance: number, n: number): number {
     throw new DomainError(`kolmogorovPValue: n must be an integer >= 5, got ${show(n)}`);
   const root = Math.sqrt(n);
   const scaled = (root + 0.12 + 0.11 / root) * distance;
-  // Below this the alternating sum is 1 to the last digit, and converges slowly.
+  // Below 0.2, the alternating series converges slowly and its sum is practically 1.
   if (scaled < 0.2) return 1;
   let sum = 0;
   for (let k = 1; k <= 60; k++) sum += (k % 2 === 1 ? 2 : -2) * Math.exp(-2 * k * k * scaled * scaled);
@@ -55,9 +56,10 @@ export function kolmogorovPValue(distance: number, n: number): number {
 }
 
 /**
- * The p-value of Pearson's chi-square statistic of counts against expected counts.
+ * Returns the p-value of Pearson's chi-square test of observed counts against expected counts.
  *
- * @throws DomainError when the lists differ in length, have fewer than 2 cells, or an expected count is below 5
+ * @throws DomainError if the lists differ in length or have fewer than 2 cells, or an expected count is below
+ *   5
  * @example
  * chiSquarePValue([10, 10], [10, 10]); // => 1
  */

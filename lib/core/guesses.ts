@@ -1,9 +1,9 @@
 /**
- * What people write who have not read the manual, and what they mean: other words for a name, and names that stand
- * elsewhere. Every refusal of an unknown name asks here, so that a guess is answered alike wherever it is made.
+ * Hints for unknown-name errors: common synonyms of Protolab's names, and the call that each option belongs
+ * to. All such errors use these tables, so a given mistake gets the same hint everywhere.
  */
 
-/** Other words of the field for names of ours, the likeliest first; one helps where that name is known. */
+/** Maps common terms, in lowercase, to the Protolab names that they may mean, most likely first. */
 const SAME: Readonly<Record<string, readonly string[]>> = {
   latency: ["rtt", "responseTime", "commitLatency"],
   delay: ["rtt"],
@@ -58,7 +58,7 @@ const LOAD = "workload.poisson(rate, { payload })";
 const RUN = "the run: study(…).run({ seed, precision })";
 const GROUP = "the system: raft({ network, disk })";
 
-/** Where in a program an option stands that was written somewhere else. */
+/** The call that accepts each option. */
 const HOMES: Readonly<Record<string, string>> = {
   nodes: LAN,
   rtt: LAN,
@@ -96,7 +96,7 @@ const HOMES: Readonly<Record<string, string>> = {
   tolerance: "compareWith(model, { tolerance })",
 };
 
-/** The known name that another word of the field stands for. */
+/** Returns the member of `known` that `name` is a synonym for, or undefined if there is none. */
 export function synonym(name: string, known: readonly string[]): string | undefined {
   const key = name.toLowerCase();
   const meant = Object.hasOwn(SAME, key) ? SAME[key] : [];
@@ -104,9 +104,9 @@ export function synonym(name: string, known: readonly string[]): string | undefi
 }
 
 /**
- * Where an option belongs, as a part of a sentence: `nodes belongs to network.lan({ nodes, rtt })`.
+ * Returns a hint such as `nodes belongs to network.lan({ nodes, rtt })`, or undefined if there is none.
  *
- * @param name as it was written; other words for an option count as that option
+ * @param name an option name or a synonym for one
  */
 export function belongsTo(name: string): string | undefined {
   const own = Object.hasOwn(HOMES, name) ? name : synonym(name, Object.keys(HOMES));

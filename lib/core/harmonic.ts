@@ -1,12 +1,12 @@
 /**
- * Generalised harmonic numbers H(n, s) = Σ i^−s for i = 1 … n: what the shares of Zipf's law are made of.
+ * Generalized harmonic numbers, H(n, s) = Σ i^−s for i = 1 … n, which normalize the Zipf distribution.
  *
- * The first terms are summed, the rest is Euler and Maclaurin's formula (Abramowitz & Stegun 1964, 23.1.30), so that a
- * billion keys cost no more than a hundred; relative error below 1e-14 for s up to 20.
+ * The first terms are summed directly and the rest with the Euler–Maclaurin formula (Abramowitz & Stegun
+ * 1964, 23.1.30), so the cost does not grow with n. The relative error is below 1e-14 for s up to 20.
  */
 import { DomainError, show } from "./errors.ts";
 
-/** Terms summed one by one. */
+/** Number of terms that are summed directly. */
 const SUMMED = 64;
 /** B(2k)/(2k)! for k = 1 … 7. */
 const BERNOULLI = [
@@ -19,7 +19,7 @@ const BERNOULLI = [
   1 / 74724249600,
 ];
 
-/** ∫ x^−s dx from a to b; near s = 1 by a form that does not cancel. */
+/** Returns ∫ x^−s dx from a to b, in a form that avoids cancellation near s = 1. */
 function powerIntegral(a: number, b: number, s: number): number {
   const exponent = (1 - s) * Math.log(b / a);
   const factor = exponent === 0 ? 1 : Math.expm1(exponent) / exponent;
@@ -27,9 +27,9 @@ function powerIntegral(a: number, b: number, s: number): number {
 }
 
 /**
- * H(n, s), the sum of i^−s for i from 1 to n.
+ * Returns the generalized harmonic number H(n, s), the sum of i^−s for i from 1 to n.
  *
- * @throws DomainError when n is not a whole number >= 0, or s not from 0 to 20
+ * @throws DomainError if `n` is not an integer >= 0, or `s` is outside [0, 20]
  * @example
  * harmonicNumber(4, 1); // => 1 + 1 / 2 + 1 / 3 + 1 / 4
  * harmonicNumber(1e9, 0); // => 1e9
@@ -42,7 +42,7 @@ export function harmonicNumber(n: number, s = 1): number {
   let sum = 0;
   for (let i = first; i >= 1; i--) sum += i ** -s;
   if (n === first) return sum;
-  // Σ over first < i ≤ n: the integral, half the difference of the ends, and the odd derivatives at the ends.
+  // Euler–Maclaurin for first < i ≤ n: the integral, an endpoint correction, and the odd-derivative terms.
   let rest = powerIntegral(first, n, s) + (n ** -s - first ** -s) / 2;
   let product = s;
   for (let k = 0; k < BERNOULLI.length; k++) {

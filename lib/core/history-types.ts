@@ -1,18 +1,18 @@
 /**
- * Histories as plain data: what those who judge them and those who record them have in common.
+ * Types for operation histories, shared by the code that records them and the checkers that read them.
  *
- * A history is what clients saw: when each operation was invoked, when and how it ended, what a read returned. A
- * checker reads nothing else, so it can judge any system and no system can help it.
+ * A history is the clients' view: when each operation was invoked, when and how it completed, and the value
+ * that each read returned. Checkers use nothing else, so they treat any system as a black box.
  */
 
-/** The value that a read returns for a key that was never written. */
+/** The value that a read returns for a key that has never been written. */
 export const NO_VALUE = -1;
 
 /**
- * One finished operation on a key-value store. Times in seconds of the run.
+ * A completed operation on a key-value store. Times are in seconds since the start of the run.
  *
- * A write's `value` is what it wrote (the engine lets every write write its own id), a read's what it returned,
- * `NO_VALUE` when the key was never written.
+ * `value` is the value written or returned, or `NO_VALUE` for a read of a key that has never been written. In
+ * simulations, each write uses its own ID as its value.
  */
 export interface CheckedOperation {
   readonly id: number;
@@ -23,13 +23,18 @@ export interface CheckedOperation {
   readonly invoked: number;
   readonly completed: number;
   /**
-   * `ok`: done, at some moment between `invoked` and `completed`. `failed`: surely not done. `unknown`: the client
-   * gave up; the operation may have been done, may be done at any later time, or never.
+   * - `ok`: took effect at some instant between `invoked` and `completed`.
+   * - `failed`: definitely did not take effect.
+   * - `unknown`: the client gave up. The operation may have taken effect, may do so later, or may never.
    */
   readonly outcome: "ok" | "failed" | "unknown";
 }
 
-/** Finished operations as columns, for runs too long for one object an operation; `rows` of them are filled. */
+/**
+ * Completed operations in columnar form, for runs that are too long to keep one object per operation.
+ *
+ * Only the first `rows` entries of each column are valid.
+ */
 export interface OperationColumns {
   readonly rows: number;
   readonly id: Float64Array;
@@ -40,34 +45,40 @@ export interface OperationColumns {
   readonly value: Float64Array;
   readonly invoked: Float64Array;
   readonly completed: Float64Array;
-  /** 0 ok, 1 failed, 2 unknown. */
+  /** 0 for ok, 1 for failed, and 2 for unknown. */
   readonly outcome: Uint8Array;
-  /** Place of what was written or read in the store's own order of versions; 0, or absent, where the store does not say. */
+  /**
+   * Position of the value in the store's own version order. It is 0 or absent if the store does not report
+   * one.
+   */
   readonly version?: Float64Array;
 }
 
-/** What a transaction did to one key, in the order in which it did it. */
+/** A read or write of one key within a transaction. Transactions list their accesses in program order. */
 export interface Access {
   readonly kind: "read" | "write";
   readonly key: number;
-  /** What a read returned, `NO_VALUE` of a key never written; what a write wrote, which no other write of that key may. */
+  /**
+   * The value read (`NO_VALUE` if the key was never written) or written. Written values must be unique per
+   * key.
+   */
   readonly value: number;
-  /** Of a write: the value of the version that its own came after, where the system tells; so the order of versions is known. */
+  /** For a write, the value that it overwrote, if the system reports it. This reveals the version order. */
   readonly replaced?: number;
 }
 
-/** One finished transaction on a store of several keys. Times in seconds of the run. */
+/** A completed transaction on a multi-key store. Times are in seconds since the start of the run. */
 export interface CheckedTransaction {
   readonly id: number;
   readonly client: number;
   readonly accesses: readonly Access[];
   readonly invoked: number;
   readonly completed: number;
-  /** `ok`: committed. `failed`: surely aborted. `unknown`: the client gave up, and nobody told it. */
+  /** `ok` if it committed, `failed` if it definitely aborted, and `unknown` if the client never found out. */
   readonly outcome: "ok" | "failed" | "unknown";
 }
 
-/** How far transactions are kept apart, by the usual names. */
+/** A transaction isolation level. */
 export type IsolationLevel =
   | "read-uncommitted"
   | "read-committed"

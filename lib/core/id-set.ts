@@ -1,53 +1,53 @@
 /**
- * Which of a run's operations have been seen: numbers from 0 up, one bit each.
+ * A bounded bit set of operation IDs, which count up from 0.
  *
- * It remembers the newest `MOST` of them in a ring, so that its memory does not follow the run. What is older than
- * that is *forgotten*: not known to be new, so nobody may take it for new.
+ * A ring buffer covers the latest `WINDOW` IDs, so memory does not grow with the length of the run. Older IDs
+ * are *forgotten*, and callers must assume that they may have been added.
  */
 
-/** Operations remembered: 128 KiB of bits. A power of two. */
+/** Number of IDs covered (128 KiB of bits). Must be a power of two. */
 const MOST = 1 << 20;
 
 export class IdSet {
-  /** Bits in words of 32. Grows up to `MOST` bits; only then places are used again. */
+  /** The bits, in 32-bit words. Grows to `WINDOW` bits and then wraps around. */
   private words: number[] = [];
   private highest = -1;
 
-  /** Whether `id` was added and is not forgotten. */
+  /** Returns true if `id` was added and has not been forgotten. */
   has(id: number): boolean {
     if (id > this.highest || id <= this.highest - MOST) return false;
     return ((this.words[(id & (MOST - 1)) >>> 5] >>> (id & 31)) & 1) === 1;
   }
 
-  /** True for an id so old that nobody knows whether it was added. */
+  /** Returns true if `id` is too old for the set to know whether it was added. */
   forgets(id: number): boolean {
     return id <= this.highest - MOST;
   }
 
-  /** Whether `id` may have been added: it was, or it is forgotten. */
+  /** Returns true if `id` was added or has been forgotten. */
   mayHave(id: number): boolean {
-    if (id > this.highest) return false; // the common case
+    if (id > this.highest) return false; // Fast path.
     return this.forgets(id) || this.has(id);
   }
 
-  /** Adds an id; one that is forgotten stays so. */
+  /** Adds an ID. Has no effect if the ID has been forgotten. */
   add(id: number): void {
     const word = (id & (MOST - 1)) >>> 5;
-    // In order is the common case: its own place, whatever is forgotten there now, is all that changes.
+    // Fast path for consecutive IDs. The ID's own bit is about to be set, so nothing needs to be cleared.
     if (id === this.highest + 1 && word < this.words.length) this.highest = id;
     else if (id > this.highest) this.advance(id);
     else if (this.forgets(id)) return;
     this.words[word] |= 1 << (id & 31);
   }
 
-  /** Adds an id that was surely not added before; false for any other. */
+  /** Adds `id` and returns true if it is definitely new. Otherwise, returns false. */
   addNew(id: number): boolean {
     if (this.mayHave(id)) return false;
     this.add(id);
     return true;
   }
 
-  /** A set of the same ids that changes on its own. */
+  /** Returns an independent copy. */
   copy(): IdSet {
     const copy = new IdSet();
     copy.words = this.words.slice();
@@ -55,7 +55,7 @@ export class IdSet {
     return copy;
   }
 
-  /** Adds all that another set remembers; what only the other forgets stays unknown here. */
+  /** Adds the IDs in `other`, except for those that it has forgotten. */
   merge(other: IdSet): void {
     if (other.highest < MOST && this.highest < MOST) {
       if (other.highest > this.highest) this.advance(other.highest);
@@ -66,10 +66,10 @@ export class IdSet {
       if (other.has(id)) this.add(id);
   }
 
-  /** Makes room up to `id`: new words at first, then the places of ids that are forgotten now. */
+  /** Advances the window to `id`, appending words or clearing the bits of IDs that fall out of the window. */
   private advance(id: number): void {
     const { words } = this;
-    // A word at a time: ids may lie far apart.
+    // Work a word at a time, because the gap between IDs can be large.
     for (let at = this.highest + 1; at <= id; at += 32 - (at & 31)) {
       const word = (at & (MOST - 1)) >>> 5;
       if (word === words.length) words.push(0);

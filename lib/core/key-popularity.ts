@@ -1,8 +1,8 @@
 /**
- * Which keys operations touch: uniform, Zipf, a hot set, a hot spot that moves, scans.
+ * Key access distributions: uniform, Zipf, hot set, shifting hot spot, and range scan.
  *
- * A popularity is plain data that names a law exactly; `keySampler` draws from it and gives every key's probability, so
- * that a simulator and a model cannot disagree about it. Key 0 is the hottest.
+ * A popularity spec is plain data. `keySampler` both samples from it and computes each key's probability, so
+ * the simulator and the analytical models cannot disagree. Key 0 is the hottest.
  */
 
 import { AliasTable } from "./alias-table.ts";
@@ -12,14 +12,14 @@ import { harmonicNumber } from "./harmonic.ts";
 import { checkNumber } from "./parameters.ts";
 import type { RandomStream } from "./random.ts";
 
-/** A law of keys 0 … keys − 1. */
+/** A distribution over the keys 0 to `keys` − 1. */
 export type PopularitySpec =
   | { readonly kind: "uniform"; readonly keys: number }
   /** Key i has probability (i + 1)^−s/H(keys, s). */
   | { readonly kind: "zipf"; readonly keys: number; readonly exponent: number }
-  /** Keys 0 … hotKeys − 1 get `share` of the operations evenly, all others the rest evenly. */
+  /** The first `hotKeys` keys get the fraction `share` of operations. Access is uniform within each group. */
   | { readonly kind: "hot"; readonly keys: number; readonly hotKeys: number; readonly share: number }
-  /** The law `of`, with all keys moved on by `step` after every so many operations or seconds. */
+  /** The distribution `of`, rotated by `step` keys after each period of `every` operations or seconds. */
   | {
       readonly kind: "shifting";
       readonly of: PopularitySpec;
@@ -27,54 +27,65 @@ export type PopularitySpec =
       readonly unit: "operations" | "seconds";
       readonly step: number;
     }
-  /** A first key by the law `of`, and up to `longest` keys from it on, each length equally likely, cut at the last key. */
+  /**
+   * A range that starts at a key drawn from `of`. Its length is uniform from 1 to `longest`, up to the last
+   * key.
+   */
   | { readonly kind: "scan"; readonly of: PopularitySpec; readonly longest: number };
 
 const count = { dimension: "one", integer: true, min: 1, max: Number.MAX_SAFE_INTEGER, meaning: "" } as const;
-/** A table of so many keys takes 120 MB. */
+/** An alias table with this many keys takes 120 MB. */
 const MOST_ZIPF_KEYS = 1e7;
 
 const members = {
   /**
-   * Every key alike.
+   * Accesses all keys with equal probability.
+   *
    * @example popularity.uniform(1000); // => { kind: "uniform", keys: 1000 }
    */
   uniform: (keys: number): PopularitySpec => checked({ kind: "uniform", keys }),
 
-  /** Zipf's law; the default exponent 0.99 is that of YCSB (Cooper et al., SoCC 2010, §5.1). */
+  /** Follows Zipf's law. The exponent defaults to 0.99, as in YCSB (Cooper et al., SoCC 2010, §5.1). */
   zipf: (keys: number, exponent = 0.99): PopularitySpec => checked({ kind: "zipf", keys, exponent }),
 
-  /** A hot set: `share` of the operations on the first `hotKeys` keys. */
+  /** Sends the fraction `share` of operations to the first `hotKeys` keys. `hotKeys` defaults to 1. */
   hot: (keys: number, given: { readonly share: number; readonly hotKeys?: number }): PopularitySpec => {
     refuseStray("popularity.hot", "the hot set", given, ["share", "hotKeys"]);
     const { share, hotKeys = 1 } = given;
     return checked({ kind: "hot", keys, hotKeys, share });
   },
 
-  /** A hot spot that moves on by `step` keys after so many operations or seconds, the same in every run. */
+  /**
+   * Moves the hot spot by `step` keys every `every` operations (the default) or seconds, deterministically.
+   */
   shifting: (
     of: PopularitySpec,
     given: { readonly every: number; readonly unit?: "operations" | "seconds"; readonly step: number },
   ): PopularitySpec => checkedPopularity({ kind: "shifting", of, unit: "operations", ...given }),
 
-  /** Ranges of 1 … longest keys. */
+  /** Scans ranges of 1 to `longest` keys, starting at a key drawn from `of`. */
   scan: (of: PopularitySpec, given: { readonly longest: number }): PopularitySpec =>
     checkedPopularity({ kind: "scan", of, ...given }),
 };
 type Members = typeof members;
 
-/** What `popularity` builds popularities by. */
+/** The builder functions in `popularity`. */
 export interface PopularityBuilders extends Members {}
 
-/** Builders of popularities. */
+/** Builders for key access distributions, such as uniform, Zipf, and hot set. */
 export const popularity: PopularityBuilders = builders("popularity", members);
 
-/** Number of keys of a popularity. */
+/**
+ * Returns the number of keys in a popularity spec.
+ *
+ * @example
+ * keysOf(popularity.zipf(1000)); // => 1000
+ */
 export function keysOf(spec: PopularitySpec): number {
   return spec.kind === "shifting" || spec.kind === "scan" ? keysOf(spec.of) : spec.keys;
 }
 
-/** The fields of each kind of popularity. */
+/** Allowed fields for each kind of spec. */
 const FIELDS: Readonly<Record<PopularitySpec["kind"], readonly string[]>> = {
   uniform: ["kind", "keys"],
   zipf: ["kind", "keys", "exponent"],
@@ -83,7 +94,14 @@ const FIELDS: Readonly<Record<PopularitySpec["kind"], readonly string[]>> = {
   scan: ["kind", "of", "longest"],
 };
 
-/** A popularity that came as plain data: of a known kind, with that kind's fields, each within its domain. */
+/**
+ * Validates a popularity spec that was given as plain data, and returns it.
+ *
+ * @throws UsageError if the kind or a field is unknown
+ * @throws DomainError if a value is out of range
+ * @example
+ * checkedPopularity({ kind: "uniform", keys: 10 }).kind; // => "uniform"
+ */
 export function checkedPopularity(spec: PopularitySpec): PopularitySpec {
   const kind: unknown = typeof spec === "object" && spec !== null ? spec.kind : spec;
   if (typeof kind !== "string" || !Object.hasOwn(FIELDS, kind))
@@ -126,25 +144,28 @@ function refuseScan(of: PopularitySpec, kind: string): void {
   if (of.kind === "scan") throw new DomainError(`popularity: ${kind} must be of single keys, got a scan`);
 }
 
-/** Draws keys and knows their probabilities. */
+/** Samples keys from a popularity spec and computes their access probabilities. */
 export interface KeySampler {
   readonly spec: PopularitySpec;
   /**
-   * A key, or the first key of a scan.
-   * @param operation number of the operation, from 0; read by a hot spot that shifts with operations
-   * @param time in seconds; read by a hot spot that shifts with time
+   * Samples a key, or the first key of a scan.
+   *
+   * @param operation zero-based operation number, for hot spots that shift by operation count
+   * @param time time in seconds, for hot spots that shift by time
    */
   key(stream: RandomStream, operation: number, time: number): number;
-  /** How many keys from a first one on the operation touches; 1 except for scans. */
+  /** Samples the number of consecutive keys accessed, starting at `first`. Always 1 except for scans. */
   length(stream: RandomStream, first: number): number;
-  /** The probability that an operation touches this key. */
+  /** Returns the probability that an operation accesses `key`. */
   probability(key: number, operation?: number, time?: number): number;
 }
 
 /**
- * The sampler of a popularity. Build it once: Zipf's table takes a moment and 12 bytes a key.
+ * Creates a sampler for a popularity spec.
  *
- * @throws DomainError for a spec outside its domain
+ * Reuse the sampler where possible, because a Zipf table is slow to build and takes 12 bytes per key.
+ *
+ * @throws DomainError if a value in the spec is out of range
  * @example
  * keySampler(popularity.zipf(3, 1)).probability(0); // => 6 / 11
  * keySampler(popularity.hot(100, { share: 0.9 })).probability(0); // => 0.9
@@ -179,7 +200,9 @@ function uniformSampler(spec: Of<"uniform">): KeySampler {
   };
 }
 
-/** Zipf's table made last: the runs of a study ask for the same again and again, a fifth of a second for a million keys. */
+/**
+ * Caches the last Zipf table, because a study's runs usually share one. A million keys take 0.2 s to build.
+ */
 let lastZipf: { readonly keys: number; readonly exponent: number; readonly table: AliasTable } | null = null;
 
 function zipfTable({ keys, exponent }: Of<"zipf">): AliasTable {
@@ -240,7 +263,7 @@ function scanSampler(spec: Of<"scan">): KeySampler {
     spec,
     key: (stream, operation, time) => base.key(stream, operation, time),
     length: (stream, first) => Math.min(1 + stream.integer(longest), keys - first),
-    // A scan that began j keys before touches this key when it is longer than j.
+    // A scan that starts j keys earlier covers this key if its length exceeds j.
     probability: (key, operation = 0, time = 0) => {
       if (!isKey(key, keys)) return 0;
       let sum = 0;
@@ -252,9 +275,11 @@ function scanSampler(spec: Of<"scan">): KeySampler {
 }
 
 /**
- * The share of the operations that touch the `count` hottest keys: the hit rate of a perfect cache of that size.
+ * Returns the fraction of operations that access the `hottest` most popular keys.
  *
- * @throws DomainError for scans, and for more keys than there are
+ * This is the hit rate of an ideal cache of that size.
+ *
+ * @throws DomainError if the spec is a scan or `hottest` exceeds the number of keys
  * @example
  * hottestShare(popularity.zipf(4, 1), 2); // => 18 / 25
  */

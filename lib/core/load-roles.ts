@@ -1,4 +1,4 @@
-/** Loads of several roles: producers and consumers, readers and writers. */
+/** Workloads with several client roles, such as producers and consumers. */
 import { type DistributionSpec, distributionFrom } from "./distributions.ts";
 import { DomainError, show, UsageError } from "./errors.ts";
 import type { ArrivalSpec, ClientSpec, RoleSpec, WorkloadSpec } from "./system.ts";
@@ -6,7 +6,7 @@ import { canonicalJson } from "./system.ts";
 
 const WHERE = "workload.roles";
 
-/** The load of all roles; the fields that are not `roles` describe them together, as one kind of client would be described. */
+/** Combines one workload per role. The result's other fields describe the aggregate of all roles. */
 export function roleLoad(given: Readonly<Record<string, WorkloadSpec>>): WorkloadSpec {
   const entries = given !== null && typeof given === "object" ? Object.entries(given) : [];
   if (entries.length === 0)
@@ -27,7 +27,7 @@ export function roleLoad(given: Readonly<Record<string, WorkloadSpec>>): Workloa
   return { ...together(roles), roles };
 }
 
-/** Changes a load; of one with roles each role, and with them the load of all together. */
+/** Applies `change` to a workload. If it has roles, applies it to each role and recomputes the aggregate. */
 export const inEveryRole = (
   load: WorkloadSpec,
   change: (load: WorkloadSpec) => WorkloadSpec,
@@ -49,7 +49,9 @@ function checkRole(name: string, load: WorkloadSpec): void {
     );
 }
 
-/** How much each role counts: by its rate, or by its users where none comes in open loop. */
+/**
+ * Weights the roles by arrival rate or, if all are closed-loop, by number of clients. The weights sum to 1.
+ */
 function weightsOf(roles: readonly RoleSpec[]): number[] {
   const rates = roles.map(({ load }) => ("rate" in load.arrivals ? load.arrivals.rate : 0));
   const counts = rates.some((rate) => rate > 0) ? rates : roles.map(({ load }) => usersOf(load));
@@ -75,7 +77,7 @@ function together(roles: readonly RoleSpec[]): WorkloadSpec {
     keys: Math.max(...loads.map(({ keys }) => keys)),
     ...(popularity === undefined ? {} : { popularity }),
     clients,
-    // Known only if no client waits for ever.
+    // The aggregate has a timeout only if every role has one.
     timeout: loads.some(({ timeout }) => timeout === null)
       ? null
       : Math.max(...loads.map(({ timeout }) => timeout ?? 0)),
@@ -85,7 +87,9 @@ function together(roles: readonly RoleSpec[]): WorkloadSpec {
   };
 }
 
-/** Poisson streams together are one, and so are users who think alike; everything else is mixed. */
+/**
+ * Merges arrival processes. All-Poisson and all-closed-loop roles keep their type. Anything else is `mixed`.
+ */
 function arrivalsOf(loads: readonly WorkloadSpec[]): ArrivalSpec {
   const all = loads.map(({ arrivals }) => arrivals);
   const rate = all.reduce((sum, one) => sum + ("rate" in one ? one.rate : 0), 0);
@@ -104,7 +108,9 @@ function arrivalsOf(loads: readonly WorkloadSpec[]): ArrivalSpec {
 const payloadOf = (loads: readonly WorkloadSpec[], weights: readonly number[]): DistributionSpec =>
   oneLaw(loads.map(({ payload }, role) => ({ weight: weights[role], of: payload })));
 
-/** The law that all have, or the mixture; a role that counts for nothing is left out. */
+/**
+ * Returns the mixture of the parts with a positive weight, or their common distribution if all are the same.
+ */
 function oneLaw(
   parts: readonly { readonly weight: number; readonly of: DistributionSpec }[],
 ): DistributionSpec {

@@ -1,19 +1,19 @@
 /**
- * Loads that change: rates at points in time, in a straight line between them, over and over or once.
+ * A piecewise-linear arrival rate over time, which may repeat.
  *
- * Poisson arrivals at a changing rate come when its integral has grown by an exponential number (Çınlar 1975, §4.7): so
- * the integral is kept, and turned round exactly.
+ * In a nonhomogeneous Poisson process, the next arrival occurs when the integral of the rate has grown by an
+ * exponential sample (Çınlar 1975, §4.7). This class stores that integral and inverts it exactly.
  */
 import type { ScheduleSpec } from "./system.ts";
 
 export class LoadSchedule {
-  /** When each piece begins, the rate there, and how many arrivals are expected by then. */
+  /** For each point: its time, its rate, and the expected number of arrivals up to that time. */
   private readonly times: readonly number[];
   private readonly rates: readonly number[];
   private readonly expected: readonly number[];
 
   constructor({ points, every }: Pick<ScheduleSpec, "points" | "every">) {
-    // A cycle ends as it began.
+    // A repeating schedule returns to its initial rate at the end of each cycle.
     const all = every === null ? points : [...points, [every, points[0][1]] as const];
     this.times = all.map(([at]) => at);
     this.rates = all.map(([, rate]) => rate);
@@ -26,15 +26,20 @@ export class LoadSchedule {
   }
 
   private readonly repeats: boolean;
-  /** The piece of the last answer: arrivals ask in order. */
+  /**
+   * Segment found by the last `timeOf` call. Calls usually come in increasing order, so the search starts
+   * here.
+   */
   private piece = 0;
 
-  /** Arrivals that are expected until the last point. */
+  /** Expected number of arrivals up to the last point. */
   get whole(): number {
     return this.expected[this.expected.length - 1];
   }
 
-  /** When so many arrivals are expected to have come; Infinity where no more will. */
+  /**
+   * Returns the time at which the expected number of arrivals reaches `count`, or Infinity if it never does.
+   */
   timeOf(count: number): number {
     const { times, rates, expected, whole } = this;
     const end = times[times.length - 1];
@@ -47,18 +52,21 @@ export class LoadSchedule {
     const [from, to] = [rates[piece], rates[piece + 1]];
     const slope = (to - from) / (times[piece + 1] - times[piece]);
     const more = left - expected[piece];
-    // The root of from·t + slope·t²/2 = more that does not cancel.
+    // Solve from·t + slope·t²/2 = more, using the form of the quadratic formula that avoids cancellation.
     const root = Math.sqrt(Math.max(0, from * from + 2 * slope * more));
     const time = more === 0 ? 0 : (2 * more) / (from + root);
     return cycles * end + times[piece] + time;
   }
 
-  /** Length of the schedule, or of a cycle. */
+  /** Duration of the schedule, or of one cycle if it repeats. */
   get length(): number {
     return this.times[this.times.length - 1];
   }
 
-  /** The rate at a time, and how many arrivals are expected by then; before 0 in the cycle before, if there is one. */
+  /**
+   * Returns the rate at `time` and the expected number of arrivals up to then. If the schedule repeats, a
+   * negative time falls in an earlier cycle.
+   */
   at(time: number): { readonly rate: number; readonly expected: number } {
     const { times, rates, expected, whole, length, repeats } = this;
     const cycles = repeats ? Math.floor(time / length) : 0;
@@ -77,7 +85,7 @@ export class LoadSchedule {
     };
   }
 
-  /** Index of the first point after a time, or the number of points if there is none. */
+  /** Returns the index of the first point after `time`, or the number of points if there is none. */
   private firstAfter(time: number): number {
     let [low, high] = [0, this.times.length];
     while (low < high) {

@@ -1,11 +1,12 @@
-/** The longest round trip of a network: what settings, lengths of runs and models' limits are measured by. */
+/** The longest round-trip time in a network, which scales default settings, run lengths, and model limits. */
 import { meanOf } from "./distributions.ts";
 import type { NetworkSpec } from "./system.ts";
 
 /**
- * Largest mean round trip, in seconds.
+ * Returns the largest mean round-trip time, in seconds.
  *
- * @param between two nodes; or two sites, of which some may have clients only
+ * @param between `nodes` considers pairs of distinct nodes. `sites` considers all pairs of sites, including
+ *   sites that have only clients.
  */
 export function longestRtt(
   { oneWay, placement }: Pick<NetworkSpec, "oneWay" | "placement">,

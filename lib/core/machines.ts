@@ -1,4 +1,4 @@
-/** Processors and disks: builders of `CpuSpec` and `DiskSpec`. */
+/** Builders of `CpuSpec` and `DiskSpec`. */
 import { builders } from "./builder-family.ts";
 import {
   type Distribution,
@@ -14,29 +14,31 @@ import { type BandwidthInput, parseQuantity, type TimeInput } from "./units.ts";
 
 type DurationInput = TimeInput | Distribution | DistributionSpec;
 
+/** CPU costs of a node. Each time can be a constant or a distribution. */
 export interface CpuOptions {
-  /** Time to receive one message; default 0. */
+  /** CPU time to receive one message. Defaults to 0. */
   readonly receive?: DurationInput;
-  /** Time to send one message; default 0. */
+  /** CPU time to send one message. Defaults to 0. */
   readonly send?: DurationInput;
-  /** Time per byte received or sent, in s/B; default 0. */
+  /** CPU time per byte received or sent, in s/B. Defaults to 0. */
   readonly perByte?: number | string;
-  /** Processor cores of a node; default 1. */
+  /** Number of cores per node. Defaults to 1. */
   readonly cores?: number;
-  /** Time to receive a client's request; default as `receive`. */
+  /** CPU time to receive a client request. Defaults to `receive`. */
   readonly request?: DurationInput;
-  /** Time to send the answer to a client; default as `send`. */
+  /** CPU time to send a reply to a client. Defaults to `send`. */
   readonly reply?: DurationInput;
   /**
-   * Extra delay of every message between nodes that uses no processor time: thread hand-over, kernel, layers of a remote call.
-   * Several messages can be delayed at the same time. Default 0.
+   * Extra latency of each message between nodes, from thread handoffs, the kernel, or the RPC stack.
+   *
+   * It uses no CPU time, so the delays of different messages can overlap. Defaults to 0.
    */
   readonly delay?: DurationInput;
-  /** The same for a client's request and its answer together; default 0. */
+  /** Like `delay`, but for a client request and its reply combined. Defaults to 0. */
   readonly requestDelay?: DurationInput;
 }
 
-/** Costs that are stated only where there are any of their own. */
+/** Costs that appear in the spec only if they are given. */
 const MORE_COSTS = ["request", "reply", "delay", "requestDelay"] as const;
 
 function duration(where: string, given: DurationInput): DistributionSpec {
@@ -46,7 +48,8 @@ function duration(where: string, given: DurationInput): DistributionSpec {
 }
 
 /**
- * A processor that spends time on every message.
+ * Describes a node's CPU: its number of cores and the time that it spends on each message.
+ *
  * @example cpu({ receive: us(10) }).cores; // => 1
  */
 export function cpu(options: CpuOptions = {}): CpuSpec {
@@ -75,10 +78,11 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
   };
 }
 
-/** Builders of disks. */
+/** Builders of disk specs. */
 export const disk = builders("disk", {
   /**
-   * A disk whose synchronous writes take a time given as a duration, a distribution, or its p50 and p99 (lognormal).
+   * Describes a disk by its fsync time: a duration, a distribution, or the p50 and p99 of a lognormal.
+   *
    * @example disk.fsync(ms(1)).bandwidth; // => null
    */
   fsync(
@@ -109,7 +113,7 @@ export const disk = builders("disk", {
   },
 });
 
-/** A processor that takes no time. */
+/** A CPU that handles messages in zero time. */
 export const FREE_CPU: CpuSpec = {
   receive: deterministic(0).spec,
   send: deterministic(0).spec,

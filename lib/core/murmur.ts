@@ -1,10 +1,10 @@
 /**
- * A 128-bit hash of 32-bit words: MurmurHash3_x86_128 (Appleby 2011, public domain) for whole 16-byte blocks, seed 0.
+ * MurmurHash3_x86_128 (Appleby 2011, public domain), restricted to whole 16-byte blocks and seed 0.
  *
- * Not cryptographic: it spreads seeds and stream names over the generator's states, nothing else.
+ * It is not cryptographic. Its only use is to map seeds and stream names to generator states.
  */
 
-/** The multipliers of the four lanes, how far each word and each lane is rotated, and what is added to a lane. */
+/** Per-lane constants: multipliers, rotations of the input word and of the lane, and addends. */
 const FACTORS = [0x239b961b, 0xab0e9789, 0x38b34ae5, 0xa1e38b93] as const;
 const WORD_TURNS = [15, 16, 17, 18] as const;
 const LANE_TURNS = [19, 17, 15, 13] as const;
@@ -14,7 +14,7 @@ function turn(x: number, bits: number): number {
   return (x << bits) | (x >>> (32 - bits));
 }
 
-/** Makes every bit of a word depend on every other. */
+/** MurmurHash3's `fmix32` finalizer, which makes each output bit depend on every input bit. */
 function avalanche(word: number): number {
   let h = word ^ (word >>> 16);
   h = Math.imul(h, 0x85ebca6b);
@@ -23,16 +23,16 @@ function avalanche(word: number): number {
   return h ^ (h >>> 16);
 }
 
-/** Adds the lanes into the first, and the first into the others. */
+/** Adds the other lanes to the first, and then the first to each of the others. */
 function stir(h: Int32Array): void {
   h[0] += h[1] + h[2] + h[3];
   for (let i = 1; i < 4; i++) h[i] += h[0];
 }
 
 /**
- * Hashes words, of which there must be a multiple of four, to four signed 32-bit words.
+ * Hashes 32-bit words to four signed 32-bit words. The number of input words must be a multiple of four.
  *
- * Taken as little-endian bytes, the words give the published function's own value.
+ * The result matches the reference implementation if the words are read as little-endian bytes.
  */
 export function hash128(words: readonly number[]): Int32Array {
   const h = new Int32Array(4);

@@ -1,8 +1,8 @@
 /**
- * Networks: builders of `NetworkSpec` from equal links, a matrix of round-trip times, or a list of sites.
+ * Builders of `NetworkSpec`: a LAN, a matrix of round-trip times between sites, and a star.
  *
- * A round-trip time is split evenly into two one-way delays, and jitter is added as a lognormal of the same mean:
- * measured tables give means, so the spread is an assumption and is stated as one (`jitter`).
+ * A round-trip time is split evenly into two one-way delays. Measured tables give only means, so any
+ * variability is an explicit assumption: `jitter` makes each delay lognormal with the same mean.
  */
 import {
   type Distribution,
@@ -17,47 +17,59 @@ import { checkNumber } from "./parameters.ts";
 import type { NetworkSpec } from "./system.ts";
 import { type BandwidthInput, parseQuantity, type SizeInput, type TimeInput } from "./units.ts";
 
-/** Ports and ordering, the same for every network. */
+/** Bandwidth, ordering, and framing options that every network builder accepts. */
 export interface PortOptions {
-  /** Egress and ingress bandwidth of every node; default: unlimited. */
+  /** Egress and ingress bandwidth of each node. Unlimited by default. */
   readonly bandwidth?: BandwidthInput;
-  /** Outgoing bandwidth of every node, instead of `bandwidth`. */
+  /** Outgoing bandwidth of each node. Overrides `bandwidth`. */
   readonly egress?: BandwidthInput;
-  /** Incoming bandwidth of every node, instead of `bandwidth`. */
+  /** Incoming bandwidth of each node. Overrides `bandwidth`. */
   readonly ingress?: BandwidthInput;
-  /** `stream` (default) keeps order within a link, `datagram` does not. */
+  /** `stream` (the default) delivers each link's messages in order. `datagram` may reorder them. */
   readonly order?: "stream" | "datagram";
   /**
-   * Bytes that packets add: `ethernet` is TCP over Ethernet, 90 B per 1,448 B of data (preamble, gap and checksum included);
-   * or `{ payload, overhead }`, the bytes of data per packet and the bytes added. Default: none.
+   * Per-packet overhead. None by default.
+   *
+   * `ethernet` models TCP over Ethernet, which adds 90 B per 1,448 B of data, including the preamble, gap,
+   * and checksum. `{ payload, overhead }` gives the data bytes and the added bytes per packet.
    */
   readonly framing?: "ethernet" | { readonly payload: SizeInput; readonly overhead: SizeInput };
 }
 
-/** Ethernet 14 + 4, preamble 8, gap 12, IP 20, TCP 20 with 12 of time stamps: 90 B beside 1,500 − 52 that are carried. */
+/**
+ * Overhead in bytes: Ethernet header 14, checksum 4, preamble 8, gap 12, IP 20, TCP 20, and TCP timestamps
+ * 12. The payload is the 1,500 B MTU minus 52 B for IP and TCP.
+ */
 const ETHERNET = { payload: 1448, overhead: 90 } as const;
 
-/** A network of equal links: every node at one site. */
+/** Options for a network in which all nodes are at one site and all links are identical. */
 export interface LanOptions extends PortOptions {
   readonly nodes: number;
-  /** Round-trip time between any two nodes: a time, a text, or a distribution of which one-way is half. */
+  /**
+   * Round-trip time between any two nodes, as a duration or a distribution. The one-way delay is half of it.
+   */
   readonly rtt?: TimeInput | Distribution | DistributionSpec;
-  /** Instead of `rtt`: the one-way delay. */
+  /** One-way delay. Give either this or `rtt`. */
   readonly oneWay?: TimeInput | Distribution | DistributionSpec;
-  /** Coefficient of variation of the one-way delay when it is given as a number; default 0. */
+  /**
+   * Coefficient of variation of the one-way delay. Applies only if the delay is a constant. Defaults to 0.
+   */
   readonly jitter?: number;
 }
 
-/** Sites with measured round-trip times between them. */
+/** Options for a network of sites with known round-trip times between them. */
 export interface MatrixOptions extends PortOptions {
   readonly sites: readonly string[];
-  /** Mean round-trip time between sites, in seconds; the diagonal is between two nodes of one site. */
+  /** Mean round-trip times between sites, in seconds. The diagonal applies to two nodes at the same site. */
   readonly rtt: readonly (readonly number[])[];
-  /** How many nodes stand at each site: `{ Frankfurt: 2, Tokyo: 1 }`. Nodes are numbered in this order. */
+  /** Number of nodes at each site, such as `{ Frankfurt: 2, Tokyo: 1 }`. Nodes are numbered in this order. */
   readonly place: Readonly<Record<string, number>>;
-  /** true: nodes are numbered across the sites in turn, so leaders that take turns change site each time. Default false. */
+  /**
+   * Whether to number nodes round-robin across sites, so that rotating leaders change sites. Defaults to
+   * false.
+   */
   readonly interleave?: boolean;
-  /** Coefficient of variation of every one-way delay; default 0. */
+  /** Coefficient of variation of each one-way delay. Defaults to 0. */
   readonly jitter?: number;
 }
 
@@ -106,7 +118,9 @@ function checkJitter(where: string, jitter: number): number {
   return checkNumber(where, "jitter", jitter, { dimension: "one", min: 0, max: 10, meaning: "jitter" });
 }
 
-/** A one-way delay of a mean, with lognormal jitter of a coefficient of variation. */
+/**
+ * Returns a lognormal delay with the given mean and coefficient of variation, or a constant if either is 0.
+ */
 function delay(mean: number, jitter: number): DistributionSpec {
   return jitter === 0 || mean === 0
     ? deterministic(mean).spec
@@ -187,8 +201,9 @@ function fromMatrix(options: MatrixOptions): NetworkSpec {
 }
 
 /**
- * Star of unequal links: node 0 in the middle, node i at round-trip time `rtts[i − 1]` from it, the others between
- * one another at the sum of their two legs.
+ * Builds a star network with node 0 at the center and node i at round-trip time `rtts[i − 1]` from it.
+ *
+ * The round-trip time between two outer nodes is the sum of their times to the center.
  *
  * @example network.star({ rtts: [0.01, 0.02] }).placement; // => [0, 1, 2]
  */
@@ -202,21 +217,25 @@ function star(
   return fromMatrix({ ...rest, sites, rtt, place: Object.fromEntries(sites.map((site) => [site, 1])) });
 }
 
-/** Builders of networks. */
+/** Builders of network specs. */
 export const networks = {
   /**
-   * Equal links between any two nodes: a round-trip time, or a one-way delay, as a time or a distribution.
+   * Builds a network of identical links from a round-trip time or a one-way delay, either of which can be a
+   * distribution.
+   *
    * @example network.lan({ nodes: 5, rtt: ms(1), bandwidth: Gbps(1) }).placement.length; // => 5
    */
   lan,
   /**
-   * Sites with a table of round-trip times between them.
+   * Builds a multi-site network from a matrix of round-trip times.
+   *
    * @example network.fromMatrix({ sites: ["a", "b"], rtt: [[0, 0.01], [0.01, 0]], place: { a: 2, b: 1 } }).placement; // => [0, 0, 1]
    * @example network.fromMatrix({ sites: ["a", "b"], rtt: [[0, 0.01], [0.01, 0]], place: { a: 3, b: 2 }, interleave: true }).placement; // => [0, 1, 0, 1, 0]
    */
   fromMatrix,
   /**
-   * Node 0 in the middle, the others each at a round-trip time of its own from it.
+   * Builds a star network with node 0 at the center and a separate round-trip time for each other node.
+   *
    * @example network.star({ rtts: [0.01, 0.02] }).placement; // => [0, 1, 2]
    */
   star,

@@ -1,7 +1,7 @@
-/** The load of a system without clients. */
+/** The empty workload. */
 import type { WorkloadSpec } from "./system.ts";
 
-/** Nobody asks: of a system that is watched until its moments have come. */
+/** A workload with no clients, for runs that only observe when a system's recovery conditions are met. */
 export const NO_CLIENTS: WorkloadSpec = {
   arrivals: { process: "closed", clients: 0, think: { distribution: "deterministic", value: 0 } },
   payload: { distribution: "deterministic", value: 0 },
@@ -11,5 +11,4 @@ export const NO_CLIENTS: WorkloadSpec = {
   timeout: null,
 };
 
-/** Whether anybody asks. */
 export const hasClients = ({ clients }: WorkloadSpec): boolean => clients.length > 0;

@@ -1,27 +1,30 @@
 /**
- * The normal distribution and the error function, to a few units in the last place, in both tails.
+ * The normal distribution and the error function, accurate to a few ulps in both tails.
  *
- * One series serves the centre and one continued fraction the tail, each as a ratio to the density φ, so that the
- * only large exponent is the density's own, and that one is split to keep its digits.
+ * A series covers the center and a continued fraction covers the tails. Both compute a ratio to the density
+ * φ, so the only large exponent is the density's, which is split in two to preserve precision.
  */
 import { DomainError, show } from "./errors.ts";
 
 const INVERSE_SQRT_TWO_PI = 0.3989422804014327;
-/** Stops sums: half a unit in the last place. */
+/** Relative size at which a series is truncated: half an ulp. */
 const EPSILON = 1.1e-16;
 
-/** e^−(factor·x²) whose error does not grow with x: the square is split into an exact and a small part. */
+/**
+ * Returns e^−(factor·x²). Splits x² into an exact part and a small remainder so that the error does not grow
+ * with x.
+ */
 function expMinusSquare(x: number, factor: number): number {
   const head = Math.round(x * 16) / 16;
   return Math.exp(-factor * head * head) * Math.exp(-factor * (x - head) * (x + head));
 }
 
-/** Where the functions change from the central series to the tail fraction; the series has lost a digit. */
+/** Switch from the series to the continued fraction here, where the series has lost one digit. */
 const TAIL_FROM = 2;
-/** Beyond this the normal tail is below the smallest double. */
+/** Beyond this point, the tail probability underflows to 0. */
 const NO_TAIL = 40;
 
-/** (Φ(x) − ½)/φ(x) = x + x³/3 + x⁵/15 + … (Abramowitz & Stegun 26.2.11); for |x| < 2. */
+/** Returns (Φ(x) − ½)/φ(x) = x + x³/3 + x⁵/15 + … for |x| < 2 (Abramowitz & Stegun 26.2.11). */
 function centralRatio(x: number): number {
   let term = x;
   let sum = x;
@@ -32,18 +35,18 @@ function centralRatio(x: number): number {
   return sum;
 }
 
-/** (1 − Φ(x))/φ(x) = 1/(x + 1/(x + 2/(x + 3/(x + …)))) (Abramowitz & Stegun 26.2.14); for x ≥ 2. */
+/** Returns (1 − Φ(x))/φ(x) = 1/(x + 1/(x + 2/(x + 3/(x + …)))) for x ≥ 2 (Abramowitz & Stegun 26.2.14). */
 function tailRatio(x: number): number {
-  // The n-th convergent is off by about e^(−2x√n): so many levels reach the last digit.
+  // The error of the n-th convergent is about e^(−2x√n), so this many terms give full precision.
   let fraction = x;
   for (let n = Math.ceil(380 / (x * x)) + 8; n >= 1; n--) fraction = x + n / fraction;
   return 1 / fraction;
 }
 
 /**
- * Mills' ratio of the normal distribution, (1 − Φ(x))/φ(x), for x ≥ −30; used by the moments of truncated normals.
+ * Returns the Mills ratio of the standard normal distribution, (1 − Φ(x))/φ(x), for x ≥ −30.
  *
- * @throws DomainError when x is not >= -30
+ * @throws DomainError if `x` is below −30 or NaN
  * @example
  * millsRatio(0); // => Math.sqrt(Math.PI / 2)
  */
@@ -53,7 +56,8 @@ export function millsRatio(x: number): number {
 }
 
 /**
- * The error function, odd, to the last digits near 0 too.
+ * Returns the error function of `x`, with full relative precision near 0.
+ *
  * @example
  * erf(1); // => 0.8427007929497149
  */
@@ -64,7 +68,10 @@ export function erf(x: number): number {
 }
 
 /**
- * The complementary error function 1 − erf(x), accurate to a few 1e-15 relative where it is tiny.
+ * Returns the complementary error function, 1 − erf(x).
+ *
+ * The relative error is a few times 1e-15, even for very small results.
+ *
  * @example
  * erfc(2); // => 0.004677734981047266
  */
@@ -77,7 +84,8 @@ export function erfc(x: number): number {
 }
 
 /**
- * The standard normal density φ(x).
+ * Returns the standard normal density φ(x).
+ *
  * @example
  * normalDensity(0); // => 1 / Math.sqrt(2 * Math.PI)
  */
@@ -86,7 +94,8 @@ export function normalDensity(x: number): number {
 }
 
 /**
- * The standard normal survival function 1 − Φ(x), accurate in the upper tail.
+ * Returns the standard normal survival function, 1 − Φ(x), without losing precision in the upper tail.
+ *
  * @example
  * normalSurvival(6); // => 9.865876450376981e-10
  */
@@ -97,7 +106,10 @@ export function normalSurvival(x: number): number {
 }
 
 /**
- * The standard normal cdf Φ(x), accurate to a few 1e-15 relative in the lower tail.
+ * Returns the standard normal CDF, Φ(x).
+ *
+ * The relative error is a few times 1e-15, even in the lower tail.
+ *
  * @example
  * normalCdf(1.959963984540054); // => 0.975
  */
@@ -105,14 +117,17 @@ export function normalCdf(x: number): number {
   return normalSurvival(-x);
 }
 
-/** z > 0 with 1 − Φ(z) = q, for 0 < q < ½: the approximation 26.2.23 of Abramowitz & Stegun, then Halley's steps. */
+/**
+ * Solves 1 − Φ(z) = q for 0 < q < ½. Starts from Abramowitz & Stegun 26.2.23 and refines with Halley's
+ * method.
+ */
 function normalUpperQuantile(q: number): number {
   const t = Math.sqrt(-2 * Math.log(q));
   let z =
     t - (2.515517 + t * (0.802853 + t * 0.010328)) / (1 + t * (1.432788 + t * (0.189269 + t * 0.001308)));
   for (let round = 0; round < 8; round++) {
     const density = normalDensity(z);
-    // Near ½ the tail has lost the digits that the centre still has.
+    // Near q = ½, the central series is more precise than the survival function.
     const excess = q > 0.25 ? (0.5 - q) / density - centralRatio(z) : (normalSurvival(z) - q) / density;
     const step = excess / (1 - 0.5 * z * excess);
     z += step;
@@ -122,10 +137,12 @@ function normalUpperQuantile(q: number): number {
 }
 
 /**
- * The standard normal quantile: x with Φ(x) = p, to about 1e-15, in both tails.
+ * Returns the standard normal quantile: the x for which Φ(x) = p.
  *
- * @returns −Infinity at 0, Infinity at 1
- * @throws DomainError when p is outside [0, 1]
+ * It is accurate to about 1e-15 in both tails.
+ *
+ * @returns −Infinity for p = 0 and Infinity for p = 1
+ * @throws DomainError if `p` is outside [0, 1]
  * @example
  * normalQuantile(0.975); // => 1.959963984540054
  */

@@ -1,8 +1,11 @@
-/** One number of a table: its domain, how that is printed, and how a value is checked. */
+/** Numeric parameters: declaration, validation, and descriptions of their valid ranges. */
 import { DomainError, refuseUnknown, show, UsageError } from "./errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "./units.ts";
 
-/** One numeric parameter. Bounds are in SI; `above`/`below` are exclusive, `min`/`max` inclusive. */
+/**
+ * Declares a numeric parameter. Bounds are in SI units: `min` and `max` are inclusive, `above` and `below`
+ * exclusive.
+ */
 export interface NumberParameter {
   readonly kind?: "number";
   readonly dimension: Dimension;
@@ -13,13 +16,18 @@ export interface NumberParameter {
   readonly above?: number;
   readonly max?: number;
   readonly below?: number;
-  /** The symbol in formulas, as LaTeX. */
+  /** LaTeX symbol for the parameter in equations. */
   readonly tex?: string;
-  /** Where the default comes from. */
+  /** Source of the default value. */
   readonly source?: string;
 }
 
-/** The rule of a numeric domain as it is printed: `an integer >= 1`, `> 0 s`, `>= 0 and <= 1`. */
+/**
+ * Describes a parameter's valid range, such as `an integer >= 1`, `> 0 s`, or `>= 0 and <= 1`.
+ *
+ * @example
+ * domainText({ dimension: "time", above: 0, meaning: "timeout" }); // => "> 0 s"
+ */
 export function domainText(p: NumberParameter): string {
   const unit = p.dimension === "one" ? "" : ` ${SI_UNIT[p.dimension]}`;
   const bounds = [
@@ -33,10 +41,12 @@ export function domainText(p: NumberParameter): string {
 }
 
 /**
- * Checks that a number is within its domain, and returns it.
+ * Checks that a value is a finite number within a parameter's range, and returns it.
  *
- * @param where first word of the error, for instance the model's name
- * @throws DomainError when the value is not a finite number of the domain
+ * @param where prefix for the error message, such as the model's name
+ * @throws DomainError if the value is not a finite number or is out of range
+ * @example
+ * checkNumber("demo", "nodes", 3, { dimension: "one", integer: true, min: 1, meaning: "group size" }); // => 3
  */
 export function checkNumber(where: string, name: string, value: unknown, p: NumberParameter): number {
   const ok =
@@ -52,9 +62,9 @@ export function checkNumber(where: string, name: string, value: unknown, p: Numb
 }
 
 /**
- * Reads a number or a quantity.
+ * Parses and validates a number or a string with a unit.
  *
- * @param text true when values come from a command line, where `7` arrives as text
+ * @param text true if values come from a command line, where even plain numbers are strings
  */
 export function readNumber(
   where: string,
@@ -63,7 +73,7 @@ export function readNumber(
   p: NumberParameter,
   text = false,
 ): number {
-  // A bare "5" is a number only where text is all there is; from code it is a mistake (is it 5 s or 5 ms?).
+  // Accept a string for a dimensionless parameter only from a command line. In code, it is likely a mistake.
   const isQuantity = typeof given === "string" && (text || p.dimension !== "one");
   return checkNumber(
     where,
@@ -74,10 +84,10 @@ export function readNumber(
 }
 
 /**
- * Fills a table with what was given and the defaults.
+ * Returns a value for each parameter in `table`, taken from `given` or else from its default.
  *
- * @param read reads one value that was given
- * @throws UsageError on an unknown name or a missing value
+ * @param read parses and validates one given value
+ * @throws UsageError if a name is unknown or a required value is missing
  */
 export function fillTable<P extends { readonly meaning: string; readonly default?: unknown }>(
   where: string,

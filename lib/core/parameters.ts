@@ -1,10 +1,10 @@
 /**
- * Parameter tables: the one description from which a protocol, a model and the command line read their settings.
+ * Parameter tables, which declare settings once for protocols, models, and the command line.
  *
- * A table names each parameter with its dimension, domain, default, meaning and source. `readParameters` turns what
- * a user wrote (SI numbers, branded quantities or texts with units) into a complete set of SI numbers, and refuses
- * unknown names, missing values and values outside the domain in one grammar:
- * `mg1: serviceScv must be >= 0, got -1`.
+ * A table gives each parameter's dimension, range, default, meaning, and source. `readParameters` converts
+ * user input (SI numbers, branded quantities, or strings with units) to a complete set of SI values. It
+ * rejects unknown names, missing values, and out-of-range values with errors such as `mg1: serviceScv must be
+ * >= 0, got -1`.
  */
 
 import { type DataOf, type DataParameter, isData, readData } from "./data-settings.ts";
@@ -19,7 +19,7 @@ import { checkNumber, domainText, fillTable, type NumberParameter, readNumber } 
 
 export { checkNumber, domainText, type NumberParameter };
 
-/** A switch. */
+/** Declares a boolean parameter. */
 export interface BooleanParameter {
   readonly kind: "boolean";
   readonly meaning: string;
@@ -27,7 +27,7 @@ export interface BooleanParameter {
   readonly source?: string;
 }
 
-/** One of a closed list of words. */
+/** Declares a parameter that takes one of a fixed list of strings. */
 export interface ChoiceParameter {
   readonly kind: "choice";
   readonly choices: readonly string[];
@@ -36,7 +36,9 @@ export interface ChoiceParameter {
   readonly source?: string;
 }
 
-/** A quantity that varies: a distribution may be given in place of its mean. */
+/**
+ * Declares a numeric parameter that also accepts a distribution. Its value is then the distribution's mean.
+ */
 export interface VaryingParameter extends NumberParameter {
   readonly varies: true;
 }
@@ -49,7 +51,7 @@ export type Parameter =
   | DataParameter;
 export type ParameterTable = Readonly<Record<string, Parameter>>;
 
-/** The value type of one parameter. */
+/** The type of a parameter's value. */
 export type ValueOf<P extends Parameter> = P extends BooleanParameter
   ? boolean
   : P extends ChoiceParameter
@@ -57,9 +59,9 @@ export type ValueOf<P extends Parameter> = P extends BooleanParameter
     : P extends DataParameter
       ? DataOf<P>
       : number;
-/** The filled set of values of a table. */
+/** The values of all parameters in a table, with defaults filled in. */
 export type ValuesOf<T extends ParameterTable> = { readonly [K in keyof T]: ValueOf<T[K]> };
-/** What a caller may give for a table: any part of it, quantities as numbers or texts with units. */
+/** Caller input for a table. Every entry is optional, and quantities may be numbers or strings with units. */
 export type GivenFor<T extends ParameterTable> = {
   readonly [K in keyof T]?:
     | (ValueOf<T[K]> extends number ? number | string : ValueOf<T[K]>)
@@ -69,7 +71,12 @@ export type GivenFor<T extends ParameterTable> = {
 
 const isVarying = (p: Parameter): p is VaryingParameter => "varies" in p && p.varies;
 
-/** What a parameter may be, as lists of settings print it. */
+/**
+ * Describes the values that a parameter accepts, for help text and reference tables.
+ *
+ * @example
+ * valuesText({ kind: "boolean", default: false, meaning: "whether to batch" }); // => "true or false"
+ */
 export function valuesText(p: Parameter): string {
   if (p.kind === "boolean") return "true or false";
   if (p.kind === "choice") return p.choices.join(", ");
@@ -81,9 +88,13 @@ export function valuesText(p: Parameter): string {
 }
 
 /**
- * Reads one value of a table entry.
+ * Parses and validates the value of one parameter.
  *
- * @param text true when values come from a command line, where `7` and `true` arrive as text
+ * @param text true if values come from a command line, where `7` and `true` are strings
+ * @throws DomainError if the value has the wrong type or is out of range
+ * @throws UsageError if a choice is unknown
+ * @example
+ * readParameter("demo", "timeout", "2 s", { dimension: "time", meaning: "timeout" }); // => 2
  */
 export function readParameter(
   where: string,
@@ -108,14 +119,14 @@ export function readParameter(
   return readNumber(where, name, given, p, text);
 }
 
-/** Where the distribution of a setting is kept, whose own value is the mean. */
+/** Returns the key that stores a setting's full distribution. The setting's own key stores the mean. */
 const lawName = (name: string): string => `${name}Law`;
 
-/** Whether a quantity that may vary was given as a distribution: an object, or a text such as `exponential(mean=1 ms)`. */
+/** Returns true if a value is a distribution: an object, or a string such as `exponential(mean=1 ms)`. */
 const isLaw = (given: unknown): boolean =>
   (typeof given === "object" && given !== null) || (typeof given === "string" && /[({]/.test(given));
 
-/** Reads a distribution and checks its mean. */
+/** Parses a distribution and checks that its mean is in range and that it has no negative values. */
 function readLaw(where: string, name: string, given: unknown, p: NumberParameter): Distribution {
   const law = toDistribution(`${where}: ${name}`, given as DistributionInput, p.dimension);
   checkNumber(where, `mean of ${name}`, law.mean, p);
@@ -124,7 +135,7 @@ function readLaw(where: string, name: string, given: unknown, p: NumberParameter
 }
 
 /**
- * The distribution that was given for a setting; null where it was a number.
+ * Returns the distribution that was given for a setting, or null if the setting is a plain number.
  *
  * @example lawOfSetting(readParameters("demo", { work: { dimension: "time", varies: true, meaning: "work" } }, { work: "exponential(mean=2 ms)" }), "work")?.scv; // => 1
  */
@@ -134,9 +145,13 @@ export function lawOfSetting(settings: Readonly<Record<string, unknown>>, name: 
 }
 
 /**
- * Fills a table with what was given and the defaults. Where a distribution was given, the value is its mean, and `lawOfSetting` has it whole.
+ * Parses and validates settings against a parameter table, and fills in the defaults.
  *
- * @throws UsageError on an unknown name or a missing value, DomainError on a value outside its domain
+ * If a numeric setting is given as a distribution, its value is the mean. `lawOfSetting` returns the full
+ * distribution.
+ *
+ * @throws UsageError if a name is unknown or a required value is missing
+ * @throws DomainError if a value is out of range
  * @example
  * readParameters("demo", { nodes: { dimension: "one", integer: true, min: 1, default: 3, meaning: "group size" } }, {}); // => { nodes: 3 }
  */
@@ -154,7 +169,7 @@ export function readParameters<T extends ParameterTable>(
     laws[lawName(name)] = JSON.stringify(law.spec);
     return law.mean;
   });
-  // Defaults that are data are written as a user would write them.
+  // Defaults of structured settings are written in user syntax, so they need parsing too.
   for (const [name, p] of Object.entries(table))
     if (isData(p) && filled[name] === p.default) filled[name] = readParameter(where, name, p.default, p);
   return { ...filled, ...laws } as ValuesOf<T>;

@@ -1,16 +1,16 @@
-/** What a system costs, in US dollars, as data. */
+/** Prices for cost estimates, in US dollars. */
 
-/** Prices of machines, traffic and requests. */
+/** Prices of machines, traffic, and requests, in US dollars. */
 export interface PriceSpec {
-  /** One machine, an hour. */
+  /** Price of one machine for one hour. */
   readonly machineHour: number;
-  /** A byte that leaves one place for another, by pair of places; absent: traffic is free. */
+  /** Price per byte sent, indexed by source and destination site. If absent, traffic is free. */
   readonly perByte?: readonly (readonly number[])[];
-  /** The traffic prices as they were quoted, such as `$0.01 per GiB`. Used only to describe a bill. */
+  /** Traffic prices as quoted, such as `$0.01 per GiB`. Used only for display. */
   readonly trafficRates?: readonly string[];
-  /** One request of a client; absent: free. */
+  /** Price per client request. If absent, requests are free. */
   readonly request?: number;
 }
 
-/** Hours of a month, as clouds count them: 365 days / 12. */
+/** Hours per month in cloud billing: 365 · 24 / 12. */
 export const HOURS_A_MONTH = 730;

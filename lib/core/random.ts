@@ -1,30 +1,30 @@
 /**
- * Random streams: xoshiro128++ with named, independent streams from one seed.
+ * Named, independent random streams derived from one seed, using xoshiro128++ 1.0 (period 2^128 − 1).
  *
  * Source: Blackman & Vigna (2021), "Scrambled linear pseudorandom number generators", ACM Transactions on
- * Mathematical Software 47(4), article 36: xoshiro128++ 1.0, period 2^128 − 1. Only 32-bit operations are used, so
- * that nothing is boxed and no BigInt stands on the hot path.
+ * Mathematical Software 47(4), article 36. It uses only 32-bit operations, so the hot path needs no boxing
+ * and no BigInt.
  *
- * Each purpose (arrivals, sizes, links, faults, a node's protocol) draws from a stream of its own name. A stream's
- * start is a hash of the seed and the path of names, so adding a stream, or a draw in one, changes no other: two
- * designs can be compared on common random numbers.
+ * Each purpose (arrivals, sizes, links, faults, a node's protocol) has its own named stream, whose initial
+ * state is a hash of the seed and the stream's path. Adding a stream or drawing from one does not affect the
+ * others, so two designs can be compared with common random numbers.
  */
 import { DomainError, show } from "./errors.ts";
 import { hash128 } from "./murmur.ts";
 import { exponentialRare, exponentialTable, normalRare, normalTable } from "./ziggurat.ts";
 
-// Copies: reading an imported binding in the hot methods below would cost three times the draw.
+// Local copies. Reading an imported binding in the hot methods would cost three times as much as a draw.
 const EXPONENTIAL = exponentialTable;
 const NORMAL = normalTable;
 
 const TWO_32 = 4294967296;
 const TWO_26 = 67108864;
 const TWO_MINUS_53 = 1 / 9007199254740992;
-/** The polynomial of the authors' reference code that advances xoshiro128 by 2^64 steps. */
+/** Jump polynomial from the reference implementation. Advances the generator by 2^64 steps. */
 const JUMP = [0x8764000b, 0xf542d2d3, 0x6fa035c3, 0x77f2db5b] as const;
 
 /**
- * One stream of random numbers. Hot methods allocate nothing.
+ * A stream of pseudorandom numbers. The sampling methods do not allocate memory.
  *
  * @example
  * new RandomStream(1, 2, 3, 4).nextUint32(); // => 641
@@ -36,8 +36,9 @@ export class RandomStream {
   private s3: number;
 
   /**
-   * A generator in the given state of four 32-bit words; streams are normally made by `randomStreams`.
-   * @throws DomainError when all four words are 0, the one state the generator never leaves
+   * Creates a generator from four 32-bit state words. Most callers should use `randomStreams` instead.
+   *
+   * @throws DomainError if all four words are 0, because the generator would then return only zeros
    */
   constructor(s0: number, s1: number, s2: number, s3: number) {
     this.s0 = s0 | 0;
@@ -50,7 +51,7 @@ export class RandomStream {
       );
   }
 
-  /** The next word as a signed 32-bit integer; every other draw is made of these. */
+  /** Returns the next output as a signed 32-bit integer. All other sampling methods build on this one. */
   nextInt32(): number {
     const s0 = this.s0;
     const s1 = this.s1;
@@ -65,23 +66,23 @@ export class RandomStream {
     return (((sum << 7) | (sum >>> 25)) + s0) | 0;
   }
 
-  /** An integer from 0 to 2^32 − 1. */
+  /** Returns a uniform integer from 0 to 2^32 − 1. */
   nextUint32(): number {
     return this.nextInt32() >>> 0;
   }
 
-  /** A number in [0, 1): a multiple of 2^−53, each equally likely. */
+  /** Returns a uniform number in [0, 1), with a resolution of 2^−53. */
   uniform(): number {
     const high = this.nextInt32() >>> 5;
     return (high * TWO_26 + (this.nextInt32() >>> 6)) * TWO_MINUS_53;
   }
 
-  /** An exponential draw of mean 1. */
+  /** Samples an exponential distribution with mean 1. */
   exponential(): number {
     for (;;) {
       const low = this.nextInt32() >>> 0;
       const word = this.nextInt32();
-      // Layer: bits 0 to 7. Value: bits 11 to 31 above the 32 bits of the other word. None is shared.
+      // Bits 0–7 of `word` select the ziggurat layer. Bits 11–31 and `low` form an independent 53-bit value.
       const entry = (word & 255) << 2;
       const x = ((word >>> 11) * TWO_32 + low) * EXPONENTIAL[entry];
       if (x < EXPONENTIAL[entry + 1]) return x;
@@ -90,14 +91,14 @@ export class RandomStream {
     }
   }
 
-  /** A normal draw of mean 0 and standard deviation 1. */
+  /** Samples a normal distribution with mean 0 and standard deviation 1. */
   normal(): number {
     for (;;) {
       const low = this.nextInt32() >>> 0;
       const word = this.nextInt32();
       const entry = (word & 255) << 2;
       const x = ((word >>> 11) * TWO_32 + low) * NORMAL[entry];
-      // Bit 8 is the sign, as a factor: a branch on it would be mispredicted half the time.
+      // Bit 8 gives the sign. Multiply by it, because a branch would be mispredicted half the time.
       const sign = 1 - ((word & 256) >>> 7);
       if (x < NORMAL[entry + 1]) return sign * x;
       const decided = normalRare(this, word & 255, x);
@@ -106,12 +107,12 @@ export class RandomStream {
   }
 
   /**
-   * An integer from 0 to n − 1, each exactly equally likely.
+   * Returns an unbiased uniform integer from 0 to n − 1.
    *
-   * Source: Lemire (2019), "Fast random integer generation in an interval", with exact products in doubles for
-   * n ≤ 2^21; rejection under a bit mask above.
+   * For n ≤ 2^21, where the product is exact in a double, it uses Lemire (2019), "Fast random integer
+   * generation in an interval". For larger n, it uses rejection sampling with a bit mask.
    *
-   * @throws DomainError when n is not an integer from 1 to 2^53 − 1
+   * @throws DomainError if `n` is not an integer from 1 to 2^53 − 1
    * @example
    * randomStreams(1).stream("dice").integer(1); // => 0
    */
@@ -121,7 +122,7 @@ export class RandomStream {
       const product = (this.nextInt32() >>> 0) * n;
       const value = Math.floor(product / TWO_32);
       const rest = product - value * TWO_32;
-      // Of the 2^32 words, 2^32 mod n must be refused for equal shares; only a small rest can be among them.
+      // Reject 2^32 mod n of the outputs to remove the bias. The first test usually avoids the slow modulo.
       if (rest >= n || rest >= TWO_32 % n) return value;
     }
   }
@@ -142,7 +143,7 @@ export class RandomStream {
     }
   }
 
-  /** Advances by 2^64 steps, by the authors' jump polynomial: up to 2^64 streams that cannot overlap. */
+  /** Advances the generator by 2^64 steps. Repeated jumps yield up to 2^64 non-overlapping streams. */
   jump(): void {
     let s0 = 0;
     let s1 = 0;
@@ -166,25 +167,27 @@ export class RandomStream {
   }
 
   /**
-   * Restarts from a small integer: for the many short runs of a campaign, where making streams by name would cost
-   * more than the run. Streams restarted with different numbers start at hashed, not at neighbouring, states.
+   * Reseeds the generator in place from a small integer.
    *
-   * @param key a 32-bit integer, for instance one per run: the same `seed` gives other numbers under another key
+   * This is for fuzzing, where creating named streams would cost more than a short run does. The seed is
+   * hashed, so consecutive seeds give unrelated states.
+   *
+   * @param key a 32-bit integer, such as a run number, that selects a different sequence for the same seed
    */
   restart(seed: number, key = 0): void {
     this.s0 = scrambled(seed);
     this.s1 = scrambled((this.s0 ^ key) + 1);
     this.s2 = scrambled(this.s1 + 1);
-    this.s3 = scrambled(this.s2 + 1) | 1; // never all zero
+    this.s3 = scrambled(this.s2 + 1) | 1; // Ensures that the state is never all zeros.
   }
 
-  /** The four words of the state, each from 0 to 2^32 − 1: for traces and for a copy that continues alike. */
+  /** Returns the state as four unsigned 32-bit words, for tracing or for cloning the stream. */
   state(): [number, number, number, number] {
     return [this.s0 >>> 0, this.s1 >>> 0, this.s2 >>> 0, this.s3 >>> 0];
   }
 }
 
-/** Appleby's finaliser of MurmurHash3: every bit of the number moves every bit of the word. */
+/** MurmurHash3's `fmix32` finalizer (Appleby), which makes each output bit depend on every input bit. */
 function scrambled(word: number): number {
   let h = word | 0;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
@@ -192,20 +195,22 @@ function scrambled(word: number): number {
   return h ^ (h >>> 16);
 }
 
-/** A tree of named streams; `stream` of the same name gives the same stream from its start. */
+/** A tree of named random streams. The same name always gives the same sequence. */
 export interface RandomStreams {
-  /** The stream of this name. Take it once and keep it: a second call starts the same numbers again. */
+  /** Returns the stream with this name. Keep the result, because another call restarts the same sequence. */
   stream(name: string): RandomStream;
-  /** A subtree of its own, for instance one for each replication (a number) or node (a name). */
+  /** Returns an independent subtree, such as one per run (by number) or per node (by name). */
   child(name: string | number): RandomStreams;
 }
 
-/** First word of a name in the hashed path: what kind of name it is. */
+/** Tags that identify the kind of each component in a hashed path. */
 const STREAM = 1;
 const CHILD_NAME = 2;
 const CHILD_NUMBER = 3;
 
-/** Appends kind, length and content, padded to whole blocks: no two different paths give the same words. */
+/**
+ * Appends a tagged, length-prefixed component, padded to a whole block. Distinct paths never encode the same.
+ */
 function appended(path: readonly number[], kind: number, content: readonly number[]): number[] {
   const words = [...path, kind, content.length, ...content];
   while (words.length % 4 !== 0) words.push(0);
@@ -217,7 +222,7 @@ function unitsOf(where: string, name: string): number[] {
   return Array.from({ length: name.length }, (_, i) => name.charCodeAt(i));
 }
 
-/** Low and high 32 bits of a safe integer. */
+/** Returns the low and high 32 bits of a safe integer. */
 function halves(value: number): [number, number] {
   return [(value % TWO_32) | 0, Math.floor(value / TWO_32)];
 }
@@ -231,7 +236,7 @@ class NamedStreams implements RandomStreams {
 
   stream(name: string): RandomStream {
     const h = hash128(appended(this.path, STREAM, unitsOf("RandomStreams.stream", name)));
-    // The all-zero state is the one that is not allowed; any other word makes it a good one.
+    // The all-zero state is invalid. Any nonzero word fixes it.
     const s0 = (h[0] | h[1] | h[2] | h[3]) === 0 ? 1 : h[0];
     return new RandomStream(s0, h[1], h[2], h[3]);
   }
@@ -250,10 +255,10 @@ class NamedStreams implements RandomStreams {
 }
 
 /**
- * The streams of one seed.
+ * Returns the tree of named random streams for a seed.
  *
- * @param seed an integer from 0 to 2^53 − 1
- * @throws DomainError for any other seed, also a missing one: a run must say what it drew from
+ * @param seed an integer from 0 to 2^53 − 1. It has no default, so that every run is reproducible.
+ * @throws DomainError if the seed is missing or out of range
  * @example
  * randomStreams(7).stream("arrivals").uniform() === randomStreams(7).stream("arrivals").uniform(); // => true
  * @example

@@ -1,7 +1,7 @@
 /**
- * Services that call services, as data: what each request does at a service, step by step.
+ * Describes a service call graph as data: the steps that a request goes through at each service.
  *
- * The simulation and the formulas read the same description. The first service is the one that clients ask.
+ * The simulator and the analytical models read the same description. Clients call the first service.
  */
 import {
   type DistributionInput,
@@ -13,78 +13,89 @@ import { DomainError, refuseStray, show, UsageError, unknownName } from "./error
 import { type NumberParameter, readNumber } from "./numbers.ts";
 import type { TimeInput } from "./units.ts";
 
-/** A call of another service. */
+/** A call to another service, with its timeout, retry, and load-balancing policies. */
 export interface CallInput {
-  /** Name of the service. */
+  /** Name of the service to call. */
   readonly call: string;
-  /** Time after which an attempt fails, including its wait for a pooled connection; default: never. */
+  /** Timeout per attempt, including the wait for a pooled connection. No timeout by default. */
   readonly timeout?: TimeInput;
-  /** Further attempts after the first one; default 0. */
+  /** Maximum number of retries after the first attempt. Defaults to 0. */
   readonly retries?: number;
-  /** Longest pause before the first retry, doubled before each further one, drawn evenly from 0; default: no pause. */
+  /**
+   * Base of an exponential backoff with full jitter. The delay before the first retry is uniform from 0 to
+   * this value, and the limit doubles for each later retry. Defaults to 0.
+   */
   readonly backoff?: TimeInput;
-  /** Retries allowed per call on average; default: no limit. */
+  /** Retry budget: the average number of retries allowed per call. Unlimited by default. */
   readonly budget?: number;
-  /** Connections of each server to the service: more calls wait for one; default: no limit. */
+  /** Connection pool size of each calling server. Calls wait for a free connection. Unlimited by default. */
   readonly pool?: number;
-  /** Failed attempts in a row after which calls fail at once, and for how long; then one call tries again. */
+  /**
+   * Circuit breaker that opens after `after` consecutive failed attempts. Calls then fail immediately for the
+   * duration `for`, after which one trial call is let through.
+   */
   readonly breaker?: { readonly after: number; readonly for: TimeInput };
-  /** Whether the call inherits its request's deadline and passes it on, so that the service drops expired requests. */
+  /** Whether to propagate the request's deadline, so that the called service can drop expired requests. */
   readonly deadline?: boolean;
-  /** Whether the request continues without an answer if the call fails. */
+  /** Whether the request continues if this call fails. */
   readonly optional?: boolean;
-  /** Whether each key has one server of the service, as in a sharded store; default: the servers take turns. */
+  /** Whether to route by key, as in a sharded store. By default, calls go to the servers round-robin. */
   readonly byKey?: boolean;
-  /** Time without an answer after which another server is asked, too; the first answer counts. Default: never. */
+  /** Delay after which a hedged request goes to a second server. The first reply wins. Off by default. */
   readonly hedge?: TimeInput;
-  /** Whether the call of a store reads; default: as the client's request does. */
+  /** Whether a call to a store is a read. Defaults to the kind of the client's request. */
   readonly reads?: boolean;
 }
 
-/** One step of a request. */
+/** One step in handling a request. */
 export type StepInput =
-  /** Work of a worker: its mean (exponential), or its distribution. */
+  /** Occupies a worker. Takes a distribution, or a plain duration as the mean of an exponential. */
   | { readonly work: DistributionInput }
   | CallInput
-  /** Calls side by side: the next step begins when all have ended. */
+  /** Makes calls in parallel. The next step starts when all of them have finished. */
   | { readonly calls: readonly CallInput[] }
-  /** Leaves a message for a service, which works on it when it has time; the request goes on at once. */
+  /** Enqueues a message for a service to process asynchronously. The request continues immediately. */
   | { readonly queue: string }
-  /** Answers from the memory of this server if the key is there; the steps after it fill it. */
+  /**
+   * Replies from this server's local cache on a hit. On a miss, the remaining steps run and fill the cache.
+   */
   | { readonly cache: { readonly entries: number; readonly expires?: TimeInput } };
 
+/** A service: its servers and the steps that it runs for each request. */
 export interface ServiceInput {
   readonly steps: readonly StepInput[];
-  /** Servers of the service; default 1. */
+  /** Number of servers. Defaults to 1. */
   readonly servers?: number;
-  /** Requests that a server works on at a time; default 1. */
+  /** Number of requests that each server handles concurrently. Defaults to 1. */
   readonly workers?: number;
-  /** Requests that wait at a server before more are refused; default: no limit. */
+  /** Queue limit per server. Requests beyond it are rejected. Unlimited by default. */
   readonly queue?: number;
-  /** Requests that have waited longer are refused; default: none. */
+  /** Load shedding: requests that have queued for longer than this are rejected. Off by default. */
   readonly shed?: TimeInput;
-  /** Whether a worker serves others while its request waits for an answer; default false: it stays taken, as a thread does. */
+  /**
+   * Whether a worker can serve other requests while it waits for a call. By default, it blocks like a thread.
+   */
   readonly async?: boolean;
-  /** Place of its servers, with a table of round trips between places. */
+  /** Site of the servers, if the network has several sites. */
   readonly at?: string;
 }
 
-/** A shipped protocol that keeps data, such as `raft` or `primary-backup`, as a service that others call. */
+/** A service that runs one of the built-in storage protocols, such as `raft` or `primary-backup`. */
 export interface StoreInput {
   readonly store: string;
-  /** Nodes of the store; default 3. */
+  /** Number of nodes. Defaults to 3. */
   readonly servers?: number;
-  /** Settings of the protocol. */
+  /** Protocol settings. */
   readonly settings?: Readonly<Record<string, unknown>>;
   readonly at?: string;
 }
 
-/** Services by name; clients ask the first one. */
+/** Services by name. Clients call the first one. */
 export type ServicesInput = Readonly<Record<string, ServiceInput | StoreInput>>;
 
-/** A call, complete: 0 and Infinity for what is not limited. */
+/** A validated call with defaults filled in. Limits that were not set are Infinity. */
 export interface ServiceCall {
-  /** Number of the call in the description, and of the service. */
+  /** `id` numbers the calls across all services, and `to` is the index of the called service. */
   readonly id: number;
   readonly to: number;
   readonly timeout: number;
@@ -98,7 +109,7 @@ export interface ServiceCall {
   readonly optional: boolean;
   readonly byKey: boolean;
   readonly hedge: number;
-  /** Null: as the client's request does. */
+  /** Null to use the kind of the client's request. */
   readonly reads: boolean | null;
 }
 
@@ -116,7 +127,7 @@ export interface Service {
   readonly shed: number;
   readonly async: boolean;
   readonly at: string | null;
-  /** What a store runs; null for workers that go through steps. */
+  /** The protocol that a store runs, or null for an ordinary service. */
   readonly store: { readonly protocol: string; readonly settings: Readonly<Record<string, unknown>> } | null;
   readonly steps: readonly ServiceStep[];
 }
@@ -150,7 +161,7 @@ const TIME: NumberParameter = { dimension: "time", min: 0, meaning: "time" };
 const POSITIVE: NumberParameter = { dimension: "time", above: 0, meaning: "time" };
 const SHARE: NumberParameter = { dimension: "one", min: 0, meaning: "share" };
 
-/** Reads one service after another, with the place of every mistake. */
+/** Parses and validates services. Errors give the path to the invalid field. */
 class Reader {
   private calls = 0;
   private readonly where: string;
@@ -278,14 +289,15 @@ class Reader {
   }
 }
 
-/** Calls of other services, those included whose answers nobody waits for. */
+/** Returns all calls that a service makes, including asynchronous `queue` steps. */
 export const callsOf = ({ steps }: Service): readonly ServiceCall[] =>
   steps.flatMap((step) => (step.kind === "calls" || step.kind === "queue" ? step.calls : []));
 
 /**
- * Reads and checks a description: an object, or its JSON.
+ * Parses and validates a service graph, given as an object or a JSON string.
  *
- * @throws UsageError for unknown names, services without callers and calls in a circle; DomainError for wrong values
+ * @throws UsageError if a name is unknown, a service is unreachable, or the calls form a cycle
+ * @throws DomainError if a value is invalid
  */
 export function readServices(where: string, given: ServicesInput | string): readonly Service[] {
   const input = typeof given === "string" ? fromJson(where, given) : given;
@@ -321,7 +333,7 @@ function fromJson(where: string, text: string): ServicesInput {
   }
 }
 
-/** First node of each service; node 0 is the clients' side. */
+/** Returns the ID of each service's first node. Node 0 is the clients' entry point. */
 export function firstNodes(services: readonly Service[]): readonly number[] {
   let next = 1;
   return services.map(({ servers }) => {
@@ -330,6 +342,6 @@ export function firstNodes(services: readonly Service[]): readonly number[] {
   });
 }
 
-/** Nodes of a description: one at which clients ask, and every server. */
+/** Returns the number of nodes: one per server, plus the clients' entry point. */
 export const nodesOf = (services: readonly Service[]): number =>
   services.reduce((sum, { servers }) => sum + servers, 1);

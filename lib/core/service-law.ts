@@ -1,14 +1,16 @@
-/** The service times that settings describe: a mean with a squared coefficient of variation, or any distribution. */
+/** Builds service-time distributions from settings, which give either a mean and an SCV or a distribution. */
 import { type Distribution, deterministic, exponential, lognormal } from "./distributions.ts";
 import { lawOfSetting } from "./parameters.ts";
 
-/** Of a mean: constant for a coefficient (or a mean) of 0, exponential for 1, else lognormal. */
+/**
+ * Returns a constant if the SCV or the mean is 0, an exponential if the SCV is 1, and a lognormal otherwise.
+ */
 export function serviceLaw(mean: number, scv: number): Distribution {
   if (scv === 0 || mean === 0) return deterministic(mean);
   return scv === 1 ? exponential(mean) : lognormal({ mean, scv });
 }
 
-/** The law of the settings `serviceTime` and `serviceScv`. */
+/** Returns the distribution that the settings `serviceTime` and `serviceScv` describe. */
 export const serviceOf = (settings: object): Distribution => {
   const { serviceTime, serviceScv = 0 } = settings as Readonly<Record<string, unknown>>;
   return (
@@ -17,7 +19,7 @@ export const serviceOf = (settings: object): Distribution => {
 };
 
 /**
- * Seconds that stand for a service time when choosing the length of a run. A warm-up of three such times outlasts
- * nearly all of the first requests, also if the distribution has a long tail.
+ * Returns a representative service time, in seconds, for choosing the length of a run. A warm-up of three
+ * times this value outlasts nearly all initial requests, even if the distribution has a long tail.
  */
 export const stayOf = (service: Distribution): number => Math.max(service.mean, service.quantile(0.99) / 2);

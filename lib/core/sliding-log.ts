@@ -1,12 +1,16 @@
 /**
- * A log of which only a window is kept: append at the end, cut at either side, address by index.
+ * An indexed log that keeps only a window of its entries.
  *
- * Replicated logs grow for ever; once every node has an entry nobody needs it. A ring of a power of two holds the
- * window, so that memory follows the window and not the run.
+ * A replicated log grows without bound, but an entry is no longer needed once every node has it. The window
+ * is stored in a ring buffer whose size is a power of two, so memory use depends on the window and not on the
+ * length of the run.
  */
 import { DomainError } from "./errors.ts";
 
-/** A ring to begin with: a power of two, and small, since walks make many logs that stay short. Written out, it is made at once. */
+/**
+ * Returns the initial ring buffer. It is small because random walks create many short logs, and it is written
+ * as a literal because that allocates fastest. Its size must be a power of two.
+ */
 const firstRing = (): undefined[] => [
   undefined,
   undefined,
@@ -18,18 +22,21 @@ const firstRing = (): undefined[] => [
   undefined,
 ];
 
-/** A log by index whose oldest entries can be dropped. */
+/** An indexed log that supports appending, truncating a suffix, and discarding a prefix. */
 export class SlidingLog<T> {
-  /** Index of the first entry kept; entries before it have been dropped. */
+  /** Index of the oldest retained entry. */
   first: number;
-  /** Index after the last entry. */
+  /** Index one past the last entry. */
   end: number;
-  /** How often entries were replaced or cut off the end: where this and `end` stay, the log is what it was. */
+  /**
+   * Number of overwrites and truncations. If neither this nor `end` has changed, no retained entry has
+   * either.
+   */
   rewrites = 0;
   private ring: (T | undefined)[];
   private mask: number;
 
-  /** @param start index of the first entry to come */
+  /** @param start index of the first entry to be appended */
   constructor(start: number) {
     this.first = start;
     this.end = start;
@@ -41,7 +48,7 @@ export class SlidingLog<T> {
     return this.end - this.first;
   }
 
-  /** The entry at an index, or undefined outside the window or in a gap. */
+  /** Returns the entry at `index`, or undefined if the index is outside the window or in a gap. */
   get(index: number): T | undefined {
     return index < this.first || index >= this.end ? undefined : this.ring[index & this.mask];
   }
@@ -51,7 +58,7 @@ export class SlidingLog<T> {
     this.ring[this.end++ & this.mask] = entry;
   }
 
-  /** Puts an entry at an index at or after `first`; indices skipped over become gaps. */
+  /** Sets the entry at `index`, which must be at least `first`. Any skipped indexes become gaps. */
   set(index: number, entry: T): void {
     if (index >= this.first && index <= this.end && index - this.first <= this.mask) {
       this.ring[index & this.mask] = entry;
@@ -62,7 +69,7 @@ export class SlidingLog<T> {
     }
   }
 
-  /** `set` beyond the end, or where there is no room. */
+  /** Slow path of `set`, for an index that leaves a gap or needs a larger buffer. */
   private put(index: number, entry: T): void {
     if (index < this.first) throw new DomainError(`log: index must be >= ${this.first}, got ${index}`);
     if (index - this.first > this.mask) this.grow(index - this.first);
@@ -70,12 +77,13 @@ export class SlidingLog<T> {
     this.ring[index & this.mask] = entry;
   }
 
-  /** Drops entries before `index`. Their places are not cleared but used again: a ring keeps no more than it ever held at once. */
+  /** Discards the entries before `index`. Their slots are not cleared, because later entries reuse them. */
   dropBefore(index: number): void {
-    if (index > this.first) this.first = index < this.end ? index : this.end; // stays a whole number for the compiler
+    // Avoids `Math.min` so that the JIT keeps `first` an integer.
+    if (index > this.first) this.first = index < this.end ? index : this.end;
   }
 
-  /** Drops entries from `index` on. */
+  /** Removes the entries at `index` and later. */
   truncateFrom(index: number): void {
     const from = Math.max(index, this.first);
     if (this.end <= from) return;
@@ -83,13 +91,13 @@ export class SlidingLog<T> {
     this.end = from;
   }
 
-  /** The entries kept, without what their places held before. */
+  /** Serializes only the retained entries, omitting stale slots in the buffer. */
   toJSON(): { readonly first: number; readonly entries: readonly (T | undefined)[] } {
     const entries = Array.from({ length: this.length }, (_, i) => this.get(this.first + i));
     return { first: this.first, entries };
   }
 
-  /** Makes room for the entry at a distance from the first. */
+  /** Grows the buffer to fit an entry at offset `distance` from `first`. */
   private grow(distance: number): void {
     let size = 2 * this.ring.length;
     while (size <= distance) size *= 2;

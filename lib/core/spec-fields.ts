@@ -1,6 +1,8 @@
 /**
- * The fields of systems and loads as plain data. Builders make them, but a program may copy one and add to it; a field that
- * nothing reads is refused there, as an unknown option of a builder is.
+ * Rejects unknown fields in system and workload specs.
+ *
+ * Builders check their own options, but a program can also copy a spec and add fields to it. Those would
+ * otherwise be silently ignored.
  */
 import type { DistributionSpec } from "./distributions.ts";
 import { refuseStray } from "./errors.ts";
@@ -15,7 +17,7 @@ import type {
   WorkloadSpec,
 } from "./system.ts";
 
-/** Every field of a type, and no other. */
+/** Lists the fields of a type. The compiler checks that the list is exact. */
 const fieldsOf = <Spec extends object>(fields: Readonly<Record<keyof Spec, true>>): readonly string[] =>
   Object.keys(fields);
 
@@ -97,7 +99,10 @@ const TIMES = {
   random: ["times", "mttf", "mttr", "until"],
 } as const;
 
-/** A constant is the one law that nobody makes again before it is used. */
+/**
+ * Checks the fields of a constant distribution. Other kinds are checked when they are rebuilt from their
+ * specs, but constants skip that step.
+ */
 function constant(where: string, part: string, spec: DistributionSpec | undefined): void {
   if (spec?.distribution === "deterministic") refuseStray(where, part, spec, ["distribution", "value"]);
 }
@@ -113,7 +118,7 @@ function disk(where: string, part: string, spec: DiskSpec): void {
   constant(where, `${part}.fsync`, spec.fsync);
 }
 
-/** The machines of a system, and what goes wrong with them. */
+/** Rejects unknown fields in the network, CPU, disk, and faults of a system. */
 export function refuseStrayMachines(
   where: string,
   spec: {
@@ -135,7 +140,7 @@ export function refuseStrayMachines(
   }
 }
 
-/** A whole system. */
+/** Rejects unknown fields anywhere in a system spec. */
 export function refuseStraySystem(where: string, spec: SystemSpec): void {
   refuseStray(where, "system", spec, SYSTEM);
   if (spec.network !== undefined) refuseStrayMachines(where, spec);
@@ -147,7 +152,7 @@ export function refuseStraySystem(where: string, spec: SystemSpec): void {
   }
 }
 
-/** A whole load. */
+/** Rejects unknown fields anywhere in a workload spec. */
 export function refuseStrayLoad(where: string, spec: WorkloadSpec): void {
   refuseStray(where, "workload", spec, WORKLOAD);
   const { arrivals, clients = [] } = spec;

@@ -1,13 +1,14 @@
 /**
- * Special functions behind the distributions and the confidence intervals: gamma, beta, Student t, and the normal
- * ones of normal.ts.
+ * Special functions for distributions and confidence intervals: gamma, beta, and Student's t. Also re-exports
+ * the functions in `normal.ts`.
  *
- * simple-statistics tabulates the normal cdf at steps of 0.01 and has no Student t; mathjs has no inverse and no
- * incomplete beta. So they stand here, to about 1e-14 relative, in both tails.
+ * The relative error is about 1e-14 in both tails. Existing libraries fall short: simple-statistics tabulates
+ * the normal CDF in steps of 0.01 and lacks Student's t, and mathjs lacks the inverses and the incomplete
+ * beta function.
  *
- * The incomplete functions are a prefactor times a sum or a continued fraction. The prefactor is taken in the
- * saddle-point form of Loader (2000, "Fast and accurate computation of binomial probabilities"): differences of log
- * gammas would lose all digits at shapes of 10^6.
+ * Each incomplete function is a prefactor times a series or a continued fraction. The prefactor uses the
+ * saddle-point form of Loader (2000, "Fast and accurate computation of binomial probabilities"), because
+ * subtracting log-gamma values loses precision at shapes around 10^6.
  */
 import { DomainError, show } from "./errors.ts";
 import { normalQuantile, normalSurvival } from "./normal.ts";
@@ -24,13 +25,15 @@ export {
 
 const HALF_LOG_TWO_PI = 0.9189385332046728;
 const INVERSE_SQRT_TWO_PI = 0.3989422804014327;
-/** Stops sums: half a unit in the last place. */
+/** Relative size at which a series is truncated: half an ulp. */
 const EPSILON = 1.1e-16;
-/** Stops fractions: factors this close to 1 are rounding. */
+/** A continued fraction has converged once its next factor is this close to 1. */
 const SETTLED = 1e-15;
-/** Stands in for a zero denominator in Lentz's method. */
+/** Replaces a zero denominator in Lentz's method. */
 const TINY = 1e-300;
-/** Above so many degrees of freedom the first correction to the normal is exact to the last digit. */
+/**
+ * From this many degrees of freedom, the normal with a first-order correction is exact to double precision.
+ */
 const NEARLY_NORMAL = 1e10;
 
 function refuse(where: string, name: string, rule: string, value: number): never {
@@ -45,11 +48,11 @@ function checkPositive(where: string, name: string, value: number): void {
   if (!(value > 0) || value === Number.POSITIVE_INFINITY) refuse(where, name, "> 0 and finite", value);
 }
 
-/** log Γ(a+1) − [(a+½) log a − a + ½ log 2π], the error of Stirling's formula, for a > 0. */
+/** Returns the error of Stirling's formula, log Γ(a+1) − [(a+½) log a − a + ½ log 2π], for a > 0. */
 function stirlingError(a: number): number {
   let sum = 0;
   let x = a;
-  // δ(x) − δ(x+1) = (x+½) log(1+1/x) − 1 climbs to where six terms of the asymptotic series are exact.
+  // Use δ(x) − δ(x+1) = (x+½) log(1+1/x) − 1 to shift x up until six terms of the asymptotic series suffice.
   while (x < 16) {
     sum += (x + 0.5) * Math.log1p(1 / x) - 1;
     x += 1;
@@ -60,7 +63,7 @@ function stirlingError(a: number): number {
   return sum + series / x;
 }
 
-/** x log(x/m) + m − x ≥ 0 without cancellation near x = m (Loader 2000, section 4). */
+/** Returns x log(x/m) + m − x, avoiding cancellation near x = m (Loader 2000, section 4). */
 function deviance(x: number, m: number): number {
   if (Math.abs(x - m) >= 0.1 * (x + m)) return x * Math.log(x / m) + m - x;
   const v = (x - m) / (x + m);
@@ -76,11 +79,12 @@ function deviance(x: number, m: number): number {
 }
 
 /**
- * Natural logarithm of the gamma function for x > 0, absolute error below 1e-15 or relative 1e-15.
+ * Returns the natural logarithm of the gamma function for x > 0.
  *
- * Stirling's series after shifting the argument upwards (Abramowitz & Stegun 1964, 6.1.41 and 6.1.15).
+ * The absolute or relative error is below 1e-15. Uses Stirling's series after shifting the argument up
+ * (Abramowitz & Stegun 1964, 6.1.41 and 6.1.15).
  *
- * @throws DomainError when x is not > 0 and finite
+ * @throws DomainError if `x` is not positive and finite
  * @example
  * logGamma(5); // => Math.log(24)
  */
@@ -89,12 +93,12 @@ export function logGamma(x: number): number {
   return stirlingError(x) + (x - 0.5) * Math.log(x) - x + HALF_LOG_TWO_PI;
 }
 
-/** x^a e^−x / Γ(a), for a > 0 and x > 0. */
+/** Returns x^a e^−x / Γ(a), for a > 0 and x > 0. */
 function gammaPrefactor(a: number, x: number): number {
   return Math.sqrt(a) * INVERSE_SQRT_TWO_PI * Math.exp(-stirlingError(a) - deviance(a, x));
 }
 
-/** P(a,x) by its power series (Abramowitz & Stegun 6.5.29); for x < a + 1. */
+/** Computes P(a, x) for x < a + 1 from its power series (Abramowitz & Stegun 6.5.29). */
 function gammaSeries(a: number, x: number): number {
   let term = 1 / a;
   let sum = term;
@@ -105,7 +109,10 @@ function gammaSeries(a: number, x: number): number {
   return gammaPrefactor(a, x) * sum;
 }
 
-/** Q(a,x) by its continued fraction (Abramowitz & Stegun 6.5.31) with the modified Lentz method; for x ≥ a + 1. */
+/**
+ * Computes Q(a, x) for x ≥ a + 1 from its continued fraction (Abramowitz & Stegun 6.5.31), using the modified
+ * Lentz method.
+ */
 function gammaFraction(a: number, x: number): number {
   let b = x + 1 - a;
   let c = 1 / TINY;
@@ -131,9 +138,11 @@ function checkGamma(where: string, a: number, x: number): void {
 }
 
 /**
- * Regularised lower incomplete gamma function P(a, x): the cdf at x of a gamma variable of shape a and scale 1.
+ * Returns the regularized lower incomplete gamma function, P(a, x).
  *
- * @throws DomainError when a is not > 0 or x is not >= 0
+ * This is the CDF of a gamma distribution with shape `a` and scale 1.
+ *
+ * @throws DomainError if `a` is not positive or `x` is negative
  * @example
  * incompleteGammaP(1, 2); // => 1 - Math.exp(-2)
  */
@@ -145,9 +154,11 @@ export function incompleteGammaP(a: number, x: number): number {
 }
 
 /**
- * Regularised upper incomplete gamma function Q(a, x) = 1 − P(a, x), accurate where it is tiny.
+ * Returns the regularized upper incomplete gamma function, Q(a, x) = 1 − P(a, x).
  *
- * @throws DomainError when a is not > 0 or x is not >= 0
+ * It is accurate even for very small results.
+ *
+ * @throws DomainError if `a` is not positive or `x` is negative
  * @example
  * incompleteGammaQ(1, 50); // => Math.exp(-50)
  */
@@ -158,7 +169,7 @@ export function incompleteGammaQ(a: number, x: number): number {
   return x < a + 1 ? 1 - gammaSeries(a, x) : gammaFraction(a, x);
 }
 
-/** x^a y^b / B(a,b) with y = 1 − x, for positive a, b, x, y (Loader 2000, binomial form). */
+/** Returns x^a y^b / B(a, b), where y = 1 − x and all arguments are positive (Loader 2000, binomial form). */
 function betaPrefactor(a: number, b: number, x: number, y: number): number {
   const n = a + b;
   const exponent =
@@ -167,8 +178,9 @@ function betaPrefactor(a: number, b: number, x: number, y: number): number {
 }
 
 /**
- * I_x(a,b) for x below the mean, by the fraction of DiDonato & Morris (1992, ACM TOMS 18(3), section 3): its terms
- * are positive, where those of Abramowitz & Stegun's 26.5.8 cancel when a and b differ much.
+ * Computes I_x(a, b) for x below the mean, using the continued fraction of DiDonato & Morris (1992, ACM TOMS
+ * 18(3), section 3). Its terms are positive, whereas those of Abramowitz & Stegun 26.5.8 cancel if a and b
+ * differ greatly.
  */
 function betaFraction(a: number, b: number, x: number, y: number): number {
   const lead = a * y - b * x + 1;
@@ -187,7 +199,7 @@ function betaFraction(a: number, b: number, x: number, y: number): number {
   }
 }
 
-/** I_x(a,b) with both x and y = 1 − x given, so that neither tail loses digits. */
+/** Computes I_x(a, b). Takes both x and y = 1 − x so that neither tail loses precision. */
 function betaRatio(a: number, b: number, x: number, y: number): number {
   if (x <= 0) return 0;
   if (y <= 0) return 1;
@@ -195,9 +207,9 @@ function betaRatio(a: number, b: number, x: number, y: number): number {
 }
 
 /**
- * Regularised incomplete beta function I_x(a, b): the cdf at x of a beta variable.
+ * Returns the regularized incomplete beta function, I_x(a, b), which is the CDF of the beta distribution.
  *
- * @throws DomainError when a or b is not > 0 or x is outside [0, 1]
+ * @throws DomainError if `a` or `b` is not positive, or `x` is outside [0, 1]
  * @example
  * incompleteBeta(2, 3, 0.5); // => 0.6875
  */
@@ -212,16 +224,16 @@ function checkFreedom(where: string, df: number): void {
   if (!(df > 0)) refuse(where, "df", "> 0", df);
 }
 
-/** From here on P(T > t) is its leading power of t to the last digit, and t² may overflow. */
+/** Beyond this t, P(T > t) equals its power-law asymptote to double precision, and t² risks overflow. */
 const FAR = 1e100;
 
-/** log of c in P(T > t) → c t^−df: x^(df/2) / (df B(df/2, ½)) with x = df/t². */
+/** Returns log c for the asymptote P(T > t) → c t^−df, which is x^(df/2) / (df B(df/2, ½)) with x = df/t². */
 function logFarConstant(df: number): number {
   const logBeta = logGamma(0.5 * df) + 0.5 * Math.log(Math.PI) - logGamma(0.5 * df + 0.5);
   return (0.5 * df - 1) * Math.log(df) - logBeta;
 }
 
-/** P(T > t) for t ≥ 0. */
+/** Returns P(T > t) for t ≥ 0. */
 function studentTail(t: number, df: number): number {
   if (df >= NEARLY_NORMAL) return normalSurvival(t < 100 ? t - (t * t * t + t) / (4 * df) : t);
   if (t > FAR) return Math.exp(logFarConstant(df) - df * Math.log(t));
@@ -229,22 +241,23 @@ function studentTail(t: number, df: number): number {
   return 0.5 * betaRatio(0.5 * df, 0.5, df / (df + square), square / (df + square));
 }
 
-/** P(0 < T < t) for t ≥ 0. */
+/** Returns P(0 < T < t) for t ≥ 0. */
 function studentCentre(t: number, df: number): number {
   const square = t * t;
   return 0.5 * betaRatio(0.5, 0.5 * df, square / (df + square), df / (df + square));
 }
 
-/** t times the density of T at t, for 0 < t: the slope of both probabilities in log t. */
+/** Returns t times the density at t > 0, which is the derivative of the CDF with respect to log t. */
 function studentSlope(t: number, df: number): number {
   const square = t * t;
   return betaPrefactor(0.5 * df, 0.5, df / (df + square), square / (df + square));
 }
 
 /**
- * Student's t cdf with `df` > 0 degrees of freedom (need not be whole; Infinity is the normal distribution).
+ * Returns the CDF of Student's t distribution.
  *
- * @throws DomainError when df is not > 0 or t is NaN
+ * @param df degrees of freedom. May be fractional, or Infinity for the normal distribution.
+ * @throws DomainError if `df` is not positive or `t` is NaN
  * @example
  * studentCdf(1, 1); // => 0.75
  */
@@ -255,8 +268,10 @@ export function studentCdf(t: number, df: number): number {
 }
 
 /**
- * t with P(T > t) = q for q < ¼. In logarithms of both the tail is concave, so Newton's first step from the normal
- * quantile, which is below t, lands above t, and the later ones close in. The leading power bounds t from above.
+ * Solves P(T > t) = q for q < ¼ with Newton's method in log-log space.
+ *
+ * The tail is concave there, so the first step from the normal quantile overshoots and later steps converge
+ * from above. The power-law asymptote is an upper bound on t.
  */
 function studentFarQuantile(q: number, df: number): number {
   const asymptote = Math.exp((logFarConstant(df) - Math.log(q)) / df);
@@ -271,7 +286,9 @@ function studentFarQuantile(q: number, df: number): number {
   return t;
 }
 
-/** t with P(0 < T < t) = p for p ≤ ¼. In logarithms of both the probability is concave: Newton from below. */
+/**
+ * Solves P(0 < T < t) = p for p ≤ ¼. Newton's method converges from below, as the log-log curve is concave.
+ */
 function studentNearQuantile(p: number, df: number): number {
   let t = p * Math.sqrt(df * Math.PI) * Math.exp(logGamma(0.5 * df) - logGamma(0.5 * df + 0.5));
   for (let round = 0; round < 60; round++) {
@@ -284,12 +301,13 @@ function studentNearQuantile(p: number, df: number): number {
 }
 
 /**
- * Student's t quantile: t with P(T ≤ t) = p, to about 1e-14 relative in the centre and in both tails.
+ * Returns the quantile of Student's t distribution: the t for which P(T ≤ t) = p.
  *
- * A two-sided 95 % interval over n means uses `studentQuantile(0.975, n - 1)`.
+ * The relative error is about 1e-14 in the center and in both tails. For a two-sided 95% confidence interval
+ * over n means, use `studentQuantile(0.975, n - 1)`.
  *
- * @returns −Infinity at 0, Infinity at 1
- * @throws DomainError when p is outside [0, 1] or df is not > 0
+ * @returns −Infinity for p = 0 and Infinity for p = 1
+ * @throws DomainError if `p` is outside [0, 1] or `df` is not positive
  * @example
  * studentQuantile(0.975, 10); // => 2.228138851986275
  */

@@ -1,9 +1,9 @@
 /**
- * The system description: what a user states once and simulator and model both read.
+ * Specs of systems and workloads. The simulator and the analytical models both read them.
  *
- * Everything here is plain JSON data with defaults filled in and every field checked by the builders (`network`,
- * `disk`, `cpu`, `workload`, and one builder per protocol). It crosses worker threads and files unchanged, and its
- * canonical JSON names the results. Unlimited bandwidth and "no timeout" are `null`, since JSON has no Infinity.
+ * Specs are plain JSON data. The builders (`network`, `disk`, `cpu`, `workload`, and one per protocol)
+ * validate them and fill in defaults. They can be sent to worker threads or saved to files, and their
+ * canonical JSON identifies results. JSON has no Infinity, so `null` means unlimited bandwidth or no timeout.
  */
 
 import type { DistributionSpec } from "./distributions.ts";
@@ -11,154 +11,188 @@ import type { FaultSpec } from "./fault-types.ts";
 import type { PopularitySpec } from "./key-popularity.ts";
 import type { PriceSpec } from "./prices.ts";
 
-/** Position of a node in the group: 0 … nodes − 1. */
+/** Index of a node, from 0 to nodes − 1. */
 export type NodeId = number;
 
-/** Where nodes stand and what lies between them. */
+/** A network: the site of each node, the delays between sites, and bandwidth limits. */
 export interface NetworkSpec {
-  /** Names of the sites: regions, zones or one LAN. */
+  /** Site names, such as regions, availability zones, or a single LAN. */
   readonly sites: readonly string[];
   /** Site of each node, as an index into `sites`. Its length is the number of nodes. */
   readonly placement: readonly number[];
-  /** One-way delay in seconds from site i to site j; the diagonal is between two nodes of one site. */
+  /** One-way delay from site i to site j, in seconds. The diagonal applies to two nodes at the same site. */
   readonly oneWay: readonly (readonly DistributionSpec[])[];
-  /** Egress bandwidth of every node's port in bit/s, FIFO; null is unlimited. */
+  /** Egress bandwidth of each node in bit/s, or null if unlimited. The send queue is FIFO. */
   readonly egress: number | null;
-  /** Ingress bandwidth of every node's port in bit/s, FIFO and cut-through; null is unlimited. */
+  /** Ingress bandwidth of each node in bit/s, or null if unlimited. Reception is FIFO and cut-through. */
   readonly ingress: number | null;
-  /** `stream`: order within a link is kept (TCP, QUIC stream); `datagram`: messages may overtake (UDP). */
+  /** `stream` links deliver in order, like TCP or a QUIC stream. `datagram` links may reorder, like UDP. */
   readonly order: "stream" | "datagram";
-  /** Packets: every `payload` bytes of a message, and what is left, take `overhead` bytes more of a port; absent: none do. */
+  /**
+   * Splits messages into packets of up to `payload` bytes, each with `overhead` extra bytes. None if absent.
+   */
   readonly framing?: { readonly payload: number; readonly overhead: number };
-  /** Of a network read from a file: what of the file's form was guessed, and which measurements contradict themselves. */
+  /**
+   * For a network read from a file, notes on assumptions about its format and on inconsistent measurements.
+   */
   readonly notes?: readonly string[];
 }
 
-/** What a node's processor spends: FIFO, `cores` servers; what comes over one stream link is handled in order on any number. */
+/**
+ * A node's CPU, modeled as a FIFO queue with `cores` servers.
+ *
+ * Messages from one stream link are handled in order, regardless of the number of cores.
+ */
 export interface CpuSpec {
-  /** Time to take in one message, in seconds. */
+  /** CPU time to receive one message, in seconds. */
   readonly receive: DistributionSpec;
-  /** Time to put out one message, in seconds. */
+  /** CPU time to send one message, in seconds. */
   readonly send: DistributionSpec;
-  /** Time for each byte taken in or put out, in s/B. */
+  /** CPU time per byte received or sent, in s/B. */
   readonly perByte: number;
   readonly cores: number;
-  /** Time to take in a client's request and to put out its answer, in seconds; absent: as for any message. */
+  /**
+   * CPU times to receive a client request and send its reply, in seconds. Default to `receive` and `send`.
+   */
   readonly request?: DistributionSpec;
   readonly reply?: DistributionSpec;
-  /** Time that a message between nodes takes besides, and that occupies nothing, in seconds; absent: none. */
+  /** Extra latency of each message between nodes, in seconds. It uses no CPU time. None if absent. */
   readonly delay?: DistributionSpec;
-  /** The same of a client's request, its answer included. */
+  /** Like `delay`, but for a client request and its reply combined. */
   readonly requestDelay?: DistributionSpec;
 }
 
-/** A disk with group commit: everything waiting when a write ends goes into the next write. */
+/** A disk with group commit: all writes that are queued when an fsync completes share the next fsync. */
 export interface DiskSpec {
-  /** Time of one synchronous write (fsync), in seconds. */
+  /** Duration of one fsync, in seconds. */
   readonly fsync: DistributionSpec;
-  /** Sequential bandwidth in bit/s added for the bytes of a write; null is unlimited. */
+  /** Sequential write bandwidth in bit/s, or null if unlimited. Transfer time is added to the fsync time. */
   readonly bandwidth: number | null;
 }
 
-/** Nodes whose machines are others than the group's; what is absent is the group's. A later one goes before an earlier. */
+/**
+ * Hardware overrides for specific nodes.
+ *
+ * Omitted fields use the system's values. If several overrides apply to a node, the last one wins.
+ */
 export interface NodeMachine {
   readonly nodes: readonly NodeId[];
   readonly cpu?: CpuSpec;
   readonly disk?: DiskSpec;
-  /** Of its ports, both ways, in bit/s. */
+  /** Egress and ingress bandwidth, in bit/s. */
   readonly bandwidth?: number;
 }
 
-/** A protocol on its machines. */
+/** A system: a protocol, its settings, and the hardware and network that it runs on. */
 export interface SystemSpec {
-  /** Name in the index of protocols. */
+  /** Name under which the protocol is registered. */
   readonly protocol: string;
-  /** The protocol's own parameters, all filled. */
+  /** Protocol settings, with defaults filled in. */
   readonly settings: Readonly<Record<string, number | boolean | string>>;
   readonly network: NetworkSpec;
   readonly cpu: CpuSpec;
-  /** null: nothing is written to disk (state lives in memory). */
+  /** Null if state is kept only in memory. */
   readonly disk: DiskSpec | null;
-  /** Machines that differ; absent when none does. */
+  /** Per-node hardware overrides. Absent if all nodes are identical. */
   readonly machines?: readonly NodeMachine[];
-  /** What goes wrong; absent when nothing does. */
+  /** Faults to inject. Absent if there are none. */
   readonly faults?: readonly FaultSpec[];
-  /** What it costs; absent where nobody asks. */
+  /** Prices for cost estimates. Absent if no estimate is needed. */
   readonly prices?: PriceSpec;
 }
 
-/** Poisson arrivals at a rate that changes: in a straight line from point to point (seconds, 1/s). */
+/**
+ * Poisson arrivals whose rate is interpolated linearly between points of (time in seconds, rate per second).
+ */
 export interface ScheduleSpec {
   readonly process: "schedule";
-  /** The mean rate up to the last point, or of a cycle. */
+  /** Mean rate up to the last point, or over one cycle if the schedule repeats. */
   readonly rate: number;
   readonly points: readonly (readonly [at: number, rate: number])[];
-  /** Seconds after which it begins again, back at the first rate by then; null: the last rate stays. */
+  /**
+   * Cycle length in seconds. The rate returns to its first value by then. If null, the last rate continues.
+   */
   readonly every: number | null;
 }
 
-/** Recorded arrivals, in seconds after the first; from the last one on they begin again, a mean gap later. */
+/**
+ * Recorded arrival times, in seconds since the first arrival.
+ *
+ * The recording repeats, starting one mean inter-arrival time after its last arrival.
+ */
 export interface ReplaySpec {
   readonly process: "replay";
   readonly rate: number;
   readonly instants: readonly number[];
 }
 
-/** How operations arrive. Open-loop processes keep their arrival times whatever the system does. */
+/** An arrival process. In open-loop processes, arrival times do not depend on the system's responses. */
 export type ArrivalSpec =
   | { readonly process: "poisson"; readonly rate: number }
   | { readonly process: "deterministic"; readonly rate: number }
-  /** Bursts: exponential on and off periods; `rate` is the long-run mean, arrivals are Poisson while on. */
+  /** Exponential on and off periods, with Poisson arrivals while on. `rate` is the long-run mean. */
   | { readonly process: "on-off"; readonly rate: number; readonly onMean: number; readonly offMean: number }
   | ScheduleSpec
   | ReplaySpec
-  /** `clients` users who each think, send one operation and wait for its answer. */
+  /** Closed loop: each of `clients` clients thinks, sends one request, and waits for the reply. */
   | { readonly process: "closed"; readonly clients: number; readonly think: DistributionSpec }
-  /** Roles that arrive in different ways: the rate of those in open loop, and the users of the closed ones. */
+  /**
+   * Roles with different arrival processes: the total open-loop rate and the number of closed-loop clients.
+   */
   | { readonly process: "mixed"; readonly rate: number; readonly clients: number };
 
-/** Where clients stand: beside the leader (no network between), beside a node, or at a site. */
+/** A group of clients, either colocated with the leader or another node, or located at a site. */
 export interface ClientSpec {
-  /** `leader`, a site's name, or `node 3`. */
+  /**
+   * `leader`, a site name, or a node such as `node 3`. Colocated clients have no network delay to their node.
+   */
   readonly at: string;
-  /** Share of the operations, the shares of a workload adding up to 1. */
+  /** Fraction of all operations that these clients send. The fractions in a workload sum to 1. */
   readonly share: number;
 }
 
-/** What clients ask for where that is not reading and writing: the name of shipped semantics, or a user's own as a text of JavaScript. */
+/** Operation semantics other than reads and writes: the name of a built-in, or custom JavaScript source. */
 export type SemanticsSpec = string | { readonly name: string; readonly code: string };
 
-/** Clients that differ from the others: producers, consumers. */
+/** A named group of clients with its own workload, such as producers or consumers. */
 export interface RoleSpec {
   readonly name: string;
   readonly load: WorkloadSpec;
 }
 
-/** The load on a system. */
+/** A workload: how operations arrive, what they do, and where the clients are. */
 export interface WorkloadSpec {
   readonly arrivals: ArrivalSpec;
-  /** Size of the value an operation carries, in bytes. */
+  /** Size of each operation's value, in bytes. */
   readonly payload: DistributionSpec;
-  /** Share of reads, 0 … 1; a read carries no payload in its request. */
+  /** Fraction of operations that are reads. Read requests carry no payload. */
   readonly reads: number;
-  /** Operations touch keys 0 … keys − 1. */
+  /** Number of keys. Operations access keys 0 to `keys` − 1. */
   readonly keys: number;
-  /** How often each of them; absent: uniformly. */
+  /** Key access distribution. Uniform if absent. */
   readonly popularity?: PopularitySpec;
   readonly clients: readonly ClientSpec[];
-  /** Seconds after which a client gives up and the outcome is unknown; null waits for ever. */
+  /** Client timeout in seconds, after which the outcome is unknown. If null, clients wait forever. */
   readonly timeout: number | null;
-  /** Seconds without an answer after which a client asks the next node, the same operation again; absent: it only waits. */
+  /**
+   * Seconds without a reply after which a client resends the operation to the next node. No retries if
+   * absent.
+   */
   readonly retry?: number;
-  /** What clients ask for; absent: to read and to write. */
+  /** Semantics of the operations. Reads and writes if absent. */
   readonly semantics?: SemanticsSpec;
-  /** Keys that a transaction concerns, where clients ask for transactions. */
+  /** Number of keys per transaction, in transactional workloads. */
   readonly transactionSize?: number;
-  /** What each role of clients does; the other fields then describe all of them together. Absent: all clients do the same. */
+  /** Per-role workloads. If present, the other fields describe the aggregate of all roles. */
   readonly roles?: readonly RoleSpec[];
 }
 
-/** One canonical text for equal data: keys in order, no spaces. Hash it to name results. */
+/**
+ * Serializes a value as JSON with sorted keys and no whitespace, so that equal data gives equal hashes.
+ *
+ * @example
+ * canonicalJson({ b: 1, a: 2 }); // => '{"a":2,"b":1}'
+ */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
@@ -168,7 +202,12 @@ export function canonicalJson(value: unknown): string {
   return `{${entries.map(([k, v]) => `${JSON.stringify(k)}:${canonicalJson(v)}`).join(",")}}`;
 }
 
-/** Majority of a group: the smallest number such that any two sets of that size overlap. */
+/**
+ * Returns the size of a majority quorum: the smallest size at which any two sets of nodes must intersect.
+ *
+ * @example
+ * majority(5); // => 3
+ */
 export function majority(nodes: number): number {
   return Math.floor(nodes / 2) + 1;
 }

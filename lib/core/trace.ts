@@ -1,42 +1,50 @@
 /**
- * What happened in a window of a run, as plain data: what a space-time diagram draws and what a replay hands on.
+ * A trace of a time window of a run, as plain data. Replays produce traces, and space-time diagrams draw
+ * them.
  *
- * Times in seconds from the start of the run, sizes in bytes. Nodes are numbered 0 … n − 1; clients follow.
+ * Times are in seconds since the start of the run, and sizes are in bytes. Nodes are numbered 0 to n − 1,
+ * followed by the clients.
  */
 
 /**
- * One message's way. A time that was never reached is null: a lost message has no `arrived`. Without a fate, null
- * means that it was still under way when the window ended.
+ * The timeline of one message in a trace.
+ *
+ * The time of a stage that the message never reached is null. If `fate` is absent, null means that the
+ * message was still in flight at the end of the window.
  */
 export interface TraceMessage {
   readonly from: number;
   readonly to: number;
-  /** The protocol's name of it: `append`, `requestVote`. */
+  /** Message type, such as `append` or `requestVote`. */
   readonly kind: string;
   readonly bytes: number;
-  /** The handler that sent it ended. */
+  /** Time at which the sending handler finished. */
   readonly sent: number;
-  /** Its last bit left the sender's port: later than `sent` by queueing and transmission. */
+  /** Time at which the last bit left the sender, after queueing and transmission. */
   readonly left: number;
-  /** Its last bit reached the receiver; null when it was dropped or is still under way. */
+  /**
+   * Time at which the last bit reached the receiver. Null if the message was dropped or is still in flight.
+   */
   readonly arrived: number | null;
-  /** Its handler ran: later than `arrived` by waiting for the processor. */
+  /** Time at which the receiving handler ran, after any wait for the CPU. */
   readonly handled: number | null;
-  /** Why it was never handled, or `copy` for a duplicate the network made. */
+  /** Reason that the message was never handled, or `copy` if it is a duplicate that the network created. */
   readonly fate?: "lost" | "cut" | "receiver down" | "copy";
 }
 
-/** Something that lasts at one process: down, paused, its clock wrong, leader of a term, writing to the disk. */
+/** An interval during which a process is in some state, such as down, paused, leading, or writing to disk. */
 export interface TraceSpan {
   readonly process: number;
   readonly kind: "down" | "paused" | "slow" | "clock" | "failing" | "leads" | "writes" | "isolated";
   readonly from: number;
   readonly to: number;
-  /** For people: `term 3`. */
+  /** Display text, such as `term 3`. */
   readonly label: string;
 }
 
-/** A moment at one process: a timer fired, a value committed, an operation asked or answered, a crash. */
+/**
+ * An instantaneous event at one process, such as a timer firing, a commit, a request, a reply, or a crash.
+ */
 export interface TraceMark {
   readonly process: number;
   readonly time: number;
@@ -44,21 +52,21 @@ export interface TraceMark {
   readonly label: string;
 }
 
-/** A window in which some links carry nothing, or are disturbed. */
+/** An interval during which some links are down or degraded. */
 export interface TraceCut {
   readonly from: number;
   readonly to: number;
-  /** Pairs (sender, receiver) that cannot talk, or badly. */
+  /** Affected links, as (sender, receiver) pairs. */
   readonly links: readonly (readonly [from: number, to: number])[];
   readonly label: string;
-  /** They do carry messages: late, out of order, twice or not all of them. */
+  /** True if the links still carry messages, but delay, reorder, duplicate, or drop some of them. */
   readonly disturbed?: true;
 }
 
-/** A window of a run. */
+/** The trace of a time window of a run, for drawing a space-time diagram. */
 export interface SpaceTime {
   readonly title: string;
-  /** Names of the processes, nodes first: `node 0 (Frankfurt)`, `client (Tokyo)`. */
+  /** Process names, with nodes before clients, such as `node 0 (Frankfurt)` and `client (Tokyo)`. */
   readonly processes: readonly string[];
   readonly from: number;
   readonly to: number;
@@ -66,10 +74,10 @@ export interface SpaceTime {
   readonly spans: readonly TraceSpan[];
   readonly marks: readonly TraceMark[];
   readonly cuts: readonly TraceCut[];
-  /** Positions in `messages` of those that completed a quorum, so that a commit could follow. */
+  /** Indexes into `messages` of the messages that completed a quorum and so enabled a commit. */
   readonly quorumEdges: readonly number[];
-  /** Where the window comes from: protocol, seed, fault schedule, hash of the run. */
+  /** Provenance of the trace: protocol, seed, fault schedule, and run hash. */
   readonly note?: string;
-  /** What is wrong with the run: `unsafe: …`, a violated invariant. Drawn as a banner. */
+  /** Problems with the run, such as a violated invariant (`unsafe: …`). Drawn as a banner. */
   readonly warning?: string | readonly string[];
 }

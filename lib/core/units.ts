@@ -1,16 +1,17 @@
 /**
- * Quantities: SI numbers inside, units at the surface.
+ * Physical quantities and units.
  *
- * Inside, every quantity is a plain number in its SI unit (seconds, bytes, bits per second, per second), branded so
- * that mixing two kinds does not compile; the brand costs nothing at run time. At the surface a user writes
- * `ms(5)`, `KiB(4)`, `Gbps(1)` or the strings `"5 ms"`, `"4 KiB"`, `"1 Gbit/s"`.
+ * Internally, every quantity is a number in its base unit: seconds, bytes, bits per second, or events per
+ * second. Type brands turn mixing up two kinds into a compile error, at no run-time cost. Users write
+ * `ms(5)`, `KiB(4)`, and `Gbps(1)`, or the strings `"5 ms"`, `"4 KiB"`, and `"1 Gbit/s"`.
  *
- * RTT and one-way delay are different types: halving one into the other is a modelling decision, never an accident.
+ * Round-trip time and one-way delay have different types, because converting between them is a modeling
+ * decision.
  */
 import { DomainError, nearest, show, UsageError } from "./errors.ts";
 
 declare const brand: unique symbol;
-/** A number that carries its kind in the type only. */
+/** A number that is branded with its kind at compile time. */
 export type Quantity<Kind extends string> = number & { readonly [brand]: Kind };
 
 export type Seconds = Quantity<"seconds">;
@@ -21,12 +22,15 @@ export type BitsPerSecond = Quantity<"bits per second">;
 export type PerSecond = Quantity<"per second">;
 export type Dimensionless = number;
 
-/** The dimensions a parameter may have; the key of every unit table. */
+/** The physical dimension of a parameter. `one` means dimensionless. */
 export type Dimension = "time" | "size" | "bandwidth" | "rate" | "timePerByte" | "one";
 
-/** Factor of each unit to the SI unit of its dimension. Decimal prefixes are powers of 1000, binary of 1024. */
+/**
+ * Conversion factor from each unit to the base unit. Decimal prefixes are powers of 1000, binary ones of
+ * 1024.
+ */
 const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>> } = {
-  // A year is the Julian one of 365.25 days, as in every formula that speaks of years.
+  // `yr` is the Julian year of 365.25 days, as in all of Protolab's models.
   time: {
     s: 1,
     ms: 1e-3,
@@ -94,7 +98,7 @@ const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>> } = {
   one: { "": 1, "1": 1, "%": 0.01 },
 };
 
-/** Other spellings that mean one thing; what might mean two, such as KB, is refused with a proposal. */
+/** Unambiguous alternative spellings. Ambiguous ones, such as KB, are rejected with a suggestion. */
 const SPELLINGS: Readonly<Record<string, string>> = {
   "kb/s": "kbit/s",
   "Kb/s": "kbit/s",
@@ -109,7 +113,7 @@ const SPELLINGS: Readonly<Record<string, string>> = {
   tps: "1/s",
 };
 
-/** The unit a value of a dimension has inside, as printed in tables and messages. */
+/** The base unit of each dimension, as printed in tables and messages. */
 export const SI_UNIT: { readonly [D in Dimension]: string } = {
   time: "s",
   size: "B",
@@ -123,13 +127,14 @@ const NUMBER_WITH_UNIT =
   /^\s*([+-]?(?:\d[\d_]*(?:\.[\d_]*)?|\.\d+)(?:[eE][+-]?\d+)?)(?:\s*([^\d\s].*?)|\s+(1\/.*?))?\s*$/;
 
 /**
- * Reads `"5 ms"`, `"1 Gbit/s"`, `"64 KiB"` or a plain SI number into SI.
+ * Converts a string such as `"5 ms"`, `"1 Gbit/s"`, or `"64 KiB"` to a number in SI units.
  *
- * A string without a unit is refused for a dimension that has one: `"5"` could be seconds or milliseconds.
+ * A number is returned unchanged. A string needs a unit unless the quantity is dimensionless, because `"5"`
+ * could mean seconds or milliseconds.
  *
- * @param where name of the model, protocol or option, first word of any error
- * @throws UsageError when the text is not a number with a unit of the dimension
- * @throws DomainError when the number is not finite
+ * @param where prefix for error messages, such as the name of the model, protocol, or option
+ * @throws UsageError if the string is not a number followed by a unit of the given dimension
+ * @throws DomainError if the number is not finite
  * @example
  * parseQuantity("simulate: rtt", "0.5 ms", "time"); // => 0.0005
  */
@@ -192,10 +197,10 @@ const NAMES: { readonly [D in Dimension]: string } = {
   one: "number",
 };
 
-/** A plain number, or one of this kind: a quantity of another kind does not compile. */
+/** An unbranded number or a quantity of the given kind. Quantities of other kinds do not compile. */
 type Plain<Kind extends string> = number & { readonly [brand]?: Kind };
 
-/** What a caller may write for a quantity: an SI number (branded or plain) or a text with a unit. */
+/** Accepted input for a quantity: a number in SI units (branded or not), or a string with a unit. */
 export type TimeInput = Plain<"seconds" | "one-way delay" | "round-trip time"> | string;
 export type SizeInput = Plain<"bytes"> | string;
 export type BandwidthInput = Plain<"bits per second"> | string;
@@ -210,62 +215,73 @@ function scale<Q extends number>(name: string, factor: number): (value: number) 
 }
 
 /**
- * A time in seconds.
+ * Marks a number as a time in seconds.
+ *
  * @example seconds(2); // => 2
  */
 export const seconds = scale<Seconds>("seconds", 1);
 /**
- * A time in milliseconds.
+ * Converts milliseconds to seconds.
+ *
  * @example ms(5); // => 0.005
  */
 export const ms = scale<Seconds>("ms", 1e-3);
 /**
- * A time in microseconds.
+ * Converts microseconds to seconds.
+ *
  * @example us(10); // => 0.00001
  */
 export const us = scale<Seconds>("us", 1e-6);
 /**
- * A size in bytes.
+ * Marks a number as a size in bytes.
+ *
  * @example bytes(100); // => 100
  */
 export const bytes = scale<Bytes>("bytes", 1);
 /**
- * A size in KiB, of 1024 bytes.
+ * Converts KiB (1024 bytes) to bytes.
+ *
  * @example KiB(4); // => 4096
  */
 export const KiB = scale<Bytes>("KiB", 1024);
 /**
- * A size in MiB, of 1024² bytes.
+ * Converts MiB (1024² bytes) to bytes.
+ *
  * @example MiB(1); // => 1048576
  */
 export const MiB = scale<Bytes>("MiB", 1024 ** 2);
 /**
- * A size in kB, of 1000 bytes.
+ * Converts kB (1000 bytes) to bytes.
+ *
  * @example kB(1); // => 1000
  */
 export const kB = scale<Bytes>("kB", 1e3);
 /**
- * The same as `kB`: 1000 bytes, as `MB` is a million. 1024 are `KiB`.
+ * Alias of `kB` (1000 bytes). For 1024 bytes, use `KiB`.
+ *
  * @example KB(1); // => 1000
  */
 export const KB = kB;
 /**
- * A size in MB, of 10⁶ bytes.
+ * Converts MB (10⁶ bytes) to bytes.
+ *
  * @example MB(1); // => 1000000
  */
 export const MB = scale<Bytes>("MB", 1e6);
 /**
- * A bandwidth in Mbit/s.
+ * Converts Mbit/s to bit/s.
+ *
  * @example Mbps(8); // => 8000000
  */
 export const Mbps = scale<BitsPerSecond>("Mbps", 1e6);
 /**
- * A bandwidth in Gbit/s.
+ * Converts Gbit/s to bit/s.
+ *
  * @example Gbps(1); // => 1000000000
  */
 export const Gbps = scale<BitsPerSecond>("Gbps", 1e9);
 
-/** Half of a round trip: the one-way delay of a link taken as symmetric. */
+/** Converts a round-trip time to a one-way delay, assuming a symmetric link. */
 export function halfOf(rtt: RoundTripTime): OneWayDelay {
   return (rtt / 2) as number as OneWayDelay;
 }
@@ -284,7 +300,9 @@ function grid(name: string, from: number, to: number, count: number): void {
 }
 
 /**
- * `count` values from `from` to `to` with equal ratios, ends included.
+ * Returns `count` logarithmically spaced values from `from` to `to`, inclusive.
+ *
+ * @throws DomainError unless 0 < `from` ≤ `to` and `count` is an integer from 1 to 10^7
  * @example logspace(1, 100, 3); // => [1, 10, 100]
  */
 export function logspace(from: number, to: number, count: number): number[] {
@@ -297,7 +315,9 @@ export function logspace(from: number, to: number, count: number): number[] {
 }
 
 /**
- * `count` values from `from` to `to` with equal differences, ends included.
+ * Returns `count` evenly spaced values from `from` to `to`, inclusive.
+ *
+ * @throws DomainError unless 0 < `from` ≤ `to` and `count` is an integer from 1 to 10^7
  * @example linspace(1, 3, 3); // => [1, 2, 3]
  */
 export function linspace(from: number, to: number, count: number): number[] {
@@ -308,12 +328,17 @@ export function linspace(from: number, to: number, count: number): number[] {
   );
 }
 
-/** Cuts the last digit's rounding noise, so that a decade grid reads 10, 100, 1000 and file names stay short. */
+/** Rounds to 12 significant digits, so that grids read 10, 100, 1000 and file names stay short. */
 function round15(x: number): number {
   return Number(x.toPrecision(12));
 }
 
-/** Rates per second: `perSecond(100)`, `perSecond.logspace(10, 20_000, 12)`. */
+/**
+ * Marks a number as a rate per second. `perSecond.logspace` and `perSecond.linspace` build grids of rates.
+ *
+ * @example
+ * perSecond.logspace(10, 1000, 3); // => [10, 100, 1000]
+ */
 export const perSecond = Object.assign(scale<PerSecond>("perSecond", 1), {
   logspace: (from: number, to: number, count: number): PerSecond[] =>
     logspace(from, to, count) as PerSecond[],
@@ -322,7 +347,8 @@ export const perSecond = Object.assign(scale<PerSecond>("perSecond", 1), {
 });
 
 /**
- * Prints an SI number with a readable unit and three significant digits, or as many as you ask for.
+ * Formats a number in SI units with a readable unit, to three significant digits by default.
+ *
  * @example formatQuantity(0.0123, "time"); // => "12.3 ms"
  */
 export function formatQuantity(value: number, dimension: Dimension, significant = 3): string {

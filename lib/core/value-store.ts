@@ -1,17 +1,17 @@
-/** The value last written to each key: a column for keys that are small numbers, a table for others. */
+/** A map from key to latest value. Small keys are stored in an array and the rest in a `Map`. */
 
 /**
- * Keys below stand in the column. A column as long as the largest key is 8 MB for a million keys, five times over in a
- * group of five, filled anew in each of a study's thousands of runs, most of which write a few thousand keys.
+ * Keys below this limit are stored in the array. An array for a million keys would take 8 MB per node and
+ * would be refilled in each of thousands of runs, although most runs write only a few thousand keys.
  */
 const COLUMN = 1024;
 
 export class ValueStore {
-  /** A list and not a typed array: many stores are made, few live long, and what is short is made faster. */
+  /** A plain array, because stores are numerous and short-lived, and typed arrays are slower to create. */
   private values: number[] = [];
   private others: Map<number, number> | null = null;
 
-  /** The value of a key, −1 when it was never written. */
+  /** Returns the value of a key, or −1 if it has never been written. */
   get(key: number): number {
     if (key < this.values.length) return this.values[key];
     return this.others?.get(key) ?? -1;
@@ -27,14 +27,14 @@ export class ValueStore {
     this.values[key] = value;
   }
 
-  /** Keys that were written, in ascending order, with their values. */
+  /** Returns all written keys with their values, in ascending order of key. */
   entries(): [key: number, value: number][] {
     const written: [number, number][] = [];
     for (const [key, value] of this.values.entries()) if (value !== -1) written.push([key, value]);
     return this.others === null ? written : written.concat([...this.others].sort(([a], [b]) => a - b));
   }
 
-  /** A store of the same values that changes on its own. */
+  /** Returns an independent copy. */
   copy(): ValueStore {
     const copy = new ValueStore();
     copy.values = this.values.slice();

@@ -1,4 +1,4 @@
-/** A reason to distrust a result, or to read it with care. Results carry a list of them. */
+/** Warnings that are attached to results. */
 
 /**
  * The kinds of warnings. Programs may rely on the kind. The wording of the message may change.
@@ -12,8 +12,9 @@
  */
 export type WarningKind = "overload" | "losses" | "unfinished" | "short-run" | "no-effect" | "assumption";
 
+/** A reason to distrust a result or to interpret it with care. */
 export interface Warning {
   readonly kind: WarningKind;
-  /** One sentence without a final period, with the cause and the figures. */
+  /** One sentence that gives the cause and the relevant numbers, without a final period. */
   readonly message: string;
 }

@@ -1,4 +1,4 @@
-/** Workloads: builders of `WorkloadSpec`. */
+/** Builders of `WorkloadSpec`. */
 import { builders } from "./builder-family.ts";
 import { type Distribution, type DistributionSpec, toDistribution } from "./distributions.ts";
 import { DomainError, refuseMisplaced, refuseStray, show } from "./errors.ts";
@@ -18,30 +18,32 @@ import { parseQuantity, type RateInput, type SizeInput, type TimeInput } from ".
 
 const TRANSACTION = "transaction";
 
-/** What every workload may state beside its arrivals. */
+/** Options that every workload builder accepts, in addition to its arrival process. */
 export interface WorkloadOptions {
-  /** Size of a value: bytes, a text, or a distribution; default 0 B. */
+  /** Value size, as a number of bytes, a string with a unit, or a distribution. Defaults to 0 B. */
   readonly payload?: SizeInput | Distribution | DistributionSpec;
-  /** Share of reads; default 0. */
+  /** Fraction of operations that are reads. Defaults to 0. */
   readonly reads?: number;
-  /** Number of keys; default 1, or those of the popularity. */
+  /** Number of keys. Defaults to the number in `popularity`, or else to 1. */
   readonly keys?: number;
-  /** How often each key is used, built by `popularity`; default: all keys equally often. */
+  /** Key access distribution, from a `popularity` builder. Defaults to uniform. */
   readonly popularity?: PopularitySpec;
-  /** Where clients are: one place, or several with their shares; default: next to the leader. */
+  /** Client location, or several locations with their fractions of the load. Defaults to `leader`. */
   readonly clients?: string | readonly (string | ClientSpec)[];
-  /** Time after which a client gives up; the outcome is then unknown. Default: never. */
+  /** Client timeout, after which the outcome is unknown. No timeout by default. */
   readonly timeout?: TimeInput;
-  /** Time without an answer after which a client sends the same operation to the next node. Default: it only waits. */
+  /**
+   * Time without a reply after which a client resends the operation to the next node. No retries by default.
+   */
   readonly retry?: TimeInput;
   /**
-   * Operations of the clients instead of reads and writes: `"counter"`, `"lock"`, or the result of `defineSemantics`. `reads` is
-   * then the share of calls that change nothing.
+   * Operation semantics to use instead of reads and writes, such as `"counter"`, `"lock"`, or the result of
+   * `defineSemantics`. `reads` is then the fraction of calls that are read-only.
    */
   readonly semantics?: string | { readonly spec: SemanticsSpec };
   /**
-   * Makes each operation a transaction of this many keys, all or nothing (the semantics `"transaction"`). `reads` is then the
-   * share of its keys that are only read; the others are read and written.
+   * Makes each operation an atomic transaction on this many keys, using the `"transaction"` semantics.
+   * `reads` is then the fraction of its keys that are only read. The others are read and written.
    */
   readonly transactionSize?: number;
 }
@@ -89,7 +91,7 @@ function retryOf(given: TimeInput): number {
   return checkNumber("workload", "retry", retry, { dimension: "time", above: 0, meaning: "retry" });
 }
 
-/** Which keys there are and how often each is touched; the uniform law is the absence of another. */
+/** Validates the key count and the access distribution. A uniform distribution is omitted from the spec. */
 function keysAndPopularity(options: WorkloadOptions): Pick<WorkloadSpec, "keys" | "popularity"> {
   const popularity = options.popularity === undefined ? null : checkedPopularity(options.popularity);
   if (popularity?.kind === "scan" && !((options.reads ?? 0) > 0))
@@ -137,7 +139,7 @@ function complete(arrivals: ArrivalSpec, options: WorkloadOptions): WorkloadSpec
   };
 }
 
-/** Keys that a transaction may concern: each is a step of its own. */
+/** Maximum number of keys per transaction. Each key takes a separate step. */
 const MOST_STEPS = 1000;
 
 function transactions({ transactionSize, semantics, keys, popularity }: WorkloadOptions) {
@@ -157,7 +159,7 @@ function transactions({ transactionSize, semantics, keys, popularity }: Workload
   return { semantics: TRANSACTION, transactionSize };
 }
 
-/** Which names there are is known where they are looked up. */
+/** Checks only the type. The name is validated later, when the semantics are looked up. */
 function semanticsSpec(given: NonNullable<WorkloadOptions["semantics"]>): SemanticsSpec {
   const spec: unknown = typeof given === "string" ? given : given?.spec;
   if (typeof spec === "string" || (spec !== null && typeof spec === "object")) return spec as SemanticsSpec;
@@ -209,7 +211,7 @@ function scheduleOf(
   return { process: "schedule", rate: wanted, points: scaled, every: cycle };
 }
 
-/** Instants that a workload may hold: it goes to every worker. */
+/** Maximum length of a recording. The workload is copied to every worker thread. */
 const MOST_INSTANTS = 5e6;
 
 function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
@@ -217,7 +219,7 @@ function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
   checkNumber(where, "speed", speed, { dimension: "one", above: 0, meaning: "speed" });
   if (given.length < 2 || given.length > MOST_INSTANTS)
     throw new DomainError(`${where}: instants must be 2 to ${MOST_INSTANTS}, got ${given.length}`);
-  // There may be millions.
+  // Skip `parseQuantity` for plain numbers, because there may be millions of them.
   const secondsAt = (i: number): number => {
     const time = given[i];
     return typeof time === "number" && Number.isFinite(time)
@@ -235,7 +237,7 @@ function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
     before = time;
   }
   const length = instants[instants.length - 1];
-  // A batch that comes at one instant has no rate: it counts as one batch per second.
+  // If all arrivals are simultaneous, the rate is undefined. Treat them as one batch per second.
   return {
     process: "replay",
     rate: length === 0 ? instants.length : (instants.length - 1) / length,
@@ -245,7 +247,8 @@ function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
 
 const members = {
   /**
-   * Poisson arrivals.
+   * Builds an open-loop workload with Poisson arrivals.
+   *
    * @example
    * workload.poisson(1000, { payload: KiB(1) }).arrivals; // => { process: "poisson", rate: 1000 }
    * workload.poisson(1000, { popularity: popularity.zipf(500) }).keys; // => 500
@@ -253,11 +256,15 @@ const members = {
   poisson: (rate: RateInput, options: WorkloadOptions = {}): WorkloadSpec =>
     complete({ process: "poisson", rate: rateOf(rate) }, options),
 
-  /** Arrivals at equal distances. */
+  /** Builds an open-loop workload with evenly spaced arrivals. */
   deterministic: (rate: RateInput, options: WorkloadOptions = {}): WorkloadSpec =>
     complete({ process: "deterministic", rate: rateOf(rate) }, options),
 
-  /** Bursts: exponential on and off periods; `rate` is the long-run mean, so it is higher while on. */
+  /**
+   * Builds a bursty workload with exponential on and off periods.
+   *
+   * `rate` is the long-run mean, so the rate during a burst is higher.
+   */
   onOff: (
     rate: RateInput,
     burst: { readonly on: TimeInput; readonly off: TimeInput },
@@ -275,8 +282,11 @@ const members = {
   },
 
   /**
-   * Poisson arrivals at a rate that changes over a day, say: in a straight line from point to point. With `every` it begins
-   * again then; without, the last rate stays. With `rate`, all rates are scaled to this mean.
+   * Builds a workload of Poisson arrivals whose rate varies over time, for example over a day.
+   *
+   * The rate is interpolated linearly between points. With `every`, the schedule repeats with that period.
+   * Otherwise, the last rate continues. With `rate`, all rates are scaled to have that mean.
+   *
    * @example
    * workload.schedule([{ at: 0, rate: 100 }, { at: "12 h", rate: 500 }], { every: "24 h" }).arrivals.process; // => "schedule"
    */
@@ -289,9 +299,12 @@ const members = {
   },
 
   /**
-   * Recorded arrivals: each operation is sent when one was, counted from the first. The record is repeated only where more
-   * operations are simulated than it has. With `speed` 2 all comes twice as fast.
-   * @param instants in order; any clock, for only the time between them counts
+   * Builds a workload that replays recorded arrival times.
+   *
+   * The recording repeats if the run needs more operations than it contains. A `speed` of 2 replays it twice
+   * as fast.
+   *
+   * @param instants arrival times in ascending order. Only their differences matter.
    * @example
    * workload.replay([10, 10.5, 12]).arrivals; // => { process: "replay", rate: 1, instants: [0, 0.5, 2] }
    */
@@ -303,7 +316,9 @@ const members = {
     return complete(replayOf(instants, speed), rest);
   },
 
-  /** `clients` users who each think, send one operation, and wait for the answer. */
+  /**
+   * Builds a closed-loop workload in which each client thinks, sends one request, and waits for the reply.
+   */
   closed: (
     clients: number,
     options: WorkloadOptions & { readonly think?: TimeInput | Distribution | DistributionSpec } = {},
@@ -322,8 +337,11 @@ const members = {
   },
 
   /**
-   * Clients of several roles, each with its own load. An operation knows its role (`operation.role`), and the latency of the role
-   * `producers` is the measure `latencyOfProducers`.
+   * Builds a workload with several client roles, each with its own workload.
+   *
+   * Handlers can read the role from `operation.role`. Each role has its own latency metric, such as
+   * `latencyOfProducers` for `producers`.
+   *
    * @example
    * workload.roles({ writers: workload.poisson(10), readers: workload.poisson(30, { reads: 1 }) }).reads; // => 0.75
    */
@@ -331,8 +349,8 @@ const members = {
 };
 type Members = typeof members;
 
-/** What `workload` builds loads by. */
+/** The builder functions in `workload`. */
 export interface WorkloadBuilders extends Members {}
 
-/** Builders of workloads. Open-loop ones keep their arrival times whatever the system does. */
+/** Builders of workloads. All except `closed` are open-loop: arrival times do not depend on responses. */
 export const workload: WorkloadBuilders = builders("workload", members);

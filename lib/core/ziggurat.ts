@@ -1,29 +1,29 @@
 /**
- * Tables and rare paths of the ziggurat method for the exponential and the normal distribution.
+ * Tables and slow paths of the ziggurat method for sampling exponential and normal distributions.
  *
- * Source: Marsaglia & Tsang (2000), "The ziggurat method for generating random variables", J. Stat. Software 5(8),
- * with the remedy of Doornik (2005), "An improved ziggurat method to generate normal random samples": the bits that
- * choose the layer are not used again in the value.
+ * Source: Marsaglia & Tsang (2000), "The ziggurat method for generating random variables", J. Stat. Software
+ * 5(8). As in Doornik (2005), "An improved ziggurat method to generate normal random samples", the bits that
+ * select the layer are not reused in the value.
  *
- * The area under a decreasing density is cut into 256 horizontal layers of equal area; layer 0 also holds the tail
- * beyond r. A point in a layer that lies left of the next layer's edge is under the curve (98.9 % of all draws) and
- * needs two table loads and one product. The tables are computed when the module loads, none is pasted.
+ * The area under a decreasing density is divided into 256 horizontal layers of equal area. Layer 0 includes
+ * the tail beyond r. A point to the left of the next layer's edge is always under the curve, so about 98% of
+ * samples take only two table reads and one multiplication. The tables are computed at module load.
  */
 import { millsRatio } from "./normal.ts";
 
-/** What the rare paths need of a stream. */
+/** The `RandomStream` methods that the slow paths use. */
 interface Source {
   uniform(): number;
   exponential(): number;
 }
 
-/** One decreasing density on [0, ∞) with f(0) = 1, not normalised. */
+/** An unnormalized decreasing density on [0, ∞), with f(0) = 1. */
 interface Curve {
   density(x: number): number;
   inverse(y: number): number;
-  /** The integral of the density over (x, ∞). */
+  /** Returns the integral of the density over (x, ∞). */
   tail(x: number): number;
-  /** Where the tail begins as published, to some 15 digits. */
+  /** Published value of r, the start of the tail, to about 15 digits. */
   readonly published: number;
 }
 
@@ -44,11 +44,12 @@ const NORMAL: Curve = {
   published: 3.6541528853610088,
 };
 
-/** The right edges x₀ … x₂₅₆ for a tail starting at r, and the height reached: 1 when r is right. */
+/** Computes the right edges x₀ … x₂₅₆ for a tail that starts at r. The total height is 1 if r is correct. */
 function edgesFor(curve: Curve, r: number): { edges: Float64Array; height: number } {
   const area = r * curve.density(r) + curve.tail(r);
   const edges = new Float64Array(LAYERS + 1);
-  // Layer 0 is drawn as a rectangle of its area; what falls beyond r is replaced by a draw from the tail.
+  // Layer 0 is sampled as a rectangle of equal area. Points beyond r are replaced with a sample from the
+  // tail.
   edges[0] = area / curve.density(r);
   edges[1] = r;
   let height = curve.density(r);
@@ -61,8 +62,8 @@ function edgesFor(curve: Curve, r: number): { edges: Float64Array; height: numbe
 }
 
 /**
- * Finds the r whose 256 layers just reach the top, by bisection down to neighbouring doubles. It begins close to the published
- * one: every process and every thread comes by here.
+ * Bisects to full precision for the r at which the layers reach height 1, and returns their edges. The search
+ * starts near the published value, because it runs at startup in every process and thread.
  */
 function solveEdges(curve: Curve): Float64Array {
   let low = curve.published * (1 - 1e-12);
@@ -74,7 +75,10 @@ function solveEdges(curve: Curve): Float64Array {
   return edgesFor(curve, high).edges;
 }
 
-/** For each layer: its width over 2^53, the next layer's edge, the density at its own edge, and at the next edge. */
+/**
+ * Packs four numbers per layer: width / 2^53, the next layer's edge, and the density at each of the two
+ * edges.
+ */
 function layout(curve: Curve, edges: Float64Array): Float64Array {
   const table = new Float64Array(4 * LAYERS);
   for (let i = 0; i < LAYERS; i++) {
@@ -89,22 +93,22 @@ function layout(curve: Curve, edges: Float64Array): Float64Array {
 const exponentialEdges = solveEdges(EXPONENTIAL);
 const normalEdges = solveEdges(NORMAL);
 
-/** Four numbers a layer: width/2^53, next edge, density at the edge, density at the next edge. */
+/** Ziggurat table for the exponential distribution. See `layout` for the format. */
 export const exponentialTable: Float64Array = layout(EXPONENTIAL, exponentialEdges);
-/** The same for the right half of the normal distribution. */
+/** Ziggurat table for the right half of the normal distribution. */
 export const normalTable: Float64Array = layout(NORMAL, normalEdges);
-/** Where the exponential tail begins: 7.69711747013105 (Marsaglia & Tsang 2000, section 4). */
+/** Start of the exponential tail: 7.69711747013105 (Marsaglia & Tsang 2000, section 4). */
 export const exponentialTailStart: number = exponentialEdges[1];
-/** Where the normal tail begins: 3.6541528853610088 (the same). */
+/** Start of the normal tail: 3.6541528853610088 (Marsaglia & Tsang 2000, section 4). */
 export const normalTailStart: number = normalEdges[1];
 
 /**
- * Decides a point of the exponential ziggurat that is not left of the next edge.
+ * Slow path of the exponential sampler, for a point at or beyond the next layer's edge.
  *
- * @returns the draw, or −1 when the point lies above the curve and a new one is needed
+ * @returns the sample, or −1 if the point is above the curve and the caller must try again
  */
 export function exponentialRare(source: Source, layer: number, x: number): number {
-  // The exponential distribution has no memory: beyond r it starts again.
+  // The distribution is memoryless, so a sample from the tail is r plus a new sample.
   if (layer === 0) return exponentialTailStart + source.exponential();
   const low = exponentialTable[4 * layer + 2];
   const high = exponentialTable[4 * layer + 3];
@@ -112,9 +116,9 @@ export function exponentialRare(source: Source, layer: number, x: number): numbe
 }
 
 /**
- * Decides a point of the normal ziggurat that is not left of the next edge.
+ * Slow path of the normal sampler, for a point at or beyond the next layer's edge.
  *
- * @returns the absolute value of the draw, or −1 when a new point is needed
+ * @returns the absolute value of the sample, or −1 if the caller must try again
  */
 export function normalRare(source: Source, layer: number, x: number): number {
   if (layer === 0) return normalTail(source);
@@ -123,7 +127,10 @@ export function normalRare(source: Source, layer: number, x: number): number {
   return low + source.uniform() * (high - low) < Math.exp(-0.5 * x * x) ? x : -1;
 }
 
-/** A normal draw beyond r: Marsaglia (1964), "Generating a variable from the tail of the normal distribution". */
+/**
+ * Samples beyond r. Source: Marsaglia (1964), "Generating a variable from the tail of the normal
+ * distribution".
+ */
 function normalTail(source: Source): number {
   for (;;) {
     const excess = source.exponential() / normalTailStart;

@@ -1,10 +1,10 @@
-/** The constant. */
+/** The deterministic (constant) distribution. */
 import type { RandomStream } from "../random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 
-/** Always `value`. */
+/** Spec of a distribution that always returns `value`. */
 export interface DeterministicSpec {
   readonly distribution: "deterministic";
   readonly value: number;
@@ -54,9 +54,10 @@ export const deterministicFamily: Family = {
 };
 
 /**
- * The constant `value`, a number in SI or a text with a time unit.
+ * Creates a distribution that always returns `value`.
  *
- * @throws DomainError when the value is not finite
+ * @param value a number in SI units, or a string with a time unit
+ * @throws DomainError if the value is not finite
  * @example deterministic("5 ms").mean; // => 0.005
  */
 export function deterministic(value: TimeInput): Distribution {

@@ -1,6 +1,8 @@
 /**
- * What a distribution is: one object from which the simulator draws and whose moments and cdf a model reads, so
- * that the two cannot disagree about the input.
+ * The `Distribution` interface and its base class.
+ *
+ * The simulator samples from the same object whose moments and CDF the analytical models read, so the two
+ * cannot disagree about their input.
  */
 import { DomainError, show } from "../errors.ts";
 import type { RandomStream } from "../random.ts";
@@ -19,7 +21,7 @@ import type { ShiftedSpec } from "./shifted.ts";
 import type { UniformSpec } from "./uniform.ts";
 import type { WeibullSpec } from "./weibull.ts";
 
-/** A distribution as plain data in SI units; survives JSON and structured clone. Closed by `distribution`. */
+/** A distribution as plain data in SI units, tagged by `distribution`. Safe for JSON and structured clone. */
 export type DistributionSpec =
   | DeterministicSpec
   | UniformSpec
@@ -35,34 +37,38 @@ export type DistributionSpec =
   | ShiftedSpec
   | ScaledSpec;
 
-/** A distribution of one quantity; values are seconds unless said otherwise. */
+/** A univariate probability distribution. Values are in seconds unless stated otherwise. */
 export interface Distribution {
-  /** The same distribution as plain data. */
+  /** This distribution as plain data. */
   readonly spec: DistributionSpec;
-  /** Infinity where the integral diverges. */
+  /** Infinity if the mean diverges. */
   readonly mean: number;
-  /** Infinity where the second moment is infinite. */
+  /** Infinity if the second moment diverges. */
   readonly variance: number;
-  /** Squared coefficient of variation, variance / mean²; 0 for a constant, also the constant 0. */
+  /** Squared coefficient of variation (SCV): variance / mean². It is 0 for any constant, including 0. */
   readonly scv: number;
-  /** The raw third moment E[X³]; Infinity where infinite. */
+  /** Raw third moment, E[X³]. Infinity if it diverges. */
   readonly thirdMoment: number;
-  /** The ends of the support; the upper one may be Infinity. */
+  /** Bounds of the support. `maximum` may be Infinity. */
   readonly minimum: number;
   readonly maximum: number;
-  /** One draw; allocates nothing. */
+  /** Draws one sample without allocating memory. */
   sample(stream: RandomStream): number;
-  /** P(X ≤ x), accurate where it is tiny. */
+  /** Returns P(X ≤ x). Accurate even for very small probabilities. */
   cdf(x: number): number;
-  /** P(X > x), accurate where it is tiny. */
+  /** Returns P(X > x). Accurate even for very small probabilities. */
   survival(x: number): number;
-  /** The smallest x with P(X ≤ x) ≥ p; the ends of the support at 0 and 1. @throws DomainError outside [0, 1] */
+  /**
+   * Returns the smallest x with P(X ≤ x) ≥ p. Returns `minimum` for p = 0 and `maximum` for p = 1.
+   *
+   * @throws DomainError if p is outside [0, 1]
+   */
   quantile(p: number): number;
-  /** For people: `exponential(mean 1 ms)`. */
+  /** Returns a readable description, such as `exponential(mean 1 ms)`. */
   describe(dimension?: Dimension): string;
 }
 
-/** Moments and support, as a family computes them from its parameters. */
+/** The moments and support of a distribution. */
 export interface Summary {
   readonly mean: number;
   readonly variance: number;
@@ -71,7 +77,9 @@ export interface Summary {
   readonly maximum: number;
 }
 
-/** What all families share. A family adds its draw, its cdf on both sides, and its inverse. */
+/**
+ * Base class of all distributions. Subclasses implement sampling, the CDF, its complement, and its inverse.
+ */
 export abstract class Base implements Distribution {
   readonly spec: DistributionSpec;
   readonly mean: number;
@@ -88,7 +96,7 @@ export abstract class Base implements Distribution {
     this.thirdMoment = summary.thirdMoment;
     this.minimum = summary.minimum;
     this.maximum = summary.maximum;
-    // Of an infinite variance the ratio is infinite whatever the mean.
+    // If the variance is infinite, so is the SCV, even if the mean is infinite too.
     const { mean, variance } = summary;
     this.scv =
       variance === 0 ? 0 : variance === Number.POSITIVE_INFINITY ? variance : variance / (mean * mean);
@@ -98,7 +106,7 @@ export abstract class Base implements Distribution {
   abstract cdf(x: number): number;
   abstract survival(x: number): number;
   abstract describe(dimension?: Dimension): string;
-  /** The quantile for 0 < p < 1. */
+  /** Returns the quantile for 0 < p < 1. */
   protected abstract inverse(p: number): number;
 
   quantile(p: number): number {

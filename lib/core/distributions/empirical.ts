@@ -1,4 +1,4 @@
-/** The distribution of a sample: every value as likely as it was observed; nothing between, nothing beyond. */
+/** The empirical distribution of a sample. It returns only observed values and does not interpolate. */
 import { DomainError, refuseUnknown, show } from "../errors.ts";
 import { checkNumber } from "../numbers.ts";
 import type { RandomStream } from "../random.ts";
@@ -6,7 +6,7 @@ import { type Dimension, formatQuantity, parseQuantity, type TimeInput } from ".
 import { Base, type Distribution } from "./distribution.ts";
 import type { Family } from "./family.ts";
 
-/** Values in ascending order; without weights all count alike. */
+/** Spec of an empirical distribution. Values are in ascending order, and weights default to equal. */
 export interface EmpiricalSpec {
   readonly distribution: "empirical";
   readonly values: readonly number[];
@@ -20,7 +20,10 @@ interface Atom {
 
 class Empirical extends Base {
   private readonly values: Float64Array;
-  /** P(X ≤ values[i]) at i + 1, with 0 before the first; and P(X > values[i]) at i + 1, with 1 before the first. */
+  /**
+   * Lookup tables. Entry i + 1 holds P(X ≤ values[i]) in the first and P(X > values[i]) in the second. Entry
+   * 0 holds 0 and 1, respectively.
+   */
   private readonly reached: Float64Array;
   private readonly left: Float64Array;
   private readonly equal: boolean;
@@ -63,7 +66,7 @@ class Empirical extends Base {
     return this.values[this.first(this.reached, stream.uniform(), true)];
   }
 
-  /** The first index whose entry after it is ≥ p (or > p when strict). */
+  /** Returns the smallest i with `table[i + 1]` ≥ p, or > p if `strict`. */
   private first(table: Float64Array, p: number, strict: boolean): number {
     let low = 0;
     let high = this.values.length - 1;
@@ -76,7 +79,7 @@ class Empirical extends Base {
     return low;
   }
 
-  /** How many values are ≤ x. */
+  /** Counts the values that are ≤ x. */
   private upTo(x: number): number {
     let low = 0;
     let high = this.values.length;
@@ -96,7 +99,7 @@ class Empirical extends Base {
     return this.left[this.upTo(x)];
   }
 
-  /** The order statistic: the smallest value with cdf ≥ p. */
+  /** Returns the smallest observed value whose CDF is ≥ p. */
   protected inverse(p: number): number {
     return this.values[this.first(this.reached, p, false)];
   }
@@ -145,11 +148,12 @@ export const empiricalFamily: Family = {
 };
 
 /**
- * The distribution of observed values (numbers in SI or texts with a time unit), with equal or given weights.
+ * Creates the empirical distribution of observed values, with optional weights.
  *
- * The cdf is a step function and the quantile an order statistic: the smallest value with cdf ≥ p.
+ * Values are numbers in SI units or strings with a time unit. The CDF is a step function, and the p-quantile
+ * is the smallest observed value whose CDF is ≥ p.
  *
- * @throws DomainError when there is no value, a value is not finite, or a weight is negative
+ * @throws DomainError if there are no values, a value is not finite, or a weight is negative
  * @example empirical([1, 2, 2, 5]).cdf(2); // => 0.75
  * @example empirical({ values: [1, 3], weights: [3, 1] }).mean; // => 1.5
  */

@@ -1,4 +1,4 @@
-/** The Erlang distribution: the sum of `shape` equal exponential phases; less variable than one, scv 1/shape. */
+/** The Erlang distribution: the sum of `shape` identical exponential phases. Its SCV is 1/shape. */
 import type { RandomStream } from "../random.ts";
 import { incompleteGammaP, incompleteGammaQ } from "../special.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
@@ -6,14 +6,14 @@ import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 import { solveQuantile } from "./solve-quantile.ts";
 
-/** The sum of `shape` independent exponentials, of this mean in all. */
+/** Spec of an Erlang distribution: the sum of `shape` independent exponentials. `mean` is that of the sum. */
 export interface ErlangSpec {
   readonly distribution: "erlang";
   readonly shape: number;
   readonly mean: number;
 }
 
-/** Up to here adding the phases is faster than the gamma sampler. */
+/** Up to this many phases, summing exponentials is faster than the gamma sampler. */
 const FEW_PHASES = 4;
 
 class Erlang extends Base {
@@ -48,7 +48,10 @@ class Erlang extends Base {
     return this.phase * this.gamma(stream);
   }
 
-  /** Marsaglia & Tsang (2000), "A simple method for generating gamma variables", ACM TOMS 26(3). */
+  /**
+   * Samples a gamma variate. Source: Marsaglia & Tsang (2000), "A simple method for generating gamma
+   * variables", ACM TOMS 26(3).
+   */
   private gamma(stream: RandomStream): number {
     for (;;) {
       const z = stream.normal();
@@ -71,7 +74,8 @@ class Erlang extends Base {
   }
 
   protected inverse(p: number): number {
-    // The sum is at least its largest phase and at most `shape` times it; the largest has cdf (1 − e^−x)^shape.
+    // Bracket the quantile. The sum lies between the longest phase and `shape` times the longest phase, and
+    // the longest phase has CDF (1 − e^−x)^shape.
     const root = Math.exp(Math.log(p) / this.shape);
     const rest = -Math.expm1(Math.log(p) / this.shape);
     const largest = -this.phase * (root < 0.5 ? Math.log1p(-root) : Math.log(rest));
@@ -98,9 +102,10 @@ export const erlangFamily: Family = {
 };
 
 /**
- * The Erlang distribution of `shape` phases and a mean of the whole, in SI or as a text with a time unit.
+ * Creates an Erlang distribution: the sum of `shape` identical exponential phases.
  *
- * @throws DomainError when the shape is not an integer from 1 to 10^6 or the mean is not > 0
+ * @param mean mean of the sum, as a number in SI units or a string with a time unit
+ * @throws DomainError if `shape` is not an integer from 1 to 10^6, or `mean` is not positive
  * @example erlang(4, "1 ms").scv; // => 0.25
  */
 export function erlang(shape: number, mean: TimeInput): Distribution {

@@ -1,10 +1,10 @@
-/** The exponential distribution: no memory, scv 1. */
+/** The exponential distribution. It is memoryless and has an SCV of 1. */
 import type { RandomStream } from "../random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 
-/** Density e^(−x/mean)/mean. */
+/** Spec of an exponential distribution, with density e^(−x/mean)/mean. */
 export interface ExponentialSpec {
   readonly distribution: "exponential";
   readonly mean: number;
@@ -60,9 +60,10 @@ export const exponentialFamily: Family = {
 };
 
 /**
- * The exponential distribution of a mean, a number in SI or a text with a time unit.
+ * Creates an exponential distribution with the given mean.
  *
- * @throws DomainError when the mean is not > 0 and finite
+ * @param mean a number in SI units, or a string with a time unit
+ * @throws DomainError if the mean is not positive and finite
  * @example exponential("1 ms").survival(0.001); // => Math.exp(-1)
  */
 export function exponential(mean: TimeInput): Distribution {

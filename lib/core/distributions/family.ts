@@ -1,43 +1,48 @@
 /**
- * A family of distributions as data: its name, its parameters with their domains, and how to make one. Constructors,
- * specs and texts all go through it, so that a bad value gives the same error from each.
+ * Declares a distribution family: its name, its parameters and their valid ranges, and its constructor.
+ *
+ * Factory functions, specs, and strings all use this declaration, so all three report the same error for a
+ * bad value.
  */
 import { UsageError } from "../errors.ts";
 import { fillTable, type NumberParameter, readNumber } from "../numbers.ts";
 import type { Dimension } from "../units.ts";
 import type { Distribution } from "./distribution.ts";
 
-/** One way to give a family's parameters; the values arrive checked and in SI. */
+/** One parameterization of a family. `make` receives validated values in SI units. */
 export interface Form {
   parameters(dimension: Dimension): Readonly<Record<string, NumberParameter>>;
   make(where: string, values: Readonly<Record<string, number>>): Distribution;
 }
 
-/** Reads a component of a composite: a distribution, a spec, a number or a text. */
+/**
+ * Converts a component of a composite distribution (an object, spec, number, or string) to a distribution.
+ */
 export type Reader = (where: string, given: unknown) => Distribution;
 
-/** Reads what no table of numbers holds: lists and other distributions. */
+/**
+ * Builds a distribution whose parameters include lists or other distributions, which a `Form` cannot express.
+ */
 export type DataReader = (
   where: string,
   data: Readonly<Record<string, unknown>>,
   read: Reader,
   dimension: Dimension,
-  /** true when numbers arrive as texts. */
+  /** True if numbers are given as strings. */
   text: boolean,
 ) => Distribution;
 
-/** One family. */
 export interface Family {
   readonly name: string;
-  /** How it is written, as text where it can be; shown in errors and help. */
+  /** Example syntax for errors and help. Uses the string syntax if the family has one, and code otherwise. */
   readonly example: string;
   readonly forms: readonly Form[];
   readonly fromData?: DataReader;
-  /** Reads the whole text, where its parts have no names. */
+  /** Parses the whole string, for families whose arguments are not `name=value` pairs. */
   readonly fromText?: (where: string, text: string, read: Reader) => Distribution;
 }
 
-/** The form all of whose parameters are there, or the one that shares most names with what was given. */
+/** Returns the parameterization that has the largest fraction of its parameters in `given`. */
 function formFor(family: Family, given: Readonly<Record<string, unknown>>, dimension: Dimension): Form {
   if (family.forms.length === 1) return family.forms[0];
   const score = (form: Form) => {
@@ -50,10 +55,11 @@ function formFor(family: Family, given: Readonly<Record<string, unknown>>, dimen
 }
 
 /**
- * Makes a distribution from named parameters, numbers or texts with a unit.
+ * Creates a distribution from named parameters, each a number or a string with a unit.
  *
- * @param text true when all values are texts, where `3` is a number
- * @throws UsageError for unknown or missing parameters, DomainError for values outside their domain
+ * @param text true if all values are strings, so that `"3"` is accepted as a number
+ * @throws UsageError if a parameter is unknown or missing
+ * @throws DomainError if a value is out of range
  */
 export function make(
   where: string,

@@ -1,4 +1,4 @@
-/** The hyperexponential distribution: one of several exponentials, chosen at random; more variable than one. */
+/** The hyperexponential distribution: a mixture of exponentials. Its SCV is at least 1. */
 import { DomainError, refuseUnknown, show } from "../errors.ts";
 import { checkNumber } from "../numbers.ts";
 import type { RandomStream } from "../random.ts";
@@ -7,7 +7,7 @@ import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 import { solveQuantile } from "./solve-quantile.ts";
 
-/** With probability p[i] exponential of mean means[i]. */
+/** Spec of a hyperexponential distribution: with probability `p[i]`, an exponential with mean `means[i]`. */
 export interface HyperexponentialSpec {
   readonly distribution: "hyperexponential";
   readonly p: readonly number[];
@@ -81,11 +81,14 @@ class Hyperexponential extends Base {
   }
 }
 
-/** Two phases of equal share of the mean (Whitt 1982, "Approximating a point process by a renewal process"). */
+/**
+ * Fits two phases that contribute equally to the mean (balanced means). Source: Whitt (1982), "Approximating
+ * a point process by a renewal process".
+ */
 function balanced(mean: number, scv: number): Distribution {
   const root = Math.sqrt((scv - 1) / (scv + 1));
   const often = 0.5 * (1 + root);
-  // ½(1 − root) without cancellation.
+  // Equals ½(1 − root), rearranged to avoid cancellation.
   const seldom = 1 / ((scv + 1) * (1 + root));
   return new Hyperexponential([often, seldom], [mean / (2 * often), mean / (2 * seldom)]);
 }
@@ -128,9 +131,9 @@ export const hyperexponentialFamily: Family = {
 };
 
 /**
- * The hyperexponential distribution: with probability p[i] exponential of mean means[i].
+ * Creates a hyperexponential distribution: with probability `p[i]`, an exponential with mean `means[i]`.
  *
- * @throws DomainError when p does not sum to 1, lengths differ or a mean is not > 0
+ * @throws DomainError if `p` does not sum to 1, the lists differ in length, or a mean is not positive
  * @example hyperexponential({ p: [0.5, 0.5], means: [1, 3] }).mean; // => 2
  */
 export function hyperexponential(given: {
@@ -141,9 +144,11 @@ export function hyperexponential(given: {
 }
 
 /**
- * The hyperexponential of two phases with balanced means, p₁ m₁ = p₂ m₂, of a given mean and scv ≥ 1.
+ * Creates a two-phase hyperexponential distribution with the given mean and squared coefficient of variation.
  *
- * @throws DomainError when the mean is not > 0 or the scv is not >= 1
+ * The phases have balanced means: p₁ m₁ = p₂ m₂.
+ *
+ * @throws DomainError if `mean` is not positive or `scv` is less than 1
  * @example hyperexponentialFrom({ mean: "1 ms", scv: 4 }).scv; // => 4
  */
 export function hyperexponentialFrom(given: {

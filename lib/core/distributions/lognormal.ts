@@ -1,4 +1,4 @@
-/** The lognormal distribution: the usual shape of measured latencies. */
+/** The lognormal distribution, a common fit for measured latencies. */
 import { DomainError, show } from "../errors.ts";
 import type { RandomStream } from "../random.ts";
 import { normalCdf, normalQuantile, normalSurvival } from "../special.ts";
@@ -6,7 +6,7 @@ import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 
-/** Given by its mean and scv, or by its median and its 99th percentile. */
+/** Spec of a lognormal distribution, given either by mean and SCV or by median and 99th percentile. */
 export type LognormalSpec =
   | { readonly distribution: "lognormal"; readonly mean: number; readonly scv: number }
   | { readonly distribution: "lognormal"; readonly p50: number; readonly p99: number };
@@ -88,9 +88,9 @@ export const lognormalFamily: Family = {
 };
 
 /**
- * The lognormal distribution from its mean and scv, or from its median and 99th percentile.
+ * Creates a lognormal distribution from `mean` and `scv`, or from `p50` and `p99`.
  *
- * @throws DomainError when a value is not > 0 or p50 is not < p99
+ * @throws DomainError if a value is not positive, or `p50` is not less than `p99`
  * @example lognormal({ mean: "1 ms", scv: 2 }).variance; // => 2e-6
  * @example lognormal({ p50: "1 ms", p99: "6 ms" }).quantile(0.99); // => 0.006
  */

@@ -1,4 +1,4 @@
-/** A mixture: each draw comes from one of several distributions, chosen by weight. Say, 95 % cache hits, 5 % misses. */
+/** A weighted mixture of distributions, such as 95% cache hits and 5% misses. */
 import { DomainError, refuseUnknown, show, UsageError } from "../errors.ts";
 import { checkNumber } from "../numbers.ts";
 import type { RandomStream } from "../random.ts";
@@ -8,7 +8,7 @@ import type { Family, Reader } from "./family.ts";
 import { solveQuantile } from "./solve-quantile.ts";
 import { splitTop } from "./text.ts";
 
-/** Weights need not sum to 1; only their ratios count. */
+/** Spec of a mixture distribution. Weights are relative and need not sum to 1. */
 export interface MixtureSpec {
   readonly distribution: "mixture";
   readonly parts: readonly { readonly weight: number; readonly of: DistributionSpec }[];
@@ -81,7 +81,7 @@ class Mixture extends Base {
   }
 }
 
-/** Reads the parts, each with its weight and what `read` understands. */
+/** Validates a list of `{ weight, of }` parts and builds the mixture. `read` converts each `of`. */
 export function mixtureOf(where: string, given: unknown, read: Reader): Distribution {
   if (!Array.isArray(given) || given.length === 0)
     throw new DomainError(`${where}: parts must be a list of at least 1 { weight, of }, got ${show(given)}`);
@@ -102,7 +102,7 @@ export function mixtureOf(where: string, given: unknown, read: Reader): Distribu
 const CALL = /^\s*mixture\s*\(([\s\S]*)\)\s*$/;
 const PART = /^\s*([\d.]+)\s*%\s*(\S[\s\S]*?)\s*$/;
 
-/** Reads `mixture(95 % exponential(mean=1 ms), 5 % 20 ms)`. */
+/** Parses a string such as `mixture(95 % exponential(mean=1 ms), 5 % 20 ms)`. */
 function fromText(where: string, text: string, read: Reader): Distribution {
   const inside = CALL.exec(text)?.[1];
   const parts = inside === undefined ? undefined : splitTop(inside)?.map((part) => PART.exec(part));

@@ -1,7 +1,7 @@
 /**
- * The normal distribution cut off at 0: the usual "mean ± sd" of a duration without its negative draws.
+ * The normal distribution truncated at 0, for durations that are given as "mean ± sd".
  *
- * The parameters are those of the normal before it is cut; `mean` and `variance` of the object are those after.
+ * The parameters describe the normal before truncation. The object's `mean` and `variance` describe it after.
  */
 import { DomainError, show } from "../errors.ts";
 import type { RandomStream } from "../random.ts";
@@ -11,26 +11,27 @@ import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 import { solveQuantile } from "./solve-quantile.ts";
 
-/** A normal of this mean and standard deviation, given that it is ≥ 0. */
+/** Spec of a normal distribution conditioned on being ≥ 0. `mean` and `sd` apply before truncation. */
 export interface NormalTruncatedSpec {
   readonly distribution: "normalTruncated";
   readonly mean: number;
   readonly sd: number;
 }
 
-/** Beyond so many standard deviations above 0 nothing is cut off that a double could tell. */
+/** If the mean is more than this many standard deviations above 0, the truncated mass is negligible. */
 const UNCUT = 30;
 
 class NormalTruncated extends Base {
   private readonly centre: number;
   private readonly sd: number;
-  /** Where the cut stands on the standard scale, and the mass above it. */
+  /** The truncation point as a z-score, and the probability mass above it. */
   private readonly cut: number;
   private readonly mass: number;
 
   constructor(mean: number, sd: number) {
     const cut = -mean / sd;
-    // φ(cut)/(1 − Φ(cut)): the moments follow by E[Xⁿ⁺¹] = μ E[Xⁿ] + n σ² E[Xⁿ⁻¹] (Johnson, Kotz & Balakrishnan 1994, 13.10.1).
+    // `hazard` is φ(cut)/(1 − Φ(cut)). Higher moments follow from E[Xⁿ⁺¹] = μ E[Xⁿ] + n σ² E[Xⁿ⁻¹] (Johnson,
+    // Kotz & Balakrishnan 1994, 13.10.1).
     const hazard = cut < -UNCUT ? 0 : 1 / millsRatio(cut);
     const first = mean + sd * hazard;
     const second = mean * first + sd * sd;
@@ -58,7 +59,10 @@ class NormalTruncated extends Base {
     }
   }
 
-  /** Robert (1995), "Simulation of truncated normal variables", for a cut above the centre. */
+  /**
+   * Samples the tail if `mean` is negative. Source: Robert (1995), "Simulation of truncated normal
+   * variables".
+   */
   private tail(stream: RandomStream): number {
     const rate = 0.5 * (this.cut + Math.sqrt(this.cut * this.cut + 4));
     for (;;) {
@@ -72,7 +76,7 @@ class NormalTruncated extends Base {
     if (x <= 0) return 0;
     const step = x / this.sd;
     if (step * Math.max(1, Math.abs(this.cut)) < 1) return this.nearCut(step);
-    // Of two nearly equal masses take the smaller ones, on the side of the cut.
+    // Subtract the probabilities of the smaller tail, to limit cancellation.
     const between =
       this.cut < 0
         ? normalSurvival(-this.cut - step) - normalSurvival(-this.cut)
@@ -80,7 +84,10 @@ class NormalTruncated extends Base {
     return between / this.mass;
   }
 
-  /** The mass within `step` above the cut, by the Taylor series of the density: a difference would cancel. */
+  /**
+   * Returns the CDF at `step` standard deviations above the truncation point, for small `step`. Integrates
+   * the density's Taylor series, because subtracting two CDF values would lose precision.
+   */
   private nearCut(step: number): number {
     let before = 0;
     let coefficient = 1;
@@ -120,7 +127,7 @@ export const normalTruncatedFamily: Family = {
         sd: { dimension, above: 0, meaning: "the standard deviation before the cut at 0" },
       }),
       make: (where, { mean, sd }) => {
-        // Further out the moments would lose digits, and such a distribution is an exponential by another name.
+        // Below this limit, the moments lose precision and the distribution is nearly exponential anyway.
         if (mean < -10 * sd)
           throw new DomainError(`${where}: mean ${show(mean)} must be >= -10 times sd ${show(sd)}`);
         return new NormalTruncated(mean, sd);
@@ -130,11 +137,12 @@ export const normalTruncatedFamily: Family = {
 };
 
 /**
- * The normal distribution of `mean` and `sd` cut off at 0 (not rounded up to it): draws below 0 are drawn again.
+ * Creates a normal distribution truncated at 0.
  *
- * The moments of the result are those after the cut, so `mean` comes out larger than the one given.
+ * Negative samples are redrawn, not clamped. The moments of the result are those after truncation, so its
+ * `mean` is larger than the given one.
  *
- * @throws DomainError when sd is not > 0 or mean is below −10 sd
+ * @throws DomainError if `sd` is not positive or `mean` is below −10 · `sd`
  * @example normalTruncated({ mean: 0, sd: 1 }).mean; // => Math.sqrt(2 / Math.PI)
  */
 export function normalTruncated(given: { readonly mean: TimeInput; readonly sd: TimeInput }): Distribution {

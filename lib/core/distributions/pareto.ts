@@ -1,10 +1,14 @@
-/** The Pareto distribution: a tail that falls as a power of x. */
+/** The Pareto distribution, which has a power-law tail. */
 import type { RandomStream } from "../random.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 
-/** P(X > x) = (minimum/x)^shape for x ≥ minimum. The mean is finite for shape > 1, the variance for shape > 2. */
+/**
+ * Spec of a Pareto distribution: P(X > x) = (minimum/x)^shape for x ≥ minimum.
+ *
+ * The mean is finite if shape > 1, and the variance is finite if shape > 2.
+ */
 export interface ParetoSpec {
   readonly distribution: "pareto";
   readonly minimum: number;
@@ -34,7 +38,7 @@ class Pareto extends Base {
     this.shape = shape;
   }
 
-  /** log(X/minimum) is exponential of mean 1/shape. */
+  /** Uses the fact that log(X/minimum) is exponential with mean 1/shape. */
   sample(stream: RandomStream): number {
     return this.scale * Math.exp(stream.exponential() / this.shape);
   }
@@ -47,7 +51,7 @@ class Pareto extends Base {
     return x <= this.scale ? 1 : Math.exp(this.shape * this.logRatio(x));
   }
 
-  /** log(minimum/x), with its digits next to the minimum too. */
+  /** Returns log(minimum/x), without losing precision when x is close to the minimum. */
   private logRatio(x: number): number {
     const excess = (x - this.scale) / this.scale;
     return excess < 0.5 ? -Math.log1p(excess) : Math.log(this.scale / x);
@@ -69,7 +73,7 @@ export const paretoFamily: Family = {
     {
       parameters: (dimension) => ({
         minimum: { dimension, above: 0, meaning: "the smallest value" },
-        // Below this a draw can overflow: e^(50/0.1) is near the largest double.
+        // With a smaller shape, samples could overflow. At this limit, they already reach about e^(50/0.1).
         shape: { dimension: "one", min: 0.1, meaning: "the power of the tail" },
       }),
       make: (_where, { minimum, shape }) => new Pareto(minimum, shape),
@@ -78,9 +82,11 @@ export const paretoFamily: Family = {
 };
 
 /**
- * The Pareto distribution P(X > x) = (minimum/x)^shape; moments of order ≥ shape are Infinity.
+ * Creates a Pareto distribution, with P(X > x) = (minimum/x)^shape.
  *
- * @throws DomainError when minimum is not > 0 or shape is not >= 0.1
+ * Moments of order `shape` and higher are Infinity.
+ *
+ * @throws DomainError if `minimum` is not positive or `shape` is less than 0.1
  * @example pareto({ minimum: "1 ms", shape: 2 }).mean; // => 0.002
  */
 export function pareto(given: { readonly minimum: TimeInput; readonly shape: number }): Distribution {

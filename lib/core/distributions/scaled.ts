@@ -1,4 +1,4 @@
-/** A distribution times a constant: half of a round-trip time, a disk twice as slow. */
+/** A distribution multiplied by a constant, such as half of a round-trip time. */
 import { refuseUnknown } from "../errors.ts";
 import { readNumber } from "../numbers.ts";
 import type { RandomStream } from "../random.ts";
@@ -9,7 +9,7 @@ import { Exponential } from "./exponential.ts";
 import type { Family, Reader } from "./family.ts";
 import { Shifted, shiftedBy } from "./shifted.ts";
 
-/** `of` times the constant `factor`. */
+/** Spec of the distribution `of` multiplied by the constant `factor`. */
 export interface ScaledSpec {
   readonly distribution: "scaled";
   readonly of: DistributionSpec;
@@ -56,7 +56,10 @@ class Scaled extends Base {
   }
 }
 
-/** Multiplies by a constant, inside a shift; constants and exponentials stay what they are, and so stay fast. */
+/**
+ * Multiplies a distribution by a constant. Constant, exponential, and shifted distributions keep their type,
+ * so that they keep their fast samplers.
+ */
 export function scaledBy(of: Distribution, factor: number): Distribution {
   if (factor === 1) return of;
   if (of instanceof Deterministic) return new Deterministic(of.mean * factor);
@@ -64,7 +67,7 @@ export function scaledBy(of: Distribution, factor: number): Distribution {
   return of instanceof Exponential ? new Exponential(of.mean * factor) : new Scaled(of, factor);
 }
 
-/** Reads the factor. */
+/** Validates the factor and returns the scaled distribution. */
 export function readScale(where: string, of: Distribution, given: unknown, text = false): Distribution {
   const factor = readNumber(
     where,

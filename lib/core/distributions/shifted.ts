@@ -1,4 +1,4 @@
-/** A distribution moved by a constant: a propagation delay plus jitter. */
+/** A distribution plus a constant, such as jitter plus a propagation delay. */
 import { refuseUnknown } from "../errors.ts";
 import { checkNumber } from "../numbers.ts";
 import type { RandomStream } from "../random.ts";
@@ -8,7 +8,7 @@ import { Base, type Distribution, type DistributionSpec, type Summary } from "./
 import { Exponential } from "./exponential.ts";
 import type { Family, Reader } from "./family.ts";
 
-/** `of` plus the constant `by`. */
+/** Spec of the distribution `of` plus the constant `by`. */
 export interface ShiftedSpec {
   readonly distribution: "shifted";
   readonly of: DistributionSpec;
@@ -21,7 +21,7 @@ function summaryOf(of: Distribution, by: number): Summary {
   return {
     mean: of.mean + by,
     variance: of.variance,
-    // A term of −Infinity cannot win against a higher moment that is infinite too.
+    // An infinite third moment dominates the other terms. With a negative shift, their sum could be NaN.
     thirdMoment: of.thirdMoment === Number.POSITIVE_INFINITY ? of.thirdMoment : third,
     minimum: of.minimum + by,
     maximum: of.maximum + by,
@@ -59,7 +59,7 @@ export class Shifted extends Base {
   }
 }
 
-/** The usual link, drawn without a second virtual call. */
+/** Fast path for the most common link delay distribution. Avoids a second virtual call per sample. */
 class ShiftedExponential extends Shifted {
   private readonly scale: number;
 
@@ -73,7 +73,7 @@ class ShiftedExponential extends Shifted {
   }
 }
 
-/** Adds a constant; constants and shifts are folded into one. */
+/** Adds a constant to a distribution. Folds it into an existing constant or shift where possible. */
 export function shiftedBy(of: Distribution, by: number): Distribution {
   if (by === 0) return of;
   if (of instanceof Deterministic) return new Deterministic(of.mean + by);
@@ -81,7 +81,7 @@ export function shiftedBy(of: Distribution, by: number): Distribution {
   return of instanceof Exponential ? new ShiftedExponential(of, by) : new Shifted(of, by);
 }
 
-/** Reads the constant, which may be negative. */
+/** Validates the offset, which may be negative, and returns the shifted distribution. */
 export function readShift(
   where: string,
   of: Distribution,

@@ -1,14 +1,15 @@
 /**
- * Quantiles of distributions whose inverse has no formula: bisection over the doubles themselves.
+ * Finds quantiles by bisection, for distributions whose inverse CDF has no closed form.
  *
- * Positive doubles are ordered like their bit patterns, so halving the pattern finds the exact smallest double with
- * cdf ≥ p in at most 64 steps, at any scale, with atoms and flat stretches, and without a derivative.
+ * Positive doubles sort like their bit patterns, so bisecting the bit pattern finds the smallest double with
+ * CDF ≥ p in at most 64 steps. This works at any scale, handles point masses and flat regions, and needs no
+ * derivative.
  */
 
 const view = new DataView(new ArrayBuffer(8));
 const SIGN = 1n << 63n;
 
-/** The place of a double among all doubles. */
+/** Returns the position of `x` in the sorted sequence of all doubles. */
 function rank(x: number): bigint {
   view.setFloat64(0, x === 0 ? 0 : x);
   const bits = view.getBigInt64(0);
@@ -21,9 +22,9 @@ function atRank(place: bigint): number {
 }
 
 /**
- * The smallest double x in [low, high] with P(X ≤ x) ≥ p; `high` when there is none before it.
+ * Returns the smallest double x in [low, high] with P(X ≤ x) ≥ p, or `high` if there is none.
  *
- * Above the median the test is on the survival function, which has the digits there.
+ * Above the median, it uses the survival function, which is more precise there.
  */
 export function solveQuantile(
   distribution: { cdf(x: number): number; survival(x: number): number },

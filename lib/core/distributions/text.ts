@@ -1,4 +1,4 @@
-/** Splits `lognormal(p50=1 ms, p99=6 ms)` into its name and named values; values may be calls themselves. */
+/** Parses call syntax such as `lognormal(p50=1 ms, p99=6 ms)`. Values may be nested calls. */
 import { show, UsageError } from "../errors.ts";
 
 export interface Call {
@@ -9,7 +9,7 @@ export interface Call {
 const CALL = /^\s*([A-Za-z]\w*)\s*\(([\s\S]*)\)\s*$/;
 const NAMED = /^\s*([A-Za-z]\w*)\s*=([\s\S]*)$/;
 
-/** The parts between commas that stand in no parentheses. */
+/** Splits at commas outside parentheses. Returns undefined if the parentheses are unbalanced. */
 export function splitTop(text: string): string[] | undefined {
   const parts: string[] = [];
   let depth = 0;
@@ -27,16 +27,16 @@ export function splitTop(text: string): string[] | undefined {
   return depth === 0 ? parts : undefined;
 }
 
-/** Whether a text starts like a distribution's name rather than a number. */
+/** Returns true if the text starts with a letter, like a distribution name and unlike a number. */
 export function looksLikeCall(text: string): boolean {
   return /^\s*[A-Za-z]/.test(text);
 }
 
 /**
- * Reads a call.
+ * Splits a call into its name and its named arguments.
  *
- * @param example what a right one looks like
- * @throws UsageError when the text is not `name(key=value, …)` or a key comes twice
+ * @param example valid call to show in the error message
+ * @throws UsageError if the text is not of the form `name(key=value, …)` or a key is repeated
  */
 export function parseCall(where: string, text: string, example: string): Call {
   const refuse = (): never => {

@@ -5,7 +5,7 @@ import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 
-/** Every value from `min` to `max` equally likely. */
+/** Spec of a uniform distribution from `min` to `max`. */
 export interface UniformSpec {
   readonly distribution: "uniform";
   readonly min: number;
@@ -70,9 +70,11 @@ export const uniformFamily: Family = {
 };
 
 /**
- * The uniform distribution from `min` to `max`, numbers in SI or texts with a time unit.
+ * Creates a uniform distribution from `min` to `max`.
  *
- * @throws DomainError when min is not < max
+ * Each bound is a number in SI units or a string with a time unit.
+ *
+ * @throws DomainError if `min` is not less than `max`
  * @example uniform("1 ms", "3 ms").mean; // => 0.002
  */
 export function uniform(min: TimeInput, max: TimeInput): Distribution {

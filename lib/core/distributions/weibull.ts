@@ -1,11 +1,11 @@
-/** The Weibull distribution: a hazard that falls (shape < 1) or rises (shape > 1) as a power of time. */
+/** The Weibull distribution. Its hazard rate falls over time if shape < 1 and rises if shape > 1. */
 import type { RandomStream } from "../random.ts";
 import { logGamma } from "../special.ts";
 import { type Dimension, formatQuantity, type TimeInput } from "../units.ts";
 import { Base, type Distribution } from "./distribution.ts";
 import { type Family, make } from "./family.ts";
 
-/** P(X > x) = exp(−(x/scale)^shape). */
+/** Spec of a Weibull distribution: P(X > x) = exp(−(x/scale)^shape). */
 export interface WeibullSpec {
   readonly distribution: "weibull";
   readonly shape: number;
@@ -34,7 +34,7 @@ class Weibull extends Base {
     this.scale = scale;
   }
 
-  /** (X/scale)^shape is exponential of mean 1; a draw of 0 gives log 0 = −Infinity and then 0. */
+  /** Uses the fact that (X/scale)^shape is exponential with mean 1. An exponential sample of 0 yields 0. */
   sample(stream: RandomStream): number {
     return this.scale * Math.exp(Math.log(stream.exponential()) / this.shape);
   }
@@ -66,7 +66,7 @@ export const weibullFamily: Family = {
   forms: [
     {
       parameters: (dimension) => ({
-        // Outside these the moments overflow, or the variance loses its digits.
+        // Outside this range, the moments overflow or the variance loses precision.
         shape: { dimension: "one", min: 0.05, max: 100, meaning: "the power of time in the exponent" },
         scale: { dimension, above: 0, meaning: "the 63rd percentile" },
       }),
@@ -76,9 +76,9 @@ export const weibullFamily: Family = {
 };
 
 /**
- * The Weibull distribution P(X > x) = exp(−(x/scale)^shape).
+ * Creates a Weibull distribution, with P(X > x) = exp(−(x/scale)^shape).
  *
- * @throws DomainError when shape is outside [0.05, 100] or scale is not > 0
+ * @throws DomainError if `shape` is outside [0.05, 100] or `scale` is not positive
  * @example weibull({ shape: 2, scale: 1 }).mean; // => Math.sqrt(Math.PI) / 2
  */
 export function weibull(given: { readonly shape: number; readonly scale: TimeInput }): Distribution {
