@@ -1,22 +1,22 @@
 /**
- * Cycles of a directed graph: which nodes are on one, and the shortest.
+ * Finds strongly connected components and shortest cycles in a directed graph.
  *
- * Source: R. Tarjan, "Depth-first search and linear graph algorithms", SIAM J. Computing 1(2), 1972, with a stack of
- * its own, since a chain of dependencies is as long as the history.
+ * Source: R. Tarjan, "Depth-first search and linear graph algorithms", SIAM J. Computing 1(2), 1972. The
+ * search uses an explicit stack, because a dependency chain can be as long as the history.
  */
 
-/** A directed graph without loops. The edges of node v are those from `first[v]` up to `first[v + 1]`. */
+/** A directed graph with no self-loops, in CSR form: node v has the edges in [first[v], first[v + 1]). */
 export interface Digraph {
   readonly nodes: number;
   readonly first: Int32Array;
   readonly to: Int32Array;
-  /** What an edge stands for, for the caller. */
+  /** A caller-defined label for each edge. */
   readonly label: Int32Array;
-  /** Nodes from here on are only passed through: a step onto one does not count in a cycle's length. */
+  /** Index of the first waypoint. Waypoints are auxiliary nodes that do not count toward a cycle's length. */
   readonly waypoints: number;
 }
 
-/** Edges as they are found, `most` of them at most. */
+/** Collects up to `capacity` edges for building a `Digraph`. */
 export class EdgeList {
   private readonly from: Int32Array;
   private readonly to: Int32Array;
@@ -35,7 +35,7 @@ export class EdgeList {
     this.label[this.size++] = label;
   }
 
-  /** The graph of these edges; those of a node keep their order. */
+  /** Builds the graph. Each node's edges stay in insertion order. */
   graph(nodes: number, waypoints = nodes): Digraph {
     const { from, to, label, size } = this;
     const first = new Int32Array(nodes + 1);
@@ -52,11 +52,11 @@ export class EdgeList {
   }
 }
 
-/** For each node the number of its strongly connected component, −1 for a node on no cycle. */
+/** Returns the index of each node's strongly connected component, or −1 if the node is not on a cycle. */
 export function cyclicComponents({ nodes, first, to }: Digraph): Int32Array {
   const component = new Int32Array(nodes).fill(-1);
   const next = first.slice();
-  /** When a node was come to, from 1 on; once its component is known, a number that lowers none. */
+  /** Discovery order, starting at 1. Finished nodes get a value too large to lower any `low`. */
   const order = new Int32Array(nodes);
   const low = new Int32Array(nodes);
   const path = new Int32Array(nodes);
@@ -98,16 +98,16 @@ export function cyclicComponents({ nodes, first, to }: Digraph): Int32Array {
   return component;
 }
 
-/** Looks for shortest cycles breadth first, never outside of a component. */
+/** Breadth-first search for shortest cycles within a strongly connected component. */
 export class CycleSearch {
   private readonly graph: Digraph;
   private readonly component: Int32Array;
   private readonly seen: Int32Array;
-  /** The edge by which a node was come to, and from where. */
+  /** For each node, the edge by which it was reached and that edge's source. */
   private readonly edge: Int32Array;
   private readonly parent: Int32Array;
   private searches = 0;
-  /** Edges looked at so far. */
+  /** Number of edges examined so far. */
   steps = 0;
 
   constructor(graph: Digraph, component: Int32Array) {
@@ -119,9 +119,10 @@ export class CycleSearch {
   }
 
   /**
-   * The edges of the shortest cycle through a node, from that node on; null if none has at most `longest` steps.
+   * Returns the edges of the shortest cycle that starts at `start`, or null if none has at most `longest`
+   * edges.
    *
-   * @param allows whether the cycle may have an edge, which begins at `from`
+   * @param allows returns true if the cycle may use `edge`, whose source is `from`
    */
   through(
     start: number,
@@ -134,7 +135,7 @@ export class CycleSearch {
     let reached = [start];
     for (let length = 1; reached.length > 0 && length <= longest; length++) {
       const next: number[] = [];
-      // Grows while it is gone through: by waypoints, which cost no step.
+      // Waypoints add no length, so they are appended to `reached` during this loop.
       for (let i = 0; i < reached.length; i++) {
         const node = reached[i];
         this.steps += first[node + 1] - first[node];

@@ -1,19 +1,19 @@
 /**
- * Who depends on whom in a history of transactions, and what is wrong without any circle.
+ * Extracts the dependencies between transactions, and detects the anomalies that need no cycle search.
  *
- * Source: A. Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed transactions",
- * PhD thesis, MIT 1999, ch. 3: write-, read- and anti-dependencies; only versions that a committed transaction left
- * behind have any.
+ * Source: A. Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed
+ * transactions", PhD thesis, MIT 1999, ch. 3, which defines write, read, and anti-dependencies. Only the
+ * final versions of committed transactions create dependencies.
  *
- * Each access adds at most three dependencies, so that all that follows is linear in the history. What is known of a
- * longer way is left out: who read a version precedes the first that replaced it, and by that one all later ones.
+ * Each access adds at most three edges, so the graph is linear in the size of the history. Transitive edges
+ * are omitted: a reader gets an edge only to the first transaction that overwrote the version it read.
  */
 import { type Access, type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
 import { type IsolationRules, KIND } from "./isolation-rules.ts";
 import { NOBODY, type Versioned, Versions } from "./versions.ts";
 
-/** One transaction depends on another, by a version of a key. Transactions by their place in order of completion. */
+/** A dependency edge, with the key and version involved. Transactions are indexed in order of completion. */
 export interface Link {
   readonly kind: number;
   readonly from: number;
@@ -22,15 +22,18 @@ export interface Link {
   readonly value?: number;
 }
 
-/** What is wrong by itself. */
+/** An anomaly that is detected without a cycle search. */
 export interface Fault {
   readonly anomaly: IsolationAnomaly;
-  /** Whose doing it is. */
+  /** Index of the transaction to which the anomaly is attributed. */
   readonly by: number;
   readonly links: readonly Link[];
 }
 
-/** Whether each transaction took place: those that say so, and those of unknown outcome whose writes one of them met. */
+/**
+ * Returns, for each transaction, whether it counts as committed. One with an unknown outcome does if a
+ * committed transaction read or overwrote one of its writes.
+ */
 function takenPlace(
   transactions: readonly CheckedTransaction[],
   versions: Versions,
@@ -51,9 +54,9 @@ function takenPlace(
   return counts;
 }
 
-/** The dependencies of a history, as columns. */
+/** The dependency edges of a history, stored in parallel arrays. */
 export class Dependencies {
-  /** In order of completion. */
+  /** Sorted by completion time. */
   readonly transactions: readonly CheckedTransaction[];
   readonly counts: readonly boolean[];
   readonly versions: Versions;
@@ -63,15 +66,18 @@ export class Dependencies {
   readonly to: number[] = [];
   readonly version: number[] = [];
   private readonly rules: IsolationRules;
-  /** Who read which version. */
+  /** Parallel arrays of reads: the reading transaction and the version that it read. */
   private readonly reader: number[] = [];
   private readonly seen: number[] = [];
-  /** For each version the first and the last that replaced it, and one of which the system said so. */
+  /**
+   * For each version, the first and last transactions that overwrote it, and the last one to report doing so
+   * in `replaced`.
+   */
   private readonly first: Int32Array;
   private readonly last: Int32Array;
   private readonly told: Int32Array;
 
-  /** @throws DomainError for a value that was written twice */
+  /** @throws DomainError if a value is written to the same key twice */
   constructor(where: string, history: readonly CheckedTransaction[], rules: IsolationRules) {
     this.rules = rules;
     this.transactions = [...history].sort(
@@ -129,7 +135,7 @@ export class Dependencies {
       this.link(KIND.read, from, by, version);
       this.reader.push(by);
       this.seen.push(version);
-      // Two versions: whichever is the newer, its writer replaced the other, at once or later.
+      // The transaction read two versions, so it precedes the writer of the newer one (an anti-dependency).
       if (at.read >= 0 && from !== NOBODY) this.link(KIND.anti, by, from, at.read);
       else if (at.read >= 0) this.link(KIND.anti, by, writer[at.read], version);
       at.read = version;
@@ -141,7 +147,7 @@ export class Dependencies {
     const replaced = this.rules.replaced(access, at.wrote >= 0 || at.read < 0 ? undefined : value[at.read]);
     at.wrote = at.versions.get(access.value) as number;
     if (replaced === undefined) {
-      // Of a blind write it is known that the key's beginning was before it.
+      // A blind write is only known to follow the key's initial value.
       const beginning = at.versions.get(NO_VALUE) as number;
       if (this.first[beginning] === NOBODY) this.first[beginning] = by;
       return;
@@ -158,7 +164,7 @@ export class Dependencies {
     }
     const isTold = access.replaced !== undefined;
     if (from !== by && !this.versions.isLast[version]) {
-      // Its writer wrote the key once more, so after this.
+      // The version's writer wrote the key again, so the two transactions overwrote each other.
       const links = [{ kind: KIND.write, from, to: by, key: at.key, value: replaced }];
       this.faults.push({
         anomaly: "dirty write",
@@ -176,7 +182,10 @@ export class Dependencies {
     this.replace(by, at, version, isTold);
   }
 
-  /** Notes who replaced a version. If it was replaced before, one of the two has overwritten the other unseen. */
+  /**
+   * Records that `by` overwrote a version. If another transaction also did, one of the two overwrote the
+   * other.
+   */
   private replace(by: number, at: Versioned, version: number, isTold: boolean): void {
     const { first, last, told } = this;
     if (last[version] === NOBODY) first[version] = by;
@@ -192,7 +201,7 @@ export class Dependencies {
     this.faults.push({ anomaly: "forked versions", by, links });
   }
 
-  /** Who read a version precedes who replaced it. */
+  /** Adds an edge from each reader of a version to the first transaction that overwrote it. */
   private antiDependencies(): void {
     for (let i = 0; i < this.reader.length; i++) {
       const next = this.first[this.seen[i]];

@@ -1,10 +1,12 @@
 /**
- * The graph in which a circle is what a stage forbids.
+ * Builds a graph whose cycles are exactly those that a given stage (see `STAGE`) forbids.
  *
- * Source for snapshot isolation: A. Cerone & A. Gotsman, "Analysing snapshot isolation", J. ACM 65(2), 2018: exactly the
- * circles without two anti-dependencies in a row are forbidden. So each transaction is two nodes, 2t + 1 come to by an
- * anti-dependency and 2t by another; real time goes by waypoints, one for each end, and not from every transaction to
- * every later one.
+ * Snapshot isolation forbids only cycles with no two consecutive anti-dependencies (A. Cerone & A. Gotsman,
+ * "Analysing snapshot isolation", J. ACM 65(2), 2018). To express this, transaction t has two nodes:
+ * anti-dependencies lead to node 2t + 1, and all other edges lead to node 2t.
+ *
+ * Real-time order is encoded as a chain of waypoints, one per completion, to avoid a quadratic number of
+ * edges.
  */
 import { type Digraph, EdgeList } from "./cycles.ts";
 import type { Dependencies, Link } from "./dependencies.ts";
@@ -12,14 +14,14 @@ import { type IsolationRules, KIND } from "./isolation-rules.ts";
 
 const TIME = -1;
 
-/** A graph of dependencies; transactions stand in order of completion. */
+/** A dependency graph, with transactions indexed in order of completion. */
 export class DependencyGraph {
   readonly digraph: Digraph;
   private readonly found: Dependencies;
-  /** Whose end each waypoint is. */
+  /** For each waypoint, the transaction whose completion it represents. */
   private readonly ends: Int32Array;
 
-  /** @param closed transactions of which nothing that goes back in the order of completion is to be looked at */
+  /** @param closed flags the transactions whose edges to earlier-completed transactions should be omitted */
   constructor(found: Dependencies, stage: number, rules: IsolationRules, closed?: Uint8Array) {
     this.found = found;
     const { transactions, kind, from, to } = found;
@@ -39,7 +41,7 @@ export class DependencyGraph {
     this.digraph = edges.graph(nodes + this.ends.length, nodes);
   }
 
-  /** The transaction of a node, or the one whose end it is. */
+  /** Returns the transaction that a node or waypoint belongs to. */
   transactionOf(node: number): number {
     const { waypoints } = this.digraph;
     return node < waypoints ? node >> 1 : this.ends[node - waypoints];
@@ -50,7 +52,7 @@ export class DependencyGraph {
     return to[edge] < waypoints && to[edge] % 2 === 1;
   }
 
-  /** The edges of a circle as dependencies of transactions on one another. */
+  /** Converts a cycle of graph edges to dependencies between transactions, skipping waypoints. */
   linksOf(path: readonly number[], start: number): Link[] {
     const { to, label, waypoints } = this.digraph;
     const { kind, version, versions } = this.found;
@@ -73,8 +75,8 @@ export class DependencyGraph {
   }
 
   /**
-   * A circle whose first link alone is an anti-dependency, without its first part: who comes after the first to replace
-   * a version and wrote the key too wrote a later one.
+   * Shortens a cycle whose only anti-dependency is its first edge, by pointing that edge at the last
+   * transaction on the cycle that wrote the same key. That transaction also wrote a later version.
    */
   shortcut(circle: readonly Link[]): readonly Link[] {
     const { transactions } = this.found;
@@ -87,7 +89,10 @@ export class DependencyGraph {
   }
 }
 
-/** From each transaction to the moment of its end, on to the next, and from the last before a beginning to who began. */
+/**
+ * Adds real-time edges: from each transaction to its completion waypoint, from each waypoint to the next, and
+ * to each transaction from the last waypoint before it began. Returns the transaction of each waypoint.
+ */
 function addTime(edges: EdgeList, { transactions, counts }: Dependencies, rules: IsolationRules): Int32Array {
   const ends = transactions
     .map((transaction, at) => ({

@@ -1,13 +1,12 @@
 /**
- * A hash table from operation ids to small numbers, in two flat columns.
+ * A hash table from operation IDs to small integers, stored in two typed arrays.
  *
- * Ids are handed out in order and live shortly, so the hash is the id itself: neighbours in time are neighbours in
- * memory. A built-in Map costs three times as much here, most of it in the garbage collector.
+ * IDs are sequential and short-lived, so the identity hash gives good locality. A built-in `Map` is three
+ * times slower here, mostly because of garbage collection.
  *
- * Source: P. Celis, P.-Å. Larson & J. I. Munro, "Robin Hood hashing", FOCS 1985: whoever is further from home takes
- * the place. Entries then stand in order of their homes, so that a search can stop early and a removal closes its
- * gap by moving back those behind it until one is at home, which with ids in order is the next. Plain probing would
- * have to look to the end of the run, and ids in order are one long run.
+ * It uses Robin Hood hashing (P. Celis, P.-Å. Larson & J. I. Munro, FOCS 1985) with backward-shift deletion.
+ * Entries stay sorted by home slot, so lookups and removals stop early. Plain linear probing would scan to
+ * the end of the cluster, and sequential IDs form one long cluster.
  */
 
 const EMPTY = -1;
@@ -18,19 +17,19 @@ export class IdTable {
   private mask = 1023;
   private used = 0;
 
-  /** The number kept for an id, −1 for none. Ids are whole numbers >= 0. */
+  /** Returns the value for an ID, or −1 if it is absent. IDs are non-negative integers. */
   get(id: number): number {
     const at = this.find(id);
     return at < 0 ? -1 : this.slots[at];
   }
 
-  /** Adds an id that is not there. */
+  /** Inserts an ID, which must not already be present. */
   add(id: number, slot: number): void {
     if (2 * ++this.used > this.mask) this.grow();
     this.place(id, slot);
   }
 
-  /** Takes an id out. */
+  /** Removes an ID if it is present. */
   remove(id: number): void {
     const { ids, slots, mask } = this;
     let hole = this.find(id);
@@ -50,7 +49,7 @@ export class IdTable {
     let at = (id >>> 0) & mask;
     for (let distance = 0; ids[at] !== EMPTY; distance++) {
       if (ids[at] === id) return at;
-      // Who stands here is nearer to home than the id would be: it would have taken the place.
+      // This entry is closer to its home slot than `id` would be, so `id` would have displaced it.
       if (((at - (ids[at] >>> 0)) & mask) < distance) return -1;
       at = (at + 1) & mask;
     }

@@ -1,15 +1,20 @@
 /**
- * What is wrong with a history of transactions, by name.
+ * Names of isolation anomalies.
  *
- * Sources: A. Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed transactions",
- * PhD thesis, MIT 1999 (G0 to G2); H. Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995 (lost
- * update, skews); P. Bailis et al., "Scalable atomic visibility with RAMP transactions", SIGMOD 2014 (fractured read);
- * K. Kingsbury & P. Alvaro, "Elle: inferring isolation anomalies from experimental observations", PVLDB 14(3), 2020
- * (garbage read, dirty update, internal inconsistency); D. J. Abadi, "Correctness anomalies under serializable
- * isolation", DBMS Musings, 28 June 2019 (those against real time).
+ * Sources:
+ *
+ * - G0 to G2: A. Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed
+ *   transactions", PhD thesis, MIT 1999.
+ * - Lost update, read skew, and write skew: H. Berenson et al., "A critique of ANSI SQL isolation levels",
+ *   SIGMOD 1995.
+ * - Fractured read: P. Bailis et al., "Scalable atomic visibility with RAMP transactions", SIGMOD 2014.
+ * - Garbage read, dirty update, and internal inconsistency: K. Kingsbury & P. Alvaro, "Elle: inferring
+ *   isolation anomalies from experimental observations", PVLDB 14(3), 2020.
+ * - Real-time anomalies: D. J. Abadi, "Correctness anomalies under serializable isolation", DBMS Musings, 28
+ *   June 2019.
  */
 
-/** Each anomaly with what it means, in the order in which levels forbid them. */
+/** The isolation anomalies with their descriptions, ordered by the weakest level that forbids each. */
 export const ISOLATION_ANOMALIES = {
   "garbage read": "a transaction read or replaced a value that was never written to the key",
   "internal inconsistency": "a transaction did not read what it had itself written last",
@@ -34,5 +39,5 @@ export const ISOLATION_ANOMALIES = {
   "no order": "no order of the transactions explains what they read, whichever of their writes came first",
 } as const;
 
-/** The name of an anomaly: a key of `ISOLATION_ANOMALIES`. */
+/** The name of an isolation anomaly, as a key of `ISOLATION_ANOMALIES`. */
 export type IsolationAnomaly = keyof typeof ISOLATION_ANOMALIES;

@@ -1,10 +1,11 @@
 /**
- * How many transactions met with an anomaly, by name: a judge that measures.
+ * Counts how many transactions exhibit each isolation anomaly.
  *
- * A transaction counts when it read or replaced what it must not have, or when it closed a circle of dependencies with
- * such as had ended before it. That is whom a scheduler would have had to abort that tests the serialization graph at
- * each commit (P. A. Bernstein, V. Hadzilacos & N. Goodman, "Concurrency control and recovery in database systems", 1987,
- * ch. 4). So of two clients who overwrite one another one lost an update, and of two who skew one another one did.
+ * A transaction is counted if it read or overwrote a version illegally, or if it closed a dependency cycle
+ * with transactions that completed before it. These are the transactions that a serialization graph testing
+ * (SGT) scheduler would abort at commit (P. A. Bernstein, V. Hadzilacos & N. Goodman, "Concurrency control
+ * and recovery in database systems", 1987, ch. 4). A lost update or write skew between two transactions
+ * therefore counts once.
  */
 import type { CheckedTransaction } from "../core/history-types.ts";
 import { checkTransactions } from "./check-transactions.ts";
@@ -15,20 +16,24 @@ import { ForbiddenCycles, nameCycle } from "./isolation-cycles.ts";
 import { stageOfFault, stagesOfLevel } from "./isolation-levels.ts";
 import { ISOLATION_RULES } from "./isolation-rules.ts";
 
-/** Anomalies of a history, counted. */
+/** The number of transactions in a history that exhibit each isolation anomaly. */
 export interface IsolationCounts {
-  /** Transactions that took part: committed, as far as is known. */
+  /** Number of transactions that are known to have committed. */
   readonly transactions: number;
-  /** How many of them met with each anomaly. Each counts once, for what the weakest level forbids. */
+  /** Transactions per anomaly. Each is counted at most once, under the anomaly at the weakest level. */
   readonly anomalies: Readonly<Record<IsolationAnomaly, number>>;
 }
 
 /**
- * Counts anomalies by name; all except `no order`, which only `isolation` can find.
+ * Counts the transactions that exhibit each isolation anomaly.
  *
- * @param history as for `isolation`
- * @param options.level counts only what this level forbids; default `strict-serializable`, which is everything
- * @throws DomainError and UsageError as `isolation` does
+ * The count for `no order` is always 0, because only `isolation` searches for it.
+ *
+ * @param history a transaction history, as for `isolation`
+ * @param options.level counts only anomalies that this level forbids. Defaults to `strict-serializable`,
+ *   which forbids all of them.
+ * @throws DomainError if the history is empty or malformed
+ * @throws UsageError if the level is unknown
  * @example
  * isolationAnomalies([{ id: 0, client: 1, accesses: [{ kind: "read", key: 3, value: 7 }], invoked: 0, completed: 0.5, outcome: "ok" }]).anomalies["garbage read"]; // => 1
  */

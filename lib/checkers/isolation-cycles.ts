@@ -1,23 +1,26 @@
-/** Circles of dependencies that a level forbids: the shortest, those who close one, and their names. */
+/** Finds and classifies the dependency cycles that an isolation level forbids. */
 import { CycleSearch, cyclicComponents } from "./cycles.ts";
 import type { Dependencies, Link } from "./dependencies.ts";
 import { DependencyGraph } from "./dependency-graph.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
 import { type IsolationRules, KIND, STAGE } from "./isolation-rules.ts";
 
-/** Most edges to look at for the shortest circle; past it the shortest so far will do. */
+/** Limit on edges examined in the search for the shortest cycle. After that, the best so far is returned. */
 const MOST_STEPS = 2e7;
 
 /**
- * Circles that a stage forbids. Transactions stand in order of completion, in which few dependencies go back. The last of
- * a circle has one that does, and so it is enough to look from those, and no further than to what had ended before.
+ * Searches for the cycles that a stage forbids.
+ *
+ * Transactions are indexed in order of completion, and few edges point backward in that order. The last
+ * transaction of any cycle has such a back edge, so each search starts from one and visits only earlier
+ * transactions.
  */
 export class ForbiddenCycles {
   private readonly stage: number;
   private readonly graph: DependencyGraph;
   private readonly component: Int32Array;
   private readonly search: CycleSearch;
-  /** Transactions that have closed a circle, or are to be taken for such: what of them goes back is passed over. */
+  /** Flags transactions that have already been counted as anomalous. Their back edges are ignored. */
   private readonly closed: Uint8Array;
 
   constructor(
@@ -33,17 +36,17 @@ export class ForbiddenCycles {
     this.search = new CycleSearch(this.graph.digraph, this.component);
   }
 
-  /** Whether there is none. */
+  /** True if there is no forbidden cycle. */
   get none(): boolean {
     return this.component.every((component) => component < 0);
   }
 
-  /** Of snapshots, circles with one anti-dependency come first: they say most. */
+  /** Values of `isSingle` to try. For snapshots, G-single cycles are more informative, so they go first. */
   private get passes(): readonly boolean[] {
     return this.stage === STAGE.snapshot ? [true, false] : [false];
   }
 
-  /** The shortest, null if there is none. */
+  /** Returns the shortest cycle found within the step limit, or null if there is none. */
   shortest(): readonly Link[] | null {
     for (const isSingle of this.passes) {
       let best = null as readonly Link[] | null;
@@ -58,8 +61,8 @@ export class ForbiddenCycles {
   }
 
   /**
-   * Calls back for each transaction that closes a circle with such as had ended before it, in order of completion, and
-   * marks it as closed.
+   * Calls `call` for each transaction that closes a cycle with earlier transactions, in order of completion,
+   * and flags it in `closed`.
    */
   eachClosing(call: (by: number, links: readonly Link[]) => void): void {
     for (const isSingle of this.passes) {
@@ -73,7 +76,7 @@ export class ForbiddenCycles {
     }
   }
 
-  /** The shortest circle of which a node is the last to have ended, if shorter than `below`. */
+  /** Returns the shortest cycle in which `node` completed last, or null if none is shorter than `below`. */
   private through(node: number, isSingle: boolean, below = Number.POSITIVE_INFINITY): readonly Link[] | null {
     const { graph, closed } = this;
     const { to } = graph.digraph;
@@ -99,7 +102,7 @@ export class ForbiddenCycles {
   }
 }
 
-/** The name of a circle that a stage forbids, and none before it. */
+/** Classifies a cycle that `stage` forbids and no weaker stage does. */
 export function nameCycle(stage: number, cycle: readonly Link[], found: Dependencies): IsolationAnomaly {
   if (stage === STAGE.dirty) return "dirty write";
   if (stage === STAGE.committed) return "circular information flow";
@@ -107,19 +110,21 @@ export function nameCycle(stage: number, cycle: readonly Link[], found: Dependen
   if (stage === STAGE.strict || stage === STAGE.recent) return nameTravel(cycle);
   const anti = cycle.filter(({ kind }) => kind === KIND.anti);
   const into = anti.map(({ from }) => cycle.find(({ to }) => to === from) as Link);
-  // With snapshots that are at one with each other, such a circle needs a transaction that overwrote what it had not seen.
+  // If snapshots are mutually consistent, the cycle must include a transaction that overwrote an unseen
+  // write.
   if (into.some(({ kind }) => kind === KIND.overwrite)) return "lost update";
   if (into.some(({ kind }) => kind === KIND.write)) return "write conflict";
   if (anti.length > 1) return "long fork";
   const { key } = anti[0];
   if (into[0].key === key) return "non-repeatable read";
-  // Whom it read from had written the key too: after the version that it read, or the circle would have no anti-dependency.
+  // If the transaction that was read from also wrote the missed key, its writes were only partly visible. Its
+  // version must be the later one, or the cycle would have no anti-dependency.
   const { accesses } = found.transactions[into[0].from];
   const isHalfSeen = accesses.some((access) => access.kind === "write" && access.key === key);
   return isHalfSeen ? "fractured read" : "read skew";
 }
 
-/** Circles that only real time closes. */
+/** Classifies a cycle that includes real-time edges. */
 function nameTravel(cycle: readonly Link[]): IsolationAnomaly {
   const data = cycle.filter(({ kind }) => kind !== KIND.time);
   if (data.length > 1) return "causal reverse";

@@ -1,4 +1,4 @@
-/** Levels of isolation by name, and from which on an anomaly is forbidden. */
+/** Maps isolation levels and anomalies to the stages of the checker (see `STAGE`). */
 import { unknownName } from "../core/errors.ts";
 import type { IsolationLevel } from "../core/history-types.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
@@ -17,16 +17,16 @@ const LEVELS: Readonly<Record<IsolationLevel, readonly number[]>> = {
 };
 
 /**
- * The stages that a level forbids, weakest first: all that the others do the last one does too.
+ * Returns the stages to check for a level, weakest first. The last one subsumes the others.
  *
- * @throws UsageError for a level that is not known
+ * @throws UsageError if the level is unknown
  */
 export function stagesOfLevel(where: string, level: IsolationLevel): readonly number[] {
   if (!Object.hasOwn(LEVELS, level)) throw unknownName(where, "level", level, Object.keys(LEVELS));
   return LEVELS[level];
 }
 
-/** From which stage on what is wrong without any circle is forbidden. */
+/** Returns the weakest stage that forbids an anomaly that was detected without a cycle search. */
 export function stageOfFault(anomaly: IsolationAnomaly): number {
   if (anomaly === "lost update") return STAGE.snapshot;
   return anomaly === "aborted read" || anomaly === "intermediate read" ? STAGE.committed : STAGE.dirty;

@@ -1,15 +1,18 @@
 /**
- * The last word on histories that do not say in which order some versions were written: their dependencies may close no circle, and yet no
- * order explains what was read.
+ * The final check for histories whose version order is only partly known. Such a history can have an acyclic
+ * graph of known dependencies and still have no valid order.
  */
 import type { CheckedTransaction, IsolationLevel } from "../core/history-types.ts";
 import type { IsolationRules } from "./isolation-rules.ts";
 import { type ScheduleOptions, searchSchedule } from "./isolation-search.ts";
 
-/** Steps that making a witness smaller may take, all together. */
+/** Total step budget for minimizing a witness. */
 const SHRINKING = 200_000;
 
-/** Keys that several transactions wrote, one of them without a word on what it replaced; and whether others did say it of one. */
+/**
+ * Looks for keys with an ambiguous version order: several writers, at least one of them blind. `any` is true
+ * if there is such a key, and `told` if one of them also has a write that reports `replaced`.
+ */
 function unorderedKeys(
   transactions: readonly CheckedTransaction[],
   rules: IsolationRules,
@@ -35,16 +38,16 @@ function unorderedKeys(
   return { any: unordered.length > 0, told: unordered.some(({ told }) => told) };
 }
 
-/** What trying all orders came to: a violation is shown by as few transactions as were found. */
+/** The result of the version-order search. A violation comes with a minimized set of transactions. */
 export type OrdersTried =
   | { readonly verdict: "holds" | "unknown" }
   | { readonly verdict: "violation"; readonly transactions: readonly CheckedTransaction[] };
 
 /**
- * Whether transactions whose known dependencies forbid nothing can be in some order at a level.
+ * Checks whether some version order satisfies a level, given that the known dependencies do not violate it.
  *
- * @param transactions those that took place
- * @param steps the most that the search may take
+ * @param transactions the committed transactions
+ * @param steps step limit for the search
  */
 export function tryOrders(
   transactions: readonly CheckedTransaction[],
@@ -55,7 +58,8 @@ export function tryOrders(
   const unordered = unorderedKeys(transactions, rules);
   if (!unordered.any) return { verdict: "holds" };
   const isWeak = level.startsWith("read-");
-  // These two only forbid circles of writes and reads of them: where no order is given, one without any can be chosen.
+  // The two weakest levels forbid only cycles of ww and wr edges. If no version order is prescribed, an
+  // acyclic one always exists.
   if (isWeak && !unordered.told) return { verdict: "holds" };
   const asked = {
     serial: !level.includes("snapshot"),
@@ -67,7 +71,9 @@ export function tryOrders(
   return { verdict: "violation", transactions: fewest(transactions, asked, rules) };
 }
 
-/** Drops transactions, with those that met their writes, as long as no order explains the rest. */
+/**
+ * Removes transactions, along with those that depend on their writes, as long as the rest has no valid order.
+ */
 function fewest(
   transactions: readonly CheckedTransaction[],
   asked: Omit<ScheduleOptions, "steps">,

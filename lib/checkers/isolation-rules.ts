@@ -1,37 +1,55 @@
-/** How a history of transactions is read: the decisions on which every verdict rests, in one place, so that tests can break each. */
+/**
+ * The rules that the isolation checker uses to interpret a history. They are collected in one object so that
+ * mutation tests can replace each one.
+ */
 import type { Access, CheckedTransaction } from "../core/history-types.ts";
 
-/** What levels forbid: each what those before it do, but that `recent`, snapshots that are not old, comes after `snapshot`. */
+/**
+ * The stages of the check. Each forbids everything that the previous one does, except that `recent`
+ * (snapshots must not be stale) extends `snapshot`.
+ */
 export const STAGE = { dirty: 0, committed: 1, snapshot: 2, serial: 3, strict: 4, recent: 5 } as const;
 
-/** Dependencies of one transaction on another. */
+/** Kinds of dependency edges from one transaction to another. */
 export const KIND = {
-  /** The second replaced what the first wrote. */
+  /** ww: the second overwrote a version that the first wrote. */
   write: 0,
-  /** Both replaced the same version, so that one of them overwrote the other; nobody told which. */
+  /** Both overwrote the same version, so one overwrote the other in an unknown order. */
   overwrite: 1,
-  /** The second read what the first wrote. */
+  /** wr: the second read a version that the first wrote. */
   read: 2,
-  /** The second replaced what the first read. */
+  /** rw: the second overwrote a version that the first read. */
   anti: 3,
-  /** The first had ended before the second began. */
+  /** Real time: the first ended before the second began. */
   time: 4,
 } as const;
 
 export const ISOLATION_RULES = {
-  /** Whether a transaction took place. `seen`: one that did read or replaced what it wrote. */
+  /**
+   * Returns true if a transaction counts as committed. `seen` means that a committed one read or overwrote
+   * its writes.
+   */
   counts: (outcome: CheckedTransaction["outcome"], seen: boolean): boolean =>
     outcome === "ok" || (outcome === "unknown" && seen),
-  /** Whether others may read a version; `isLast`: its transaction wrote the key no more. */
+  /**
+   * Returns true if other transactions may read a version. `isLast` means that it is its writer's final write
+   * to the key.
+   */
   mayBeRead: (isLast: boolean): boolean => isLast,
-  /** What a write came after, as far as is known; `read`: what its transaction had read of the key. */
+  /**
+   * Returns the value that a write overwrote, if known. `read` is the value that its transaction read from
+   * the key.
+   */
   replaced: (write: Access, read: number | undefined): number | undefined => write.replaced ?? read,
-  /** When a transaction was over for all to see; one of unknown outcome may take effect at any later time. */
+  /** Returns the time by which a transaction had taken effect, or Infinity if its outcome is unknown. */
   ended: ({ outcome, completed }: CheckedTransaction): number =>
     outcome === "ok" ? completed : Number.POSITIVE_INFINITY,
-  /** Whether one that ended precedes one that began. */
+  /** Returns true if a transaction that ended at `ended` precedes one that began at `began`. */
   precedes: (ended: number, began: number): boolean => ended < began,
-  /** Whether a dependency may be part of a cycle that a stage forbids; `afterAnti`: the one before it was an anti-dependency. */
+  /**
+   * Returns true if an edge of this kind can be part of a cycle that the stage forbids. `afterAnti` means
+   * that the previous edge was an anti-dependency.
+   */
   binds: (stage: number, kind: number, afterAnti: boolean): boolean => {
     if (stage === STAGE.dirty) return kind === KIND.write;
     if (stage === STAGE.committed) return kind === KIND.write || kind === KIND.read;
@@ -40,5 +58,4 @@ export const ISOLATION_RULES = {
   },
 };
 
-/** The rules, for mutants to patch. */
 export type IsolationRules = typeof ISOLATION_RULES;

@@ -1,37 +1,40 @@
 /**
- * Is there an order of transactions that explains what they read? By trying, for histories that do not say in which order versions were
- * written.
+ * Backtracking search for a schedule that explains all reads, for histories with an unknown version order.
  *
- * Source: C. H. Papadimitriou, "The serializability of concurrent database updates", JACM 26(4), 1979: without the order of versions the
- * question is NP-complete, so the search has a limit of steps. Levels as their definitions say: serializable transactions take place at one
- * moment each; those of a snapshot read at a first moment and write at a second, and no two that overlap write the same key.
+ * The problem is NP-complete (C. H. Papadimitriou, "The serializability of concurrent database updates", JACM
+ * 26(4), 1979), so the search has a step limit. Under serializability, each transaction executes at a single
+ * instant. Under snapshot isolation, it reads at one instant and writes at a later one, and overlapping
+ * transactions must not write the same key.
  *
- * Two things cut the search short. A version that is still to be read must not be replaced, and what was tried from a state once is not
- * tried again.
+ * The search prunes in two ways: it never overwrites a version that has yet to be read, and it memoizes dead
+ * ends.
  */
 import { type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 import type { IsolationRules } from "./isolation-rules.ts";
 
-/** What is asked of an order. */
+/** Constraints on a schedule. */
 export interface ScheduleOptions {
-  /** Each transaction takes place at one moment; else it reads at one and writes at another. */
+  /**
+   * If true, each transaction executes at a single instant. Otherwise, it has separate start and commit
+   * points.
+   */
   readonly serial: boolean;
-  /** None takes place before one that had ended when it began. */
+  /** Whether the schedule must respect real-time order. */
   readonly strict: boolean;
   readonly steps: number;
 }
 
-/** `none`: every order was tried. */
+/** The search result. `none` means that the search was exhaustive and found no valid schedule. */
 export interface Schedule {
   readonly found: "order" | "none" | "unknown";
   readonly steps: number;
 }
 
-/** A transaction as others see it. Versions by `key value`. */
+/** The externally visible reads and writes of a transaction, as (key, value) pairs. */
 interface Task {
   readonly invoked: number;
   readonly ended: number;
-  /** What it found, of keys that it had not written itself; null if it found two versions of one. */
+  /** Reads of keys that it had not yet written. Null if it read two different versions of one key. */
   readonly reads: readonly (readonly [key: number, value: number])[] | null;
   readonly writes: readonly (readonly [key: number, value: number])[];
   readonly replaced: readonly (readonly [key: number, value: number])[];
@@ -61,10 +64,10 @@ const IDLE = 0;
 const OPEN = 1;
 const DONE = 2;
 
-/** What one move may be, in the order in which they are tried: at once, its end, its beginning. */
+/** Kinds of moves, in the order tried: run a transaction atomically, commit an open one, or begin one. */
 const MOVES = ["whole", "end", "begin"] as const;
 
-/** A move that was made, and what it takes to take it back. */
+/** An applied move, with the overwritten values that are needed to undo it. */
 interface Made {
   readonly at: number;
   readonly move: (typeof MOVES)[number];
@@ -77,10 +80,12 @@ class Search {
   private readonly rules: IsolationRules;
   private readonly state: Uint8Array;
   private readonly store = new Map<number, number>();
-  /** By version: how many have still to read it, or to replace it. */
+  /**
+   * For each version, keyed by `"key value"`, the number of remaining reads and overwrites that require it.
+   */
   private readonly needed = new Map<string, number>();
   private readonly dead = new Set<string>();
-  /** The first that is not done, in the order in which they ended. */
+  /** Index of the first unfinished transaction, in order of completion. */
   private first = 0;
   private steps = 0;
 
@@ -96,7 +101,7 @@ class Search {
     const { tasks } = this;
     if (tasks.some(({ reads }) => reads === null)) return { found: "none", steps: 0 };
     const made: Made[] = [];
-    // From each state the moves are tried in turn; `next` is the first that has not been.
+    // Moves are numbered. `next` is the first one that has not been tried from the current state.
     let next = 0;
     while (this.first < tasks.length) {
       const move = this.firstMove(next);
@@ -117,7 +122,7 @@ class Search {
 
   private numberOf = (at: number, move: Made["move"]): number => MOVES.indexOf(move) * this.tasks.length + at;
 
-  /** The first possible move from a number on. */
+  /** Returns the first legal move whose number is at least `from`, or null. */
   private firstMove(from: number): Pick<Made, "at" | "move"> | null {
     const { length } = this.tasks;
     const kinds = this.options.serial ? 1 : MOVES.length;
@@ -151,7 +156,7 @@ class Search {
     return writes.every(isFree) && (this.options.serial || !this.overlaps(at));
   }
 
-  /** Whether one that is not done had ended before this one began. */
+  /** Returns true if an unfinished transaction must precede this one in real time. */
   private isEarly(at: number, invoked: number): boolean {
     const other = this.first === at ? this.nextLeft(at + 1) : this.first;
     return other < this.tasks.length && this.rules.precedes(this.tasks[other].ended, invoked);
@@ -163,7 +168,7 @@ class Search {
     return at;
   }
 
-  /** Whether another that has begun, and not ended, writes a key that this one does: it could not end any more. */
+  /** Returns true if another open transaction writes one of the same keys, and so could no longer commit. */
   private overlaps(at: number): boolean {
     const keys = new Set(this.tasks[at].writes.map(([key]) => key));
     return this.tasks.some(
@@ -204,7 +209,9 @@ class Search {
 
   private valueOf = (key: number): number => this.store.get(key) ?? NO_VALUE;
 
-  /** Whether the same was tried before. Naming a state takes a step for each transaction, so it is only done once something was in vain. */
+  /**
+   * Returns true if this state is a known dead end. Skips the costly encoding until one has been recorded.
+   */
   private isDead = (): boolean => this.dead.size > 0 && this.dead.has(this.nameOfState());
 
   private nameOfState(): string {
@@ -214,7 +221,7 @@ class Search {
   }
 }
 
-/** Searches an order of transactions, all of which took place. */
+/** Searches for a valid schedule of committed transactions. */
 export const searchSchedule = (
   transactions: readonly CheckedTransaction[],
   options: ScheduleOptions,

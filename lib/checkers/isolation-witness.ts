@@ -1,4 +1,4 @@
-/** Violations of isolation for people: who took part, and why each comes before the next. */
+/** Formats isolation witnesses as text. */
 import { type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 import type { Dependency, IsolationWitness } from "./isolation.ts";
 import { ISOLATION_ANOMALIES } from "./isolation-anomalies.ts";
@@ -30,8 +30,9 @@ function describeDependency({ kind, from, to, key, value }: Dependency): string 
 }
 
 /**
- * A witness in a few lines: the anomaly, the operations of each client with their times, and the dependencies in Adya's terms: `ww` write-, `wr`
- * read-, `rw` anti-dependency, `rt` real time.
+ * Formats an isolation witness as text: the anomaly, the transactions, and their dependencies.
+ *
+ * Dependencies are labeled `ww` (write), `wr` (read), `rw` (anti-dependency), and `rt` (real time).
  *
  * @example
  * describeIsolation({ anomaly: "garbage read", transactions: [], dependencies: [{ kind: "wr", from: null, to: 2, key: 3, value: 7 }] }).split("\n")[1]; // => "  nobody → T2 (wr): T2 read version 7 of key 3, which nobody wrote"

@@ -1,9 +1,9 @@
-/** Known ways to misread a history of transactions, each a patch of the rules. Tests must find every one of them out. */
+/** Mutants of `ISOLATION_RULES`, each of which misinterprets a history. The tests must detect all of them. */
 import { ISOLATION_RULES, type IsolationRules, KIND, STAGE } from "./isolation-rules.ts";
 
 const { binds } = ISOLATION_RULES;
 
-/** Binds as it should, but for dependencies of one kind. */
+/** Returns a `binds` rule that ignores one kind of dependency. */
 const without =
   (kind: number): IsolationRules["binds"] =>
   (stage, other, afterAnti) =>

@@ -1,23 +1,28 @@
 /**
- * Are transactions isolated as a level says?
+ * Checks a transaction history against an isolation level.
  *
- * Source: A. Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed transactions",
- * PhD thesis, MIT 1999: each level is what it forbids, circles of dependencies above all. Levels and his names:
+ * Each level is defined by the anomalies it forbids, most of which are cycles in the dependency graph.
+ * Source: A. Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed
+ * transactions", PhD thesis, MIT 1999. The levels, with Adya's names:
  *
- * - `read-uncommitted`, PL-1: no dirty write (G0);
- * - `read-committed`, PL-2: no aborted read, no intermediate read, no circular information flow (G1) either;
- * - `snapshot`, PL-SI without its clock: some start and commit of each explain what it read, and who commits first wins.
- *   A snapshot may be old: that a transaction sees what had been committed before it began is asked by `strong-snapshot`
- *   (K. Daudjee & K. Salem, "Lazy database replication with snapshot isolation", VLDB 2006);
- * - `repeatable-read`, PL-2.99, and `serializable`, PL-3: no circle at all (G2). The two differ by predicates alone, which
- *   such a history has none of, and are one here;
- * - `strict-serializable`: nor with real time. Transactions whose times only touch overlap.
+ * - `read-uncommitted` (PL-1) forbids dirty writes (G0).
+ * - `read-committed` (PL-2) also forbids aborted reads, intermediate reads, and circular information flow
+ *   (G1).
+ * - `snapshot` (PL-SI without real-time constraints) requires that each transaction can be given a start and
+ *   a commit point that explain its reads, and that the first committer wins. Snapshots may be stale.
+ * - `strong-snapshot` also requires that a transaction sees everything committed before it began (K. Daudjee
+ *   & K. Salem, "Lazy database replication with snapshot isolation", VLDB 2006).
+ * - `repeatable-read` (PL-2.99) and `serializable` (PL-3) forbid all dependency cycles (G2). They differ only
+ *   for predicate reads, which these histories do not contain, so the checker treats them as the same level.
+ * - `strict-serializable` also forbids cycles that include real-time edges. If one transaction ends at the
+ *   exact instant another begins, the two count as concurrent.
  *
- * The order of a key's versions is what writes say that they `replaced`, or that of reads where a transaction read a key before it wrote
- * it. Where neither is known (blind writes) orders are tried, up to a limit of `steps`; a history that is too large for it is `unknown`.
+ * A key's version order comes from each write's `replaced` field or, failing that, from the value that the
+ * transaction read before it wrote. For blind writes, where neither is available, the checker searches for a
+ * valid order and returns `unknown` if the search exceeds `steps`.
  *
- * Aborted transactions did nothing; one of unknown outcome counts as committed exactly where a committed one read or
- * replaced what it wrote.
+ * Aborted transactions have no effect. A transaction with an unknown outcome counts as committed if and only
+ * if a committed transaction read or replaced one of its writes.
  */
 import { DomainError, refuseMisplaced, show } from "../core/errors.ts";
 import type { CheckedTransaction, IsolationLevel } from "../core/history-types.ts";
@@ -30,56 +35,66 @@ import { tryOrders } from "./isolation-orders.ts";
 import { ISOLATION_RULES, type IsolationRules, KIND, STAGE } from "./isolation-rules.ts";
 import { NOBODY } from "./versions.ts";
 
-/** Why one transaction comes before another. */
+/** An edge in the dependency graph: the reason that transaction `from` must precede transaction `to`. */
 export interface Dependency {
   /**
-   * `ww`, write-dependency: `to` replaced what `from` wrote. `wr`, read-dependency: `to` read it. `rw`, anti-dependency:
-   * `to` wrote a later version than `from` read. `rt`: `from` had ended before `to` began.
+   * - `ww` (write dependency): `to` overwrote a version that `from` wrote.
+   * - `wr` (read dependency): `to` read a version that `from` wrote.
+   * - `rw` (anti-dependency): `to` wrote a later version than the one that `from` read.
+   * - `rt` (real time): `from` ended before `to` began.
    */
   readonly kind: "ww" | "wr" | "rw" | "rt";
-  /** Ids of transactions; null: nobody, the key's beginning. */
+  /** Transaction ID. Null if no transaction wrote the version: the key's initial value, or a garbage read. */
   readonly from: number | null;
   readonly to: number;
   readonly key?: number;
-  /** The version that it is about; none where both replaced the same one and nobody told which came first. */
+  /** The version involved. Absent on `rt` edges, and if both overwrote one version in an unknown order. */
   readonly value?: number;
 }
 
-/** An anomaly, shown by as few transactions as do. */
+/** A counterexample: an anomaly and a small set of transactions that exhibits it. */
 export interface IsolationWitness {
   readonly anomaly: IsolationAnomaly;
-  /** In the order of `dependencies`. */
+  /** In order of appearance in `dependencies` or, for the `no order` anomaly, in order of completion. */
   readonly transactions: readonly CheckedTransaction[];
-  /** Of a circle each leads to the next, and the last to the first. */
+  /** For a cycle, each edge leads to the next and the last leads back to the first. */
   readonly dependencies: readonly Dependency[];
 }
 
-/** A judgement. Only `holds` is good news: `unknown` means that nothing was shown. */
+/** The result of an isolation check. Only `holds` is a pass; `unknown` is inconclusive. */
 export interface Isolation {
-  /** `unknown`: no transaction took part, or there were too many orders to try. */
+  /**
+   * The verdict is `unknown` if no transaction committed or the search for a version order exceeded `steps`.
+   * At `read-uncommitted` and `read-committed`, it is also `unknown` if that search finds no order.
+   */
   readonly verdict: "holds" | "violation" | "unknown";
   readonly level: IsolationLevel;
-  /** Transactions that took part: aborted ones do not, nor those of unknown outcome that nobody noticed. */
+  /** Number of transactions checked. Excludes aborted ones, and unobserved ones with an unknown outcome. */
   readonly transactions: number;
   readonly keys: number;
-  /** At a violation: of what the weakest level forbids that is broken, the shortest circle. */
+  /**
+   * Present on a violation. Shows an anomaly at the weakest level that the history violates. If the anomaly
+   * is a cycle, it is the shortest one that a bounded search found.
+   */
   readonly witness?: IsolationWitness;
 }
 
-/** What to judge by. */
+/** Options for `isolation`. */
 export interface IsolationOptions {
   readonly level: IsolationLevel;
-  /** The most steps that trying orders may take; default 10^6, a second or so. */
+  /** Step limit for the version-order search. Defaults to 1,000,000, which takes about a second. */
   readonly steps?: number;
 }
 
 /**
- * Checks a history of transactions against an isolation level.
+ * Checks a transaction history against an isolation level.
  *
- * @param history finished transactions in any order, values unique for each key; those still in progress as `unknown`
- * @returns the verdict, and at a violation a witness, which `describeIsolation` prints
- * @throws DomainError for an empty history, transactions that end before they begin, ids that occur twice, values written twice
- * @throws UsageError for a level that is not known
+ * @param history transactions in any order. Written values must be unique per key. Give transactions that are
+ *   still in progress the outcome `unknown`.
+ * @returns the verdict and, on a violation, a witness that `describeIsolation` can print
+ * @throws DomainError if the history is empty or malformed, a transaction ends before it begins, an ID is
+ *   repeated, a value is written to the same key twice, or `steps` is less than 1
+ * @throws UsageError if the level or an option is unknown
  * @example
  * isolation([{ id: 0, client: 1, accesses: [{ kind: "read", key: 3, value: 7 }], invoked: 0, completed: 0.5, outcome: "ok" }], { level: "serializable" }).witness?.anomaly; // => "garbage read"
  */
@@ -88,7 +103,7 @@ export function isolation(history: readonly CheckedTransaction[], options: Isola
   return isolationUnder(ISOLATION_RULES, history, options);
 }
 
-/** The same under other rules: what tests break. */
+/** Like `isolation`, but with replaceable rules, so that tests can inject bugs into the checker. */
 export function isolationUnder(
   rules: IsolationRules,
   history: readonly CheckedTransaction[],
@@ -113,7 +128,7 @@ export function isolationUnder(
   return { verdict: "violation", ...judged, witness: orderlessWitness(tried.transactions, level, rules) };
 }
 
-/** Transactions that no order explains, with what is known of their dependencies. */
+/** Builds the witness for transactions that no version order can explain, with their known dependencies. */
 function orderlessWitness(
   transactions: readonly CheckedTransaction[],
   level: IsolationLevel,
@@ -134,13 +149,13 @@ function orderlessWitness(
   return { ...witnessOf({ anomaly: "no order", links }, found), transactions: members };
 }
 
-/** What is wrong, by name, and the dependencies that show it. */
+/** An anomaly and the edges that demonstrate it. */
 interface Shown {
   readonly anomaly: IsolationAnomaly;
   readonly links: readonly Link[];
 }
 
-/** Of what the weakest level forbids that is broken, what comes first. */
+/** Returns the first anomaly at the weakest violated level, or null. Non-cycle anomalies take precedence. */
 function weakestFault(found: Dependencies, stages: readonly number[], rules: IsolationRules): Shown | null {
   const asked = stages[stages.length - 1];
   const all = new ForbiddenCycles(found, asked, rules);

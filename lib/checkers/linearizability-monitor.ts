@@ -1,20 +1,20 @@
 /**
- * Linearizability while a run goes on: reads finished operations as they come and keeps only what can still matter.
+ * An online linearizability checker, which processes completed operations during a run with bounded memory.
  *
- * Every write must write a value of its own, its id, as the engine's do. Then the zones of `register-zones.ts` tell
- * everything, and a zone is two numbers that grow with each row: `since` only falls, `until` only rises, so that a
- * clash once found never goes away and may be looked for now and then.
+ * Each write must use its own ID as its value, as simulated writes do, so the zone test of
+ * `register-zones.ts` applies. A zone's `since` only decreases and its `until` only increases. A conflict is
+ * therefore permanent, and it is enough to check periodically.
  *
- * Memory. Whoever feeds the monitor says with each chunk `openSince`: nothing that is still to come was invoked
- * before. A zone is dropped once a newer value had been there by then: any later read of it would clash (the proof
- * stands at `ZoneSweep.release`). What stays is, for each key, the present value and what overlaps the
- * open operations, and every unread write of unknown outcome, which may take effect for ever. An operation that never
- * ends holds everything after it: let clients give up.
+ * Each chunk comes with `openSince`, a lower bound on the invocation times of all operations still to come. A
+ * zone is dropped once a newer value was established before that time, because any later read of it would be
+ * a violation (see `ZoneSweep.release` for the proof). For each key, the monitor retains the current value,
+ * the values that overlap open operations, and all unread writes with an unknown outcome. An operation that
+ * never completes blocks this cleanup, so clients should have timeouts.
  *
- * Inside a key goes by its place in `KeyColumns`, and by its name in what comes in and goes out.
+ * Internally, `key` is an index into `KeyColumns`. Inputs and outputs use the actual keys.
  *
- * On a violation it names operations by id; run again with the history kept and let `linearizable` judge the key for
- * the name of the anomaly and the smallest witness.
+ * A violation identifies operations by ID only. To get the anomaly's name and a minimal witness, record the
+ * history and pass it to `linearizable`.
  */
 import { DomainError, show } from "../core/errors.ts";
 import type { CheckedOperation, OperationColumns } from "../core/history-types.ts";
@@ -26,34 +26,34 @@ const FAILED = 1;
 const UNKNOWN = 2;
 const LARGEST_KEY = 2 ** 24 - 1;
 
-/** What the monitor found. */
+/** A linearizability violation that `LinearizabilityMonitor` found. */
 export interface MonitorViolation {
   readonly key: number;
-  /** Ids of the operations that show it. */
+  /** IDs of the operations that demonstrate the violation. */
   readonly operations: readonly number[];
-  /** One sentence that names them. */
+  /** One-sentence description that names those operations. */
   readonly message: string;
 }
 
-/** What a monitor says in the end. */
+/** The final result of a `LinearizabilityMonitor`. */
 export interface MonitorResult {
-  /** `unknown`: every operation had failed, or was a read without an answer. */
+  /** `unknown` if there was nothing to check, because every operation failed or was a read with no reply. */
   readonly verdict: "linearizable" | "violation" | "unknown";
-  /** Rows read; after a violation none are. */
+  /** Number of operations processed. Processing stops at the first violation. */
   readonly operations: number;
-  /** The largest number of values held at a time. */
+  /** Peak number of values retained in memory. */
   readonly held: number;
   readonly violation?: MonitorViolation;
 }
 
 /**
- * Checks chunk by chunk whether a history of reads and writes is linearizable.
+ * Checks incrementally, one chunk at a time, whether a history of reads and writes is linearizable.
  *
  * @example
  * new LinearizabilityMonitor().held; // => 0
  */
 export class LinearizabilityMonitor {
-  /** What is wrong, as soon as it is known; then no more rows are read. */
+  /** The first violation found, or null. Once it is set, further input is ignored. */
   violation: MonitorViolation | null = null;
   private readonly slots = new IdTable();
   private readonly zones = new ZoneColumns();
@@ -61,25 +61,25 @@ export class LinearizabilityMonitor {
   private readonly sweep = new ZoneSweep(this.zones, this.keys);
   private readonly touched: number[] = [];
   private rows = 0;
-  /** Whether any operation so far may have taken effect, or was answered. */
+  /** True once any operation has succeeded, or any write has ended with an unknown outcome. */
   private tookPart = false;
   private unseen = 0;
-  /** Values read whose write is not known yet. */
+  /** Number of values that have been read but whose write has not been reported yet. */
   private waiting = 0;
   private most = 0;
   private settled = Number.NEGATIVE_INFINITY;
 
-  /** Values held at present. */
+  /** Number of values currently retained. */
   get held(): number {
     return this.zones.count;
   }
 
   /**
-   * Reads finished operations, in any order.
+   * Processes a chunk of completed operations, which may be in any order.
    *
-   * @param openSince seconds: nothing that is reported later was invoked before
-   * @throws DomainError for a row that ends before it begins, begins before an earlier `openSince`, writes another
-   *   value than its id, or has a key that is not a whole number from 0 to 2^24 − 1; for an `openSince` that falls
+   * @param openSince lower bound, in seconds, on the invocation time of every operation in later chunks
+   * @throws DomainError if `openSince` decreases, or if an operation ends before it begins, begins before an
+   *   earlier `openSince`, writes a value other than its ID, or has a key outside 0 to 2^24 − 1
    */
   add(chunk: OperationColumns, openSince: number): void {
     if (this.violation !== null) return;
@@ -97,11 +97,14 @@ export class LinearizabilityMonitor {
     this.settled = openSince;
     this.unseen += chunk.rows;
     if (this.zones.count > this.most) this.most = this.zones.count;
-    // Looking costs a step for each zone held, so it must be worth a share of them.
+    // A check costs one step per retained zone, so amortize it over a proportional number of operations.
     if (4 * this.unseen >= this.zones.count) this.look();
   }
 
-  /** Whether a chunk has no reads; then notes for each key the last beginning of a write that ended before `settled`. */
+  /**
+   * Returns true if a chunk has no reads. If so, sets each key's `chunkUntil` to the latest invocation time
+   * of a write that completed before `settled`.
+   */
   private onlyWrites(chunk: OperationColumns, settled: number): boolean {
     const { rows, isRead, key, invoked, completed, outcome } = chunk;
     for (let row = 0; row < rows; row++)
@@ -116,9 +119,11 @@ export class LinearizabilityMonitor {
   }
 
   /**
-   * A write that nobody has read, in a chunk without reads, would be dropped as soon as it is looked at where a later
-   * write of its chunk began after its end (`ZoneSweep.release`); that later one is taken up and stands for both. So it
-   * need not be taken up, if it clashes with no value held: it ended after the last operation on any of them began.
+   * Fast path for write-only chunks. Returns true, and counts the row, if this write needs no zone.
+   *
+   * A write that ended before a later write in the chunk began would be dropped at the next check anyway (see
+   * `ZoneSweep.release`). It can be skipped if it also cannot conflict with a retained value, which holds if
+   * it ended after every operation on those values began.
    */
   private passes(chunk: OperationColumns, row: number): boolean {
     const { keys } = this;
@@ -142,10 +147,11 @@ export class LinearizabilityMonitor {
   }
 
   /**
-   * Judges what is left.
+   * Checks the remaining operations and returns the verdict.
    *
-   * @param inProgress operations that had not ended when the run did; their writes may have taken effect
-   * @throws DomainError when no operation was ever added: no evidence of anything
+   * @param inProgress operations that were still in progress when the run ended. Their writes may have taken
+   *   effect.
+   * @throws DomainError if there were no operations at all
    */
   finish(inProgress: readonly CheckedOperation[] = []): MonitorResult {
     if (this.rows + inProgress.length === 0)
@@ -199,7 +205,7 @@ export class LinearizabilityMonitor {
     throw wrong(`operation ${id} must end at or after ${show(invoked)} s, got ${show(completed)} s`);
   }
 
-  /** A read returned a value. */
+  /** Records a successful read. */
   private answer(id: number, key: number, value: number, invoked: number, completed: number): void {
     const { keys, zones } = this;
     this.touch(key);
@@ -216,7 +222,7 @@ export class LinearizabilityMonitor {
       this.waiting++;
     }
     if (zones.key[slot] !== key) {
-      // While the write is not known, either of the two keys may be the one that was wrong.
+      // Until the write is reported, it is unknown which of the two reads is wrong.
       const [other, reader] = [keys.key[zones.key[slot]], zones.sinceId[slot]];
       const how = Number.isNaN(zones.began[slot])
         ? `as read ${reader} of key ${other} did`
@@ -232,7 +238,7 @@ export class LinearizabilityMonitor {
     if (completed < zones.since[slot]) this.show(slot, completed, id);
   }
 
-  /** A write is known: when it began, and by when it took effect, Infinity if it may not have. */
+  /** Records a write. `done` is the time by which it took effect, or Infinity if it may never have. */
   private write(id: number, key: number, invoked: number, done: number): void {
     const { zones } = this;
     this.touch(key);
@@ -254,7 +260,7 @@ export class LinearizabilityMonitor {
     if (done < zones.since[slot]) this.show(slot, done, id);
   }
 
-  /** An operation on a value began later than all known before. */
+  /** Raises a zone's `until` to the invocation time of operation `id`. */
   private last(slot: number, invoked: number, id: number): void {
     const { zones, keys } = this;
     zones.until[slot] = invoked;
@@ -263,7 +269,9 @@ export class LinearizabilityMonitor {
     if (invoked > keys.heldUntil[key]) keys.heldUntil[key] = invoked;
   }
 
-  /** A value was in the register by a moment. */
+  /**
+   * Lowers a zone's `since` to the completion time of operation `id`, and adds the zone to its key's list.
+   */
   private show(slot: number, moment: number, id: number): void {
     const { zones, keys } = this;
     zones.since[slot] = moment;
@@ -296,7 +304,7 @@ export class LinearizabilityMonitor {
     this.touched.push(key);
   }
 
-  /** Looks at every key that rows have come for. */
+  /** Checks every key that has had new operations, and releases the zones that are no longer needed. */
   private look(): void {
     const { sweep, zones } = this;
     const drop = (slot: number): void => {
@@ -309,7 +317,7 @@ export class LinearizabilityMonitor {
       sweep.gather(key);
       this.judge(key);
       if (this.violation === null) sweep.release(key, this.settled, drop);
-      // Who waits for a write is looked at again even if no more rows come.
+      // If a read is still waiting for its write, check this key again even if it gets no more operations.
       if (sweep.waits) this.touched[kept++] = key;
       else this.keys.touched[key] = 0;
     }

@@ -1,9 +1,9 @@
 /**
- * Is a history of calls linearizable: is there for each a moment between its invocation and its end at which it took effect, such that all
- * answers are those of its semantics?
+ * Checks linearizability of calls on objects with any sequential specification, such as counters or queues.
  *
- * Source: Herlihy & Wing, ACM TOPLAS 12(3), 1990. Keys are judged apart (§3.1, locality; Horn & Kroening, "Faster linearizability checking via
- * P-compositionality", FORTE 2015). Times that only touch overlap, as in `linearizable`.
+ * Source: Herlihy & Wing, ACM TOPLAS 12(3), 1990. Each key is checked separately (§3.1, locality; Horn &
+ * Kroening, "Faster linearizability checking via P-compositionality", FORTE 2015). As in `linearizable`, if
+ * one call ends at the exact instant another begins, the two count as concurrent.
  */
 import { DomainError, show } from "../core/errors.ts";
 import { type CalledOperation, searchCalls } from "./call-search.ts";
@@ -11,15 +11,16 @@ import { checkHistory } from "./check-history.ts";
 import type { Linearizability, LinearizableOptions } from "./linearizable.ts";
 import { inOrder } from "./witness.ts";
 
-/** Steps that making a witness shorter may take, all together. */
+/** Total step budget for minimizing a witness. */
 const SHRINKING = 200_000;
 
 /**
- * Checks whether a history of calls is linearizable, each call by its own semantics.
+ * Checks whether a history of calls is linearizable with respect to the calls' semantics.
  *
- * @param history finished operations in any order; those still in progress when the run ended as `unknown`
- * @returns the verdict, and at a violation a witness: answers that cannot all be true, whatever else has happened
- * @throws DomainError as `linearizable`, and for operations without a call
+ * @param history operations in any order. Give those that are still in progress the outcome `unknown`.
+ * @returns the verdict and, on a violation, a witness: a set of results that contradict each other regardless
+ *   of the other calls
+ * @throws DomainError in the same cases as `linearizable`, or if an operation has no call
  * @example linearizableCalls([{ id: 0, client: 0, kind: "write", key: 0, value: 0, invoked: 0, completed: 1, outcome: "ok", call: semanticsOf("counter").call("add", 1), answer: 2 }]).verdict; // => "violation"
  */
 export function linearizableCalls(
@@ -59,14 +60,14 @@ export function linearizableCalls(
 }
 
 /**
- * The fewest answers found that contradict each other.
+ * Returns a small set of calls whose results contradict each other.
  *
- * An operation is not left out, which would contradict those after it that have seen its effect, but its answer is forgotten: it may have taken
- * effect or not. What is still wrong then is wrong because of the others.
+ * Removing a call would falsely contradict later calls that saw its effect. Instead, its outcome is weakened
+ * to `unknown`, so any remaining violation is due to the other calls.
  */
 function witnessOf(counting: readonly CalledOperation[], by: number): readonly CalledOperation[] {
   let kept = counting.filter(({ outcome, invoked }) => outcome === "ok" && invoked <= by);
-  // What begins once all of these have ended comes after them.
+  // Calls that begin after all of these have ended are ordered after them and can be ignored.
   const end = kept.reduce((last, { completed }) => Math.max(last, completed), by);
   const begun = counting.filter(({ invoked }) => invoked <= end);
   let left = SHRINKING;
@@ -79,7 +80,7 @@ function witnessOf(counting: readonly CalledOperation[], by: number): readonly C
     left -= found.steps;
     return found.verdict === "violation";
   };
-  // The earliest first: what is wrong is mostly near the end.
+  // Try removing the earliest calls first, because the violation is usually near the end.
   for (let size = Math.max(1, kept.length >> 1); left > 0; ) {
     const before = kept.length;
     for (let at = 0; at < kept.length && left > 0; ) {

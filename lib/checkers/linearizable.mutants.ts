@@ -1,15 +1,15 @@
 /**
- * Known ways to misread a history, each a patch of the rules. Tests must find every one of them out.
+ * Mutants of `REGISTER_RULES`, each of which misinterprets a history. The tests must detect all of them.
  *
- * Not among them, since it changes no verdict: letting every unknown write take effect at the very end. After all
- * reads that is as good as never.
+ * Letting every unknown write take effect at the very end is not included. That is equivalent to its never
+ * taking effect, so it changes no verdict.
  */
 import { REGISTER_RULES, type RegisterRules } from "./register-rules.ts";
 
 const INF = Number.POSITIVE_INFINITY;
 const { counts, ends, register } = REGISTER_RULES;
 
-/** A mutant, and which of the two methods it can be seen in. */
+/** A mutant, and the checking methods under which it is detectable. */
 export interface RuleMutant {
   readonly name: string;
   readonly patch: Partial<RegisterRules>;

@@ -1,15 +1,15 @@
 /**
- * Is a key-value history linearizable: is there for each operation one moment between its invocation and its end at
- * which it took effect, such that every read returns what was written last?
+ * Checks linearizability of a key-value history: each operation must appear to take effect at one instant
+ * between its invocation and its completion, and each read must return the latest write.
  *
- * Source: M. P. Herlihy & J. M. Wing, "Linearizability: a correctness condition for concurrent objects", ACM TOPLAS
- * 12(3), 1990. Each key is judged alone (§3.1, locality). Where every write of a key wrote another value, as the
- * engine's do, by zones in O(n log n), else by search; the two know nothing of each other, and tests hold them
- * together.
+ * Source: M. P. Herlihy & J. M. Wing, "Linearizability: a correctness condition for concurrent objects", ACM
+ * TOPLAS 12(3), 1990. Each key is checked separately (§3.1, locality). If the values written to a key are
+ * unique, as they are in simulations, the O(n log n) zone test applies. Otherwise, the checker searches. The
+ * two methods are independent, and tests compare them with each other.
  *
- * Operations whose times only touch overlap: one that ended at 2 s may still follow one invoked at 2 s. That is the
- * weaker reading, so that a violation found is one under any. Failed operations did nothing; a write of unknown
- * outcome may take effect at any time after its invocation, or never.
+ * If one operation ends at the exact instant another begins, the two count as concurrent. This is the more
+ * permissive interpretation, so any reported violation is real under either. Failed operations have no
+ * effect. A write with an unknown outcome may take effect at any time after its invocation, or never.
  */
 import { DomainError, refuseUnknown, show, UsageError } from "../core/errors.ts";
 import type { CheckedOperation } from "../core/history-types.ts";
@@ -20,33 +20,42 @@ import { searchOrder } from "./register-search.ts";
 import { valuesAreUnique, type Zone, type ZoneConflict, zoneConflict } from "./register-zones.ts";
 import { inOrder, shrink, type Witness } from "./witness.ts";
 
-/** How to judge. */
+/** Options for `linearizable`. */
 export interface LinearizableOptions {
-  /** `auto` (default): zones where values are unique, else search; `search`: always search. */
+  /**
+   * `auto` (the default) uses the zone test if values are unique and searches otherwise. `search` always
+   * searches.
+   */
   readonly method?: "auto" | "search";
-  /** Most configurations the search may lead on, over all keys; default 10^6. Past it the verdict is `unknown`. */
+  /** Limit on search steps across all keys, after which the verdict is `unknown`. Defaults to 1,000,000. */
   readonly steps?: number;
 }
 
-/** A judgement. Only `linearizable` is good news: `unknown` means that nothing was shown, or that no operation took part. */
+/**
+ * The result of a linearizability check.
+ *
+ * Only `linearizable` is a pass. `unknown` means that the search hit its step limit or there was nothing to
+ * check.
+ */
 export interface Linearizability {
   readonly verdict: "linearizable" | "violation" | "unknown";
-  /** Operations that took part: failed ones and reads without an answer do not. */
+  /** Number of operations checked. Excludes failed operations and reads with no reply. */
   readonly operations: number;
   readonly keys: number;
-  /** Configurations the search has led on; 0 when zones decided all. */
+  /** Number of search steps taken. It is 0 if the zone test decided every key. */
   readonly steps: number;
-  /** At a violation: the first key that violates, in order of first appearance. */
+  /** Present on a violation. Covers the first violating key, in order of appearance in the history. */
   readonly witness?: Witness;
 }
 
 /**
  * Checks whether a history of reads and writes is linearizable.
  *
- * @param history finished operations in any order; those still in progress when the run ended as `unknown`
- * @returns the verdict, and at a violation the smallest witness, which `describeWitness` prints
- * @throws DomainError for an empty history, rows that end before they begin, ids that occur twice, steps below 1
- * @throws UsageError for a method that is not known
+ * @param history operations in any order. Give those that are still in progress the outcome `unknown`.
+ * @returns the verdict and, on a violation, a minimal witness that `describeWitness` can print
+ * @throws DomainError if the history is empty or malformed, an operation ends before it begins, an ID is
+ *   repeated, or `steps` is less than 1
+ * @throws UsageError if the method or an option is unknown
  * @example
  * linearizable([{ id: 0, client: 1, kind: "read", key: 3, value: 7, invoked: 0, completed: 0.5, outcome: "ok" }]).witness?.anomaly; // => "phantom value"
  */
@@ -57,7 +66,7 @@ export function linearizable(
   return linearizableUnder(REGISTER_RULES, history, options);
 }
 
-/** The same under other rules: what tests break. */
+/** Like `linearizable`, but with replaceable rules, so that tests can inject bugs into the checker. */
 export function linearizableUnder(
   rules: RegisterRules,
   history: readonly CheckedOperation[],
@@ -108,7 +117,7 @@ function partition(
   return registers;
 }
 
-/** The smallest part of one register's history that is wrong, and its name. */
+/** Classifies the violation on one register and minimizes the operations that show it. */
 function witnessOf(
   all: readonly CheckedOperation[],
   counting: readonly CheckedOperation[],
@@ -136,14 +145,14 @@ function shrinkConflict(
   return shrink([...edgesOf(a), ...edgesOf(b)], (rest) => zoneConflict(rest, rules) !== null);
 }
 
-/** The operations that make a zone what it is. */
+/** Returns a zone's write and the operations that determine its bounds. */
 function edgesOf({ write, first, last }: Zone): CheckedOperation[] {
   return [...new Set([write, first, last])].filter(
     (operation): operation is CheckedOperation => operation !== null,
   );
 }
 
-/** What happened after the operation that could not end is of no interest; the rest shrinks by searching again. */
+/** Drops the operations that began after the search got stuck, and minimizes the rest by repeated search. */
 function shrinkSearched(
   counting: readonly CheckedOperation[],
   rules: RegisterRules,

@@ -1,29 +1,37 @@
 /**
- * How a checker reads the rows of a history: all that it takes for granted, in one object.
+ * The rules that the linearizability checker uses to interpret a register's history.
  *
- * Tests patch it, one rule at a time, and every patch must be found out: a checker that nobody can show to be wrong
- * has not been shown to be right.
+ * Mutation tests replace one rule at a time and must detect each change, which shows that the tests would
+ * catch a bug in the checker.
  */
 import { type CheckedOperation, NO_VALUE } from "../core/history-types.ts";
 
 export interface RegisterRules {
-  /** Which register an operation is on. Each is judged alone: linearizability is local (Herlihy & Wing 1990, §3.1). */
+  /**
+   * Returns the register that an operation accesses. Each is checked separately (Herlihy & Wing 1990, §3.1).
+   */
   register(operation: CheckedOperation): number;
-  /** Whether the operation says anything: a failed one did nothing, a read without an answer saw nothing. */
+  /**
+   * Returns true if the operation constrains the history. Failed operations and reads with no reply do not.
+   */
   counts(operation: CheckedOperation): boolean;
-  /** From when it may take effect, in seconds. */
+  /** Returns the earliest time at which the operation can take effect, in seconds. */
   begins(operation: CheckedOperation): number;
-  /** By when it has taken effect, in seconds; never (∞) if the client gave up: then it need not have at all. */
+  /**
+   * Returns the latest time at which it can take effect, in seconds, or Infinity if the outcome is unknown.
+   */
   ends(operation: CheckedOperation): number;
-  /** Whether a register that holds `state` may answer a read with `answer`. */
+  /** Returns true if a read of a register that holds `state` may return `answer`. */
   answers(state: number, answer: number): boolean;
-  /** What a register holds before the first write. */
+  /** The register's initial value. */
   readonly initial: number;
-  /** What makes two half-finished searches the same: what the register holds, and who has taken effect. */
+  /**
+   * Returns the memoization key of a search state, given the register's value and the linearized operations.
+   */
   memo(state: number, linearized: bigint): string;
 }
 
-/** The rules of an atomic register under clients that may give up. */
+/** The rules of an atomic register whose clients may time out. */
 export const REGISTER_RULES: RegisterRules = {
   register: (operation) => operation.key,
   counts: (operation) =>

@@ -1,32 +1,34 @@
 /**
- * Is a register's history linearizable: by search, whatever was written.
+ * Checks a register's history for linearizability by search. Written values need not be unique.
  *
- * Sources: J. M. Wing & C. Gong, "Testing and verifying concurrent objects", J. Parallel and Distributed Computing
- * 17, 1993 (the search for an order); G. Lowe, "Testing for linearizability", Concurrency and Computation: Practice
- * and Experience 29(4), 2017 (two orders of the same operations that leave the same state are one: remember what has
- * been seen; and just-in-time linearization: nothing takes effect before something that ends needs it to).
+ * The search is from J. M. Wing & C. Gong, "Testing and verifying concurrent objects", J. Parallel and
+ * Distributed Computing 17, 1993. Memoization and just-in-time linearization are from G. Lowe, "Testing for
+ * linearizability", Concurrency and Computation: Practice and Experience 29(4), 2017.
  *
- * The history is read event by event. All that matters of the past is the set of configurations: what the register
- * may hold, with which of the open operations having taken effect. When an operation ends, every configuration in
- * which it has not is led on, one open operation after another, until it has; none left means no order exists.
+ * The search processes events in time order and tracks the set of possible *configurations*. Each consists of
+ * the register's value and the open operations that have taken effect. When an operation completes, each
+ * configuration is extended with open operations until that one has taken effect. If no configuration
+ * survives, the history is not linearizable.
  *
- * In general the problem is NP-complete (Gibbons & Korach 1997), so the search has a limit of steps.
+ * The problem is NP-complete (Gibbons & Korach 1997), so the search has a step limit.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 import type { RegisterRules } from "./register-rules.ts";
 
-/** What the search found; at a violation the operation that could not end. */
+/**
+ * The search result. On a violation, `at` is the operation that could not be linearized by its completion.
+ */
 export type SearchResult =
   | { readonly verdict: "linearizable" | "unknown"; readonly steps: number }
   | { readonly verdict: "violation"; readonly steps: number; readonly at: CheckedOperation };
 
 interface Configuration {
   readonly state: number;
-  /** One bit for each open operation that has taken effect. */
+  /** Bit set of the open operations that have taken effect. */
   readonly linearized: bigint;
 }
 
-/** An operation that has begun and not ended, with its bit. */
+/** An operation in progress, and its bit in `linearized`. */
 interface Open {
   readonly operation: CheckedOperation;
   readonly bit: bigint;
@@ -38,13 +40,16 @@ interface Event {
   readonly operation: CheckedOperation;
 }
 
-/** Beginnings and ends in order of time; at one time beginnings first, so that what only touches overlaps. */
+/**
+ * Returns invocation and completion events in time order. On a tie, invocations go first, which makes the
+ * operations concurrent.
+ */
 function eventsOf(operations: readonly CheckedOperation[], rules: RegisterRules): Event[] {
   const read = new Set(operations.filter(({ kind }) => kind === "read").map(({ value }) => value));
   const events: Event[] = [];
   for (const operation of operations) {
     const ends = rules.ends(operation);
-    // What need never take effect and nobody read: leaving it out changes no verdict.
+    // A write with an unknown outcome that was never read cannot affect the verdict.
     if (ends === Number.POSITIVE_INFINITY && !read.has(operation.value)) continue;
     events.push({ time: rules.begins(operation), isEnd: false, operation });
     if (ends < Number.POSITIVE_INFINITY) events.push({ time: ends, isEnd: true, operation });
@@ -55,10 +60,10 @@ function eventsOf(operations: readonly CheckedOperation[], rules: RegisterRules)
 }
 
 /**
- * Searches an order of the operations on one register that explains what was read.
+ * Searches for a linearization of the operations on one register.
  *
- * @param operations those on one register that count
- * @param steps the most configurations to lead on before giving up with `unknown`
+ * @param operations the register's operations that pass `rules.counts`
+ * @param steps maximum number of configurations to expand before returning `unknown`
  */
 export function searchOrder(
   operations: readonly CheckedOperation[],
@@ -86,7 +91,7 @@ export function searchOrder(
   return { verdict: "linearizable", steps: taken };
 }
 
-/** Every configuration after `ending` ended, or null past the limit of steps. */
+/** Returns all configurations that are possible once `ending` completes, or null if the step limit is hit. */
 function leadOn(
   from: readonly Configuration[],
   ending: Open,
@@ -111,7 +116,7 @@ function leadOn(
     if ((linearized & ending.bit) !== 0n) {
       const without = linearized & ~ending.bit;
       after.set(rules.memo(here.state, without), { state: here.state, linearized: without });
-      continue; // whatever else is open can still take effect later
+      continue; // Other open operations can still take effect later.
     }
     for (const { operation, bit } of open) {
       if (operation.kind === "write" && (linearized & bit) === 0n) visit(operation.value, linearized | bit);
@@ -120,7 +125,7 @@ function leadOn(
   return { configurations: [...after.values()], steps };
 }
 
-/** Lets every open read that the register can answer take effect: that costs nothing and binds nobody. */
+/** Linearizes every open read that matches the current value. Doing so never rules out a later choice. */
 function answerReads(
   { state, linearized }: Configuration,
   open: readonly Open[],

@@ -1,41 +1,43 @@
 /**
- * Is a register's history linearizable, when every write wrote another value: a sort and a sweep, O(n log n).
+ * Checks a register's history for linearizability in O(n log n), provided that all written values are unique.
  *
- * Source: P. B. Gibbons & E. Korach, "Testing shared memories", SIAM J. Computing 26(4), 1997, §4: with the write of
- * each read known, the decision is polynomial.
+ * Source: P. B. Gibbons & E. Korach, "Testing shared memories", SIAM J. Computing 26(4), 1997, §4.
  *
- * The operations on one value, its write and the reads that returned it, form a zone with two moments: `since`, the
- * first end of any of them (by then the value has been in the register), and `until`, the last beginning (from then
- * on it is in the register once more). Some operation on v ended before one on u began, exactly when v.since <
- * u.until: then v must come before u. An order of the values exists unless this relation has a cycle; and if it
- * has one, it has one of two: let v have the least `since` of a cycle …→ w → u → v; then v.since <= w.since <
- * u.until, so v → u as well. Hence the whole test: **no two zones with v.since < u.until and u.since < v.until**, no
- * read of a value nobody wrote, and none that ended before its write began.
+ * The write of a value and the reads that returned it form a *zone*. Its `since` is the earliest completion
+ * of these operations, and its `until` is their latest invocation. Value v must precede value u (v → u)
+ * exactly if v.since < u.until, and a valid order exists unless this relation has a cycle.
+ *
+ * Any cycle implies one of length two. Let v have the smallest `since` in the cycle … → w → u → v. Then
+ * v.since ≤ w.since < u.until, so v → u as well. The history is therefore linearizable if and only if:
+ *
+ * - no two zones have both v.since < u.until and u.since < v.until,
+ * - every read returns a value that was written, and
+ * - no read ends before its write begins.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 import type { RegisterRules } from "./register-rules.ts";
 
-/** The operations on one value of one register. Times in seconds. */
+/** The operations on one value of a register. Times are in seconds. */
 export interface Zone {
   readonly value: number;
-  /** Null for the initial value, which needs none. */
+  /** Null for the initial value. */
   readonly write: CheckedOperation | null;
   readonly reads: CheckedOperation[];
-  /** The first end of an operation on the value, −∞ for the initial one; and that operation. */
+  /** The earliest completion time and the operation that has it. −∞ and null for the initial value. */
   since: number;
   first: CheckedOperation | null;
-  /** The last beginning of an operation on the value; and that operation. */
+  /** The latest invocation time and the operation that has it. */
   until: number;
   last: CheckedOperation | null;
 }
 
-/** Why no order of the operations explains what clients saw. */
+/** The reason that a register's history is not linearizable. */
 export type ZoneConflict =
   | { readonly kind: "unwritten"; readonly read: CheckedOperation }
   | { readonly kind: "early"; readonly read: CheckedOperation; readonly write: CheckedOperation }
   | { readonly kind: "cycle"; readonly zones: readonly [Zone, Zone] };
 
-/** Whether every write of the operations wrote a value of its own, so that zones tell everything. */
+/** Returns true if all written values are distinct, which the zone test requires. */
 export function valuesAreUnique(operations: readonly CheckedOperation[], rules: RegisterRules): boolean {
   const written = new Set<number>([rules.initial]);
   for (const operation of operations) {
@@ -55,9 +57,9 @@ function zoneOf(value: number, write: CheckedOperation | null, rules: RegisterRu
 }
 
 /**
- * The first conflict found among the operations on one register, or null when their history is linearizable.
+ * Returns the first conflict found on one register, or null if its history is linearizable.
  *
- * @param operations those on one register that count, each write with a value of its own
+ * @param operations the register's operations that pass `rules.counts`. Written values must be unique.
  */
 export function zoneConflict(
   operations: readonly CheckedOperation[],
@@ -78,19 +80,20 @@ export function zoneConflict(
     if (ends < zone.since) [zone.since, zone.first] = [ends, read];
     if (begins > zone.until) [zone.until, zone.last] = [begins, read];
   }
-  // A write that nobody read and that need not have taken effect has `since` = ∞: it clashes with nothing.
+  // An unread write with an unknown outcome has `since` = ∞, so it conflicts with nothing.
   return cycleOfTwo([...zones.values()]);
 }
 
 /**
- * Two zones that must each come before the other, or null.
+ * Finds two zones that must each precede the other, or returns null.
  *
- * Sorted by `since`, zone j can only clash with an earlier zone i, and does if since[j] < until[i] and since[i] <
- * until[j]. The second holds for the first few zones; among those the latest `until` decides the first.
+ * With zones sorted by `since`, zone j conflicts with an earlier zone i if since[i] < until[j] and since[j] <
+ * until[i]. The first condition holds for a prefix of the zones, so it is enough to test the second on the
+ * zone in that prefix with the latest `until`.
  */
 function cycleOfTwo(zones: readonly Zone[]): ZoneConflict | null {
   const sorted = [...zones].sort((a, b) => (a.since < b.since ? -1 : a.since > b.since ? 1 : 0));
-  /** Of zones 0 … i the one with the latest `until`. */
+  /** Entry i is the zone with the latest `until` among zones 0 to i. */
   const longest: Zone[] = [];
   for (const [j, zone] of sorted.entries()) {
     const before = longest[j - 1];
@@ -103,7 +106,7 @@ function cycleOfTwo(zones: readonly Zone[]): ZoneConflict | null {
   return null;
 }
 
-/** How many of the first `limit` sorted zones have `since` before a moment. */
+/** Counts the zones among the first `limit` whose `since` is before `time`. */
 function countSince(sorted: readonly Zone[], limit: number, moment: number): number {
   let [low, high] = [0, limit];
   while (low < high) {

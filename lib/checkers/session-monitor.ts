@@ -1,66 +1,67 @@
 /**
- * Session guarantees while a run goes on, for stores whose writes are linearizable and whose reads may be old.
+ * An online checker of session guarantees, for stores with linearizable writes and possibly stale reads.
  *
- * Source: Terry et al., "Session guarantees for weakly consistent replicated data", PDIS 1994, §3: monotonic reads, and read
- * your writes. The other two, of writes, follow where writes are linearizable: what a session had seen before it wrote
- * had been written before.
+ * It checks monotonic reads and read your writes (Terry et al., "Session guarantees for weakly consistent
+ * replicated data", PDIS 1994, §3). The other two guarantees follow from linearizable writes.
  *
- * Every write must write its own id, as the engine's do. A value is surely older than another when its write had ended
- * before the other's began. So each session has, for each key, a *floor*: the latest beginning of a write that it has
- * read or made; a read of a value whose write had ended before that breaks a guarantee. Of writes at the same time
- * the order is not known, and nothing is said: what is found is broken, but not all that is broken is found.
+ * Each write must use its own ID as its value, as simulated writes do. For each key, a session has a *floor*:
+ * the latest invocation time of any write that it has made or read. Reading a value whose write completed
+ * before the floor is a violation. Concurrent writes are left unordered, so the checker is sound but not
+ * complete.
  *
- * A session may do several operations at a time (all the clients of one place in open loop): one comes after another if it
- * was invoked after that had ended.
+ * A session may have concurrent operations, as open-loop clients at one location do. One operation follows
+ * another only if it was invoked after the other completed.
  *
- * Memory: the writes of the newest `MOST` ids, and a floor for each key that a session has used. A read is judged once
- * nothing is under way any more that was invoked before it ended: an operation that never ends holds everything after it.
+ * The monitor retains the writes among the latest `MAX_WRITES` IDs, and a floor for each session and key. A
+ * read is checked once every operation invoked before it completed has been reported, so an operation that
+ * never completes delays all later checks.
  */
 import { DomainError, show } from "../core/errors.ts";
 import { type CheckedOperation, NO_VALUE, type OperationColumns } from "../core/history-types.ts";
 
 const OUTCOMES: readonly CheckedOperation["outcome"][] = ["ok", "failed", "unknown"];
-/** Writes remembered, a power of two: 8 MB. */
+/** Number of writes retained (about 8 MB). Must be a power of two. */
 const MOST = 2 ** 18;
 const FIRST = 256;
-/** Keys are below this; a session and a key make one number. */
+/** Exclusive upper bound on keys, so that a session and a key can be packed into one number. */
 const KEYS = 2 ** 24;
 
-/** What the monitor found. */
+/** A violation of a session guarantee that `SessionMonitor` found. */
 export interface SessionViolation {
   readonly key: number;
   readonly client: number;
-  /** Ids of the operations that show it, the read last. */
+  /** IDs of the operations that demonstrate the violation. The offending read is last. */
   readonly operations: readonly number[];
-  /** One sentence that names them. */
+  /** One-sentence description that names those operations. */
   readonly message: string;
 }
 
+/** The final result of a `SessionMonitor`. */
 export interface SessionMonitorResult {
-  /** `unknown`: no answer could be judged. */
+  /** `unknown` if no operation could be checked. */
   readonly verdict: "hold" | "violation" | "unknown";
-  /** Operations read; after a violation none are. */
+  /** Number of operations processed. Processing stops at the first violation. */
   readonly operations: number;
-  /** Reads of values so old that their writes are forgotten: not judged. */
+  /** Number of reads that were skipped because their writes were no longer retained. */
   readonly unjudged: number;
   readonly violation?: SessionViolation;
 }
 
-/** From a moment on, a session must see nothing older than what was written from `began` on. */
+/** From time `since`, the session must not read a value whose write completed before time `began`. */
 interface Floor {
   readonly since: number;
   readonly began: number;
-  /** The operation that set it. */
+  /** ID of the operation that set this floor. */
   readonly by: number;
   readonly wrote: boolean;
-  /** The one that held until then, as long as somebody may still come who began before. */
+  /** The previous floor. Kept while reads that were invoked before `since` may still be checked. */
   before: Floor | null;
 }
 
 type Row = Pick<CheckedOperation, "id" | "client" | "kind" | "key" | "value" | "invoked" | "completed">;
 
 /**
- * Checks a growing history of reads and writes against the session guarantees.
+ * Checks incrementally whether a history of reads and writes satisfies the session guarantees.
  *
  * @example
  * ((monitor) => (monitor.take({ id: 0, client: 1, kind: "write", key: 0, value: 0, invoked: 0, completed: 1, outcome: "ok" }), monitor.take({ id: 1, client: 1, kind: "read", key: 0, value: -1, invoked: 2, completed: 3, outcome: "ok" }), monitor.finish().violation?.message))(new SessionMonitor()); // => "key 0: no read your writes: read 1 of client 1 returned nothing, after its write 0"
@@ -70,22 +71,22 @@ export class SessionMonitor {
   private rows = 0;
   private answered = 0;
   private unjudged = 0;
-  /** Answers that are to be judged, in no order. */
+  /** Successful operations that have yet to be checked, in no particular order. */
   private waiting: Row[] = [];
-  /** By session and key: the newest. */
+  /** The latest floor for each session and key. */
   private readonly floors = new Map<number, Floor>();
-  /** Those that have risen since they were last looked at. */
+  /** Entries of `floors` that have been raised since they were last pruned. */
   private readonly raised = new Set<number>();
-  // The writes, by id modulo length: whose place it is, their keys, when they began and had ended.
+  // Ring buffer of writes, indexed by ID modulo its length: ID, key, invocation time, and completion time.
   private ids = new Float64Array(FIRST).fill(-1);
   private keys = new Int32Array(FIRST);
   private began = new Float64Array(FIRST);
   private ended = new Float64Array(FIRST);
 
   /**
-   * Reads finished operations, in any order.
+   * Processes a chunk of completed operations, which may be in any order.
    *
-   * @param openSince seconds: nothing that is reported later was invoked before
+   * @param openSince lower bound, in seconds, on the invocation time of every operation in later chunks
    */
   add(chunk: OperationColumns, openSince: number): void {
     for (let row = 0; row < chunk.rows; row++)
@@ -103,9 +104,9 @@ export class SessionMonitor {
   }
 
   /**
-   * Reads one operation; it is judged later.
+   * Records one operation, to be checked by a later `add` or `finish`.
    *
-   * @throws DomainError for a key that is not a whole number from 0 to 2^24 − 1, or an end before the beginning
+   * @throws DomainError if the key is outside 0 to 2^24 − 1, or the operation ends before it begins
    */
   take(operation: CheckedOperation): void {
     const { id, kind, key, invoked, completed, outcome } = operation;
@@ -117,7 +118,7 @@ export class SessionMonitor {
         `session monitor: operation ${id} must end at or after ${show(invoked)} s, got ${show(completed)} s`,
       );
     this.rows++;
-    // A write without an answer may take effect at any time; one that failed has no time at all.
+    // The end time is Infinity if the outcome is unknown, and NaN if the write failed.
     if (kind === "write") {
       const end =
         outcome === "ok" ? completed : outcome === "unknown" ? Number.POSITIVE_INFINITY : Number.NaN;
@@ -128,7 +129,11 @@ export class SessionMonitor {
     this.waiting.push(operation);
   }
 
-  /** Judges what is left; `inProgress` are operations that had not ended when the run did. */
+  /**
+   * Checks the remaining operations and returns the verdict.
+   *
+   * @param inProgress operations that were still in progress when the run ended
+   */
   finish(inProgress: readonly CheckedOperation[] = []): SessionMonitorResult {
     for (const { id, kind, key, invoked } of inProgress)
       if (kind === "write") this.note(id, key, invoked, Number.POSITIVE_INFINITY);
@@ -138,12 +143,14 @@ export class SessionMonitor {
     return { verdict: this.answered > unjudged ? "hold" : "unknown", operations, unjudged };
   }
 
-  /** Judges what had ended before nothing was under way that came before: by then all it may have read is known. */
+  /**
+   * Checks the operations that completed before `openSince`. All writes that they could have read are known.
+   */
   private judge(openSince: number): void {
     const later: Row[] = [];
     const due: Row[] = [];
     let [last, inOrder] = [Number.NEGATIVE_INFINITY, true];
-    let earliest = openSince; // nothing that is judged later began before
+    let earliest = openSince; // Earliest invocation time of any operation that will be checked later.
     for (const row of this.waiting) {
       if (row.completed < openSince) {
         inOrder &&= row.completed > last;
@@ -187,14 +194,14 @@ export class SessionMonitor {
     else this.raise(row, began);
   }
 
-  /** What the session must see at a moment; null for anything. */
+  /** Returns the floor that applied to the row's session and key at `time`, or null if there was none. */
   private floorOf({ client, key }: Row, moment: number): Floor | null {
     let floor = this.floors.get(client * KEYS + key) ?? null;
     while (floor !== null && floor.since > moment) floor = floor.before;
     return floor;
   }
 
-  /** From its end on an operation's session has seen something that was written from `began` on. */
+  /** Raises the session's floor to `began`, effective from the operation's completion. */
   private raise({ id, client, key, kind, completed }: Row, began: number): void {
     const name = client * KEYS + key;
     const before = this.floors.get(name) ?? null;
@@ -203,7 +210,7 @@ export class SessionMonitor {
     if (before !== null) this.raised.add(name);
   }
 
-  /** Of a session's floors of a key, those that no moment from `earliest` on asks for. */
+  /** Prunes the floors of one session and key that were superseded before `earliest`. */
   private forgetBefore(name: number, earliest: number): void {
     let needed = this.floors.get(name) ?? null;
     while (needed !== null && needed.since > earliest) needed = needed.before;
@@ -231,7 +238,7 @@ export class SessionMonitor {
       this.widen();
       at = this.placeOf(id);
     }
-    if (this.ids[at] > id) return; // long forgotten
+    if (this.ids[at] > id) return; // Too old to retain.
     this.ids[at] = id;
     this.keys[at] = key;
     this.began[at] = began;

@@ -1,19 +1,19 @@
 /**
- * Session guarantees: what a client may expect of a store that is not linearizable.
+ * Checks the four session guarantees, which apply to stores that are not linearizable.
  *
- * Source: D. B. Terry, A. J. Demers, K. Petersen, M. J. Spreitzer, M. M. Theimer & B. B. Welch, "Session guarantees
- * for weakly consistent replicated data", Parallel and Distributed Information Systems 1994, §3. A session is one
- * client, which does one operation at a time. All four are judged key by key; that a write of one key must not
- * overtake one of another is left out. Each demands of two operations of a session that the second's value is not
- * older than the first's.
+ * Source: D. B. Terry, A. J. Demers, K. Petersen, M. J. Spreitzer, M. M. Theimer & B. B. Welch, "Session
+ * guarantees for weakly consistent replicated data", Parallel and Distributed Information Systems 1994, §3. A
+ * session is one client that issues one operation at a time. Each guarantee requires, for certain pairs of
+ * operations in a session, that the second one's value is not older than the first one's. Keys are checked
+ * separately, so ordering across keys is not checked.
  *
- * Which value is older is the store's order of writes, if the caller knows it. If not, a guarantee is broken when no
- * order of writes keeps it together with what is believed: what clients read one after the other; then the order in
- * which each wrote; then that it wrote after what it had read. Where these contradict one another, the first of them
- * is believed and the next is broken. Once one is broken, those after it may be missed.
+ * If the caller supplies the store's version order, it defines "older." Otherwise, the checker adds each
+ * guarantee's ordering constraints in turn, in the order of `SESSION_GUARANTEES`. A guarantee is violated if
+ * its constraints contradict those accepted so far. After one violation, violations of later guarantees may
+ * be missed.
  *
- * Writes that failed and reads without an answer say nothing. A write of unknown outcome may take effect late, so
- * nobody need see it; if somebody does, it comes after what its session had done before.
+ * Failed writes and reads with no reply are ignored. A write with an unknown outcome need not be visible, but
+ * if it is, it must follow its session's earlier operations.
  */
 import { DomainError, refuseUnknown } from "../core/errors.ts";
 import { type CheckedOperation, NO_VALUE } from "../core/history-types.ts";
@@ -21,7 +21,7 @@ import { checkHistory } from "./check-history.ts";
 import { contradiction } from "./value-order.ts";
 import { describeOperation, inOrder } from "./witness.ts";
 
-/** Each guarantee with what its loss means, in the order in which they are believed. */
+/** The four session guarantees, in the order checked, each with a description of its violation. */
 export const SESSION_GUARANTEES = {
   "monotonic reads": "a client read an older value than it had read before",
   "monotonic writes": "a client's later write counts as older than an earlier one",
@@ -29,29 +29,29 @@ export const SESSION_GUARANTEES = {
   "read your writes": "a client read an older value than it had written before",
 } as const;
 
-/** The name of a guarantee: a key of `SESSION_GUARANTEES`. */
+/** The name of a session guarantee, as a key of `SESSION_GUARANTEES`. */
 export type SessionGuarantee = keyof typeof SESSION_GUARANTEES;
 
 const NAMES = Object.keys(SESSION_GUARANTEES) as SessionGuarantee[];
 
-/** One guarantee, judged. */
+/** The result of checking one session guarantee. */
 export interface SessionVerdict {
   readonly guarantee: SessionGuarantee;
-  /** False only where it was seen to be broken: with nothing `judged` it says nothing. */
+  /** False only if a violation was found. Vacuously true if `judged` is 0. */
   readonly holds: boolean;
-  /** Pairs of operations that it says something of; 0 where the history cannot show it. */
+  /** Number of operation pairs checked. If it is 0, the history does not exercise this guarantee. */
   readonly judged?: number;
-  /** If it is broken: operations of one key that show it, in order of invocation. */
+  /** Present on a violation: operations on one key that demonstrate it, in order of invocation. */
   readonly witness?: { readonly key: number; readonly operations: readonly CheckedOperation[] };
 }
 
-/** What is known beside the history. */
+/** Options for `sessionGuarantees`. */
 export interface SessionOptions {
-  /** For each key the values ever written to it, oldest first. It must hold all that was acknowledged or read. */
+  /** The version order of each key, oldest first. Must include every value that was acknowledged or read. */
   readonly versions?: ReadonlyMap<number, readonly number[]>;
 }
 
-/** What a guarantee demands of two operations of a session: that `older` is not the newer value. */
+/** An ordering constraint from two operations of a session: `older` must precede `newer` in version order. */
 export interface Demand {
   readonly guarantee: SessionGuarantee;
   readonly older: number;
@@ -59,15 +59,17 @@ export interface Demand {
   readonly operations: readonly [CheckedOperation, CheckedOperation];
 }
 
-/** Where a value stands in its key's order of writes, −1 for none, undefined if it is not there. */
+/**
+ * Returns the index of an operation's value in version order: −1 for `NO_VALUE`, undefined if it is missing.
+ */
 type Position = (operation: CheckedOperation) => number | undefined;
 
 /**
- * Checks the four session guarantees.
+ * Checks a history against monotonic reads, monotonic writes, writes follow reads, and read your writes.
  *
- * @param history finished operations in any order, with unique values; `client` is the session
- * @throws DomainError for an empty history, a client that does two operations at a time, values
- *   written twice, a value that `versions` lacks
+ * @param history completed operations in any order, with unique written values. Each `client` is a session.
+ * @throws DomainError if the history is empty or malformed, a client's operations overlap, a value is written
+ *   to a key twice, or a value is missing from `versions`
  * @example
  * sessionGuarantees([{ id: 0, client: 1, kind: "write", key: 0, value: 5, invoked: 0, completed: 1, outcome: "ok" }, { id: 1, client: 1, kind: "read", key: 0, value: -1, invoked: 2, completed: 3, outcome: "ok" }]).filter((judged) => !judged.holds).map((judged) => judged.guarantee); // => ["read your writes"]
  */
@@ -95,7 +97,7 @@ export function sessionGuarantees(
 }
 
 /**
- * A checked guarantee in a few lines: the violation, then the operations of each client with their times.
+ * Formats the result for one session guarantee as text, including the operations that show any violation.
  *
  * @example
  * describeSession({ guarantee: "monotonic reads", holds: true }); // => "monotonic reads hold"
@@ -125,7 +127,9 @@ function positionsOf(versions: ReadonlyMap<number, readonly number[]>): Position
   return ({ key, value }) => (value === NO_VALUE ? -1 : byKey.get(key)?.get(value));
 }
 
-/** What each session did last on a key, or what it did with the newest value if the order is known. */
+/**
+ * A session's latest read and write of a key or, if the version order is known, those with the newest values.
+ */
 interface Past {
   read: CheckedOperation | null;
   write: CheckedOperation | null;
@@ -154,7 +158,7 @@ function demandsByKey(
       const isRead = operation.kind === "read";
       if (operation.outcome === "failed" || (isRead && operation.outcome === "unknown")) continue;
       if (position !== null && position(operation) === undefined) {
-        if (operation.outcome === "unknown") continue; // it never took effect
+        if (operation.outcome === "unknown") continue; // The write never took effect.
         throw new DomainError(
           `sessions: versions of key ${operation.key} must hold every value acknowledged or read, got none of ${operation.value}`,
         );
@@ -174,8 +178,8 @@ function demandsByKey(
 }
 
 /**
- * The later of two operations; by the order of writes, if it is known. If not, the last will do: that it is not
- * older than those before it is a guarantee too.
+ * Returns the operation with the newer value if the version order is known, and `operation` otherwise. That
+ * is enough, because a monotonicity guarantee already orders `operation` after `before`.
  */
 function newest(
   before: CheckedOperation | null,
@@ -186,7 +190,7 @@ function newest(
   return (position(before) as number) > (position(operation) as number) ? before : operation;
 }
 
-/** Each client's operations, one after the other. */
+/** Groups operations by client, in order of invocation. Throws if a client's operations overlap. */
 function sessionsOf(history: readonly CheckedOperation[]): CheckedOperation[][] {
   const sessions = new Map<number, CheckedOperation[]>();
   for (const operation of inOrder(history)) {
@@ -206,7 +210,7 @@ function sessionsOf(history: readonly CheckedOperation[]): CheckedOperation[][] 
   return [...sessions.values()];
 }
 
-/** The demands that a known order of writes does not meet, one for each guarantee. */
+/** Returns, for each guarantee, the first constraint that the known version order violates. */
 function refuted(demands: readonly Demand[], position: Position): Map<SessionGuarantee, Demand[]> {
   const found = new Map<SessionGuarantee, Demand[]>();
   for (const demand of demands) {
@@ -217,7 +221,7 @@ function refuted(demands: readonly Demand[], position: Position): Map<SessionGua
   return found;
 }
 
-/** The guarantees that no order of writes keeps with what is believed, each with demands that exclude one another. */
+/** Returns the guarantees that no version order can satisfy, each with a set of contradictory constraints. */
 function unmet(demands: readonly Demand[]): Map<SessionGuarantee, readonly Demand[]> {
   const found = new Map<SessionGuarantee, readonly Demand[]>();
   let believed: readonly Demand[] = [];

@@ -1,35 +1,37 @@
 /**
- * How old reads are, counted while a run goes on: for stores that promise no more than that some written value comes back.
+ * Measures read staleness during a run, for eventually consistent stores.
  *
- * A read is *stale* when a write of its key had ended before the read began and is newer than what it returned. What is newer the store
- * decides: most order versions by a clock, and say with each answer where in that order it is (`version`). Where a history does not say,
- * only a write that began after the other had ended is known to be newer: of writes at the same time none counts, so the more
- * of them there are, the more stale reads are overlooked. Versions behind count the newer writes; the age is the time since the first of
- * them had ended.
+ * A read is *stale* if a newer write to its key completed before the read began. Most stores report their
+ * version order (`version`), which defines "newer." Without it, a write is newer only if it began after the
+ * other completed, so concurrent writes cause stale reads to be undercounted.
  *
- * Source: Bailis et al., "Probabilistically Bounded Staleness for Practical Partial Quorums", PVLDB 5(8), 2012, §3: k-staleness
- * and t-visibility.
+ * For each stale read, the monitor counts the newer writes that it missed and the time since the first of
+ * them completed. These correspond to k-staleness and t-visibility in Bailis et al., "Probabilistically
+ * Bounded Staleness for Practical Partial Quorums", PVLDB 5(8), 2012, §3.
  *
- * Every write must write its own id, as the engine's do. Memory: the writes of the newest `MOST` ids.
+ * Each write must use its own ID as its value, as simulated writes do. The monitor retains the writes among
+ * the latest `MAX_WRITES` IDs.
  */
 import type { OperationColumns } from "../core/history-types.ts";
 
-/** Writes remembered, a power of two: 12 MB. */
+/** Number of writes retained (12 MB). Must be a power of two. */
 const MOST = 2 ** 18;
 const OK = 0;
 
-/** What was counted of the reads that ended ok. */
+/** Staleness totals over all successful reads. */
 export interface Staleness {
   readonly reads: number;
   readonly staleReads: number;
-  /** Newer versions that the reads missed, added up. */
+  /** Total number of newer versions that the reads missed. */
   readonly versionsMissed: number;
-  /** Seconds since the first of them had ended, added up over the stale reads. */
+  /**
+   * Sum, over stale reads, of the seconds from the first missed write's completion to the read's invocation.
+   */
   readonly secondsStale: number;
 }
 
 /**
- * Counts the stale reads of a growing history, in the order in which operations ended.
+ * Counts stale reads incrementally. Operations must be added in order of completion.
  *
  * @example
  * ((monitor) => (monitor.add({ rows: 3, id: Float64Array.of(0, 1, 2), client: Int32Array.of(0, 0, 1), isRead: Uint8Array.of(0, 0, 1), key: Int32Array.of(0, 0, 0), value: Float64Array.of(0, 1, 0), invoked: Float64Array.of(0, 2, 5), completed: Float64Array.of(1, 3, 6), outcome: Uint8Array.of(0, 0, 0) }), monitor.result()))(new StalenessMonitor()); // => { reads: 1, staleReads: 1, versionsMissed: 1, secondsStale: 2 }
@@ -41,15 +43,15 @@ export class StalenessMonitor {
   private began = new Float64Array(this.size);
   private ended = new Float64Array(this.size);
   private version = new Float64Array(this.size);
-  /** The newest version among this write and those of its key that had ended before. */
+  /** Highest version among this write and all writes to its key that completed earlier. */
   private newest = new Float64Array(this.size);
-  /** The write of the same key that had ended before; −1 for none. */
+  /** ID of the previous write to the same key, in order of completion, or −1. */
   private before = new Float64Array(this.size);
-  /** The write of each key that ended last. */
+  /** ID of the most recently completed write to each key. */
   private readonly last = new Map<number, number>();
   private readonly counts = { reads: 0, staleReads: 0, versionsMissed: 0, secondsStale: 0 };
 
-  /** @param from id of the first operation whose read counts; writes always do */
+  /** @param from ID of the first read to count. All writes are considered, regardless of ID. */
   constructor(from = 0) {
     this.from = from;
   }
@@ -73,7 +75,7 @@ export class StalenessMonitor {
     const source = this.placeOf(value);
     const isKnown = value >= 0 && this.ids[source] === value;
     if (version > 0 && value >= 0) {
-      // The state that answered may be newer than what it holds of this key, where writes were lost on the way.
+      // If a replica missed writes, the version that it reports can be newer than its value for this key.
       const own = isKnown && this.version[source] > 0 ? Math.min(version, this.version[source]) : version;
       this.count(
         key,
@@ -83,7 +85,7 @@ export class StalenessMonitor {
       );
       return;
     }
-    // A value that is read before its write has ended, or after that was forgotten, is older than nothing that is known.
+    // The write is still in progress or no longer retained, so no write is known to be newer.
     if (!isKnown && value >= 0) return;
     const since = value < 0 ? Number.NEGATIVE_INFINITY : this.ended[source];
     this.count(
@@ -95,9 +97,9 @@ export class StalenessMonitor {
   }
 
   /**
-   * Counts the writes of a key that had ended before a read began and are newer than what it returned, from the last one back.
+   * Walks back through a key's writes and counts the newer ones that completed before the read began.
    *
-   * @param isOver whether neither this write nor one before it is newer
+   * @param isOver returns true if neither this write nor any earlier one is newer, which ends the walk
    */
   private count(
     key: number,
@@ -124,7 +126,7 @@ export class StalenessMonitor {
   private note(id: number, key: number, began: number, ended: number, version: number): void {
     while (this.ids[this.placeOf(id)] >= 0 && this.size < MOST) this.widen();
     const place = this.placeOf(id);
-    if (this.ids[place] > id) return; // long forgotten
+    if (this.ids[place] > id) return; // Too old to retain.
     const before = this.last.get(key) ?? -1;
     const known = this.placeOf(before);
     const newest = before >= 0 && this.ids[known] === before ? this.newest[known] : 0;

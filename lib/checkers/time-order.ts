@@ -1,34 +1,38 @@
 /**
- * External consistency: a transaction that begins after another has ended has a later time stamp, whatever else the two have to do with each other.
+ * Checks external consistency: a transaction that begins after another has ended must get a later timestamp,
+ * even if the two share no data. Each operation's `value` is its timestamp.
  *
- * Source: Gifford, "Information Storage in a Decentralized Computer System", Xerox PARC CSL-81-8, 1982; Corbett et al., "Spanner",
- * OSDI 2012, §1 and §4.1.2. The value that an operation is answered with is its time stamp.
+ * Source: Gifford, "Information Storage in a Decentralized Computer System", Xerox PARC CSL-81-8, 1982;
+ * Corbett et al., "Spanner", OSDI 2012, §1 and §4.1.2.
  */
 import type { CheckedOperation, OperationColumns } from "../core/history-types.ts";
 
 const OK = 0;
 
-/** What was counted of the operations that ended ok. */
+/** Counts over all successful operations. */
 export interface TimeOrder {
   readonly stamped: number;
-  /** Those whose time stamp is not after that of one that had ended before they began. */
+  /**
+   * Number of operations whose timestamp is not greater than that of an operation that ended before they
+   * began.
+   */
   readonly outOfOrder: number;
 }
 
-/** Judges time stamps as they come, in the order in which operations ended. */
+/** Checks timestamps incrementally. Operations must be added in order of completion. */
 export class TimeOrderMonitor {
   private readonly from: number;
-  /** When operations ended, and the greatest time stamp until then. */
+  /** Completion times, and the greatest timestamp up to each of them. */
   private ended: number[] = [];
   private greatest: number[] = [];
   private readonly counts = { stamped: 0, outOfOrder: 0 };
 
-  /** @param from id of the first operation that counts */
+  /** @param from ID of the first operation to count */
   constructor(from = 0) {
     this.from = from;
   }
 
-  /** @param openSince nothing that comes later was invoked before */
+  /** @param openSince lower bound on the invocation time of every operation in later chunks */
   add({ rows, id, value, invoked, completed, outcome }: OperationColumns, openSince: number): void {
     for (let row = 0; row < rows; row++)
       if (outcome[row] === OK) this.take(id[row], value[row], invoked[row], completed[row]);
@@ -38,7 +42,7 @@ export class TimeOrderMonitor {
     this.greatest = this.greatest.slice(old);
   }
 
-  /** @returns false where it is out of order */
+  /** Records one operation. Returns false if its timestamp is out of order. */
   take(id: number, stamp: number, invoked: number, completed: number): boolean {
     const before = this.endedBefore(invoked);
     const isRight = before === 0 || stamp > this.greatest[before - 1];
@@ -55,7 +59,7 @@ export class TimeOrderMonitor {
     return { ...this.counts };
   }
 
-  /** How many of those remembered had ended before a time. */
+  /** Counts the retained operations that ended before `time`. */
   private endedBefore(time: number): number {
     let [from, to] = [0, this.ended.length];
     while (from < to) {
@@ -67,7 +71,7 @@ export class TimeOrderMonitor {
   }
 }
 
-/** What is wrong with the time stamps of a history; null where nothing is. */
+/** Describes the first external consistency violation in a history, or returns null if there is none. */
 export function timeOrderViolation(history: readonly CheckedOperation[]): string | null {
   const monitor = new TimeOrderMonitor();
   const ended = history.filter(({ outcome }) => outcome === "ok").sort((a, b) => a.completed - b.completed);

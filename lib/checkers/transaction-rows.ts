@@ -1,4 +1,4 @@
-/** Transactions asked for as calls: what the judge of isolation is told of them. */
+/** Converts recorded transaction calls to the form that the isolation checker takes. */
 import type { Access, CheckedOperation, CheckedTransaction, IsolationLevel } from "../core/history-types.ts";
 import { accessesOf, type Step, type TransactionAnswer } from "../semantics/transaction.ts";
 import { type CallColumns, calledRows } from "./call-monitor.ts";
@@ -8,20 +8,23 @@ import { isolationAnomalies } from "./isolation-counts.ts";
 import { describeIsolation } from "./isolation-witness.ts";
 
 /**
- * The same history as transactions. A store that begins one again writes other values each time; what was seen of an attempt that is not
- * the one answered was written by one that aborted. Of a transaction without an answer the last attempt seen is the one that may have
- * committed.
+ * Converts a history of calls to transactions.
+ *
+ * A store that retries a transaction writes different values on each attempt. An observed value from an
+ * attempt other than the acknowledged one is attributed to a separate, aborted transaction. If a transaction
+ * got no reply, its last observed attempt is the one that may have committed.
  */
 export function transactionsOf(history: readonly CalledOperation[]): CheckedTransaction[] {
   const answered = history.map(({ call, answer }) => accessesOf(call.given as readonly Step[], answer));
-  // By what was read: the keys that it was read of.
+  // Maps each value that was read to the keys that it was read from.
   const seen = new Map<number, Set<number>>();
   const last = new Map<number, number>();
   for (const { kind, key, value } of answered.flatMap((accesses) => accesses ?? [])) {
     if (kind === "read") seen.set(value, (seen.get(value) ?? new Set()).add(key));
     last.set(Math.floor(value), Math.max(value, last.get(Math.floor(value)) ?? value));
   }
-  // A log writes what the steps say.
+  // Stores that retry report the values that they wrote. Log-based stores write the values given in the
+  // steps.
   const attempts = history.some(
     ({ answer }) => (answer as TransactionAnswer | undefined)?.wrote !== undefined,
   );
@@ -42,13 +45,13 @@ export function transactionsOf(history: readonly CalledOperation[]): CheckedTran
     const accesses = later.accesses.flatMap(({ kind, key }): Access[] =>
       kind === "write" && keys.has(key) ? [{ kind, key, value }] : [],
     );
-    // Ids are unique: those of attempts are below 0.
+    // Give aborted attempts negative IDs, so that all IDs stay unique.
     return [{ ...later, id: -1 - value, outcome: "failed", accesses }];
   });
   return [...transactions, ...aborted];
 }
 
-/** What is wrong with a history of transactions at a level; null where nothing is. */
+/** Describes a violation of the isolation level, or returns null if none is found. */
 export function isolationViolation(
   history: readonly CheckedOperation[],
   level: IsolationLevel,
@@ -58,7 +61,7 @@ export function isolationViolation(
   return witness === undefined ? null : describeIsolation(witness);
 }
 
-/** The transactions of a run, judged at its end. */
+/** Collects the transactions of a run and checks their isolation when it ends. */
 export class TransactionMonitor {
   private readonly history: CalledOperation[] = [];
   private readonly level: IsolationLevel;
@@ -71,7 +74,7 @@ export class TransactionMonitor {
     for (const row of calledRows(columns)) this.history.push(row);
   }
 
-  /** @param inProgress operations that had not ended when the run did */
+  /** @param inProgress operations that were still in progress when the run ended */
   finish(inProgress: readonly CheckedOperation[] = []): {
     readonly violation?: { readonly message: string };
   } {
@@ -80,7 +83,10 @@ export class TransactionMonitor {
     return message === null ? {} : { violation: { message } };
   }
 
-  /** How many transactions met with what serializable ones cannot: none where that is the level. */
+  /**
+   * Counts the transactions that violate serializability. Skips the check and reports 0 at serializable
+   * levels.
+   */
   counts(): Readonly<Record<"transactions" | "anomalous", number>> {
     if (this.history.length === 0) return { transactions: 0, anomalous: 0 };
     if (this.level.endsWith("serializable")) return { transactions: this.history.length, anomalous: 0 };

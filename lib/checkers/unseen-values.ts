@@ -1,19 +1,20 @@
 /**
- * Values of calls that got no answer, as long as nobody has seen them.
+ * Placeholders for the arguments of pending calls, which the linearizability search resolves lazily.
  *
- * When a log has grown by three entries that nobody was told of, any three of those under way may have come, in any order. Trying all would take
- * for ever. So a place is kept for each, and the first answer that shows it tells which one it was: calls that only carry a value
- * (`CallRule.carries`) do the same with any.
+ * If a log grew by three unacknowledged entries, they could be any three pending appends in any order, which
+ * is too many cases to enumerate. Calls that treat their argument as opaque (`CallRule.carries`) behave the
+ * same for any value. The search therefore inserts a placeholder for each, and the first result that reveals
+ * the value identifies the call.
  */
 import type { CalledOperation } from "./call-search.ts";
 
-/** Where a value stands that nobody has seen. */
+/** A placeholder for a value that no result has revealed yet. */
 export class Place {
-  /** Whose value it is, once that is known. */
+  /** The call that supplied the value, once known. */
   whose: CalledOperation | null = null;
-  /** What it is one of. */
+  /** The pending calls that could have supplied the value. */
   readonly among: readonly CalledOperation[];
-  /** Seconds: it was asked for by then. */
+  /** The call must have been invoked by this time, in seconds. */
   readonly by: number;
 
   private readonly all: { readonly met: Place[] };
@@ -24,7 +25,9 @@ export class Place {
     this.by = by;
   }
 
-  /** Its bound is told apart: see `UnseenValues.key`. */
+  /**
+   * Serializes as the value if resolved, and as "?" otherwise. `UnseenValues.key` reports `by` separately.
+   */
   toJSON(): unknown {
     if (this.whose !== null) return this.whose.call.given[0];
     this.all.met.push(this);
@@ -32,14 +35,16 @@ export class Place {
   }
 }
 
-/** All places of an order of calls, in the order in which they were made and told. */
+/**
+ * The placeholders of a partial linearization, kept in order of creation and of resolution for backtracking.
+ */
 export class UnseenValues {
   private readonly places: Place[] = [];
   private readonly told: Place[] = [];
-  /** Those that a text of the state has come by. */
+  /** The unresolved placeholders encountered while serializing a state. */
   readonly met: Place[] = [];
 
-  /** How it stands, for `backTo`. */
+  /** A checkpoint that `backTo` can restore. */
   get mark(): readonly [places: number, told: number] {
     return [this.places.length, this.told.length];
   }
@@ -55,14 +60,18 @@ export class UnseenValues {
     return place;
   }
 
-  /** An answer shows a value at a place; false where it cannot be there. */
+  /**
+   * Resolves a placeholder to an observed value. Returns false if that is inconsistent with the pending
+   * calls.
+   */
   shows(place: Place, value: unknown): boolean {
     if (place.whose !== null) return place.whose.call.given[0] === value;
     const { among, by } = place;
     const alike = this.places.filter((other) => other.among === among);
     const taken = new Set(alike.map(({ whose }) => whose));
     const free = among.filter((operation) => !taken.has(operation));
-    // Of equal values the last asked for: earlier places need earlier ones.
+    // Among equal values, pick the latest call, which leaves earlier calls for placeholders with earlier
+    // bounds.
     let at = free.length - 1;
     while (at >= 0 && !(free[at].invoked <= by && free[at].call.given[0] === value)) at--;
     if (at < 0) return false;
@@ -73,8 +82,8 @@ export class UnseenValues {
   }
 
   /**
-   * What the rest of a search depends on: a state as text, and by when each value that is still unseen was asked for. Of two that
-   * differ in this alone, the one with the later bounds can do all that the other can.
+   * Returns a memoization key: the serialized state and the time bound of each unresolved placeholder. If two
+   * keys have the same text, the one with later bounds subsumes the other.
    */
   key(state: unknown): { readonly text: string; readonly bounds: readonly number[] } {
     this.met.length = 0;

@@ -1,26 +1,28 @@
-/** Whether demands of the form "this value is older than that" can all be met by one order of the values. */
+/** Checks whether one total order of values can satisfy a set of "older than" constraints. */
 import { NO_VALUE } from "../core/history-types.ts";
 
-/** One demand. */
+/** The constraint that `older` precedes `newer`. */
 export interface Precedence {
   readonly older: number;
   readonly newer: number;
 }
 
-/** Shortest cycles are sought from so many demands; those after them would say the same. */
+/**
+ * Maximum number of cycles to compare when looking for the shortest. More would rarely improve the witness.
+ */
 const TRIES = 20;
 
 /**
- * Demands that exclude one another, as few as were found, or null when some order meets all.
+ * Returns a small set of contradictory constraints, or null if some order satisfies them all.
  *
- * @param believed demands that some order meets
- * @param added demands to be met as well; at least one of them is in what is returned
+ * @param accepted constraints that are known to be satisfiable
+ * @param added further constraints. The result includes at least one of them.
  */
 export function contradiction<D extends Precedence>(
   believed: readonly D[],
   added: readonly D[],
 ): readonly D[] | null {
-  // Nothing is older than the value a key has before any write.
+  // No value can be older than the initial value.
   const beforeAll = added.find((demand) => demand.newer === NO_VALUE);
   if (beforeAll !== undefined) return [beforeAll];
   const suspects = onCycles([...believed, ...added]);
@@ -43,7 +45,7 @@ export function contradiction<D extends Precedence>(
   return best;
 }
 
-/** The demands left when those from or to a value that ends no other, or begins none, are taken away again and again. */
+/** Repeatedly removes the edges of sources and sinks. The remaining constraints include every cycle. */
 function onCycles<D extends Precedence>(demands: readonly D[]): Set<D> {
   let left = demands;
   for (const [from, to] of [
@@ -73,7 +75,7 @@ function onCycles<D extends Precedence>(demands: readonly D[]): Set<D> {
   return new Set(left);
 }
 
-/** The fewest demands that lead from one value to another, or null. */
+/** Returns the shortest chain of constraints from one value to another, or null. */
 function shortestWay<D extends Precedence>(
   byOlder: ReadonlyMap<number, readonly D[]>,
   from: number,

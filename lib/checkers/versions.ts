@@ -1,16 +1,19 @@
-/** The versions that transactions wrote: whose each is, and whether its transaction wrote the key again. */
+/**
+ * Indexes the versions in a transaction history: each one's writer, and whether it is that writer's final
+ * one.
+ */
 import { DomainError } from "../core/errors.ts";
 import { type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 
-/** Nobody: who wrote the version that a key begins with. */
+/** The writer of a key's initial value. */
 export const NOBODY = -1;
 
-/** A key with its versions by value, and what the transaction last looked at did to it. */
+/** A key's map from value to version, and the access state of the current transaction, `by`. */
 export interface Versioned {
   readonly key: number;
   readonly versions: Map<number, number>;
   by: number;
-  /** The versions that this transaction read and wrote last, −1 for none. */
+  /** The versions that transaction `by` last read and last wrote, or −1. */
   read: number;
   wrote: number;
 }
@@ -23,8 +26,8 @@ export class Versions {
   readonly isLast: boolean[] = [];
 
   /**
-   * @param transactions each known by its place in the list from here on
-   * @throws DomainError for a value that was written twice
+   * @param transactions the transactions, which are identified by their index in this list
+   * @throws DomainError if a value is written to the same key twice
    */
   constructor(where: string, transactions: readonly CheckedTransaction[]) {
     for (let by = 0; by < transactions.length; by++) {
@@ -40,12 +43,14 @@ export class Versions {
     for (const at of this.keys.values()) at.by = NOBODY;
   }
 
-  /** How many keys there are. */
+  /** Number of keys. */
   get size(): number {
     return this.keys.size;
   }
 
-  /** A key as one transaction sees it, which must be done with its accesses before the next is asked for. */
+  /**
+   * Returns a key's state for transaction `by`. Callers must finish one transaction before starting the next.
+   */
   keyOf(key: number, by: number): Versioned {
     let at = this.keys.get(key);
     if (at === undefined) {

@@ -1,11 +1,14 @@
-/** Witnesses: the fewest operations that show a violation, and how to print them. */
+/** Minimizes and formats witnesses: small sets of operations that demonstrate a violation. */
 import { type CheckedOperation, NO_VALUE } from "../core/history-types.ts";
 import { ANOMALIES, type Anomaly } from "./anomalies.ts";
 import type { CalledOperation } from "./call-search.ts";
 
-/** A violation shown by as few operations as do: without any one of them what is left would be in order. */
+/** A minimal counterexample to linearizability: removing any one of its operations removes the violation. */
 export interface Witness {
-  /** What the whole history of the key shows; the witness alone may show less (one read of a lost write). */
+  /**
+   * Classification based on the key's full history. The witness may show less, such as one read of a lost
+   * write.
+   */
   readonly anomaly: Anomaly;
   readonly key: number;
   /** In order of invocation. */
@@ -13,10 +16,10 @@ export interface Witness {
 }
 
 /**
- * Drops operations as long as the rest is still wrong: halves first, then ever smaller pieces, then one by one.
+ * Minimizes a violating history by removing ever smaller chunks of operations, as in delta debugging.
  *
- * With the last write of a value go the reads of it: they would be reads of nothing, another anomaly than the one to
- * be shown.
+ * Removing the last write of a value also removes its reads, which would otherwise become a different
+ * anomaly.
  */
 export function shrink(
   operations: readonly CheckedOperation[],
@@ -45,17 +48,17 @@ function without(
   return rest.filter(({ kind, value }) => kind === "write" || written.has(value) || !orphaned.has(value));
 }
 
-/** Operations in order of invocation, those that ended first before others. */
+/** Sorts operations by invocation time, then by completion time, then by ID. */
 export function inOrder(operations: readonly CheckedOperation[]): readonly CheckedOperation[] {
   return [...operations].sort((a, b) => a.invoked - b.invoked || a.completed - b.completed || a.id - b.id);
 }
 
-/** A time in seconds with as many digits as tell operations apart. */
+/** Formats a time in seconds with nine significant digits, enough to distinguish operations. */
 function seconds(time: number): string {
   return `${Number(time.toPrecision(9))} s`;
 }
 
-/** From when to when, and how it ended. */
+/** Formats an operation's start time, end time, and outcome. */
 export function describeSpan({
   invoked,
   completed,
@@ -65,7 +68,7 @@ export function describeSpan({
   return `${seconds(invoked)} ${end} ${seconds(completed)}`;
 }
 
-/** One operation for people: who did what, when, and how it ended. */
+/** Formats an operation: its client, its action and result, and its times. */
 export function describeOperation(operation: CheckedOperation): string {
   const { client, kind, value, outcome } = operation;
   const { call, answer: told } = operation as Partial<CalledOperation>;
@@ -82,7 +85,7 @@ export function describeOperation(operation: CheckedOperation): string {
 }
 
 /**
- * A witness as a few lines: the key and the violation, then the operations of each client with their times.
+ * Formats a linearizability witness as text: the key and the anomaly, then one line per operation.
  *
  * @example
  * describeWitness({ anomaly: "phantom value", key: 3, operations: [{ id: 0, client: 1, kind: "read", key: 3, value: 7, invoked: 0, completed: 0.5, outcome: "ok" }] }).split("\n")[1]; // => "  client 1: read → 7, 0 s to 0.5 s"

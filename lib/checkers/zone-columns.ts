@@ -1,24 +1,24 @@
-/** Zones of the monitor in flat columns: a zone is a slot, slots are used again. */
+/** Columnar storage for the zones of `LinearizabilityMonitor`. Each zone occupies a reusable slot. */
 
-/** No slot, no id. */
+/** Marks a missing slot or ID. */
 export const NONE = -1;
 
 const FIRST = 1024;
 
 export class ZoneColumns {
-  /** First end of an operation on the value, in seconds; Infinity as long as none is known. */
+  /** Earliest completion of an operation on the value, in seconds. Infinity until one is known. */
   since: Float64Array = new Float64Array(FIRST);
-  /** Last beginning of an operation on the value, in seconds. */
+  /** Latest invocation of an operation on the value, in seconds. */
   until: Float64Array = new Float64Array(FIRST);
-  /** Ids of the operations that ended first and began last. */
+  /** IDs of the operations that determine `since` and `until`. */
   sinceId: Float64Array = new Float64Array(FIRST);
   untilId: Float64Array = new Float64Array(FIRST);
-  /** When the write began, NaN until its row has come. */
+  /** Invocation time of the write, or NaN until the write is reported. */
   began: Float64Array = new Float64Array(FIRST);
   value: Float64Array = new Float64Array(FIRST);
-  /** The place of the value's key in `KeyColumns`. */
+  /** Index of the zone's key in `KeyColumns`. */
   key: Int32Array = new Int32Array(FIRST);
-  /** The next zone of the same key, `NONE` for the last; a zone on no list points to itself. */
+  /** Next zone of the same key, or `NONE` for the last. A zone that is not in a list points to itself. */
   next: Int32Array = new Int32Array(FIRST);
   private readonly free: number[] = [];
   private used = 0;
@@ -34,7 +34,7 @@ export class ZoneColumns {
     this.free.push(slot);
   }
 
-  /** Zones held. */
+  /** Number of zones in use. */
   get count(): number {
     return this.used - this.free.length;
   }
@@ -55,32 +55,34 @@ export class ZoneColumns {
 }
 
 /**
- * What the monitor keeps of each key, whatever the length of the run. A key has its place in the columns from its first
- * operation on: a study has thousands of runs, most of which touch a few thousand keys of perhaps a million.
+ * Fixed-size state for each key. Keys get an index on first use, because most of a study's thousands of runs
+ * touch only a few thousand keys out of as many as a million.
  */
 export class KeyColumns {
-  /** Whose place it is. */
+  /** The key at each index. */
   key: Int32Array = new Int32Array(0);
-  /** First and last zone on the key's list. */
+  /** First and last zone in the key's list. */
   head: Int32Array = new Int32Array(0);
   tail: Int32Array = new Int32Array(0);
-  /** The last beginning of a read that returned nothing, in seconds; and that read. */
+  /** Latest invocation time, in seconds, of a read that returned the initial value, and that read's ID. */
   emptyUntil: Float64Array = new Float64Array(0);
   emptyId: Float64Array = new Float64Array(0);
-  /** The first end of any operation on a written value, dropped ones too; and that operation. */
+  /** Earliest completion time of an operation on any written value, including dropped ones, and its ID. */
   firstSince: Float64Array = new Float64Array(0);
   firstId: Float64Array = new Float64Array(0);
-  /** The last beginning of an operation on a value held, and of a write of the chunk being read that is over. */
+  /**
+   * Latest invocation times of an operation on a retained value, and of a settled write in the current chunk.
+   */
   heldUntil: Float64Array = new Float64Array(0);
   chunkUntil: Float64Array = new Float64Array(0);
-  /** Whether rows have come since the key was last looked at. */
+  /** 1 if the key has had operations since it was last checked. */
   touched: Uint8Array = new Uint8Array(0);
 
-  /** By key: how many had a place once it had one; 0 before. */
+  /** Maps a key to its index plus one, or to 0 if it has none yet. */
   private places: Int32Array = new Int32Array(0);
   private used = 0;
 
-  /** The place of a key. */
+  /** Returns the index of a key, assigning one if needed. */
   placeOf(key: number): number {
     if (key < this.places.length && this.places[key] > 0) return this.places[key] - 1;
     if (key >= this.places.length)
@@ -109,7 +111,7 @@ export class KeyColumns {
     this.touched = touched;
   }
 
-  /** The next chunk begins with nothing known of it. */
+  /** Resets `chunkUntil` for the keys in a chunk. */
   forgetChunk({ rows, key }: { readonly rows: number; readonly key: ArrayLike<number> }): void {
     for (let row = 0; row < rows; row++) this.chunkUntil[this.placeOf(key[row])] = Number.NEGATIVE_INFINITY;
   }

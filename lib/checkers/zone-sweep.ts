@@ -1,12 +1,15 @@
 /**
- * One key's zones in the monitor: looked at together, and dropped when nothing can clash with them any more. A key is
- * named by its place in `KeyColumns`.
+ * Checks one key's zones for conflicts, and drops zones that can no longer conflict. A `key` here is an index
+ * into `KeyColumns`.
  *
- * The rule and its proof stand in `register-zones.ts`: two zones clash when v.since < u.until and u.since < v.until.
+ * Two zones conflict if v.since < u.until and u.since < v.until. See `register-zones.ts` for the proof.
  */
 import { type KeyColumns, NONE, type ZoneColumns } from "./zone-columns.ts";
 
-/** Two zones that clash, as operations: `a` ended before `b` began, and `c` before `d`, on values the other way round. */
+/**
+ * Operation IDs that show a conflict: `a` ended before `b` began, and `c` ended before `d` began. `a` and `d`
+ * belong to one zone, and `b` and `c` to the other.
+ */
 export interface Clash {
   readonly a: number;
   readonly b: number;
@@ -16,10 +19,10 @@ export interface Clash {
 
 export class ZoneSweep {
   private sorted = new Int32Array(256);
-  /** Of the first i + 1 sorted zones the one with the latest `until`. */
+  /** Entry i is the zone with the latest `until` among the first i + 1 sorted zones. */
   private longest = new Int32Array(256);
   private count = 0;
-  /** Whether a value taken up was read and its write is not known yet. */
+  /** True if a gathered zone has been read but its write has not been reported yet. */
   waits = false;
   private readonly zones: ZoneColumns;
   private readonly keys: KeyColumns;
@@ -29,7 +32,7 @@ export class ZoneSweep {
     this.keys = keys;
   }
 
-  /** Takes up a key's zones, in order of `since`. */
+  /** Loads a key's zones, sorted by `since`. */
   gather(key: number): void {
     const { next, since, began } = this.zones;
     let count = 0;
@@ -40,7 +43,8 @@ export class ZoneSweep {
       this.sorted[count++] = slot;
     }
     this.count = count;
-    // Nearly in order already, as rows come in order of completion; if not, insertion would be quadratic.
+    // Zones are usually almost sorted, so try insertion sort, and fall back to a full sort if it takes too
+    // long.
     const { sorted } = this;
     let patience = 8 * count;
     for (let i = 1; i < count && patience > 0; i++) {
@@ -57,7 +61,9 @@ export class ZoneSweep {
     }
   }
 
-  /** A zone with a read that ended before `settled` and a write that did not begin by then; `NONE` if there is none. */
+  /**
+   * Returns a zone whose value was read before `settled` but whose write has not been reported, or `NONE`.
+   */
   unwritten(settled: number): number {
     const { since, began } = this.zones;
     if (!this.waits) return NONE;
@@ -69,7 +75,7 @@ export class ZoneSweep {
     return NONE;
   }
 
-  /** The first clash among the key's zones, or with the value it had before any write. */
+  /** Returns the first conflict between two zones, or between a zone and the initial value, or null. */
   clash(key: number): Clash | null {
     const { zones, keys, sorted, longest, count } = this;
     const { since, until, sinceId, untilId } = zones;
@@ -92,21 +98,21 @@ export class ZoneSweep {
   }
 
   /**
-   * Drops the zones that are over: v with v.since < settled and v.since < u.until for another u with u.since < settled.
-   * To be called when no two zones clash.
+   * Drops obsolete zones. Zone v is obsolete if v.since < settled and another zone u has u.since < settled
+   * and v.since < u.until. Requires that no two zones conflict.
    *
-   * One more read of v would begin at `settled` or later, hence after u.since, and clash with u: without v it is found
-   * out as a read of a value that nobody wrote. And nothing else can clash with v, which takes w.since < v.until. As v
-   * and u do not clash, v.until <= u.since < settled; so values first seen from now on have a later `since`. Those
-   * already seen by `settled` with a w.since < v.until are dropped with v, by this very rule.
+   * Dropping v hides no violation. A future read of v would begin at or after `settled`, and so conflict with
+   * u. With v gone, it is reported as a read of an unwritten value. Any other conflict needs a zone w with
+   * w.since < v.until. Because v and u do not conflict, v.until ≤ u.since < settled, so no future zone
+   * qualifies. An existing zone that qualifies is dropped along with v by the same rule.
    *
-   * @param settled seconds: nothing that is still to be reported began before
-   * @param drop called with each slot dropped
+   * @param settled lower bound, in seconds, on the invocation time of every operation still to be reported
+   * @param drop called with each dropped slot
    */
   release(key: number, settled: number, drop: (slot: number) => void): void {
     const { keys, sorted, count } = this;
     const { since, until, next } = this.zones;
-    /** The latest `until` of zones seen by `settled`, and the latest of all but that zone. */
+    /** The latest and second-latest `until` among the zones with `since` before `settled`. */
     let latest = Number.NEGATIVE_INFINITY;
     let second = Number.NEGATIVE_INFINITY;
     let owner = NONE;
@@ -134,7 +140,7 @@ export class ZoneSweep {
     keys.heldUntil[key] = heldUntil;
   }
 
-  /** How many of the first `limit` zones have `since` before a moment. */
+  /** Counts the zones among the first `limit` whose `since` is before `time`. */
   private countSince(limit: number, moment: number): number {
     const { since } = this.zones;
     let [low, high] = [0, limit];
