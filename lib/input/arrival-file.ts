@@ -1,4 +1,4 @@
-/** Instants of arrivals, from tables and logs. */
+/** Reads request arrival times from tables and logs. */
 import { DataError, refuseUnknown, show } from "../core/errors.ts";
 import { unitIn, unitNamed, wordsOf } from "./column-names.ts";
 import { clockTime, instantOf, isDay, isInstant, ORDERS, type Order } from "./dates.ts";
@@ -21,18 +21,24 @@ import type { Sheet, SheetRow } from "./sheet.ts";
 import { openText } from "./text-source.ts";
 import { toolTable } from "./tool-tables.ts";
 
-/** Which instants of a file to take. */
+/** Selects the column and unit of the arrival times in a file. */
 export interface ArrivalOptions {
   readonly column?: string;
-  /** `s`, `ms`, `us` or `ns`, where the file does not say it; default `s`, or what instants since 1970 must be. */
+  /**
+   * `s`, `ms`, `us`, or `ns`, if the file does not state a unit. Defaults to `s`, except that the unit of a
+   * Unix timestamp is inferred from its magnitude.
+   */
   readonly unit?: string;
 }
 
 /**
- * Reads when requests arrived, in seconds since the first one and ascending: numbers, dates with a time, or times of day.
+ * Reads request arrival times from a file and returns them sorted, in seconds since the first arrival.
  *
- * @param path looked for in the working folder, then in the project; `FILE#COLUMN` and `FILE#ms` choose as well
- * @throws DataError `path:line: …` for a file without instants, or with several columns that may hold them
+ * The file may contain numbers, dates with times, or times of day.
+ *
+ * @param path file to look up in the working directory and then in the project. `FILE#COLUMN` and `FILE#ms`
+ *   are alternatives to the options.
+ * @throws DataError if the file has fewer than two arrival times, or several columns could hold them
  * @example
  * arrivalInstants("data/published/epaxos_wan_rtts.csv", { column: "value_ms" })[0]; // => 0
  */
@@ -40,7 +46,7 @@ export function arrivalInstants(path: string, options: ArrivalOptions = {}): Flo
   return recordedArrivals(path, options).instants;
 }
 
-/** The same with what was guessed. */
+/** Like `arrivalInstants`, but also returns notes on the assumptions made about the file. */
 export function recordedArrivals(
   path: string,
   options: ArrivalOptions = {},
@@ -58,7 +64,7 @@ export function recordedArrivals(
   if (times.length < 2)
     throw new DataError(`${file}: file must hold at least 2 instants, got ${times.length}`);
   const sorted = new Float64Array(times);
-  // Most records are in order, and long ones take seconds to sort.
+  // Most files are already sorted, and sorting a long one takes seconds.
   if (!sorted.every((time, i) => i === 0 || time >= sorted[i - 1])) sorted.sort((a, b) => a - b);
   const [first] = sorted;
   for (let i = 0; i < sorted.length; i++) sorted[i] -= first;
@@ -68,7 +74,7 @@ export function recordedArrivals(
   };
 }
 
-/** Rows that show whether a file has dates. */
+/** Number of rows inspected to detect dates. */
 const SAMPLE = 1000;
 
 interface Read {
@@ -76,17 +82,17 @@ interface Read {
   readonly notes: readonly string[];
 }
 
-/** Instants that are no numbers. */
+/** A non-numeric timestamp format. */
 interface TextKind {
   readonly is: (text: string) => boolean;
-  /** Seconds of each cell, in the order of the file. @throws DataError where they can be read in two ways */
+  /** Returns each cell in seconds, in file order. Throws a `DataError` if the format is ambiguous. */
   readonly read: (table: NumberTable, column: number) => Read;
 }
 
 const DATES: TextKind = { is: isInstant, read: readDates };
 const CLOCKS: TextKind = { is: (text) => clockTime(text) !== undefined, read: readClocks };
 
-/** A table and how its instants are written; a day and a time of day in two columns become one instant. */
+/** Parses the table and detects its timestamp format. Merges separate date and time columns into one. */
 function arrivalTable(sheet: Sheet): { readonly table: NumberTable; readonly kind: TextKind | undefined } {
   const kind = [DATES, CLOCKS].find(({ is }) =>
     sheet.rows.slice(0, SAMPLE).some(({ cells }) => cells.some(is)),
@@ -144,7 +150,7 @@ function readDates(table: NumberTable, column: number): Read {
 
 const DAY = 86_400;
 
-/** Times of day in the order of the file: where they fall back by more than half a day, it was midnight. */
+/** Reads times of day in file order. A backward jump of more than 12 hours is taken as crossing midnight. */
 function readClocks(table: NumberTable, column: number): Read {
   const cells = new MeasuredCells(table, column);
   const times: number[] = [];
@@ -161,7 +167,7 @@ function readClocks(table: NumberTable, column: number): Read {
     before = time;
     times.push(days * DAY + time);
   }
-  // Ambiguous alone: hours and minutes, or minutes and seconds.
+  // If every value has the form 12:34, it could be hours and minutes or minutes and seconds.
   if (first !== undefined && !isSure) {
     const [text, row] = first;
     throw new DataError(
@@ -173,10 +179,12 @@ function readClocks(table: NumberTable, column: number): Read {
 
 const INSTANTS =
   /^(?:time|times|timestamp|ts|stamp|epoch|arrival|arrivals|arrived|sent|submit|submitted|start|started|begin|received|created|instant|instants|date|datetime|when|at|offset|zeit|uhrzeit|t)$/;
-/** An instant that is not the arrival. */
+/** Words that mark a column as some time other than the arrival. */
 const LATER = /^(?:end|ended|stop|stopped|finish|finished|done|completed|updated|closed|expires)$/;
 
-/** The column of instants: the one that is named, the only one, or the only one that holds or is called like arrivals. */
+/**
+ * Picks the arrival column: the requested one, the only one, or the only one with a fitting name or content.
+ */
 function instantColumn(table: NumberTable, kind: TextKind | undefined, wanted: string | undefined): number {
   if (wanted !== undefined) return columnNamed(table, wanted);
   if (table.width === 1) return 0;
@@ -187,7 +195,7 @@ function instantColumn(table: NumberTable, kind: TextKind | undefined, wanted: s
   const all = columnsOf(table, kind?.is);
   const some = all.filter((column) => !has(column, LATER));
   const named = some.filter((column) => has(column, INSTANTS) || has(column, GAPS));
-  // responseTime is no arrival where there is a time.
+  // Prefer a column named `time` to one named `responseTime`.
   const exact = named.filter((column) => wordsOf(nameOf(table, column)).every((word) => INSTANTS.test(word)));
   const found = kind !== undefined && some.length === 1 ? some : exact.length === 1 ? exact : named;
   if (found.length === 0) refuseTexts(table);
@@ -196,7 +204,7 @@ function instantColumn(table: NumberTable, kind: TextKind | undefined, wanted: s
   return found[0];
 }
 
-/** A column that is called like instants, and holds none. */
+/** Throws if a column is named like a timestamp but holds something else. */
 function refuseTexts(table: NumberTable): void {
   const column = table.names.findIndex((name) => wordsOf(name).some((word) => INSTANTS.test(word)));
   const wrong = table.body.find(({ cells }) => !isGap(cells[column] ?? ""));
@@ -209,7 +217,7 @@ function refuseTexts(table: NumberTable): void {
 const COUNTS =
   /^(?:(?:number of )?(?:count|counts|requests|arrivals|hits|calls|queries)|n|rps|qps|requests s)$/;
 
-/** A row per minute with its number of requests has a rate, and no instants. */
+/** Throws if the table holds request counts per interval instead of individual arrivals. */
 function refuseCounts(table: NumberTable, column: number): void {
   const counts = table.names.findIndex((name, i) => i !== column && COUNTS.test(wordsOf(name).join(" ")));
   if (counts < 0 || !columnsOf(table).includes(counts)) return;
@@ -218,7 +226,7 @@ function refuseCounts(table: NumberTable, column: number): void {
   );
 }
 
-/** Times from one arrival to the next. */
+/** Words that mark a column of inter-arrival times. */
 const GAPS = /^(?:interarrival|inter|gap|gaps|interval|intervals|delta)$/;
 
 function numbersOf(table: NumberTable, column: number, given: number | undefined): Read {
@@ -236,7 +244,7 @@ function numbersOf(table: NumberTable, column: number, given: number | undefined
   if (stated === undefined && !isGaps) {
     if (areDays(values))
       return {
-        // A spreadsheet's clock has milliseconds, and its days are rounded.
+        // Round to milliseconds, the resolution of spreadsheet times.
         times: values.map((value) => Math.round(value * DAY * 1000) / 1000),
         notes: [...notes, "days as spreadsheets count them"],
       };
@@ -253,20 +261,25 @@ function numbersOf(table: NumberTable, column: number, given: number | undefined
 
 const UNITS: Readonly<Record<number, string>> = { 1: "s", 1e3: "ms", 1e6: "us", 1e9: "ns" };
 
-/** Dates that a spreadsheet saved as numbers: days since 1900, of 1954 to 2119, with more digits than a clock in seconds has. */
+/**
+ * Returns true if the values look like spreadsheet serial dates from 1954 to 2119. Requires more than six
+ * decimal places, which timestamps in seconds rarely have.
+ */
 const areDays = (values: readonly number[]): boolean =>
   values.every((value) => value > 20_000 && value < 80_000) &&
   values.some((value) => Math.abs(value * 1e6 - Math.round(value * 1e6)) > 1e-3);
 
-/** Days of 2009 to 2064, not all of them whole; or seconds. */
+/** Returns true if the values could be either seconds or fractional serial dates from 2009 to 2064. */
 const mayBeDays = (values: readonly number[]): boolean =>
   values.every((value) => value > 40_000 && value < 60_000) && !values.every(Number.isInteger);
 
-/** The date of a spreadsheet's day, which counts from 30 December 1899. */
+/** Formats a spreadsheet serial date, which counts days from December 30, 1899. */
 const dayText = (day: number): string =>
   new Date((day - 25_569) * DAY * 1000).toISOString().slice(0, 16).replace("T", " ");
 
-/** Instants since 1970 show their unit by their size: seconds have ten digits. */
+/**
+ * Infers a Unix timestamp's units per second from its number of digits: 13 for ms, 16 for µs, and 19 for ns.
+ */
 function sinceEpoch(instant: number): number {
   const digits = Math.floor(Math.log10(Math.abs(instant) || 1)) + 1;
   return ({ 13: 1e3, 16: 1e6, 19: 1e9 } as Readonly<Record<number, number>>)[digits] ?? 1;

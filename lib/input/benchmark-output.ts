@@ -1,11 +1,11 @@
-/** One number from the output of a benchmark tool: requests per second, or the latency of a typical request. */
+/** Extracts a single number, such as throughput or median latency, from the output of a benchmark tool. */
 import { DataError } from "../core/errors.ts";
 import { choicesIn, readFileText } from "./file-text.ts";
 import { measuredLatency } from "./latency-file.ts";
 
 const NUMBER = String.raw`(\d[\d.]*(?:e[+-]?\d+)?)`;
 
-/** Each with one number, by tool. */
+/** Patterns that capture the throughput in each tool's output. */
 const PRINTED: readonly RegExp[] = [
   new RegExp(`\\b${NUMBER} requests per second`, "g"), // redis-benchmark
   new RegExp(`^tps = ${NUMBER}`, "gm"), // pgbench
@@ -16,10 +16,11 @@ const PRINTED: readonly RegExp[] = [
 ];
 
 /**
- * Reads the throughput of one run, in requests per second: redis-benchmark, pgbench, hey, wrk, wrk2, oha, ab, bombardier, k6 and
- * etcd's benchmark.
+ * Reads the throughput of one benchmark run, in requests per second.
  *
- * @throws DataError where the file has none, or those of several runs
+ * Supports redis-benchmark, pgbench, hey, wrk, wrk2, oha, ab, bombardier, k6, and etcd's benchmark.
+ *
+ * @throws DataError unless the file reports exactly one positive throughput
  */
 export function measuredThroughput(path: string): number {
   const text = readFileText(choicesIn(path)[0]);
@@ -33,16 +34,19 @@ export function measuredThroughput(path: string): number {
 }
 
 /**
- * Reads the median latency in seconds, from all that `measuredLatency` reads; of pgbench, which prints no percentiles, the mean.
+ * Reads the median latency, in seconds, from any file that `measuredLatency` accepts. For pgbench, which
+ * prints no percentiles, returns the mean.
  *
- * @throws DataError where the file has no latencies
+ * @throws DataError if the file has no latencies
  */
 export function typicalLatency(path: string): number {
   const mean = /^latency average = ([\d.]+) ms$/m.exec(readFileText(choicesIn(path)[0]));
   return mean === null ? measuredLatency(path).distribution.quantile(0.5) : Number(mean[1]) / 1000;
 }
 
-/** The same of disk writes: where fio prints both, the time of the sync, not that of handing the data over. */
+/**
+ * Like `typicalLatency`, for disk writes. If fio reports both write and sync latency, uses the sync latency.
+ */
 export function typicalWrite(path: string): number {
   const [file, choices] = choicesIn(path);
   const hasBoth = choices.length === 0 && /^\s*sync percentiles/m.test(readFileText(file));

@@ -1,8 +1,8 @@
-/** What a column holds, by the words of its name. */
+/** Infers a column's content and unit from its name. */
 import { show, UsageError } from "../core/errors.ts";
 import { tidy } from "./file-text.ts";
 
-/** How many of a unit are a second: numbers are divided by it, so that 35 ms is 35 / 1000 s to the last digit. */
+/** Units per second. Dividing by these, unlike multiplying by their inverses, makes 35 ms exactly 0.035 s. */
 const PER_SECOND: Readonly<Record<string, number>> = {
   s: 1,
   sec: 1,
@@ -48,7 +48,9 @@ const PER_SECOND: Readonly<Record<string, number>> = {
   nanosekunden: 1e9,
 };
 
-/** The words of a name: `Latency (MS)`, `latencyMs` and `latency_ms` have the same. */
+/**
+ * Splits a name into lowercase words, so that `Latency (MS)`, `latencyMs`, and `latency_ms` are equivalent.
+ */
 export function wordsOf(name: string): string[] {
   return tidy(name)
     .replace(/['’]s\b/g, "")
@@ -58,10 +60,10 @@ export function wordsOf(name: string): string[] {
     .filter((word) => word !== "");
 }
 
-/** Words by which `us-east-1`, `us-central1` and `West US 2` are places, not microseconds. */
+/** Words that show that "us" is part of a region, as in `us-east-1`, `us-central1`, or `West US 2`. */
 const IN_US = /^(?:gov|iso\w?|(?:north|south|east|west|central)\w*)$/;
 
-/** The unit in some words, as units a second; undefined when there is none. */
+/** Returns the last time unit among the words, as units per second, or undefined if there is none. */
 export function unitIn(words: readonly string[]): number | undefined {
   const isPlace = words.includes("us") && words.some((word) => IN_US.test(word));
   const unit = [...words]
@@ -70,36 +72,39 @@ export function unitIn(words: readonly string[]): number | undefined {
   return unit === undefined ? undefined : PER_SECOND[unit];
 }
 
-/** A name without its unit: of `p99_ms`, `p99 (ms)` and `latency [us]`. */
+/** Strips a trailing unit from a name such as `p99_ms`, `p99 (ms)`, or `latency [us]`. */
 export const bareName = (name: string): string =>
   name.replace(
     /(?:[\s_.-]+[([]?|[([]|(?<=\d))\s*(?:ns|us|µs|μs|ms|msec|s|sec|secs|seconds|milliseconds|microseconds)\s*[)\]]?$/iu,
     "",
   );
 
-/** The unit that a title or remark states: `RTT in ms`, `Latency (us)`. Other words of a sentence are none. */
+/**
+ * Returns the unit in a title or comment such as `RTT in ms` or `Latency (us)`. Only a word after "in" or in
+ * brackets counts.
+ */
 export function unitStated(texts: readonly string[]): number | undefined {
   const stated = /(?:\bin |(?:^|\s)[([] ?(?=\p{L}+ ?[)\]]))(\p{L}+)/giu;
   const words = texts.flatMap((text) => [...text.matchAll(stated)].map((match) => match[1]));
-  // Regions are in the US, not in microseconds.
+  // Uppercase "US" is the country, not microseconds.
   return unitIn(words.filter((word) => word !== "US").map((word) => word.toLowerCase()));
 }
 
-/** The unit that a caller names. @throws UsageError for another */
+/** Converts a unit name from the caller to units per second. Throws a `UsageError` if it is unknown. */
 export function unitNamed(where: string, name: string): number {
   const unit = unitIn([name.toLowerCase()]);
   if (unit === undefined) throw new UsageError(`${where}: unit must be s, ms, us or ns, got ${show(name)}`);
   return unit;
 }
 
-/** Statistics of a latency that are not its usual value. */
+/** Words that mark a column as something other than the typical latency, such as its maximum or a count. */
 const ASIDE =
   /^(?:min|minimum|max|maximum|p(?!50$)\d+|stdev|stddev|std|sd|dev|mdev|var|variance|jitter|loss|lost|count|samples|n|error|ci|low|high|lower|upper|percent|throughput|distance|km|[kmgt]?(?:bits?|bytes?|bps))$/;
 
-/** Words of a time, the surest first. */
+/** Groups of words that suggest a latency column, most reliable first. */
 const TIMES: readonly (readonly string[])[] = [
   ["rtt", "rtts", "roundtrip", "round", "ping"],
-  // JMeter has the time to the first byte as latency.
+  // In JMeter, `elapsed` is the response time, whereas `Latency` is the time to first byte.
   ["elapsed"],
   ["latency", "latencies", "lat", "latenz", "delay", "lag", "duration", "response", "took", "rt"],
   ["dauer", "laufzeit", "antwortzeit"],
@@ -109,7 +114,9 @@ const TIMES: readonly (readonly string[])[] = [
   Object.keys(PER_SECOND),
 ];
 
-/** The columns that most likely hold a time: one, or several whose names say the same. */
+/**
+ * Returns the columns most likely to hold a latency. There can be several if their names are equally likely.
+ */
 export function timeColumns(names: readonly string[]): number[] {
   const words = names.map(wordsOf);
   const usual = words.map((list) => list.length > 0 && !list.some((word) => ASIDE.test(word)));
@@ -118,12 +125,12 @@ export function timeColumns(names: readonly string[]): number[] {
   const all = words.flatMap((_, i) => (usual[i] ? [i] : []));
   const found = TIMES.map((some) => holding(some, all)).find((columns) => columns.length > 0) ?? [];
   if (found.length < 2) return found;
-  // rtt_avg_ms beside rtt_median_ms: the mean.
+  // Break ties in favor of the mean, then the median: `rtt_avg_ms` wins over `rtt_median_ms`.
   const mean = TIMES.slice(4, 6).map((some) => holding(some, found));
   return mean.find((columns) => columns.length > 0) ?? found;
 }
 
-/** Names of the two ends of a path, in pairs. */
+/** Pairs of words that name the source and destination columns. */
 const ENDS: readonly (readonly [from: readonly string[], to: readonly string[]])[] = [
   [["from"], ["to"]],
   [
@@ -140,9 +147,12 @@ const ENDS: readonly (readonly [from: readonly string[], to: readonly string[]])
   [["1"], ["2"]],
 ];
 
-/** Pairs of columns for the two ends: several where places have a code beside their name. */
+/**
+ * Returns the (source, destination) column pairs. There can be several, such as one of names and one of
+ * codes.
+ */
 export function endColumns(names: readonly string[]): readonly (readonly [from: number, to: number])[] {
-  // A longer text is a remark, not a name.
+  // A header longer than 40 characters is a comment, not a name.
   const words = names.map((name) =>
     name.length > 40 ? [] : wordsOf(name.replace(/(\p{L})([12])$/u, "$1 $2")),
   );

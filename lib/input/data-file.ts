@@ -1,9 +1,9 @@
 /**
- * Tables that this project writes and ships, read strictly and cell for cell as they stand; what users bring is read by
- * `input/`.
+ * A strict CSV reader for the tables that Protolab writes and ships. User files go through the lenient
+ * readers in this folder instead.
  *
- * RFC 4180 with lines beginning with `#` as comments before the header. Lines end with LF or CRLF. No repair and no
- * partial load: a ragged row stops everything.
+ * The format is RFC 4180, with LF or CRLF line endings and optional `#` comment lines before the header.
+ * Nothing is repaired, and any malformed row fails the whole file.
  */
 import { parse } from "csv-parse/sync";
 import { DataError, nearest, show } from "../core/errors.ts";
@@ -12,28 +12,28 @@ import { quoteError } from "./sheet.ts";
 
 export { numberIn } from "./numerals.ts";
 
-/** One row with the line it stands on. */
+/** A row and its line number. */
 export interface DataRow {
   readonly line: number;
   readonly cells: readonly string[];
 }
 
-/** A file's comments, header and rows. */
+/** The comments, header, and rows of a file. */
 export interface DataTable {
-  /** As the caller wrote it: first word of every error. */
+  /** The path as the caller gave it, used as the prefix of error messages. */
   readonly path: string;
-  /** Comment lines without `#`. */
+  /** Comment lines, without the leading `#`. */
   readonly comments: readonly string[];
   readonly columns: readonly string[];
   readonly rows: readonly DataRow[];
 }
 
 /**
- * Reads a table.
+ * Reads a CSV table.
  *
- * @param required columns that must be there, in any order
- * @throws DataError `path:line: ...` for a file that is missing, empty or no text, quotes out of place, missing or
- * repeated columns, rows of another length than the header, and a table without rows
+ * @param required columns that must be present, in any order
+ * @throws DataError if the file is missing, empty, or binary, a quote is misplaced, a column is missing or
+ *   repeated, a row's length differs from the header's, or there are no rows
  */
 export function readDataFile(path: string, required: readonly string[] = []): DataTable {
   const lines = readFileText(path).split("\n");

@@ -1,11 +1,13 @@
-/** Dates as tables have them: in order of time, whether written by programs, spreadsheets or hands. */
+/** Parses and compares dates in the formats that programs, spreadsheets, and people write. */
 
 export type Order = "month first" | "day first";
 
 const LANGUAGES = ["en", "de", "fr", "es", "it", "pt", "nl", "sv"];
 let months: Map<string, number> | undefined;
 
-/** The months by the letters of their names without accents: made when a date is in words, which takes some 20 ms. */
+/**
+ * Maps month names, lowercase and without accents, to indexes. Built lazily, because it takes about 20 ms.
+ */
 function monthNames(): ReadonlyMap<string, number> {
   if (months !== undefined) return months;
   months = new Map();
@@ -25,7 +27,7 @@ function letters(word: string): string {
     .toLowerCase();
 }
 
-// A web server's log has a colon before the hour: 25/Dec/2026:09:00:00 +0000.
+// Web server logs put a colon before the hour: 25/Dec/2026:09:00:00 +0000.
 const TIME =
   /(?:[T ]|,\s|(?<=\/\d{4}):)(\d{1,2})[:.](\d\d)(?:[:.](\d\d(?:[.,]\d+)?))?\s*([AP]\.?M\.?)?\s*(?:Z|UTC|GMT|[A-Z]{1,3}T|([+-]\d\d):?(\d\d)?)?$/i;
 
@@ -35,7 +37,10 @@ function dayOf(year: number, month: number, day: number): number | undefined {
   return real.getUTCMonth() === month - 1 && real.getUTCDate() === day ? date : undefined;
 }
 
-/** A date with a month in words: `16 Aug 2026`, `August 16, 2026`, `16. August 2026`, `Aug 2026`. */
+/**
+ * Parses a date with a month name, such as `16 Aug 2026`, `August 16, 2026`, `16. August 2026`, or `Aug
+ * 2026`.
+ */
 function inWords(text: string): number | undefined {
   const month = (text.match(/\p{L}+/gu) ?? [])
     .map((word) => monthNames().get(letters(word)))
@@ -49,7 +54,7 @@ function inWords(text: string): number | undefined {
   return dayOf(Number(year), month + 1, day);
 }
 
-/** Milliseconds since 1970 of a date, in an order of day and month; undefined where it is none. */
+/** Parses a date with an optional time to Unix milliseconds. Returns undefined if it is not a valid date. */
 function timeOf(text: string, order: Order): number | undefined {
   const time = TIME.exec(text);
   const date = (time === null ? text : text.slice(0, time.index)).trim();
@@ -73,13 +78,13 @@ function dateOf(text: string, order: Order): number | undefined {
   return monthFirst ? dayOf(year, first, second) : dayOf(year, second, first);
 }
 
-/** Whether 01/10 is in January or in October. */
+/** The two readings of a date such as 01/10. */
 export const ORDERS = ["month first", "day first"] as const;
 
 const PROGRAM =
   /^(\d{4})(-?)(\d\d)\2(\d\d)[T _-]?(\d\d)([:-]?)(\d\d)\6(\d\d(?:[.,]\d+)?)(?:Z|([+-]\d\d):?(\d\d)?)?$/;
 
-/** An instant as programs write it, which have many: `2026-10-01T09:00:00.25Z`. */
+/** Fast path for ISO 8601 timestamps such as `2026-10-01T09:00:00.25Z`, which often come in large numbers. */
 function byProgram(text: string): number | undefined {
   const parts = PROGRAM.exec(text);
   if (parts === null) return undefined;
@@ -91,34 +96,37 @@ function byProgram(text: string): number | undefined {
   return day === undefined ? undefined : day + (minutes * 60 + Number(parts[8].replace(",", "."))) * 1000;
 }
 
-/** Milliseconds since 1970 of a date with a time, by the order of day and month; undefined for another text. */
+/** Parses a date with a time to Unix milliseconds. Returns undefined for any other text. */
 export function instantOf(text: string, order: Order): number | undefined {
   const instant = byProgram(text);
   if (instant !== undefined) return instant;
   const plain = text
     .replace(/^\[(.*)\]$/, "$1")
-    // Java's name of the zone: 2026-10-13T09:00:03+02:00[Europe/Berlin]
+    // Strip Java's zone ID: 2026-10-13T09:00:03+02:00[Europe/Berlin]
     .replace(/\[[\w/+-]+\]$/, "")
     .replace(/ (?:à|um|at|a las) (?=\d)/i, " ")
-    // Tue Oct 13 09:00:03 2026
+    // Reorder the ctime format: Tue Oct 13 09:00:03 2026
     .replace(/^(?:\w{3} )?(\w{3} +\d{1,2}) ([\d:.]+)(?: \w{3,4})? (\d{4})$/, "$1 $3 $2")
     .replace(/(\d)[年月]/g, "$1-")
     .replace(/(\d)日/, "$1");
   return TIME.test(plain) ? timeOf(plain, order) : undefined;
 }
 
-/** Whether a text is a date with a time, in either order of day and month. */
+/** Returns true if the text is a date with a time, in either order of day and month. */
 export const isInstant = (text: string): boolean =>
   byProgram(text) !== undefined ||
   (/\d(?::| \d{1,2}\.)\d\d/.test(text) && ORDERS.some((order) => instantOf(text, order) !== undefined));
 
-/** Whether a text is a date without a time. */
+/** Returns true if the text is a date without a time. */
 export const isDay = (text: string): boolean =>
   /^\d/.test(text) && !text.includes(":") && ORDERS.some((order) => dateOf(text, order) !== undefined);
 
 const CLOCK = /^(\d{1,2}):(\d\d)(?::(\d\d(?:[.,]\d+)?)|([.,]\d+))?\s*([AP]\.?M\.?)?$/i;
 
-/** Seconds since midnight of a time without a date: `09:00:01.5`, `9:00 PM`; a spreadsheet writes `00:01.5` for minutes and seconds. */
+/**
+ * Parses a time of day, such as `09:00:01.5` or `9:00 PM`, to seconds since midnight. As in spreadsheets,
+ * `00:01.5` means minutes and seconds.
+ */
 export function clockTime(text: string): number | undefined {
   const parts = CLOCK.exec(text);
   if (parts === null) return undefined;
@@ -129,28 +137,31 @@ export function clockTime(text: string): number | undefined {
   return hours < 24 && second < 60 && third < 61 ? (hours * 60 + second) * 60 + third : undefined;
 }
 
-/** Dates of one column, read in one way. */
+/** The dates in one column, all read with the same order of day and month. */
 export class Dates {
   private readonly texts: readonly string[];
-  /** Orders of day and month in which every date exists. */
+  /** The orders of day and month under which every date is valid. */
   private readonly orders: readonly Order[];
 
-  /** @param texts the different ones, at least one */
+  /** @param texts the column's distinct values, of which there must be at least one */
   constructor(texts: readonly string[]) {
     this.texts = texts;
     this.orders = ORDERS.filter((order) => texts.every((text) => timeOf(text, order) !== undefined));
   }
 
-  /** The latest date; `undefined` where the texts are no dates; several where day and month could be either way. */
+  /**
+   * Returns the latest date. The list is empty if the values are not dates, and has two entries if the result
+   * depends on the order of day and month.
+   */
   latest(): readonly string[] {
     if (this.texts.length === 1) return this.texts;
     const latestBy = (time: (text: string) => number): string =>
       this.texts.reduce((a, b) => (time(b) > time(a) ? b : a));
     if (this.orders.length > 0)
       return [...new Set(this.orders.map((order) => latestBy((text) => timeOf(text, order) as number)))];
-    // Days as a spreadsheet counts them, seconds, years.
+    // Plain numbers, such as serial dates, Unix times, or years.
     if (this.texts.every((text) => /^\d+(?:\.\d+)?$/.test(text))) return [latestBy(Number)];
-    // 2026-Q3, 2026-W31: with the year first, the order of the letters is that of time.
+    // Labels that start with the year, such as 2026-Q3 or 2026-W31, sort chronologically as strings.
     const shapes = new Set(this.texts.map((text) => text.replace(/\d/g, "0")));
     return shapes.size === 1 && /^\d{4}/.test(this.texts[0]) ? [latestBy((text) => this.rank(text))] : [];
   }
@@ -159,7 +170,7 @@ export class Dates {
     return [...this.texts].sort((a, b) => (a < b ? -1 : 1)).indexOf(text);
   }
 
-  /** The text in the column that names the same day as this one. */
+  /** Returns the column's spelling of the date `wanted`, or undefined if it is absent or ambiguous. */
   same(wanted: string): string | undefined {
     if (this.texts.includes(wanted)) return wanted;
     if (this.orders.length !== 1 && this.texts.some((text) => /^\d{1,2}[-/]/.test(text))) return undefined;

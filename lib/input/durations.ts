@@ -1,12 +1,12 @@
-/** Times as tools print them: `12.3ms`, `450us`, `0.0042 secs`, `1m2.5s`. */
+/** Parses durations as tools print them, such as `12.3ms`, `450us`, `0.0042 secs`, and `1m2.5s`. */
 import { unitIn } from "./column-names.ts";
 
-/** A time with its unit, for regular expressions: no group in it. */
+/** Regular expression source that matches a duration. It has no capture groups. */
 export const DURATION = "(?:\\d+h)?(?:[\\d.]+m(?![a-zµμ]))?(?:[\\d.]+ ?(?:ns|us|µs|μs|ms|secs?|s)\\b)?";
 
 const PARTS = /([\d.]+) ?(\p{L}+)/gu;
 
-/** Seconds in a text such as `1m2.5s`; undefined where a part has no unit or is no number. */
+/** Parses a duration such as `1m2.5s` to seconds. Returns undefined if it is not a valid duration. */
 export function secondsIn(text: string): number | undefined {
   const parts = [...text.matchAll(PARTS)].map(([, number, unit]) => {
     const value = Number(number);

@@ -1,8 +1,8 @@
 /**
- * What a result says of the files that its numbers came from.
+ * Tracks the assumptions made while reading input files, so that results can report them.
  *
- * A network's notes stand in it. Measured latencies and instants are plain numbers in whatever they become a part of: theirs
- * are kept here, by the object that holds the numbers.
+ * A network spec has a `notes` field. Latency and arrival specs do not, so their notes are kept here, keyed
+ * by the spec object.
  */
 import type { SystemSpec, WorkloadSpec } from "../core/system.ts";
 
@@ -10,7 +10,7 @@ type Rows = readonly { readonly system: SystemSpec; readonly workload: WorkloadS
 
 const notes = new WeakMap<object, readonly string[]>();
 
-/** Keeps what was guessed about the file that some numbers were read from. */
+/** Attaches notes about a file to the object that holds the data read from it. */
 export function noteFile(numbers: object, path: string, guessed: readonly string[]): void {
   notes.set(
     numbers,
@@ -18,7 +18,7 @@ export function noteFile(numbers: object, path: string, guessed: readonly string
   );
 }
 
-/** The notes of all that a value is made of; lists of numbers are not gone through. */
+/** Yields the notes attached to a value or to anything nested in it. Skips the elements of numeric arrays. */
 function* notesWithin(value: unknown, seen: Set<object>): Generator<string, void, undefined> {
   if (value === null || typeof value !== "object" || seen.has(value)) return;
   seen.add(value);
@@ -27,12 +27,14 @@ function* notesWithin(value: unknown, seen: Set<object>): Generator<string, void
   for (const part of Object.values(value)) yield* notesWithin(part, seen);
 }
 
-/** What was guessed about the files that the networks of a result were read from, each once. */
+/** Returns the distinct notes on the network files behind a result. */
 export const networkNotes = (rows: Rows): string[] => [
   ...new Set(rows.flatMap(({ system }) => system.network.notes ?? [])),
 ];
 
-/** The same of files of latencies and of arrivals, each with its path. */
+/**
+ * Returns the distinct notes on the latency and arrival files behind a result, each prefixed with its path.
+ */
 export function measuredNotes(rows: Rows): string[] {
   const seen = new Set<object>();
   return [

@@ -1,13 +1,13 @@
-/** The text of a file that somebody hands over, whatever program saved it. */
+/** Reads a user's file as text, detecting its encoding. */
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { DataError, show } from "../core/errors.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
 
-/** A larger table is refused before it is read: its rows would not fit into memory. */
+/** Larger files are rejected without being read, because their rows would not fit in memory. */
 const MOST_BYTES = 64e6;
 
-/** First bytes of files that hold no text, and what helps where a table is wanted. */
+/** Magic numbers of binary formats, each with a description and advice for the user. */
 const NO_TEXT: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
   [[0x50, 0x4b, 3, 4], "an Excel, OpenDocument or zip file", "save the sheet as CSV"],
   [[0xd0, 0xcf, 0x11, 0xe0], "an old Excel file", "save the sheet as CSV"],
@@ -17,7 +17,7 @@ const NO_TEXT: readonly (readonly [start: readonly number[], kind: string, help:
   [[0x89, 0x50, 0x4e, 0x47], "a picture", "type the numbers into a CSV file"],
 ];
 
-/** The first bytes of a file. */
+/** Reads up to `maxBytes` bytes from the start of a file. */
 export function startOf(file: string, most: number): Uint8Array {
   const handle = openSync(file, "r");
   try {
@@ -30,13 +30,13 @@ export function startOf(file: string, most: number): Uint8Array {
 
 const noText = (bytes: Uint8Array) => NO_TEXT.find(([start]) => start.every((byte, i) => bytes[i] === byte));
 
-/** What a file is that holds no text, by its first bytes; undefined for all others. */
+/** Describes a binary file by its magic number. Returns undefined if the format is not recognized. */
 export const kindOfFile = (bytes: Uint8Array): string | undefined => noText(bytes)?.[1];
 
 /**
- * Reads UTF-8 with or without a byte order mark, and UTF-16 of either order.
+ * Reads a file in UTF-8, with or without a byte order mark, or in UTF-16 of either byte order.
  *
- * @throws DataError for a file that is missing, empty, over 64 MB, no text, or in an older code page
+ * @throws DataError if the file is missing, empty, larger than 64 MB, binary, or in a legacy encoding
  */
 export function readFileText(path: string): string {
   const bytes = readBytes(path);
@@ -53,7 +53,9 @@ export function readFileText(path: string): string {
 
 const ESCAPE = "\u001b";
 
-/** A text without what copying brings along, a terminal's colours and the fence of a code block; its lines stay where they are. */
+/**
+ * Removes copy-and-paste artifacts: ANSI escape sequences and Markdown code fences. Preserves line numbers.
+ */
 export function withoutMarks(text: string): string {
   const plain = text.includes(ESCAPE)
     ? text
@@ -64,11 +66,11 @@ export function withoutMarks(text: string): string {
   return plain.includes("```") ? plain.replace(/^[ \t]*```.*$/gm, "") : plain;
 }
 
-/** Whether bytes are the start of a text in UTF-8. */
+/** Returns true if the bytes look like the start of a UTF-8 text file. */
 export const isPlainText = (bytes: Uint8Array): boolean =>
   noText(bytes) === undefined && encodingOf(bytes) === "utf-8";
 
-/** The error for a piece of a file that is not in UTF-8. */
+/** Returns the error for a chunk of a file that is not valid UTF-8. */
 export const unreadable = (path: string, bytes: Uint8Array, linesBefore: number): DataError =>
   new DataError(oldCodePage(path, "utf-8", bytes, linesBefore));
 
@@ -88,7 +90,7 @@ function readBytes(path: string): Uint8Array {
   }
 }
 
-/** By its mark; without one by where the zeros of Latin letters stand. */
+/** Detects the encoding from the byte order mark or, failing that, from the positions of zero bytes. */
 function encodingOf(bytes: Uint8Array): string {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return "utf-16le";
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return "utf-16be";
@@ -99,20 +101,22 @@ function encodingOf(bytes: Uint8Array): string {
   return zeros[0] > start.length / 4 ? "utf-16be" : "utf-8";
 }
 
-/** Names the first line that is not in the encoding: which older code page it is in cannot be known. */
+/**
+ * Builds an error message that names the first undecodable line. The actual encoding cannot be determined.
+ */
 function oldCodePage(path: string, encoding: string, bytes: Uint8Array, linesBefore = 0): string {
   const lines = new TextDecoder(encoding).decode(bytes).split(/\r\n|\r|\n/);
   const line = lines.findIndex((text) => text.includes("\ufffd"));
   return `${path}:${linesBefore + line + 1}: file must be UTF-8, got ${show(lines[line])}; save it as "CSV UTF-8"`;
 }
 
-/** What of a file is meant. */
+/** The column and unit to read from a file. */
 interface Choice {
   readonly column?: string;
   readonly unit?: string;
 }
 
-/** A path without the choices that may follow it, `FILE#COLUMN#us`, and these. */
+/** Splits a path such as `FILE#COLUMN#us` into the file and its `#` selectors. */
 export function choicesIn(path: string): readonly [path: string, choices: readonly string[]] {
   const hash = path.lastIndexOf("#");
   if (hash < 1 || existsSync(projectFile(path))) return [path, []];
@@ -120,7 +124,7 @@ export function choicesIn(path: string): readonly [path: string, choices: readon
   return [file, [...choices, path.slice(hash + 1)]];
 }
 
-/** The same for places that take one text; a name is a column, and what the caller says elsewhere comes first. */
+/** Splits off a path's selectors and classifies each as a unit or a column. `options` take precedence. */
 export function withChoice(path: string, options: Choice): readonly [path: string, choice: Choice] {
   const [file, choices] = choicesIn(path);
   const found = choices.map((choice) =>
@@ -129,7 +133,7 @@ export function withChoice(path: string, options: Choice): readonly [path: strin
   return [file, Object.assign({}, ...found, options) as Choice];
 }
 
-/** A text with single spaces and accents in one piece: what looks alike is alike. */
+/** Normalizes whitespace, accents, and invisible characters, so that strings that look equal are equal. */
 export function tidy(text: string): string {
   return /^[!-~]*(?: [!-~]+)*$/.test(text)
     ? text
@@ -137,11 +141,11 @@ export function tidy(text: string): string {
         .normalize("NFC")
         .replaceAll("\0", "")
         .replace(/[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g, "")
-        // Letters and digits as wide as Chinese ones.
+        // Convert full-width characters to ASCII.
         .replace(/[\uff01-\uff5e]/g, (wide) => String.fromCharCode(wide.charCodeAt(0) - 0xfee0))
         .replace(/\s+/g, " ")
         .trim();
 }
 
-/** What two ways to write a place have in common. */
+/** Returns a normalized, case-insensitive key for comparing site names. */
 export const placeKey = (place: string): string => tidy(place).toLowerCase();

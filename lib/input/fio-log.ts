@@ -1,17 +1,19 @@
-/** The log that fio writes with `write_lat_log`: a line per request, without names. */
+/** Reads fio's `write_lat_log` output, which has one line per request and no header. */
 import { DataError } from "../core/errors.ts";
 import type { Format } from "./latency-output.ts";
 
-/** Milliseconds since the start, the value, the direction, bytes, offset; since version 3 the value is in nanoseconds. */
+/**
+ * Fields: time in ms, value, direction, size in bytes, and offset. Since fio 3, latencies are in nanoseconds.
+ */
 const LINE = /^(\d+), (\d+), ([0-2]), \d+, \d+(?:, .*)?$/;
 const DIRECTIONS = ["read", "write", "trim"] as const;
 const NS = 1e9;
 
-/** Latencies by direction. @throws DataError where the file's name does not say that its values are latencies */
+/** Reads latencies for each I/O direction. Throws a `DataError` unless the file name contains "lat". */
 export const fioLog: Format = (path, text, unit = NS) => {
   const lines = text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");
   if (lines.length === 0 || !lines.slice(0, 20).every((line) => LINE.test(line))) return undefined;
-  // Its logs of bandwidth and of operations look the same.
+  // Bandwidth and IOPS logs have the same format, so only the file name identifies a latency log.
   if (!/lat/i.test(path.replace(/^.*[/\\]/, "")))
     throw new DataError(
       `${path}: name of a log of fio must end with _lat.log, for its bandwidth logs look the same`,

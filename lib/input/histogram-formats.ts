@@ -1,4 +1,4 @@
-/** HdrHistogram's two formats: logs of histograms, and tables of percentiles, which wrk2 prints as well. */
+/** Reads HdrHistogram interval logs and percentile tables. wrk2 also prints the latter. */
 import { createRequire } from "node:module";
 import type * as hdr from "hdr-histogram-js";
 import { DataError, show } from "../core/errors.ts";
@@ -17,7 +17,7 @@ interface Interval {
   readonly code: string;
 }
 
-/** A log of histograms, one an interval: `Tag=A,1.0,1.0,8.294,HISTFAAAA…`. */
+/** Reads an interval log, which has one histogram per line: `Tag=A,1.0,1.0,8.294,HISTFAAAA…`. */
 export const histogramLog: Format = (path, text, unit) => {
   if (!/^"?(?:Tag=[^,;]*[,;])?[\d.]+[,;][\d.]+[,;][\d.]+[,;]"?HIST/m.test(text)) return undefined;
   const intervals = text.split(/\r\n|\r|\n/).flatMap((line, i): Interval[] => {
@@ -41,9 +41,9 @@ export const histogramLog: Format = (path, text, unit) => {
   return { tool: "HdrHistogram log", kind: "tag", measurements };
 };
 
-/** Adds up the histograms of one tag. */
+/** Merges the histograms of one tag. */
 function logged(path: string, intervals: readonly Interval[], given: number | undefined): Recorded {
-  // Loaded when it is needed: it takes longer than many a simulation.
+  // Load the library lazily, because loading it takes longer than many simulations do.
   const library = createRequire(import.meta.url)("hdr-histogram-js") as typeof hdr;
   const counts = new Map<number, number>();
   for (const { line, code } of intervals) {
@@ -61,14 +61,16 @@ function logged(path: string, intervals: readonly Interval[], given: number | un
 }
 
 /**
- * The unit of recorded values, which the log does not name: Java's writer divides the greatest value that it prints by a
- * million, whatever was recorded, and the C library prints it as it is. Only nanoseconds can be proved: where in
- * microseconds a latency would be longer than the log.
+ * Infers the unit of the recorded values, or throws if it is ambiguous.
+ *
+ * The log does not state the unit, and its printed maximum is no help: the Java writer always divides it by a
+ * million, and the C library never does. The only case that can be decided is nanoseconds, if the highest
+ * latency read as microseconds would exceed the log's duration.
  */
 function provenUnit(path: string, greatest: number, intervals: readonly Interval[]): number {
   const [ns, us] = [1e9, 1e6];
   const end = Math.max(...intervals.map(({ start, length }) => start + length));
-  // Times of a log count from its start, or from 1970.
+  // Interval times are relative either to the start of the log or to the Unix epoch.
   const begin = end < 1e8 ? 0 : Math.min(...intervals.map(({ start }) => start));
   if (greatest / us > end - begin) return ns;
   const [inUs, inNs] = [us, ns].map((unit) => formatQuantity(greatest / unit, "time"));
@@ -96,12 +98,15 @@ function* recordedValues(histogram: hdr.JsHistogram): Generator<{
 
 const HEADER = /^\W*Value(?:\W{1,2}(\p{L}+)\W)?\W+Percentile\W+TotalCount.*$/gmu;
 
-/** What wrk2 calls the latencies that count from when a request was due. */
+/** The title that wrk2 gives to the latencies that are corrected for coordinated omission. */
 const CORRECTED = "Recorded Latency";
 
-/** `Value Percentile TotalCount 1/(1-Percentile)`, as HdrHistogram, wrk2 and vegeta print it, in spaces or commas. */
+/**
+ * Reads a `Value Percentile TotalCount 1/(1-Percentile)` table from HdrHistogram, wrk2, or vegeta. Columns
+ * may be separated by spaces or commas.
+ */
 export const percentileTable: Format = (_path, given, unit) => {
-  // Java writes as its country does.
+  // Java formats numbers by locale, so they may have decimal commas.
   const text = /\d\s+[01],\d{6,}\s/.test(given) ? given.replaceAll(",", ".") : given;
   const headers = [...text.matchAll(HEADER)];
   const tables = headers.flatMap((header, i) => {

@@ -1,7 +1,7 @@
-/** The values of JSON one by one, the elements of a list or the lines of a log, so that a long file need not be held. */
+/** Streams the elements of a JSON array or the lines of a JSON Lines file, without loading the whole file. */
 import { DataError } from "../core/errors.ts";
 
-/** A value with the line that it begins on. */
+/** A parsed value and the line on which it starts. */
 export interface JsonRecord {
   readonly line: number;
   readonly value: unknown;
@@ -11,10 +11,10 @@ const [QUOTE, BACKSLASH, COMMA, NEWLINE] = [...'"\\,\n'].map((sign) => sign.char
 const [OPENING, CLOSING] = ["[{", "]}"].map((signs) => [...signs].map((sign) => sign.charCodeAt(0)));
 
 /**
- * The values of a text that comes in pieces.
+ * Yields the values in a text that arrives in chunks.
  *
- * @param isList whether they are the elements of one list; else each is a line
- * @throws DataError with the line of a value that is no JSON
+ * @param isList true if the text is one JSON array, false if it has one value per line
+ * @throws DataError if a value is not valid JSON
  */
 export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boolean): Generator<JsonRecord> {
   const [separator, base] = isList ? [COMMA, 1] : [NEWLINE, 0];
@@ -32,7 +32,7 @@ export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boo
         else if (code === QUOTE) inText = false;
       } else if (code === QUOTE) inText = true;
       else if (OPENING.includes(code)) {
-        // The bracket of the list itself is no part of its elements.
+        // Skip the opening bracket of the outer array.
         if (depth++ === 0 && isList) [rest, from, first] = ["", i + 1, line];
       } else if (CLOSING.includes(code)) ends = --depth === 0 && isList;
       else ends = code === separator && depth === base;
@@ -55,7 +55,7 @@ function* recordOf(path: string, text: string, line: number): Generator<JsonReco
 
 const linesIn = (text: string): number => text.split("\n").length - 1;
 
-/** Reads JSON, and the `NaN` and `Infinity` of Python as null. @throws SyntaxError as `JSON.parse` does */
+/** Like `JSON.parse`, but reads Python's `NaN` and `Infinity` as null. */
 export function jsonValue(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -69,7 +69,7 @@ export function jsonValue(text: string): unknown {
   }
 }
 
-/** The same for a file. @throws DataError with the line of what is wrong */
+/** Like `jsonValue`, but throws a `DataError` with the path and line number of any syntax error. */
 export function parseJson(path: string, text: string, firstLine = 1): unknown {
   try {
     return jsonValue(text);
@@ -79,10 +79,12 @@ export function parseJson(path: string, text: string, firstLine = 1): unknown {
   }
 }
 
-/** Characters of the text that V8 shows on either side of a wrong one. */
+/** Number of context characters that V8 quotes on each side of a syntax error. */
 const SHOWN = 10;
 
-/** What is wrong and where: V8 gives the position, or shows the text around it. */
+/**
+ * Extracts the reason and offset from a V8 JSON error, which gives either a position or the surrounding text.
+ */
 function faultIn(message: string, text: string): { readonly reason: string; readonly at: number } {
   const [reason, position] = message.split(/ in JSON at position | after JSON at position /);
   if (position !== undefined) return { reason, at: Number.parseInt(position, 10) };

@@ -1,4 +1,6 @@
-/** Rows from JSON: a list of records, lines of records, a table in lists, or places within places. */
+/**
+ * Converts JSON to rows. Supports arrays of records, JSON Lines, arrays of arrays, and nested maps of sites.
+ */
 import { DataError, show } from "../core/errors.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 import { readFileText, tidy } from "./file-text.ts";
@@ -8,17 +10,19 @@ import { isJsonLines, type TextSource, wholeText } from "./text-source.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Reads a table from a file that holds JSON, or columns, with all its rows. */
+/** Reads all rows of a table from a JSON or delimited text file. */
 export function readSheet(path: string): Sheet {
   const sheet = sheetIn(wholeText(path, readFileText(path)));
   const rows = [...sheet.every()];
   return { ...sheet, rows, every: () => rows };
 }
 
-/** A table in a text; of a long one the first rows, and a way to the others. */
+/**
+ * Parses a table from JSON or delimited text. A long table keeps only its first rows and streams the rest.
+ */
 export function sheetIn(source: TextSource): Sheet {
   const { path, start } = source;
-  // A web server's log begins with a bracket, too: [25/Dec/2026:09:00:00 +0000].
+  // Web server logs also start with a bracket: [25/Dec/2026:09:00:00 +0000].
   const isList = /^\s*\[(?!\d+\/)/.test(start);
   if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source);
   if (isList || isJsonLines(start))
@@ -69,7 +73,7 @@ const isFields = (value: unknown): value is Fields =>
 const fieldsIn = (value: Fields): [string, Fields][] =>
   Object.entries(value).filter((entry): entry is [string, Fields] => isFields(entry[1]));
 
-// ---- places within places -----------------------------------------------------------------------------------------
+// Nested maps of sites, such as {"Oslo": {"Lima": 183}}.
 
 function placeRows(value: unknown, isPlaces: (value: Fields) => boolean): unknown[][] | undefined {
   if (!isFields(value)) return undefined;
@@ -95,7 +99,7 @@ function placeRows(value: unknown, isPlaces: (value: Fields) => boolean): unknow
   return [["from", "to", `rtt ${unit ?? ""}`], ...pairs.map(({ from, to, item }) => [from, to, item])];
 }
 
-/** The object whose fields are places, and its name. */
+/** Finds the object whose keys are sites, and returns it with its name. */
 function placesIn(
   value: Fields,
   name: string,
@@ -109,7 +113,7 @@ function placesIn(
   return undefined;
 }
 
-/** What one leads to is also where another starts. */
+/** Returns true if some inner key is also an outer key, as when a site is both a destination and a source. */
 function sharesNames(value: Fields): boolean {
   const inner = fieldsIn(value);
   const ends = new Set(inner.flatMap(([, there]) => Object.keys(there)));
@@ -117,11 +121,11 @@ function sharesNames(value: Fields): boolean {
   return !hasLists && inner.some(([name]) => ends.has(name));
 }
 
-/** One start alone. */
+/** Returns true if an inner object holds a number. This also matches a map that has only one source site. */
 const holdsNumbers = (value: Fields): boolean =>
   fieldsIn(value).some(([, there]) => Object.values(there).some((item) => /^\d/.test(String(item))));
 
-/** `"unit": "ms"`, wherever it stands. */
+/** Returns the values of all `unit` or `units` fields, at any depth. */
 function unitsBeside(value: unknown): string[] {
   if (!isFields(value)) return [];
   return Object.entries(value).flatMap(([key, item]) =>
@@ -129,22 +133,22 @@ function unitsBeside(value: unknown): string[] {
   );
 }
 
-// ---- lists --------------------------------------------------------------------------------------------------------
+// Arrays of records, rows, or values.
 
-/** Elements that are rows, or values of a column that has a name. */
+/** An array whose items are either rows or the values of one column called `name`. */
 interface List {
   readonly name: string;
   readonly items: readonly unknown[];
 }
 
-/** Records whose fields show which columns there are. */
+/** Number of records inspected to determine the columns. */
 const SAMPLE = 1000;
 
 function* recordsOf(items: readonly unknown[]): Generator<JsonRecord> {
   for (const value of items) yield { line: 1, value };
 }
 
-/** A row for each element of a list. Of a long one only the first are held. */
+/** Builds a sheet with one row per record. Only the first `SAMPLE` or so are kept in memory. */
 function listSheet(path: string, name: string, records: () => Iterable<JsonRecord>): Sheet {
   const first: JsonRecord[] = [];
   for (const record of records()) if (first.push(record) > SAMPLE) break;
@@ -174,7 +178,9 @@ interface Column {
   readonly path: readonly string[];
 }
 
-/** The fields of records, those of records within them too; undefined where some are none. */
+/**
+ * Returns one column per field, flattening nested records. Returns undefined if any value is not a record.
+ */
 function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
   if (!values.every(isFields)) return undefined;
   const paths = new Map<string, readonly string[]>();
@@ -187,7 +193,7 @@ function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
   };
   for (const value of values) add(value, []);
   const all = [...paths.values()];
-  // By its last part alone where that is not the name of another.
+  // Name a column by the last segment of its path if that is unique.
   const isOnly = (name: string): boolean => all.filter((path) => path.at(-1) === name).length === 1;
   return all.map((path) => ({
     path,
@@ -199,7 +205,7 @@ const isObject = (value: unknown): boolean => typeof value === "object" && value
 const isTexts = (list: readonly unknown[]): boolean =>
   list.length > 0 && list.every((item) => typeof item === "string");
 
-/** The first table in a value, looking through what wraps it. */
+/** Returns the first table-like structure in a value, searching through any wrapper objects. */
 function listIn(value: unknown, name: string): List | undefined {
   if (Array.isArray(value))
     return (
@@ -221,7 +227,7 @@ function listIn(value: unknown, name: string): List | undefined {
       items: isSquare ? [["", ...texts], ...matrix.map((row, i) => [texts[i], ...row])] : [texts, ...matrix],
     };
   }
-  // {"Oslo": [{"to": "Lima", "ms": 183}]}
+  // One list per source site: {"Oslo": [{"to": "Lima", "ms": 183}]}
   if (lists.length > 1 && lists.every(([, list]) => list.length > 0 && list.every(isFields)))
     return {
       name,
@@ -240,7 +246,7 @@ function listIn(value: unknown, name: string): List | undefined {
   return undefined;
 }
 
-/** `{"1": 950, "2": 1780}` */
+/** Converts a map of numbers, such as `{"1": 950, "2": 1780}`, to rows. */
 function numbersByName(value: unknown): unknown[][] | undefined {
   const numbers = isFields(value) ? Object.entries(value).filter(([, item]) => typeof item === "number") : [];
   return numbers.length > 1 ? numbers : undefined;

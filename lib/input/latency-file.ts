@@ -1,4 +1,4 @@
-/** Measured latencies as a distribution: from samples, histograms, and what tools print. */
+/** Builds a distribution from measured latencies: samples, histograms, or the output of benchmark tools. */
 import { empirical } from "../core/distributions.ts";
 import { DataError, refuseUnknown } from "../core/errors.ts";
 import { unitNamed } from "./column-names.ts";
@@ -15,20 +15,23 @@ import { openText } from "./text-source.ts";
 
 export type { MeasuredLatency } from "./latency-table.ts";
 
-/** Which latencies of a file to take. */
+/** Selects which latencies to read from a file, and their unit. */
 export interface LatencyOptions {
-  /** The column that holds them, or the host, operation, metric or tag; needed where there are several. */
+  /** The column, host, operation, metric, or tag to read. Required if there are several candidates. */
   readonly column?: string;
-  /** `s`, `ms`, `us` or `ns`, where the file does not say it; default `ms`. */
+  /** `s`, `ms`, `us`, or `ns`, if the file does not state a unit. Defaults to `ms`. */
   readonly unit?: string;
 }
 
 /**
- * Reads latencies: one number per line, a column of a table, HdrHistogram's `.hgrm` and `.hlog`, the output of ping, wrk,
- * wrk2, hey, fio, YCSB, vegeta, k6, memtier and etcd's benchmark, and answers of Prometheus.
+ * Reads measured latencies from a file and returns them as a distribution.
  *
- * @param path looked for in the working folder, then in the project; `FILE#COLUMN` and `FILE#us` choose as well
- * @throws DataError `path:line: …` for a file without latencies, or with several columns that may hold them
+ * It accepts one number per line, a column of a table, HdrHistogram `.hgrm` and `.hlog` files, Prometheus
+ * responses, and the output of ping, wrk, wrk2, hey, fio, YCSB, vegeta, k6, memtier, and etcd's benchmark.
+ *
+ * @param path file to look up in the working directory and then in the project. `FILE#COLUMN` and `FILE#us`
+ *   are alternatives to the options.
+ * @throws DataError if the file has no latencies, or several columns could hold them
  * @example
  * measuredLatency("data/published/epaxos_wan_rtts.csv", { column: "value_ms" }).distribution.maximum; // => 0.341
  */
@@ -56,7 +59,7 @@ function read(path: string, options: LatencyOptions): MeasuredLatency {
   return fromOutput(file, whole ?? output, chosen.column);
 }
 
-/** Whether a column of a table of quantiles is asked for, and not one of its rows. */
+/** Returns true if `name` refers to a column of a quantile table and not to one of its rows. */
 const isColumn = ({ rows }: Sheet, { measurements }: ToolOutput, name: string | undefined): boolean =>
   name !== undefined &&
   !measurements.some((row) => row.name === name) &&

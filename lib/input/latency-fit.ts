@@ -1,4 +1,4 @@
-/** Laws fitted to measured latencies, with how far each is from them. */
+/** Fits parametric distributions to measured latencies. */
 import {
   type Distribution,
   exponential,
@@ -8,7 +8,7 @@ import {
   uniform,
 } from "../core/distributions.ts";
 
-/** A law and its goodness of fit. */
+/** A fitted distribution and its goodness of fit. */
 export interface FittedLaw {
   readonly law:
     | "exponential"
@@ -18,21 +18,24 @@ export interface FittedLaw {
     | "pareto"
     | "uniform";
   readonly distribution: Distribution;
-  /** Kolmogorov's distance: the largest difference between the two distribution functions, 0 to 1. */
+  /**
+   * Kolmogorov–Smirnov distance: the largest difference between the fitted and measured CDFs, from 0 to 1.
+   */
   readonly distance: number;
-  /** The law's 99 % quantile relative to the measured one, less 1. */
+  /** Relative error of the fitted p99: fitted / measured − 1. */
   readonly p99Error: number;
 }
 
 const LEVELS = Array.from({ length: 1000 }, (_, i) => (i + 0.5) / 1000);
 
 /**
- * Fits the usual distributions to measured latencies, the best fit first. Lognormal and Pareto laws are of greatest
- * likelihood, the others have the mean and the least value measured.
+ * Fits common distribution families to measured latencies and returns the fits, best first.
  *
- * A law is worth more than the sample where the simulation reaches further into the tail than the measurement did.
+ * Lognormal and Pareto fits use maximum likelihood. Exponential fits match the mean, and the uniform fit
+ * matches the range. A fitted distribution is more useful than the sample if a simulation reaches further
+ * into the tail than the measurement did.
  *
- * @param measured of times > 0 that are not all the same
+ * @param measured the measured distribution. The result is empty if it is constant or not strictly positive.
  * @example fittedLaws(exponential(0.002))[0].law; // => "exponential"
  */
 export function fittedLaws(measured: Distribution): FittedLaw[] {
@@ -40,7 +43,7 @@ export function fittedLaws(measured: Distribution): FittedLaw[] {
   const { mean, minimum } = measured;
   if (!(times[0] > 0) || times[0] === times[times.length - 1]) return [];
   const rest = mean - minimum;
-  // The least value is in the sample: a lognormal law above it begins a little before.
+  // Shift by slightly less than the minimum, because a lognormal cannot produce 0.
   const start = Math.max(0, minimum - rest / 100);
   const laws: readonly (readonly [FittedLaw["law"], Distribution])[] = [
     ["exponential", exponential(mean)],
@@ -67,7 +70,7 @@ export function fittedLaws(measured: Distribution): FittedLaw[] {
 const average = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** The lognormal law whose logarithms have the mean and variance of these. */
+/** Fits a lognormal by matching the mean and variance of the logarithms. */
 function logarithmic(times: readonly number[]): Distribution {
   const logs = times.map(Math.log);
   const middle = average(logs);

@@ -1,4 +1,4 @@
-/** Every tool whose output is read for latencies, and what load generators print. */
+/** The registry of supported latency formats, and parsers for the output of common HTTP load generators. */
 import { DataError } from "../core/errors.ts";
 import { DURATION, secondsIn } from "./durations.ts";
 import { fioLog } from "./fio-log.ts";
@@ -10,7 +10,7 @@ import { prometheusAnswer, prometheusMetrics } from "./prometheus.ts";
 import { toolJson } from "./tool-json.ts";
 import { namedQuantiles } from "./tool-texts.ts";
 
-/** Outputs that hold no usable latencies, and what does. */
+/** Formats that are recognized but hold no usable latencies, each with advice for the user. */
 const NOT_READ: readonly (readonly [sign: RegExp, what: string, help: string])[] = [
   [/^\d;fio-[\d.]+;/m, "fio's terse output", "run it with --output-format=json"],
   [/^HOST: .*\bLoss%/m, "mtr's report", "ping the host"],
@@ -30,7 +30,7 @@ const NOT_READ: readonly (readonly [sign: RegExp, what: string, help: string])[]
   [/^RUN\t\S+\t/m, "Gatling's simulation.log", "take js/global_stats.json of its report"],
 ];
 
-/** The latencies in a tool's output; undefined for another text. */
+/** Parses latencies from a tool's output. Returns undefined if the text matches no known format. */
 export const toolOutput: Format = (path, text, unit) => {
   const other = NOT_READ.find(([sign]) => sign.test(text));
   if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not read; ${other[2]}`);
@@ -46,10 +46,10 @@ function timeAfter(text: string, label: string): number | undefined {
   return found === null ? undefined : secondsIn(found[1]);
 }
 
-/** The first line of each run's output. */
+/** Matches the first line of each run's output. */
 const RUNS = /^\W*(?:Running .* test @ (\S+)|Summary:|Bombarding (\S+) .*)\s*$/gm;
 
-/** wrk, wrk2, bombardier, hey, oha, ghz and etcd's benchmark, one run or several in a file. */
+/** Parses one or more runs of wrk, wrk2, bombardier, hey, oha, ghz, or etcd's benchmark. */
 const loadGenerator: Format = (_path, text) => {
   const starts = [...text.matchAll(RUNS)];
   const runs =
@@ -72,7 +72,10 @@ interface Run {
   readonly recorded: Recorded;
 }
 
-/** `99% in 0.0123 secs`, which newer versions of hey print with `%%`, `99% 5.80ms`, `99 % in 5.80 ms`. */
+/**
+ * Parses lines such as `99% in 0.0123 secs`, `99% 5.80ms`, and `99 % in 5.80 ms`. Newer versions of hey print
+ * `%%`.
+ */
 function quantilesIn(text: string): (readonly [number, number])[] {
   const line = new RegExp(`^\\s*([\\d.]+) ?%{1,2}\\s+(?:in )?(${DURATION})`, "gm");
   return [...text.matchAll(line)].flatMap(([, share, time]) => {
@@ -81,23 +84,27 @@ function quantilesIn(text: string): (readonly [number, number])[] {
   });
 }
 
-/** The mean, deviation and greatest latency of wrk and its kin, with the quantiles of `--latency`. */
+/**
+ * Parses wrk-style output: the mean, standard deviation, and maximum, plus any quantiles from `--latency`.
+ */
 function wrkRun(text: string): Run | undefined {
   const line = new RegExp(`^\\s*Latency\\s+(${DURATION})\\s+(${DURATION})\\s+(${DURATION})`, "m").exec(text);
   const [mean, deviation, most] = (line ?? []).slice(1).map(secondsIn);
   if (mean === undefined || deviation === undefined || most === undefined) return undefined;
-  // wrk2 prints a second distribution, which leaves out the time that a request waited to be sent.
+  // Ignore wrk2's second distribution, which is not corrected for coordinated omission.
   const corrected = text.split(/^.*HdrHistogram - Uncorrected/m)[0];
   const quantiles = quantilesIn(corrected);
   const count = Number(/(\d+) requests in/.exec(text)?.[1] ?? 0);
   const summary = { quantiles, mean, deviation, most, ...(count > 0 ? { count } : {}) };
   const law = "lognormal law of the mean and deviation; wrk --latency prints quantiles";
   const left = corrected === text ? [] : ["uncorrected latencies left out"];
-  // Its greatest value alone says nothing of the rest.
+  // Without quantiles, the maximum is of no use, and a lognormal is fitted instead.
   return { tool: "wrk", recorded: { summary, notes: [...(quantiles.length === 0 ? [law] : []), ...left] } };
 }
 
-/** hey, oha, ghz and etcd's benchmark: the three times of the summary, and quantiles. */
+/**
+ * Parses the fastest, slowest, and average times and the quantiles from hey, oha, ghz, or etcd's benchmark.
+ */
 function heyRun(text: string): Run | undefined {
   const quantiles = quantilesIn(text);
   const [least, most, mean] = ["Fastest:", "Slowest:", "Average:"].map((label) => timeAfter(text, label));
@@ -109,7 +116,7 @@ function heyRun(text: string): Run | undefined {
   return { tool: "load generator", recorded: { summary, notes: [] } };
 }
 
-/** In this order: a tool's JSON may hold a histogram log as a text. */
+/** Formats in the order tried. JSON comes before histogram logs, because it can embed one as a string. */
 const FORMATS: readonly Format[] = [
   prometheusAnswer,
   toolJson,

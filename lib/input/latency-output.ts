@@ -1,43 +1,46 @@
-/** What the output of a tool holds: one measurement, or several of which one must be chosen. */
+/** Types for parsed tool output, which holds one measurement or several to choose from. */
 import { DataError, show, unknownName } from "../core/errors.ts";
 import { wordsOf } from "./column-names.ts";
 import type { LatencySummary } from "./latency-summary.ts";
 import { cellsText } from "./sheet.ts";
 
-/** Latencies in seconds: all of them, or a summary. */
+/** Latencies in seconds, as either individual values or a summary. */
 export interface Recorded {
   readonly values?: readonly number[];
-  /** How often each value was seen; absent: once. */
+  /** Number of occurrences of each value. Defaults to 1. */
   readonly weights?: readonly number[];
   readonly summary?: LatencySummary;
   readonly notes: readonly string[];
 }
 
-/** One measurement, read when it is chosen. */
+/** A named measurement, which is parsed only if it is selected. */
 export interface Measurement {
-  /** What the tool calls it, such as a host or an operation. */
+  /** The tool's name for it, such as a host or an operation. */
   readonly name: string;
   readonly read: () => Recorded;
 }
 
-/** A tool's output. */
 export interface ToolOutput {
   readonly tool: string;
-  /** What the measurements are: `host`, `tag`, `operation`. */
+  /** Noun for the measurements in messages, such as `host`, `tag`, or `operation`. */
   readonly kind: string;
-  /** At least one. */
+  /** Never empty. */
   readonly measurements: readonly Measurement[];
-  /** The measurement that is meant where none is named: it covers the others, or corrects them. */
+  /** Name of the default measurement, such as an overall total or a corrected version of the others. */
   readonly usual?: string;
 }
 
-/** How a format is read; undefined for another text. `unit` (units a second) is for formats that name none. */
+/**
+ * A parser that returns undefined if the text is not in its format. `unit`, in units per second, applies if
+ * the text does not state one.
+ */
 export type Format = (path: string, text: string, unit?: number) => ToolOutput | undefined;
 
 /**
- * The measurement that is named, the usual one, or the only one.
+ * Reads the requested measurement or, if none is requested, the default or only one.
  *
- * @throws DataError where one must be chosen, UsageError for a name that is not there
+ * @throws DataError if there are several and no default
+ * @throws UsageError if the requested name is unknown
  */
 export function chosenMeasurement(path: string, output: ToolOutput, wanted: string | undefined): Recorded {
   const { tool, kind, measurements, usual } = output;
@@ -53,7 +56,9 @@ export function chosenMeasurement(path: string, output: ToolOutput, wanted: stri
   return { ...recorded, notes: [tool, ...left, ...recorded.notes] };
 }
 
-/** A name however it is capitalised, or the only one that has all of the words. */
+/**
+ * Matches a name ignoring case and punctuation, or else finds the only name that contains all of its words.
+ */
 function nameMeant(wanted: string, names: readonly string[]): string | undefined {
   if (names.includes(wanted)) return wanted;
   const words = wordsOf(wanted);
@@ -63,7 +68,7 @@ function nameMeant(wanted: string, names: readonly string[]): string | undefined
   return having.length === 1 && words.length > 0 ? having[0] : undefined;
 }
 
-/** Names for measurements that have none, or share one: with their number. */
+/** Makes names unique by appending a number to those that are empty or repeated. */
 export function numbered(names: readonly string[]): string[] {
   return names.map((name, i) =>
     name !== "" && names.indexOf(name) === names.lastIndexOf(name)

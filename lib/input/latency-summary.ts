@@ -1,11 +1,11 @@
-/** Distributions from what load generators print: some quantiles, a mean, the least and the greatest latency. */
+/** Reconstructs a distribution from summary statistics: quantiles, mean, minimum, and maximum. */
 import { type Distribution, empirical, lognormal } from "../core/distributions.ts";
 import { normalQuantile } from "../core/special.ts";
 import { formatQuantity } from "../core/units.ts";
 
-/** Times in seconds. */
+/** Summary statistics of latencies, in seconds. */
 export interface LatencySummary {
-  /** Shares of the latencies, and up to where they reach. */
+  /** Pairs of a cumulative probability and the latency at that quantile. */
   readonly quantiles: readonly (readonly [p: number, time: number])[];
   readonly count?: number;
   readonly mean?: number;
@@ -14,19 +14,21 @@ export interface LatencySummary {
   readonly most?: number;
 }
 
-/** How many latencies are taken to stand behind a summary that does not say it. */
+/** Assumed sample size if a summary does not state one. */
 const USUAL_COUNT = 10_000;
-/** Steps of each tenth that is left: 0 to 90 %, 90 to 99 %, and so on into the tail. */
+/** Number of points per decade of the tail: 0 to 90%, 90 to 99%, and so on. */
 const STEPS = 180;
 
 /**
- * A distribution that has the stated quantiles, with pieces of lognormal laws between them; without quantiles, the
- * lognormal law of the mean and the deviation. Undefined where there is neither.
+ * Builds a distribution that passes through the stated quantiles, with lognormal interpolation between them.
+ *
+ * With too few quantiles, it fits a lognormal to the mean and standard deviation. Returns undefined if
+ * neither is possible.
  */
 export function fromSummary(summary: LatencySummary): Distribution | undefined {
   const { mean, deviation, quantiles, least = 0, most = Number.POSITIVE_INFINITY } = summary;
   const known = knots(summary);
-  // One quantile is enough between the least and the greatest.
+  // A single quantile suffices if the minimum and maximum are also known.
   if (quantiles.length < 1 || known.length < (quantiles.length === 1 ? 3 : 2))
     return mean === undefined || deviation === undefined || !(mean > 0)
       ? undefined
@@ -49,11 +51,13 @@ export function fromSummary(summary: LatencySummary): Distribution | undefined {
   }
   values.push(summary.most ?? timeAt(known, (reached + whole) / 2 / whole));
   weights.push(whole - reached);
-  // Two quantiles that are close together say nothing of the tail.
+  // Extrapolating from two quantiles that are close together can overflow.
   return values.every(Number.isFinite) ? empirical({ values, weights }) : undefined;
 }
 
-/** What is known of the quantile function inside 0 to 1, ascending. */
+/**
+ * Returns the known points of the quantile function in ascending order, including the minimum and maximum.
+ */
 function knots({
   quantiles,
   count = USUAL_COUNT,
@@ -69,18 +73,18 @@ function knots({
   ].sort(([a], [b]) => a - b);
 }
 
-/** The time at a share: log time against normal quantile is a line between two knots, and goes on beyond the last. */
+/** Interpolates or extrapolates the p-quantile, treating log latency as linear in the normal quantile. */
 function timeAt(known: readonly (readonly [number, number])[], p: number): number {
   const next = known.findIndex(([share]) => share >= p);
   const right = Math.max(1, next < 0 ? known.length - 1 : next);
   const [[p0, low], [p1, high]] = [known[right - 1], known[right]];
   const part = (normalQuantile(p) - normalQuantile(p0)) / (normalQuantile(p1) - normalQuantile(p0));
-  // Histograms of whole milliseconds begin with 0.
+  // Histograms in whole milliseconds can start at 0, which has no logarithm, so interpolate linearly.
   if (low <= 0) return Math.max(0, low + Math.min(1, part) * (high - low));
   return low * (high / low) ** part;
 }
 
-/** How well the distribution meets the mean that was printed beside its quantiles. */
+/** Returns a note that compares the distribution's mean with the mean that the tool reported. */
 export function meanNote({ mean, quantiles }: LatencySummary, { mean: got }: Distribution): string[] {
   if (mean === undefined || quantiles.length === 0) return [];
   const [stated, here] = [mean, got].map((time) => formatQuantity(time, "time"));

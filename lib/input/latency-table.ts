@@ -1,4 +1,4 @@
-/** Latencies in a table: a row each, or a row per value with how often it was seen. */
+/** Reads latencies from a table that has either one row per sample or one row per value with a count. */
 import { type Distribution, empirical } from "../core/distributions.ts";
 import { DataError, show } from "../core/errors.ts";
 import { bareName, timeColumns, unitIn, wordsOf } from "./column-names.ts";
@@ -16,27 +16,29 @@ import { type ChosenRows, rowsNamed, rowsOfOne } from "./row-groups.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
 import { toolTable } from "./tool-tables.ts";
 
-/** Latencies that were measured. */
+/** Latencies read from a file. */
 export interface MeasuredLatency {
-  /** In seconds, tail included: for `network.lan({ nodes, rtt })`, a model, or a processor's time. */
+  /** The distribution, in seconds. Use it as a round-trip time, a CPU time, or the input to a model. */
   readonly distribution: Distribution;
-  /** How many there were; null where the file does not say it. */
+  /** Number of samples, or null if the file does not state it. */
   readonly count: number | null;
-  /** What the file is, and what was guessed. */
+  /** The detected file format and any assumptions made while reading it. */
   readonly notes: readonly string[];
 }
 
 const MS = 1000;
-/** `latency (1/1000 s)`, `ticks_10us`: a multiple of a unit. */
+/** Matches a scaled unit, as in `latency (1/1000 s)` or `ticks_10us`. */
 const PARTS_OF_UNITS = /(?:^|[\s_([])[\d^/*.-]*\d\s?(?:ns|us|µs|ms|s)\b/i;
-/** Ten minutes: nobody waits as long for an answer, so the numbers are of a smaller unit. */
+/**
+ * A median above this many seconds is implausible, so the unit must be smaller than the assumed milliseconds.
+ */
 const LONGEST = 600;
 
 /**
- * Reads the latencies of a table.
+ * Reads the latencies in a table.
  *
- * @param wanted a column, or a value that the rows to take have in common, such as a host
- * @param given units a second
+ * @param wanted a column name, or a cell value, such as a host, that selects rows
+ * @param given the unit, as units per second
  */
 export function latencyTable(
   sheet: Sheet,
@@ -82,7 +84,9 @@ export function latencyTable(
   };
 }
 
-/** The column of latencies: the only one, or the only one of numbers that is called like one. */
+/**
+ * Picks the latency column: the only one, the tool's known one, or the only numeric one with a fitting name.
+ */
 function latencyColumn(table: NumberTable, known: string | undefined): number {
   if (table.width === 1) return 0;
   if (known !== undefined) return table.names.indexOf(known);
@@ -100,7 +104,7 @@ function latencyColumn(table: NumberTable, known: string | undefined): number {
 const COUNTS =
   /^(?:(?:cumulative )?(?:count|counts|frequency|freq|occurrences|hits|samples|anzahl|häufigkeit)|n)$/;
 
-/** The column that says how often each value was seen: then the values ascend, none twice. */
+/** Returns the column of counts if the table is a histogram, which requires strictly increasing values. */
 function countColumn(table: NumberTable, values: number): number | undefined {
   const column = table.names.findIndex((name) => COUNTS.test(wordsOf(bareName(name)).join(" ")));
   if (column < 0 || column === values || table.body.length < 2) return undefined;
@@ -108,11 +112,13 @@ function countColumn(table: NumberTable, values: number): number | undefined {
   return times.every((time, i) => i === 0 || time > times[i - 1]) ? column : undefined;
 }
 
-/** More values than this are rounded, and equal ones counted. */
+/** Larger samples are rounded and stored as counts. */
 const MOST_VALUES = 10_000;
 const DIGITS = 4;
 
-/** A sample; a large one is rounded and equal values are counted, so that memory, systems and results stay small. */
+/**
+ * Accumulates samples. Large samples are rounded and counted, to keep memory use, specs, and results small.
+ */
 class Sample {
   count = 0;
   private exact: number[] = [];
@@ -144,7 +150,7 @@ class Sample {
   }
 }
 
-/** Values with how often each was seen. */
+/** Accumulates values with their counts, which may be cumulative. */
 class Histogram {
   count = 0;
   readonly notes: readonly string[];

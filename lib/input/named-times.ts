@@ -1,4 +1,7 @@
-/** Times under the names of statistics, in the text of any tool: `Latency 99th percentile : 12.4 ms`, `8 ms 95th`, `p99=12ms`. */
+/**
+ * Finds labeled statistics in free-form text, such as `Latency 99th percentile : 12.4 ms`, `8 ms 95th`, or
+ * `p99=12ms`.
+ */
 import { unitIn, wordsOf } from "./column-names.ts";
 import { type Format, numbered, type Recorded } from "./latency-output.ts";
 import { type Entry, statisticOf, summaryOf } from "./statistics-by-name.ts";
@@ -10,17 +13,17 @@ const NAME_FIRST = new RegExp(
   "i",
 );
 const NAME_LAST = new RegExp(`^(?<value>${NUMBER}) ?(?<unit>${UNIT}) (?<name>.+?)\\.?$`, "i");
-/** `min/median/99th latency: 100/250/1500 µs` */
+/** Matches slash-separated lists, such as `min/median/99th latency: 100/250/1500 µs`. */
 const IN_ORDER = new RegExp(
   `([\\w.]+(?:/[\\w.]+)+)\\b[^:=\\d]*[:=] *([\\d.]+(?:/[\\d.]+)+) *(${UNIT})?`,
   "i",
 );
 
-/** A line of a sample: below some of them a summary says less than they do. */
+/** Matches a line that holds only a number. A file with many such lines is read as raw samples instead. */
 const SAMPLE_LINE = new RegExp(`^[ \\t]*${NUMBER} ?(?:${UNIT})?[ \\t\\r]*$`, "gm");
 const MOST_NUMBERS = 5;
 
-/** A time, or a count, with the units a second that stand behind it. */
+/** A labeled time or count, with its unit (as units per second) if one is stated. */
 type Stated = readonly [name: string, value: number, unit: number | undefined];
 
 interface Section {
@@ -31,11 +34,11 @@ interface Section {
 const unitOf = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : unitIn([text.toLowerCase()]);
 
-/** What a part of a line says of a name or a number; undefined for any other. */
+/** Parses a fragment that pairs a statistic's name with a value. Returns undefined for any other text. */
 function statedIn(part: string): Stated | undefined {
   const text = part.trim();
   const { name = "", value, unit } = (NAME_FIRST.exec(text) ?? NAME_LAST.exec(text))?.groups ?? {};
-  // Tools may begin their lines with their own name: `sockperf: ---> percentile 99.000 = 18.600`.
+  // Strip any prefix with the tool's name: `sockperf: ---> percentile 99.000 = 18.600`.
   const own = name.replace(/^.*(?:: |-> )(?=.)/, "");
   const isNumber = /^\d+(?:\.\d+)?$/.test(own);
   if (value === undefined || (!isNumber && statisticOf(own) === undefined)) return undefined;
@@ -53,7 +56,9 @@ function statedInOrder(line: string): Stated[] {
     );
 }
 
-/** The sections of a text: a line that ends with a colon begins one. */
+/**
+ * Splits text into sections, each starting at a line that ends with a colon, and collects their statistics.
+ */
 function sectionsOf(text: string): Section[] {
   const sections: Section[] = [{ title: "", stated: [] }];
   for (const line of text.split(/\r\n|\r|\n/)) {
@@ -74,13 +79,13 @@ function sectionsOf(text: string): Section[] {
 
 const isCount = (name: string): boolean => statisticOf(name) === "count";
 
-/** Every text that names quantiles, or a mean and its deviation. */
+/** Parses any text that labels quantiles, or a mean and a standard deviation. */
 export const namedTimes: Format = (_path, whole, given) => {
-  // Remarks above a table of samples may sum it up.
+  // Ignore comments, which may summarize a table of raw samples below them.
   const text = whole.replace(/^[ \t]*#.*$/gm, "");
   const numbersAlone = text.match(SAMPLE_LINE)?.length ?? 0;
   if (/^\s*[[{]/.test(text) || !/[:=%\p{L}]/u.test(text) || numbersAlone > MOST_NUMBERS) return undefined;
-  // A unit that stands in the title of a section, or anywhere if it is the only one.
+  // The default unit comes from the section title or, if the text mentions only one unit, from anywhere.
   const mentioned = new Set(
     [...text.matchAll(new RegExp(`(?<![\\p{L}\\d])${UNIT}(?![\\p{L}])`, "gu"))].map(([unit]) => unitOf(unit)),
   );
@@ -107,10 +112,10 @@ export const namedTimes: Format = (_path, whole, given) => {
   };
 };
 
-/** A time in a line of words: `GET /a took 12 ms`, `duration=12ms`. */
+/** Matches a duration within a line, as in `GET /a took 12 ms` or `duration=12ms`. */
 const IN_LINE = new RegExp(`(?<=[ =(:])(${NUMBER}) ?(${UNIT})(?![\\w/])`, "g");
 
-/** Logs with one time in each line. */
+/** Parses a log that has one duration per line. */
 export const timesInLines: Format = (_path, text) => {
   const lines = text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");
   const timesOf = (line: string): RegExpMatchArray[] =>

@@ -1,33 +1,36 @@
-/** Columns of numbers: where they begin, what they are called, and their values. */
+/** Locates the header and the numeric columns of a table, and reads their values. */
 import { DataError, show, unknownName } from "../core/errors.ts";
 import { bareName, timeColumns, unitIn, unitStated, wordsOf } from "./column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
 import { cellsText, type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 import { statisticOf } from "./statistics-by-name.ts";
 
-/** A table of numbers below a header, or without one. */
+/** A table of numbers, with an optional header. */
 export interface NumberTable {
   readonly sheet: Sheet;
-  /** Names of the columns; none without a header. */
+  /** Column names. Empty if there is no header. */
   readonly names: readonly string[];
-  /** Where they stand, or the first row. */
+  /** Line number of the header or, if there is none, of the first row. */
   readonly line: number;
   readonly width: number;
-  /** The rows below the header; of a large file the first. */
+  /** Data rows. For a large file, only the first ones. */
   readonly body: readonly SheetRow[];
-  /** All of them, read again with each call where the file is large. */
+  /** Iterates over all data rows. For a large file, each call rereads it. */
   readonly every: () => Iterable<SheetRow>;
-  /** A unit in the title or a remark, as units a second. */
+  /** The unit stated in a title or comment, as units per second. */
   readonly unit: number | undefined;
 }
 
 const isNumeral = (text: string): boolean =>
   /^(?:< ?)?[+\-−]?[.,]?\d[\d.,'’ ]*(?:e[+-]?\d+)?$/i.test(numberAndUnit(text)[0]);
 
-/** Rows that show what a column holds. */
+/** Number of rows inspected to determine a column's content. */
 const SAMPLE = 100;
 
-/** The first row with a value in a column that goes on with values; a title such as `200 requests` does not. */
+/**
+ * Returns the index of the first row that starts a run of values in some column. This skips titles such as
+ * `200 requests`.
+ */
 function firstMeasured(rows: readonly SheetRow[], isValue: (text: string) => boolean): number {
   const continues = (row: number, column: number): boolean =>
     rows
@@ -39,26 +42,28 @@ function firstMeasured(rows: readonly SheetRow[], isValue: (text: string) => boo
   return found >= 0 ? found : rows.findIndex(({ cells }) => cells.some(isValue));
 }
 
-/** Whether a text names a column of times; a sentence is a title. */
+/** Returns true if the text is a one-word name of a latency column. */
 const isTimeName = (text: string): boolean => /^\S+$/.test(text) && timeColumns([text]).length > 0;
 
 /**
- * The row below a name such as `latency_us`, where the rows from there on to the first number hold values that are none, such
- * as `ERR`. They are refused later with their line; a header made of them would hide the unit.
+ * Looks above the first number for a header such as `latency_us`, and returns the index of the row below it.
+ *
+ * The rows in between hold non-numeric values such as `ERR`. Treating one of them as the header would hide
+ * the unit, so they are kept as data and handled when the column is read.
  */
 function belowTimeName(rows: readonly SheetRow[], first: number, column: number): number | undefined {
   for (let i = first - 1; i >= 0; i--) {
     const [text, width] = [rows[i].cells[column] ?? "", rows[i].cells.length];
     if (isTimeName(text)) return width < rows[i + 1].cells.length ? undefined : i + 1;
-    // A name of another kind: the second row of a header may have `max` below `latency_us`.
+    // Stop at the second row of a two-row header, such as `max` below `latency_us`.
     if (statisticOf(text) !== undefined || timeColumns([text]).length > 0) return undefined;
   }
   return undefined;
 }
 
 /**
- * Rows above the first number that are measurements too, such as `read,timeout`: nothing was measured in any column that has
- * a number in the row below.
+ * Returns the index of the first data row, including any rows of missing values, such as `read,timeout`, that
+ * precede the first number.
  */
 function missingAbove(rows: readonly SheetRow[], first: number, isValue: (text: string) => boolean): number {
   const columns = rows[first].cells.flatMap((cell, i) => (isValue(cell) ? [i] : []));
@@ -67,17 +72,17 @@ function missingAbove(rows: readonly SheetRow[], first: number, isValue: (text: 
   const measured = ({ cells }: SheetRow): string[] => columns.map((column) => cells[column] ?? "");
   let top = first;
   while (top > 0 && measured(rows[top - 1]).every(isGap)) top--;
-  // A title is as short as a row whose last cells are empty.
+  // A first row whose value cells are all empty is a title, not data.
   return top === 0 && first > 0 && measured(rows[0]).every((cell) => cell === "") ? 1 : top;
 }
 
-/** The commonest number: a remark below a list has commas, too. */
+/** Returns the most common number. Used for the table's width, because a footer can contain commas too. */
 function usualOf(numbers: readonly number[]): number | undefined {
   const often = (number: number): number => numbers.filter((one) => one === number).length;
   return [...new Set(numbers)].sort((a, b) => often(b) - often(a))[0];
 }
 
-/** A few long rows of numbers, each after its name, as columns: `nodes,1,2,4`. */
+/** Transposes a table that has a few long rows of values, such as `nodes,1,2,4`. Returns others unchanged. */
 function upright(sheet: Sheet, isValue: (text: string) => boolean): Sheet {
   const width = Math.max(...sheet.rows.slice(0, 4).map(({ cells }) => cells.length));
   const areValues = (cells: readonly string[]): boolean =>
@@ -93,7 +98,7 @@ function upright(sheet: Sheet, isValue: (text: string) => boolean): Sheet {
   return { ...sheet, rows: turned, every: () => turned };
 }
 
-/** Finds the first row with a number, or with a word for a missing one; the row above it is the header. */
+/** Finds the first row with a number or a missing-value marker, and takes the row above it as the header. */
 export function numberTable(
   given: Sheet,
   isValue: (text: string) => boolean = isNumeral,
@@ -109,7 +114,7 @@ export function numberTable(
   const first = missingAbove(rows, measured, isValue);
   const names = first === 0 ? [] : rows[first - 1].cells;
   const said = [...comments, ...rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells)];
-  // Files that were put together have their header in several places.
+  // Concatenated files repeat their header.
   const isHeader = ({ cells }: SheetRow): boolean =>
     cells[0] === names[0] && cells.length === names.length && cells.every((cell, i) => cell === names[i]);
   const body = rows.slice(first).filter((row) => !isHeader(row));
@@ -119,7 +124,7 @@ export function numberTable(
     names,
     body,
     line: rows[Math.max(0, first - 1)].line,
-    // The upper one of two rows of names may have the unit: `latency_us` above `mean`.
+    // The upper row of a two-row header may hold the unit, as with `latency_us` above `mean`.
     unit: unitStated(said) ?? unitIn(said.filter(isTimeName).flatMap(wordsOf)),
     width: names.length > 0 ? Math.max(names.length, ...widths) : (usualOf(widths) ?? 1),
     *every() {
@@ -129,7 +134,10 @@ export function numberTable(
   };
 }
 
-/** The column that a caller names, however it is capitalised and with or without its unit, or numbers where none has a name. */
+/**
+ * Finds a column by name, ignoring case and any unit suffix. If there is no header, columns are numbered from
+ * 1.
+ */
 export function columnNamed({ sheet, names, width }: NumberTable, wanted: string): number {
   const all = names.length > 0 ? names : Array.from({ length: width }, (_, i) => String(i + 1));
   const words = (name: string): string => wordsOf(name).join(" ");
@@ -143,10 +151,10 @@ export function columnNamed({ sheet, names, width }: NumberTable, wanted: string
   return found;
 }
 
-/** What a column is called in messages. */
+/** Returns a column's name, or its one-based number if it has none. */
 export const nameOf = ({ names }: NumberTable, column: number): string => names[column] ?? String(column + 1);
 
-/** Columns that hold values, as far as the first rows show. */
+/** Returns the columns whose first rows hold mostly values. */
 export const columnsOf = (
   { body, width }: NumberTable,
   isValue: (text: string) => boolean = isNumeral,
@@ -155,14 +163,14 @@ export const columnsOf = (
     const cells = body
       .slice(0, SAMPLE)
       .flatMap((row) => (isGap(row.cells[column] ?? "") ? [] : row.cells[column]));
-    // One wrong cell is named later, with its line.
+    // A majority is enough. Invalid cells are reported later, with their line numbers.
     return cells.filter(isValue).length > cells.length / 2;
   });
 
 /**
- * The error for a table where one column must be chosen.
+ * Returns the error for a table in which the user must choose a column.
  *
- * @param likely the columns that may be meant; none: any
+ * @param likely candidate columns. If there are fewer than two, the message lists all columns.
  */
 export function chooseColumn(table: NumberTable, what: string, likely: readonly number[] = []): DataError {
   const { sheet, names, width, line } = table;
@@ -173,23 +181,23 @@ export function chooseColumn(table: NumberTable, what: string, likely: readonly 
   );
 }
 
-/** The note about cells in which nothing was measured. */
+/** Returns the note that reports rows with missing values. */
 export const leftOut = (rows: number): string =>
   rows === 1 ? "1 row without a number left out" : `${rows} rows without a number left out`;
 
-/** Values of a column with what was guessed. */
+/** The values of a column, and notes on how they were read. */
 export interface Column {
   readonly values: readonly number[];
-  /** The row of each value. */
+  /** The source row of each value. */
   readonly rows: readonly SheetRow[];
-  /** Whether the cells said their unit; the values are then in seconds. */
+  /** True if the cells state their own units, in which case the values are in seconds. */
   readonly inSeconds: boolean;
   readonly notes: readonly string[];
 }
 
-/** Cells of a column in which something was measured. */
+/** Iterates over the cells of a column, skipping missing values. */
 export class MeasuredCells {
-  /** Rows in which nothing was measured. */
+  /** Number of missing values skipped in the latest iteration. */
   gaps = 0;
   private readonly table: NumberTable;
   private readonly column: number;
@@ -198,7 +206,7 @@ export class MeasuredCells {
     [this.table, this.column] = [table, column];
   }
 
-  /** @throws DataError for a row with more cells than the header */
+  /** @throws DataError if a row has more cells than the header */
   *[Symbol.iterator](): Generator<readonly [text: string, row: SheetRow]> {
     const { column, table } = this;
     const { sheet, names, width } = table;
@@ -206,7 +214,7 @@ export class MeasuredCells {
     for (const row of table.every()) {
       const { cells } = row;
       if (names.length > 0 && cells.length > names.length) throw tooWide(sheet.path, row, names.length);
-      // Remarks below a table stand in its first column.
+      // Skip single-cell rows, which are footnotes.
       if (width > 1 && cells.length < 2) continue;
       const text = cells[column] ?? "";
       if (isGap(text)) this.gaps++;
@@ -219,9 +227,9 @@ export class MeasuredCells {
   }
 }
 
-/** A column of numbers whose rows are gone through twice, so that they need not be held. */
+/** A numeric column that is read in two streaming passes: one to detect the format and one to parse. */
 export class NumberColumn {
-  /** Whether the cells said their unit; the values are then in seconds. */
+  /** True if the cells state their own units, in which case the values are in seconds. */
   readonly inSeconds: boolean;
   private readonly cells: MeasuredCells;
   private readonly numerals: Numerals;
@@ -230,10 +238,10 @@ export class NumberColumn {
   private readonly least: number;
 
   /**
-   * Finds out how the numbers are written.
+   * Scans the column to detect its number format.
    *
-   * @param least what a value must reach
-   * @throws DataError for a row that is too wide, and a column without numbers
+   * @param least minimum allowed value
+   * @throws DataError if a row is too wide or the column has no values
    */
   constructor(table: NumberTable, column: number, least = 0) {
     [this.table, this.name, this.least] = [table, nameOf(table, column), least];
@@ -255,7 +263,7 @@ export class NumberColumn {
     this.inSeconds = inSeconds;
   }
 
-  /** Passes every number on. @throws DataError with the line for a cell that is no number, or a smaller one */
+  /** Calls `take` with each value. Throws a `DataError` if a cell is not a number or is below the minimum. */
   forEach(take: (value: number, row: SheetRow) => void): void {
     for (const [text, row] of this.cells) take(this.valueOf(text, row), row);
   }
@@ -269,7 +277,7 @@ export class NumberColumn {
       return value / perSecond;
     const plain = least === Number.NEGATIVE_INFINITY ? "a number" : `a number >= ${least}`;
     const rule = inSeconds ? "a number with its unit" : plain;
-    // 1.5 becomes the first of May where numbers have a decimal comma.
+    // In locales with decimal commas, spreadsheets turn 1.5 into May 1.
     const isDate = /^(?:\d{1,2}[. -]+\p{L}{3,}\.?|\p{L}{3}[- ]\d\d)$/u.test(text);
     const hint = isDate ? " (a date that a spreadsheet made of a number?)" : "";
     throw new DataError(
@@ -277,16 +285,16 @@ export class NumberColumn {
     );
   }
 
-  /** What was guessed, once the numbers have been read. */
+  /** Notes on how the column was read. Complete only after `forEach`. */
   get notes(): readonly string[] {
     return [...this.table.sheet.notes, ...this.numerals.notes, ...this.cells.notes];
   }
 }
 
 /**
- * The numbers of a column; cells that say that nothing was measured are left out.
+ * Reads all numbers in a column, skipping missing values.
  *
- * @throws DataError as `NumberColumn` does
+ * @throws DataError in the same cases as `NumberColumn`
  */
 export function numbersIn(table: NumberTable, column: number, least = 0): Column {
   const numbers = new NumberColumn(table, column, least);

@@ -1,27 +1,32 @@
-/** Numbers as people write them: one decimal mark for a whole table, found from all of its cells. */
+/**
+ * Parses numbers in any locale's format. The decimal mark is inferred once per table, from all of its cells.
+ */
 import { DataError, show } from "../core/errors.ts";
 import type { Sheet } from "./sheet.ts";
 
 type Mark = "." | ",";
 
-/** A cell with its place. */
+/** A cell's text and location. */
 export interface Cell {
   readonly text: string;
   readonly line: number;
   readonly column: string;
 }
 
-/** Whether a cell says that nothing was measured. */
+/** Returns true if a cell marks a missing value, as with `n/a`, `timeout`, or an empty string. */
 export const isGap = (text: string): boolean =>
   !/\d$/.test(text) &&
   /^[([<]?(?:|[-–—−.*x?/]+|n\.?\/?a\.?|#.*|-?nan|null|none|nil|[+-]?inf(?:inity)?|∞|k\.\s?a\.|undefined|unknown|missing|(?:request )?time(?:d )?-?\s?out|err(?:or)?|fail(?:ed|ure)?|lost|loss|unreachable|refused|reset|aborted|cancell?ed|skipped|exception|econn[a-z]+|etimedout|ehostunreach|enetunreach|(?:context )?deadline exceeded|connection (?:refused|reset|closed|timed out)|n\/d|no (?:reply|answer|response|data|value))[)\]>]?$/i.test(
     text,
   );
 
-/** The parts of `183 ms`, `0.2s` and `~183 ± 2 ms`; a text without a unit is all number. */
+/**
+ * Splits text such as `183 ms`, `0.2s`, or `~183 ± 2 ms` into number and unit. The unit is empty if there is
+ * none.
+ */
 export function numberAndUnit(text: string): readonly [number: string, unit: string] {
   if (/^[\d.,]+$/.test(text)) return [text, ""];
-  // A spreadsheet marks a text with an apostrophe.
+  // Spreadsheets prefix text cells with an apostrophe.
   const plain = text.replace(/^(?:[~≈]\s*|'(?=\d))/, "").replace(/\s*(?:±|\+\/-)\s*[\d.,]+/, "");
   const parts = /\d$/.test(plain) ? null : /^(.*?\d[.,]?)\s*(\p{L}+)$/u.exec(plain);
   return parts === null ? [plain, ""] : [parts[1], parts[2]];
@@ -29,7 +34,7 @@ export function numberAndUnit(text: string): readonly [number: string, unit: str
 
 const PLAIN = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
 
-/** The number in a text with a decimal point, or `undefined` when it is none or overflows. */
+/** Parses a number with a decimal point. Returns `undefined` if the text is not a number or it overflows. */
 export function numberIn(text: string): number | undefined {
   const value = PLAIN.test(text) ? Number(text) : Number.NaN;
   return Number.isFinite(value) ? value : undefined;
@@ -37,7 +42,10 @@ export function numberIn(text: string): number | undefined {
 
 const NUMERAL = /^[+-]?[\d.,]*\d[\d.,]*(?:[eE][+-]?\d+)?$/;
 
-/** Without the spaces and apostrophes that part thousands, with a minus that is one, and the limit of `<1`. */
+/**
+ * Removes spaces and apostrophes used as thousands separators and any leading `<`, and normalizes the minus
+ * sign.
+ */
 const clean = (text: string): string => {
   if (/^[\d.,]+$/.test(text)) return text;
   const plain = text.replace("\u2212", "-").replace(/^<\s*/, "");
@@ -46,7 +54,10 @@ const clean = (text: string): string => {
 
 const other = (mark: Mark): Mark => (mark === "." ? "," : ".");
 
-/** Which decimal mark a number shows; `unsure` for 1.234 and 1,234, which may be thousands. */
+/**
+ * Infers the decimal mark from one number. `unsure` is true for 1.234 and 1,234, where it could separate
+ * thousands.
+ */
 function shown(text: string): { readonly mark: Mark; readonly unsure: boolean } | undefined {
   const marks = text.match(/[.,]/g) as Mark[] | null;
   if (marks === null) return undefined;
@@ -56,7 +67,7 @@ function shown(text: string): { readonly mark: Mark; readonly unsure: boolean } 
   return { mark: last, unsure: /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/.test(text) };
 }
 
-/** Reads the numbers of one table. */
+/** Parses the numbers of one table. Call `see` on every cell before calling `read`. */
 export class Numerals {
   private readonly sheet: Pick<Sheet, "path" | "separator">;
   private readonly seen = new Map<Mark, Cell>();
@@ -68,7 +79,7 @@ export class Numerals {
     this.sheet = sheet;
   }
 
-  /** Takes note of how a cell is written; what is no number says nothing. */
+  /** Records a cell's number format. Non-numeric cells are ignored. */
   see(text: string, line: number, column: string): void {
     const numeral = clean(text);
     if (!NUMERAL.test(numeral)) return;
@@ -78,7 +89,7 @@ export class Numerals {
     else if (!this.seen.has(form.mark)) this.seen.set(form.mark, { text, line, column });
   }
 
-  /** The decimal mark of the table. @throws DataError where its cells contradict one another, or leave it open */
+  /** The table's decimal mark. Throws a `DataError` if the cells are inconsistent or ambiguous. */
   private get mark(): Mark {
     const { path, separator } = this.sheet;
     const [point, comma] = [this.seen.get("."), this.seen.get(",")];
@@ -91,7 +102,8 @@ export class Numerals {
     if (point !== undefined || comma !== undefined) return point === undefined ? "," : ".";
     if (this.unsure === undefined) return ".";
     const { text, line, column } = this.unsure;
-    // Programs write three decimals everywhere; thousands stand among smaller numbers.
+    // Read 1.234 as a decimal if the file is comma-separated, or if no plain integers suggest that it means
+    // 1234.
     const byProgram = text.includes(".") && (separator === "," || (separator !== ";" && !this.whole));
     if (byProgram || separator === "json") return ".";
     const digits = text.replace(/[.,]/, "");
@@ -102,7 +114,7 @@ export class Numerals {
 
   private found: Mark | undefined;
 
-  /** The number in a text, of `<1` the half; undefined when it is none. */
+  /** Parses a number, or returns undefined. An upper bound such as `<1` is read as half of the bound. */
   read(text: string): number | undefined {
     if (this.found === "." && PLAIN.test(text)) return numberIn(text);
     const value = this.valueOf(text);
@@ -122,7 +134,7 @@ export class Numerals {
     return bare.includes(groups) ? undefined : numberIn(bare.replace(this.found, "."));
   }
 
-  /** What was guessed. */
+  /** Notes on how the numbers were read. */
   get notes(): readonly string[] {
     const { found, limits } = this;
     return [

@@ -1,4 +1,7 @@
-/** Round trips as a row a pair: `from`, `to`, `rtt_ms`, and whatever else the columns may be called. */
+/**
+ * Reads round-trip times from a table with one row per pair of sites, with columns such as `from`, `to`, and
+ * `rtt_ms`.
+ */
 import { DataError, show, unknownName } from "../core/errors.ts";
 import { endColumns, timeColumns, unitIn, wordsOf } from "./column-names.ts";
 import { Dates } from "./dates.ts";
@@ -15,7 +18,7 @@ import {
 } from "./rtt-layout.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
 
-/** The pairs below the first header that has two ends and a time; undefined where there is none. */
+/** Reads the rows below the first header that has source, destination, and time columns, if there is one. */
 export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layout | undefined {
   const { path, rows } = sheet;
   for (const [i, header] of rows.slice(0, HEADER_WITHIN).entries()) {
@@ -36,11 +39,14 @@ export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layou
   return undefined;
 }
 
-/** Files that were put together have their header in several places. */
+/** Compares two rows. Used to skip the repeated headers of concatenated files. */
 const isSameRow = ({ cells }: SheetRow, other: SheetRow): boolean =>
   cells.length === other.cells.length && cells.every((cell, i) => cell === other.cells[i]);
 
-/** Whether most columns are called like a row: `DC1, DC2` are then places, not the two ends of a path. */
+/**
+ * Returns true if most column names are also row names. `DC1, DC2` are then sites, not source and
+ * destination.
+ */
 function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolean {
   const names = cells.filter((name) => name !== "").map(placeKey);
   return cells.slice(0, NAMES_WITHIN).some((_, column) => {
@@ -49,19 +55,22 @@ function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolea
   });
 }
 
-/** What parts the two places in `Oslo -> Lima`, the surest first. */
+/** Separators between two sites, as in `Oslo -> Lima`, most reliable first. */
 const BETWEEN = [" -> ", "->", "→", "<->", "↔", " to ", " - ", " – ", "/", "|", ":", "–", "-"];
 
 const PATH = /^(?:pair|route|path|link|connection|between|regions|places|sites)$/i;
 
-/** `Oslo` and `Lima` of `Oslo -> Lima`; undefined for one name. */
+/** Splits `Oslo -> Lima` into its two sites. Returns undefined if the text is not a pair. */
 function endsIn(path: string): readonly string[] | undefined {
   return BETWEEN.map((sign) => path.split(sign).map((end) => end.trim())).find(
     (ends) => ends.length === 2 && ends.every((end) => /\p{L}/u.test(end)),
   );
 }
 
-/** A table with both ends of a path in one column, such as `route`, as one with two. */
+/**
+ * Splits a column of site pairs, such as `route`, into `from` and `to` columns. Returns other tables
+ * unchanged.
+ */
 export function withTwoEnds(sheet: Sheet): Sheet {
   const top = sheet.rows
     .slice(0, HEADER_WITHIN)
@@ -90,7 +99,7 @@ export function withTwoEnds(sheet: Sheet): Sheet {
 
 type Pair = readonly [from: number, to: number];
 
-/** The pair of columns that has a place; the first if none does. */
+/** Returns the pair of columns in which a site appears, or the first pair if it appears in none. */
 function pairWith(pairs: readonly Pair[], rows: readonly SheetRow[], place = ""): Pair {
   const has = (pair: Pair): boolean =>
     rows.some(({ cells }) => pair.some((end) => placeKey(cells[end] ?? "") === placeKey(place)));
@@ -113,7 +122,7 @@ function longLayout(
   const twice = header.cells.find((name, i) => name !== "" && header.cells.indexOf(name) !== i);
   if (twice !== undefined)
     throw new DataError(`${path}:${header.line}: column ${show(twice)} must occur once, got it twice`);
-  // A row without ends holds a remark.
+  // A row with no source and no destination is a comment.
   const isPair = ({ cells }: SheetRow): boolean => (cells[from] ?? "") !== "" || (cells[to] ?? "") !== "";
   const body = rows.slice(top + 1).filter((row) => isPair(row) && !isSameRow(row, header));
   for (const row of body) checkWidth(path, row, header.cells.length);
@@ -127,7 +136,7 @@ function longLayout(
         inWindow(row) &&
         (choice.region === undefined || placeKey(row.cells[region] ?? "") === placeKey(choice.region)),
     )
-    // Remarks below a table stand in its first column.
+    // Skip single-cell rows, which are footnotes.
     .filter(({ cells }) => cells.length > 1)
     .map(({ cells, line }): Entry => {
       const empty = [from, to].find((end) => (cells[end] ?? "") === "");
@@ -149,7 +158,7 @@ function longLayout(
   };
 }
 
-/** Which rows are of the window asked for, or of the latest. */
+/** Returns a filter for the rows of the requested measurement window, which defaults to the latest. */
 function windowOf(
   where: string,
   path: string,
@@ -168,7 +177,7 @@ function windowOf(
   if (texts.length === 0) return () => true;
   const dates = new Dates(texts);
   const named = wanted === undefined ? undefined : dates.same(tidy(wanted));
-  // A window of the regions' file need not be one of the zones' file.
+  // A window that exists in the file of regions may be missing from the file of zones.
   if (wanted !== undefined && named === undefined && region === undefined)
     throw unknownName(where, "window", wanted, texts);
   const chosen = named === undefined ? dates.latest() : [named];

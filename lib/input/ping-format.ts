@@ -1,14 +1,14 @@
-/** What `ping` prints, on any system and in any language. */
+/** Parses the output of `ping` from various operating systems and locales. */
 import { isIP } from "node:net";
 import { DataError, show } from "../core/errors.ts";
 import type { Format, Recorded } from "./latency-output.ts";
 
 const MS = 1000;
 
-/** What is known of one host. */
+/** The replies and statistics for one host. */
 interface Host {
   readonly times: { readonly time: number; readonly under: boolean }[];
-  /** Least, mean, greatest, and deviation where it is printed. */
+  /** Minimum, mean, maximum, and, if printed, standard deviation. */
   summary?: readonly number[];
   lost?: string;
   answered?: number;
@@ -16,13 +16,16 @@ interface Host {
 
 const ADDRESS = /[\da-f.:]*[.:][\da-f.:]+/gi;
 
-/** The address in a line, without the colon that ends it. */
+/** Returns the first IP address in a line, without any trailing colon or period. */
 function addressIn(line: string): string | undefined {
   const found = (line.match(ADDRESS) ?? []).flatMap((text) => [text, text.replace(/[.:]+$/, "")]);
   return found.find((text) => isIP(text) !== 0);
 }
 
-/** An answer: `icmp_seq=1 ttl=57 time=12.3 ms`, `Zeit<1ms TTL=57`, and over IPv6 on Windows only `time=14ms`. */
+/**
+ * Parses a reply such as `icmp_seq=1 ttl=57 time=12.3 ms` or `Zeit<1ms TTL=57`. For IPv6, Windows prints only
+ * `time=14ms`.
+ */
 function answerIn(line: string): Host["times"][number] | undefined {
   const answer = /(?:([=<])\s*|bytes, )(\d+(?:[.,]\d+)?)\s*ms\b(.*)$/i.exec(line);
   const known = /\bttl\b|seq\b|\bhlim\b|: \[\d+\], /i.test(line);
@@ -32,10 +35,10 @@ function answerIn(line: string): Host["times"][number] | undefined {
   return { time: Number(answer[2].replace(",", ".")) / MS / (under ? 2 : 1), under };
 }
 
-/** What `fping -C` prints of a host: `192.0.2.10 : 10.1 9.98 - 10.3`. */
+/** Matches a line of `fping -C` output: `192.0.2.10 : 10.1 9.98 - 10.3`. */
 const IN_ONE_LINE = /^(\S+) +:((?: (?:\d+(?:\.\d+)?|-)){2,})\s*$/;
 
-/** One line an answer, and a summary, for each host. */
+/** Parses ping output into one measurement per host. */
 export const pings: Format = (path, text) => {
   const lines = text.split(/\r\n|\r|\n/);
   if (!/ttl|seq|hlim|min\/avg\/max|packet loss|% loss|\d ?ms\b/i.test(text) && !IN_ONE_LINE.test(lines[0]))
@@ -71,7 +74,10 @@ export const pings: Format = (path, text) => {
   };
 };
 
-/** `4 packets received, 0% packet loss`, `min/avg/max = 0.1/0.2/0.3 ms`, `Minimum = 1ms, Maximum = 3ms, Average = 2ms`. */
+/**
+ * Parses summary lines such as `4 packets received, 0% packet loss`, `min/avg/max = 0.1/0.2/0.3 ms`, and
+ * `Minimum = 1ms, Maximum = 3ms, Average = 2ms`.
+ */
 function readStatistics(line: string, host: Host): void {
   const lost = /([\d.,]+)\s*%\s*(?:packet loss|loss|Verlust|perte|perdidos|persi)/i.exec(line)?.[1];
   if (lost !== undefined) host.lost = lost.replace(",", ".");
@@ -96,7 +102,8 @@ function recordedOf({ times, summary, lost, answered }: Host): Recorded {
     const law = "lognormal law of the mean and deviation, for there is nothing else";
     return { summary: { quantiles: [], least, mean, most, deviation }, notes: [...notes, law] };
   }
-  // Without a deviation: the least and the greatest time once, and all others what gives the mean.
+  // With no standard deviation, use the minimum and maximum once, and give the rest a value that fits the
+  // mean.
   const others = Math.max(1, (answered ?? 0) - 2);
   const middle = Math.min(most, Math.max(least, ((others + 2) * mean - least - most) / others));
   const law = "only the least, mean and greatest time are known: all others taken as equal";

@@ -1,4 +1,4 @@
-/** Round trips as a matrix with places as rows and columns, and as rows without a header. */
+/** Reads round-trip times from a site-by-site matrix, or from rows with no header. */
 import { DataError, show } from "../core/errors.ts";
 import { timeColumns, unitIn, unitStated, wordsOf } from "./column-names.ts";
 import { placeKey } from "./file-text.ts";
@@ -17,29 +17,29 @@ import type { Sheet, SheetRow } from "./sheet.ts";
 const isNumberOrGap = (text: string): boolean => isGap(text) || /^[<~]?[+\-−]?[.,]?\d/.test(text);
 const isNumber = (text: string): boolean => /^[\d.,+-]+$/.test(text);
 
-/** Whether a first row is one of values: nodes may be called 1, 2 and 3, but not some of them. */
+/** Returns true if a candidate header is really data. Site names may be all numeric, but not partly. */
 const hasNumbers = (corner: string, names: ReadonlySet<string>): boolean =>
   isNumber(corner) || ([...names].some(isNumber) && ![...names].every(isNumber));
 
-/** Whether one name is a part of another: `eu-west-1` of `Europe (Ireland) eu-west-1`. */
+/** Returns true if one name occurs within another, like `eu-west-1` in `Europe (Ireland) eu-west-1`. */
 function isPart(name: string, whole: string): boolean {
   const [part, all] = [name, whole].map((text) => ` ${wordsOf(text).join(" ")} `);
   return part.trim() !== "" && !/^ [\d ]+$/.test(part) && all.includes(part);
 }
 
-/** The names of the columns, and which of these columns names the rows. */
+/** The column names, and the index of the column that holds the row names. */
 interface Header {
   readonly names: readonly string[];
   readonly start: number;
 }
 
-/** The column that names the rows has most texts in common with the header. */
+/** Finds the column of row names, which is the one that shares the most values with the header. */
 function headerOf({ cells }: SheetRow, below: readonly SheetRow[]): Header {
   const width = Math.max(...below.slice(0, HEADER_WITHIN).map((row) => row.cells.length));
   const known = new Set(cells.map(placeKey));
   const common = (column: number): number =>
     below.filter((row) => (row.cells[column] ?? "") !== "" && known.has(placeKey(row.cells[column]))).length;
-  // Without a corner that column has no name: it is the first, or the last.
+  // If the header has no corner cell, the row names are in an unnamed first or last column.
   const isShort = cells.length === width - 1 && cells[0] !== "";
   const names = !isShort ? cells : common(0) > 0 ? ["", ...cells] : [...cells, ""];
   const likely = names.map((_, column) =>
@@ -48,7 +48,7 @@ function headerOf({ cells }: SheetRow, below: readonly SheetRow[]): Header {
   return { names, start: likely.indexOf(Math.max(...likely)) };
 }
 
-/** The place of each row, by the name that its column has. */
+/** Maps each row to its site, spelled as in the header. */
 function placesOf({ names, start }: Header, below: readonly SheetRow[]): ReadonlyMap<SheetRow, string> {
   const columns = names.filter((name, at) => name !== "" && at !== start);
   const byKey = new Map(columns.map((name) => [placeKey(name), name]));
@@ -61,14 +61,14 @@ function placesOf({ names, start }: Header, below: readonly SheetRow[]): Readonl
   return new Map(below.map((row) => [row, placeOf(row.cells[start] ?? "")]));
 }
 
-/** A matrix whose columns are named like its rows; undefined for another table. */
+/** Reads a matrix whose rows and columns have matching names. Returns undefined for any other table. */
 export function placeMatrix(sheet: Sheet): Layout | undefined {
   for (const [i, header] of sheet.rows.slice(0, HEADER_WITHIN).entries()) {
     const below = sheet.rows.slice(i + 1);
     const { names, start } = headerOf(header, below);
     const places = placesOf({ names, start }, below);
     const rowNames = new Set(places.values());
-    // The last place of half a matrix has no row.
+    // In a triangular matrix, the last site has a column but no row.
     const holdsNumbers = (at: number): boolean =>
       at > start && below.every(({ cells }) => isNumberOrGap(cells[at] ?? ""));
     const columns = names.flatMap((to, at) =>
@@ -102,14 +102,14 @@ export function placeMatrix(sheet: Sheet): Layout | undefined {
 
 type PlaceColumn = { readonly at: number; readonly to: string };
 
-/** Whether a row has round trips. @throws DataError for the header of another matrix, and a cell that is no number */
+/** Returns true if a row holds data. Throws a `DataError` on a second matrix or a non-numeric cell. */
 function isMeasured(
   path: string,
   { cells, line }: SheetRow,
   { names, start }: Header,
   columns: readonly PlaceColumn[],
 ): boolean {
-  // A remark, or the first row of half a matrix.
+  // A single cell is either a comment or the first row of a triangular matrix.
   if (cells.length === 1) return columns.some(({ to }) => placeKey(to) === placeKey(cells[0]));
   if (columns.every(({ at, to }) => cells[at] === to)) {
     if (cells[start] === names[start]) return false;
@@ -124,7 +124,7 @@ function isMeasured(
   );
 }
 
-/** Distances and bandwidths come in matrices, too. */
+/** Rejects a matrix of other quantities, such as distances or bandwidths. */
 function refuseOtherUnit(path: string, line: number, texts: readonly string[]): void {
   const other = /(?:^|[\s([])(km|miles?|[kmg]bit\/s|[kmg]bps|hops?|usd|eur|\$|€)(?=$|[\s)\]])/i;
   const wrong = texts.find(
@@ -134,12 +134,14 @@ function refuseOtherUnit(path: string, line: number, texts: readonly string[]): 
     throw new DataError(`${path}:${line}: matrix must hold round trips, got ${show(wrong)}`);
 }
 
-/** Whether a first column holds no names: it is empty, or counts the rows as pandas does. */
+/** Returns true if the first column is empty or just numbers the rows, like a pandas index. */
 const isCounted = (rows: readonly SheetRow[]): boolean =>
   rows.every(({ cells }) => cells[0] === "") ||
   [0, 1].some((first) => rows.every(({ cells }, i) => cells[0] === String(first + i)));
 
-/** A square of numbers below the names of the places: row and column of a place have the same number. */
+/**
+ * Reads a square matrix that has column names but no row names. Rows are in the same order as the columns.
+ */
 export function squareMatrix(sheet: Sheet): Layout | undefined {
   for (const [top, { cells: header }] of sheet.rows.slice(0, HEADER_WITHIN).entries()) {
     const below = sheet.rows.slice(top + 1);
@@ -160,7 +162,10 @@ export function squareMatrix(sheet: Sheet): Layout | undefined {
   return undefined;
 }
 
-/** The cells of a square whose first place has the column `start`; undefined for other rows. */
+/**
+ * Returns the entries of a square matrix whose first site is in column `start`, or undefined if it is not
+ * one.
+ */
 function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entries"] | undefined {
   const [{ cells: header, line: above }, ...below] = rows.slice(top);
   const names = header.slice(start);
@@ -168,7 +173,7 @@ function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entrie
   if (n < 2 || names.some((name) => name === "" || isNumberOrGap(name))) return undefined;
   if (below.length > n || below.length < n - 1) return undefined;
   if (below.some(({ cells }) => cells.length > start + n)) return undefined;
-  // Of half a matrix the first or the last row is empty, and left out.
+  // A triangular matrix has an empty first or last row, which the sheet omits, so use line numbers.
   const row = (line: number, i: number): number => (below.length === n ? i : line - above - 1);
   const entries = below.flatMap(({ cells, line }, i) =>
     names.map((to, at) => ({
@@ -182,7 +187,7 @@ function squareFrom({ rows }: Sheet, top: number, start: number): Layout["entrie
   return isSquare(entries) ? entries : undefined;
 }
 
-/** `Oslo,0,183,270` from the first line on: columns in the order of the rows. */
+/** Reads a matrix with row names but no header, such as `Oslo,0,183,270`. Columns are in row order. */
 export function matrixWithoutHeader({ rows }: Sheet): Layout | undefined {
   const names = rows.map(({ cells }) => cells[0]);
   if (
@@ -201,7 +206,7 @@ export function matrixWithoutHeader({ rows }: Sheet): Layout | undefined {
 const isSquare = (entries: Layout["entries"]): boolean =>
   entries.every(({ from, text }) => from !== undefined && isNumberOrGap(text)) && hasDiagonal(entries);
 
-/** Whether no place is further from itself than from any other: else the numbers are no round trips. */
+/** Returns true if each diagonal entry is the smallest in its row, as it must be for round-trip times. */
 function hasDiagonal(entries: Layout["entries"]): boolean {
   const read = (text: string): number =>
     isGap(text) ? Number.NaN : Number.parseFloat(text.replace(",", "."));
@@ -211,7 +216,7 @@ function hasDiagonal(entries: Layout["entries"]): boolean {
   return entries.every(({ from, text }) => !(read(text) < (own.get(from) ?? 0)));
 }
 
-/** `Oslo,Lima,183` from the first line on. */
+/** Reads rows such as `Oslo,Lima,183` that have no header. */
 export function pairsAlone({ rows }: Sheet): Layout | undefined {
   const plain = rows.every(
     ({ cells }) =>

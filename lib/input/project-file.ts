@@ -1,14 +1,16 @@
-/** Where a path in a study points: the working folder first, then the project that this package stands in. */
+/** Resolves data file paths against the working directory and then the project. */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /**
- * The file that a path names: as it stands, or, when it is relative and not in the working folder, in the nearest
- * folder above this package that has it. A notebook, a script and a test thus read the same `data/rtt/x.csv`, and so
- * does a project that has installed the package. A table of round trips that comes with it also goes by its name alone.
+ * Resolves a path to an absolute one.
  *
- * @returns an absolute path; in the working folder when the file is nowhere
+ * A relative path is tried in the working directory and then in each directory above this module. Notebooks,
+ * scripts, tests, and projects that install the package therefore all find the same `data/rtt/x.csv`. A
+ * bundled RTT table can also be given by name alone.
+ *
+ * @returns the first match, or the path in the working directory if there is none
  */
 export function projectFile(path: string): string {
   const here = resolve(path);

@@ -1,4 +1,7 @@
-/** Answers of Prometheus, and the metrics that servers show it: histograms by `le`, and summaries by `quantile`. */
+/**
+ * Reads Prometheus histograms (`le`) and summaries (`quantile`) from query responses and from scraped
+ * metrics.
+ */
 import { DataError, show } from "../core/errors.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 import { jsonValue } from "./json-records.ts";
@@ -25,7 +28,7 @@ interface Answer {
   };
 }
 
-/** A query's answer as JSON. */
+/** Parses the JSON response to an instant query. */
 export const prometheusAnswer: Format = (path, text, unit) => {
   const [, reason] = /^\s*\{\s*"status":\s*"error"[\s\S]*"error":\s*("(?:[^"\\]|\\.)*")/.exec(text) ?? [];
   if (reason !== undefined)
@@ -57,7 +60,7 @@ export const prometheusAnswer: Format = (path, text, unit) => {
   );
 };
 
-/** A native histogram has its buckets in one value: how many latencies each has, not how many up to it. */
+/** Converts the per-bucket counts of a native histogram to cumulative `le` samples. */
 function nativeBuckets(
   metric: Sample["labels"],
   buckets: readonly (readonly [number, string, string, string])[],
@@ -69,7 +72,7 @@ function nativeBuckets(
   });
 }
 
-/** What a server shows to Prometheus: `etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 2`. */
+/** Parses the text exposition format: `etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 2`. */
 export const prometheusMetrics: Format = (path, text, unit) => {
   if (!/^[\w:]+\{[^}]*\b(?:le|quantile)="[^}]*\} /m.test(text)) return undefined;
   const samples = [...text.matchAll(/^([\w:]+)\{([^}]*)\} +(\S+)/gm)].map(([, name, list, value]): Sample => {
@@ -95,7 +98,7 @@ function outputOf(
     const rest = Object.entries(others).map(([key, label]) => `${key}=${label}`);
     const sort = quantile === undefined ? `le ${le}` : `quantile ${quantile}`;
     let key = [metric, ...rest].filter((part) => part !== "").join(" ");
-    // What comes again is of another server, or of another time.
+    // A repeated series comes from another server or another scrape, so it starts a new group.
     while (groups.get(key)?.seen.has(sort)) key += " again";
     const group = groups.get(key) ?? { metric, quantiles: [], buckets: [], seen: new Set() };
     group.seen.add(sort);
@@ -138,7 +141,7 @@ function recordedOf(
     .filter(([upper]) => whole === undefined || upper < whole[0]);
   return {
     summary: {
-      // Where a bucket is empty the quantile jumps.
+      // An empty bucket is a jump in the quantile function. Nudge the probability to keep it increasing.
       quantiles: shares.map(([upper, count], i) => [
         (count / total) * (shares[i - 1]?.[1] === count ? 1 + 1e-9 : 1),
         upper / unit,

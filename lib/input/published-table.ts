@@ -1,4 +1,4 @@
-/** Tables from papers in `data/published`: the numbers that models and simulations are held against. */
+/** Reads the reference tables in `data/published`, against which models and simulations are validated. */
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { DataError, refuseUnknown } from "../core/errors.ts";
@@ -7,23 +7,28 @@ import { projectFile } from "./project-file.ts";
 
 const FOLDER = "data/published";
 
-/** A table with what its first comment says of it. */
+/** A table of published results, with the provenance from its first comment line. */
 export interface PublishedTable {
   readonly name: string;
-  /** All comment lines, joined by newlines. */
+  /** All comment lines, joined with newlines. */
   readonly comment: string;
-  /** Paper, section and where the numbers were read. */
+  /** The paper and the section, table, or figure that the numbers come from. */
   readonly source: string;
-  /** How sure they are: verified, recalled, computed. */
+  /** How the numbers were obtained, such as verified, recalled, or computed. */
   readonly status: string;
-  /** How near one should come, in the words of the file. */
+  /** How closely results should match, as free text from the file. */
   readonly tolerance: string;
   readonly columns: readonly string[];
-  /** Cells that are numbers as numbers, in the paper's units; all others as text. */
+  /** Numeric cells are parsed as numbers, in the paper's units. All others are strings. */
   readonly rows: readonly Readonly<Record<string, string | number>>[];
 }
 
-/** The names of all published tables, in alphabetical order. */
+/**
+ * Returns the names of all published tables, in alphabetical order.
+ *
+ * @example
+ * publishedNames().includes("queue_erlang_c"); // => true
+ */
 export function publishedNames(): string[] {
   const file = projectFile(`${FOLDER}/queue_erlang_c.csv`);
   return readdirSync(dirname(file))
@@ -33,10 +38,10 @@ export function publishedNames(): string[] {
 }
 
 /**
- * Reads a table of `data/published` by its name.
+ * Reads a table from `data/published` by name.
  *
- * @throws UsageError for a name that is not there; DataError for a malformed file, or one without
- * `# source: …; …; tolerance …`
+ * @throws UsageError if the name is unknown
+ * @throws DataError if the file is malformed or lacks the comment `# source: …; …; tolerance …`
  * @example
  * publishedTable("queue_erlang_c").rows[0].Wq_over_service_time; // => 1
  * publishedTable("queue_erlang_c").tolerance; // => "1e-4"

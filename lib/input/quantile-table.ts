@@ -1,26 +1,26 @@
-/** Tables of quantiles: one row per quantile, or one column per quantile and a row per operation. They are no samples. */
+/** Reads tables of quantiles, with either one row per quantile or one column per quantile. */
 import { timeColumns, unitIn, unitStated, wordsOf } from "./column-names.ts";
 import { type Measurement, numbered, type Recorded, type ToolOutput } from "./latency-output.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
 import { type Entry, nameOfStatistic, statisticsOf, summaryOf } from "./statistics-by-name.ts";
 
-/** Headers are among the first rows. */
+/** Number of rows searched for a header. */
 const SAMPLE = 20;
 
-/** A row of all operations together. */
+/** Matches the name of a row that aggregates all operations. */
 const OVERALL = /^(?:all|all requests|aggregated?|overall|totals?)$/i;
 
-/** What one cell says: a statistic by its name. */
+/** The location of a cell that holds a named statistic. */
 interface Stated {
   readonly name: string;
   readonly row: SheetRow;
   readonly column: number;
-  /** The column's own name, which may hold the unit. */
+  /** The column's name, which may include the unit. */
   readonly title: string;
 }
 
-/** The quantiles of a table; undefined for another one. */
+/** Parses a table of quantiles. Returns undefined for any other table. */
 export function quantileTable(sheet: Sheet, unit: number | undefined): ToolOutput | undefined {
   const found = inColumns(sheet) ?? inRows(sheet);
   if (found === undefined) return undefined;
@@ -42,7 +42,7 @@ interface Found {
   readonly stated: readonly Stated[];
 }
 
-/** `op,mean,p50,p99`: a row per thing measured, named by its texts. */
+/** Reads a table such as `op,mean,p50,p99`. Each row is one measurement, named by its text cells. */
 function inColumns(sheet: Sheet): Found[] | undefined {
   const top = sheet.rows.slice(0, SAMPLE).findIndex(({ cells }) => {
     const statistics = statisticsOf(cells, false);
@@ -72,13 +72,13 @@ function inColumns(sheet: Sheet): Found[] | undefined {
       }));
 }
 
-/** `p99,3.4`, or 99 below a name such as `percentile`: a row per quantile. */
+/** Reads a table with one row per quantile, such as `p99,3.4`, or `99,3.4` under a `percentile` header. */
 function inRows(sheet: Sheet): Found[] | undefined {
   const rows = sheet.rows.filter(({ cells }) => cells.length > 1);
   const isPercentile = (name: string): boolean => /^(?:percentile|quantile|percentage)\D*$/i.test(name);
   const top = rows.slice(0, SAMPLE).findIndex(({ cells }) => cells.some(isPercentile));
   const column = Math.max(0, (rows[top]?.cells ?? []).findIndex(isPercentile));
-  // Without such a name the first row may be a quantile, or a header.
+  // Without a `percentile` column, the first row may be either data or a header.
   for (const start of top < 0 ? [0, 1] : [top + 1]) {
     const below = rows.slice(start);
     const isBare = top >= 0 ? true : start > 0 ? false : undefined;

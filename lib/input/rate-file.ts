@@ -1,4 +1,4 @@
-/** Loads that change, from tables with the number of requests in each minute, hour or other interval. */
+/** Reads a time-varying load from a table of request counts per minute, hour, or other interval. */
 import { DataError, show } from "../core/errors.ts";
 import { recordedArrivals } from "./arrival-file.ts";
 import { wordsOf } from "./column-names.ts";
@@ -15,16 +15,16 @@ import {
 } from "./number-columns.ts";
 import { publishedNames } from "./published-table.ts";
 
-/** A recorded load. */
+/** A recorded request rate over time. */
 export interface RecordedRates {
-  /** When each interval begins, in seconds, and its requests per second. */
+  /** Start of each interval in seconds, and its rate in requests per second. */
   readonly points: readonly { readonly at: number; readonly rate: number }[];
-  /** Length of the record, after which it begins again. */
+  /** Duration of the recording in seconds, after which it repeats. */
   readonly every: number;
   readonly notes: readonly string[];
 }
 
-/** Seconds of the units that intervals are counted in. */
+/** Seconds per unit for the names that a time column may use. */
 const UNITS: readonly (readonly [words: RegExp, seconds: number])[] = [
   [/^(?:min|mins|minutes?|minuten?)$/, 60],
   [/^(?:h|hrs?|hours?|stunden?)$/, 3600],
@@ -32,11 +32,11 @@ const UNITS: readonly (readonly [words: RegExp, seconds: number])[] = [
 ];
 
 /**
- * Reads numbers of requests by interval: the first column has the time (minutes, hours, seconds, or dates), another one the requests.
+ * Reads request counts per interval. The first column holds seconds, minutes, hours, days, or dates.
  *
- * @param path looked for in the working folder, then in the project, or the name of a shipped table; `FILE#COLUMN` names the column with
- * the requests
- * @throws DataError `path:line: …` for a table without such columns, or with several that may hold the requests
+ * @param path a file in the working directory or the project, or the name of a bundled table. `FILE#COLUMN`
+ *   selects the column of counts.
+ * @throws DataError if the columns are missing, several could hold the counts, or the times do not increase
  */
 export function recordedRates(path: string): RecordedRates {
   const [given, { column }] = withChoice(path, {});
@@ -55,7 +55,7 @@ export function recordedRates(path: string): RecordedRates {
     throw new DataError(
       `${file}: times must rise from row to row, got ${times[wrong + 1]} s after ${times[wrong]} s`,
     );
-  // A missing row leaves a longer gap, not a longer interval.
+  // Use the median gap, so that missing rows do not distort the interval.
   const interval = [...gaps].sort((a, b) => a - b)[Math.floor(gaps.length / 2)];
   return {
     points: times.map((time, i) => ({ at: time - times[0], rate: values[i] / interval })),

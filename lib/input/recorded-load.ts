@@ -1,4 +1,4 @@
-/** Loads from files: `workload.replay("sent.txt")` sends each operation when one was sent. */
+/** Extends the workload builders to read files, as in `workload.replay("sent.txt")`. */
 import { builders } from "../core/builder-family.ts";
 import type { WorkloadSpec } from "../core/system.ts";
 import type { RateInput, TimeInput } from "../core/units.ts";
@@ -10,11 +10,13 @@ import { recordedRates } from "./rate-file.ts";
 const members = {
   ...workloads,
   /**
-   * Recorded arrivals: each operation is sent when one was, counted from the first. With `speed` 2 all comes twice as fast. A
-   * study replays the whole record once in every replication, and repeats it only for more `operations` than it has.
+   * Builds a workload that replays recorded arrival times.
    *
-   * @param source instants in order, or a file of them: numbers, times with a unit, or dates
-   * @throws DataError `path:line: …` for a file that cannot be read
+   * Each run of a study replays the whole recording once, and repeats it only if `operations` exceeds its
+   * length. A `speed` of 2 replays it twice as fast.
+   *
+   * @param source arrival times in ascending order, or a file of numbers, times with a unit, or dates
+   * @throws DataError if the file cannot be read
    * @example
    * workload.replay([10, 10.5, 12]).arrivals; // => { process: "replay", rate: 1, instants: [0, 0.5, 2] }
    */
@@ -30,11 +32,13 @@ const members = {
   },
 
   /**
-   * Poisson arrivals at a rate that changes: rates at points in time, or a recorded day. With `rate`, all rates are scaled to this mean.
+   * Builds a workload of Poisson arrivals whose rate varies over time.
    *
-   * @param source rates at points in time, in a straight line between them; or a file with the requests of each minute or hour, which is
-   * repeated from its end on
-   * @throws DataError `path:line: …` for a file that cannot be read
+   * With `rate`, all rates are scaled to have that mean.
+   *
+   * @param source points between which the rate is interpolated linearly, or a file of request counts per
+   *   interval, which is repeated
+   * @throws DataError if the file cannot be read
    * @example
    * workload.schedule("load_llm_day#chat").arrivals.rate.toFixed(1); // => "55.3"
    * workload.schedule([{ at: 0, rate: 1 }, { at: 10, rate: 3 }], { rate: 100 }).arrivals; // => { process: "schedule", rate: 100, points: [[0, 50], [10, 150]], every: null }
@@ -52,8 +56,8 @@ const members = {
 };
 type Members = typeof members;
 
-/** What `workload` builds loads by, those that read files included. */
+/** The builder functions in `workload`, including those that read files. */
 export interface WorkloadBuilders extends Members {}
 
-/** Builders of workloads, those that read files included. */
+/** Builders of workloads: Poisson, bursty, scheduled, replayed from a recording, or closed-loop. */
 export const workload: WorkloadBuilders = builders("workload", members);

@@ -1,6 +1,4 @@
-/**
- * Round-trip times between places, in whatever layout a file has them: a row a pair, a matrix, or nested JSON.
- */
+/** Reads round-trip times between sites from a table of pairs, a matrix, or nested JSON. */
 import { DataError, show } from "../core/errors.ts";
 import { unitIn } from "./column-names.ts";
 import { placeKey } from "./file-text.ts";
@@ -10,26 +8,26 @@ import { matrixWithoutHeader, pairsAlone, placeMatrix, squareMatrix } from "./pl
 import { type Entry, HEADER_WITHIN, type RowChoice } from "./rtt-layout.ts";
 import { cellsText, type Sheet } from "./sheet.ts";
 
-/** Round trips in seconds, of one window of a file. */
+/** Round-trip times in seconds, from one measurement window of a file. */
 export interface RoundTrips {
   readonly places: readonly string[];
-  /** Whether a place is there, however it is capitalised. */
+  /** Returns true if a site is present, ignoring case. */
   readonly has: (place: string) => boolean;
-  /** What was measured from one place to another, repeated measurements all; empty where there is none. */
+  /** Returns all measurements from one site to another, or an empty list. */
   readonly from: (from: string, to: string) => readonly number[];
-  /** All pairs with a measurement, one each. */
+  /** The distinct pairs that have at least one measurement. */
   readonly pairs: readonly (readonly [from: string, to: string])[];
-  /** Where a pair that is missing has a cell without a number. */
+  /** Returns a message suffix that points to a missing pair's non-numeric cell, or "" if it has no cell. */
   readonly gap: (from: string, to: string) => string;
-  /** What was guessed. */
+  /** Assumptions made while reading the file. */
   readonly notes: readonly string[];
 }
 
 /**
- * Finds the round trips in a table.
+ * Reads the round-trip times in a table.
  *
- * @param where the caller, for errors about the choice
- * @throws DataError for a table that has none, or whose numbers or dates can be read in two ways
+ * @param where prefix for errors about `choice`
+ * @throws DataError if the table has no round-trip times, or its numbers or dates are ambiguous
  */
 export function roundTripsIn(where: string, given: Sheet, choice: RowChoice = {}): RoundTrips {
   const sheet = withTwoEnds(given);
@@ -49,7 +47,7 @@ export function roundTripsIn(where: string, given: Sheet, choice: RowChoice = {}
   let there = new Map<string, Entry[]>();
   for (const entry of entries) {
     const to = entry.to.toLowerCase();
-    // Most files name all pairs of a place together.
+    // Most files group their rows by source, so reuse the previous lookup.
     if (entry.from !== last) {
       const from = entry.from.toLowerCase();
       if (!places.has(from)) places.set(from, entry.from);

@@ -1,27 +1,27 @@
-/** Tables with rows of several things that were measured: hosts, metrics, operations. One of them can be chosen. */
+/** Selects one group of rows from a table that mixes several hosts, metrics, or operations. */
 import { DataError } from "../core/errors.ts";
 import { wordsOf } from "./column-names.ts";
 import { columnsOf, type NumberTable, nameOf } from "./number-columns.ts";
 import { cellsText } from "./sheet.ts";
 import { requestMetric } from "./tool-texts.ts";
 
-/** Columns whose values are different things: their times have nothing in common. */
+/** Names of columns whose values identify separate series, which must not be pooled. */
 const APART =
   /^(?:metric|metric name|measurement|host|hostname|target|server|destination|dest|dst|peer|remote|to|dataset|system)$/;
 
 interface Groups {
   readonly column: number;
-  /** Its different values, in the order of the file. */
+  /** The column's distinct values, in file order. */
   readonly names: readonly string[];
 }
 
-/** What is chosen of a table. */
+/** The selected rows of a table, and notes on the selection. */
 export interface ChosenRows {
   readonly table: NumberTable;
   readonly notes: readonly string[];
 }
 
-/** The different values of the columns that hold texts, as far as the first rows show. */
+/** Returns the distinct values of each non-numeric column, based on the first rows. */
 function textColumns(table: NumberTable): Groups[] {
   const numbers = new Set(columnsOf(table));
   return Array.from({ length: table.width }, (_, column) => column)
@@ -32,7 +32,7 @@ function textColumns(table: NumberTable): Groups[] {
     }));
 }
 
-/** Only the rows in which a column has a value. */
+/** Filters a table to the rows in which `column` equals `value`. */
 const rowsWith = (table: NumberTable, column: number, value: string): NumberTable => ({
   ...table,
   body: table.body.filter(({ cells }) => cells[column] === value),
@@ -41,7 +41,10 @@ const rowsWith = (table: NumberTable, column: number, value: string): NumberTabl
   },
 });
 
-/** The rows that have a value which a caller names, such as `GET`; undefined where no column of texts has it. */
+/**
+ * Selects the rows with a given cell value, such as `GET`. Returns undefined if no text column distinguishes
+ * it.
+ */
 export function rowsNamed(table: NumberTable, wanted: string): ChosenRows | undefined {
   for (const { column, names } of textColumns(table)) {
     const name = names.includes(wanted)
@@ -53,10 +56,10 @@ export function rowsNamed(table: NumberTable, wanted: string): ChosenRows | unde
   return undefined;
 }
 
-/** All texts by which rows can be chosen. */
+/** Returns all values by which rows can be selected. */
 export const namesOfRows = (table: NumberTable): string[] => textColumns(table).flatMap(({ names }) => names);
 
-/** The column whose values are measured apart, each more than once; undefined in most tables. */
+/** Returns the column that splits the table into separate series, if it has one and its values repeat. */
 export const groupsApart = (table: NumberTable): Groups | undefined =>
   textColumns(table).find(
     ({ column, names }) =>
@@ -65,7 +68,7 @@ export const groupsApart = (table: NumberTable): Groups | undefined =>
       names.length <= table.body.length / 2,
   );
 
-/** The rows of requests in a table of several metrics, which has others beside them; else the whole table. */
+/** Selects the request-duration rows from a table of several metrics. Returns other tables unchanged. */
 export function requestRows(table: NumberTable): ChosenRows {
   const groups = groupsApart(table);
   const usual = groups === undefined ? undefined : requestMetric(groups.names);
@@ -74,7 +77,7 @@ export function requestRows(table: NumberTable): ChosenRows {
   return { table: rowsWith(table, groups.column, usual), notes: [`rows with ${name} ${usual}`] };
 }
 
-/** The same for latencies. @throws DataError where one of several things must be chosen */
+/** Like `requestRows`, but throws a `DataError` if the table still mixes several series. */
 export function rowsOfOne(table: NumberTable): ChosenRows {
   const chosen = requestRows(table);
   const groups = chosen.table === table ? groupsApart(table) : undefined;

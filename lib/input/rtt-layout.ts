@@ -1,8 +1,8 @@
-/** What layouts of round trips have in common. */
+/** Types and helpers shared by the parsers of round-trip time tables. */
 import { unitStated, wordsOf } from "./column-names.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 
-/** One cell of a file: what was measured from one place to another. */
+/** A cell that holds a measurement from one site to another. */
 export interface Entry {
   readonly from: string;
   readonly to: string;
@@ -11,47 +11,47 @@ export interface Entry {
   readonly column: string;
 }
 
-/** How a file is laid out. */
+/** The measurements extracted from a table, and how to interpret them. */
 export interface Layout {
   readonly entries: readonly Entry[];
-  /** Units a second; undefined where the file does not say. */
+  /** The unit, as units per second, or undefined if the file does not state one. */
   readonly unit: number | undefined;
-  /** 2 where the file has one way instead of there and back. */
+  /** Factor that converts a value to a round-trip time: 2 if the file holds one-way delays. */
   readonly ways: 1 | 2;
   readonly notes: readonly string[];
 }
 
-/** Which rows of a table count. */
+/** Selects rows from a table. */
 export interface RowChoice {
-  /** The window, or the latest one. */
+  /** The measurement window. Defaults to the latest. */
   readonly window?: string;
-  /** A place that the file must name, by which names are told from codes. */
+  /** A site that must be present. Decides between columns of names and columns of codes. */
   readonly place?: string;
-  /** Only rows of this region, in a file of zones. */
+  /** In a file of availability zones, the region whose rows to read. */
   readonly region?: string;
 }
 
-/** Titles and remarks above a header are no longer than this. */
+/** Number of rows searched for a header, which may follow titles and comments. */
 export const HEADER_WITHIN = 20;
 
-/** A matrix has the names of its rows in one of the first columns: a number or a country may stand before them. */
+/** Number of leading columns searched for row names, which may follow an index or a country. */
 export const NAMES_WITHIN = 4;
 
-/** Titles and remarks above a header. */
+/** Returns the titles and comments above the header. */
 export const textsAbove = ({ comments, rows }: Sheet, top: number): readonly string[] => [
   ...comments,
   ...rows.slice(0, top).flatMap(({ cells }) => cells),
 ];
 
-/** The unit in a title or a remark above the header. */
+/** Returns the unit stated in a title or comment above the header. */
 export const unitAbove = (sheet: Sheet, top: number): number | undefined =>
   unitStated(textsAbove(sheet, top));
 
-/** Whether some texts say that times are of one way. */
+/** Detects whether any of the texts labels the values as one-way delays. */
 export const waysIn = (texts: readonly string[]): Pick<Layout, "ways"> =>
   texts.some((text) => /\b(?:one ?way|owd)\b/.test(wordsOf(text).join(" "))) ? { ways: 2 } : { ways: 1 };
 
-/** @throws DataError for a row with more cells than the header */
+/** Throws a `DataError` if a row has more cells than the header. */
 export function checkWidth(path: string, row: SheetRow, width: number): void {
   if (row.cells.length > width) throw tooWide(path, row, width);
 }

@@ -1,9 +1,10 @@
 /**
- * Networks from measured round-trip times: `network.fromRttMatrix("data/rtt/….csv", { place: { Frankfurt: 2 } })`.
+ * Builds networks from measured round-trip times, as in `network.fromRttMatrix("data/rtt/….csv", { place: {
+ * Frankfurt: 2 } })`.
  *
- * A round trip is the same path whoever starts it, so the two measurements A→B and B→A of a pair are two looks at one
- * quantity: their mean is taken, and half of it is the one-way delay each way. Only the places named are kept, and
- * only what lies between nodes, or nodes and clients, must have been measured.
+ * A→B and B→A measure the same round trip, so they are averaged, and the one-way delay is half of the result.
+ * Only the sites in `place` are kept. A measurement is required only for pairs in which at least one site has
+ * nodes.
  */
 
 import { existsSync } from "node:fs";
@@ -17,31 +18,35 @@ import { readSheet } from "./json-sheet.ts";
 import { projectFile } from "./project-file.ts";
 import { type RoundTrips, roundTripsIn } from "./round-trips.ts";
 
-/** Which rows of a file to take, and what stands where. */
+/** Options for `network.fromRttMatrix`: where to place the nodes and which measurements to use. */
 export interface RttMatrixOptions extends PortOptions {
   /**
-   * Nodes at each place of the file: `{ Frankfurt: 2, Tokyo: 1 }`, numbered in this order. A place with 0 nodes is
-   * one where only clients stand.
+   * Number of nodes at each site, such as `{ Frankfurt: 2, Tokyo: 1 }`. Nodes are numbered in this order. A
+   * site with 0 nodes can host clients.
    */
   readonly place: Readonly<Record<string, number>>;
-  /** true: nodes are numbered across the places in turn, so leaders that take turns change place each time. Default false. */
+  /**
+   * Whether to number nodes round-robin across sites, so that rotating leaders change sites. Defaults to
+   * false.
+   */
   readonly interleave?: boolean;
   /**
-   * Round trip between two nodes of one place: a time, or a file of zones (columns `region`, `from`, `to`,
-   * `rtt_ms`) whose mean over different zones of that region is taken. Needed where a place has two nodes and the file
-   * has no round trip from that place to itself. Without it, a client at a place with one node stands right beside
-   * that node.
+   * Round-trip time between two nodes at the same site.
+   *
+   * Either a duration, or the path of a file of availability zones (columns `region`, `from`, `to`, and
+   * `rtt_ms`), which is averaged over each region's cross-zone pairs. It is required if a site has several
+   * nodes and the main file has no entry from that site to itself. If it is omitted, clients at a single-node
+   * site have no delay to that node.
    */
   readonly within?: TimeInput;
-  /** Coefficient of variation of every one-way delay, for the files hold means; default 0. */
+  /** Coefficient of variation of each one-way delay, since the files give only means. Defaults to 0. */
   readonly jitter?: number;
-  /** Which `window_end` to read, where a file has several; default the latest. */
+  /** The `window_end` to read, if the file has several measurement windows. Defaults to the latest. */
   readonly window?: string;
 }
 
 const WHERE = "network.fromRttMatrix";
 
-/** Reads a network from a file of round-trip times between places. */
 function fromRttMatrix(path: string, options: RttMatrixOptions): NetworkSpec {
   if (options === null || typeof options !== "object" || options.place === undefined)
     throw new DomainError(
@@ -67,10 +72,15 @@ function fromRttMatrix(path: string, options: RttMatrixOptions): NetworkSpec {
 const average = (values: readonly number[]): number =>
   values.length === 1 ? values[0] : values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** Measurements of one pair further apart than this, relative to the smallest, are two different things. */
+/**
+ * Measurements of one pair are reported as inconsistent if they differ by more than this fraction of the
+ * smallest.
+ */
 const SAME_PATH = 0.2 + 1e-9;
 
-/** Round trips between places, and the pairs whose measurements contradict one another. */
+/**
+ * Returns the matrix of round-trip times between sites, and the pairs whose measurements are inconsistent.
+ */
 function between(
   path: string,
   sites: readonly string[],
@@ -126,7 +136,10 @@ function withinOf(site: string, options: RttMatrixOptions, trips: RoundTrips): n
   return checkNumber(WHERE, "within", seconds, { dimension: "time", min: 0, meaning: "RTT within a place" });
 }
 
-/** Mean round trip between different zones of a region; 0 where the file has none and no two nodes need it. */
+/**
+ * Returns the mean cross-zone round-trip time in a region, or 0 if the file has none and the site has under
+ * two nodes.
+ */
 function zoneMean(path: string, region: string, nodes: number, window: string | undefined): number {
   const trips = roundTripsIn(WHERE, readSheet(path), {
     region,
@@ -143,23 +156,24 @@ function zoneMean(path: string, region: string, nodes: number, window: string | 
 const members = {
   ...networks,
   /**
-   * A network of measured round-trip times.
+   * Builds a network from a file of measured round-trip times.
    *
-   * @param path a table of round trips: a row a pair (`from`, `to`, `rtt_ms` and the like), a matrix of places, or
-   * nested JSON; relative paths are looked for in the working folder, then in the project
-   * @returns the network; its `notes` say what had to be guessed, and which pairs contradict themselves
-   * @throws DataError `path:line: …` for a file that cannot be read in one way, or a missing pair; DomainError and
-   * UsageError for options
+   * @param path a table with one row per pair (`from`, `to`, `rtt_ms`, or similar), a matrix of sites, or
+   *   nested JSON. Relative paths are looked up in the working directory and then in the project.
+   * @returns the network. Its `notes` list any assumptions about the file and any inconsistent measurements.
+   * @throws DataError if the file is unreadable or ambiguous, or a required pair is missing
+   * @throws DomainError if an option is out of range
+   * @throws UsageError if an option or a site is unknown
    * @example
    * network.fromRttMatrix("data/rtt/ibm-cloud-regions-2026.csv", { place: { Frankfurt: 1, Tokyo: 1 } }).sites; // => ["Frankfurt", "Tokyo"]
-   * network.fromRttMatrix("data/published/wan_rtt_aws5.csv", { place: { VA: 1, JP: 1 } }).notes; // => ["a matrix of places"]
+   * network.fromRttMatrix("data/published/wan_rtt_aws5.csv", { place: { VA: 1, JP: 1 } }).notes; // => ["a matrix of sites"]
    */
   fromRttMatrix,
 };
 type Members = typeof members;
 
-/** What `network` builds networks by. */
+/** The builder functions in `network`. */
 export interface NetworkBuilders extends Members {}
 
-/** Builders of networks, those that read files included. */
+/** Builders of networks: a LAN, a star, or several sites with given or measured round-trip times. */
 export const network: NetworkBuilders = builders("network", members);

@@ -1,4 +1,4 @@
-/** Measurements of scaling, from tables. */
+/** Reads scalability measurements (throughput against node count) from tables. */
 import { DataError, refuseUnknown, show, unknownName } from "../core/errors.ts";
 import type { UslPoint } from "../models/queueing/usl-fit.ts";
 import { timeColumns, wordsOf } from "./column-names.ts";
@@ -19,24 +19,24 @@ const SIZES =
   /^(?:n|p|nodes?|servers?|clients?|threads?|users?|cores?|cpus?|processes|processors?|load|concurrency|instances?|replicas?|workers?|vus|connections?|knoten)$/;
 const RATES =
   /^(?:x|throughput|[km]?(?:tps|rps|qps|ops|iops|reqs?)|requests?|operations?|transactions?|queries|rate|tput|speedup|durchsatz)$/;
-/** What else may be many, in a table without any of these. */
+/** Fallback names for the size column, used if none matches `SIZES`. */
 const OTHER_SIZES =
   /^(?:hosts?|machines?|brokers?|shards?|partitions?|pods?|containers?|vms?|parallelism|size)$/;
-/** `messages/s`, `jobs per hour` */
+/** Matches rate units such as `messages/s` and `jobs per hour`. */
 const PER_TIME = /(?:\/ ?|per[ _])(?:s|sec|second|min|minute|h|hour)\b/i;
 
-/** Which columns of a table to take, where their names do not say it. */
+/** Column names for `scalingPoints`, needed if they cannot be inferred from the header. */
 export interface ScalingOptions {
   readonly nodes?: string;
   readonly throughput?: string;
 }
 
 /**
- * Reads measurements for `fitUsl` and `fitAmdahl`: a table of numbers of nodes (clients, threads) and throughputs.
+ * Reads a table of throughput against the number of nodes, clients, or threads, for `fitUsl` and `fitAmdahl`.
  *
- * @param path looked for in the working folder, then in the project; `FILE#NAME` takes the rows of one system or data set,
- * `FILE#NODES#THROUGHPUT` two columns
- * @throws DataError `path:line: …` for a table without two such columns, or cells that are no numbers
+ * @param path file to look up in the working directory and then in the project. `FILE#NAME` selects the rows
+ *   of one system or dataset, and `FILE#NODES#THROUGHPUT` selects the two columns.
+ * @throws DataError if the two columns cannot be identified or a cell is not a valid number
  * @example
  * fitUsl(scalingPoints("data/published/usl_datasets.csv#specsdm91")).single > 60; // => true
  */
@@ -45,7 +45,7 @@ export function scalingPoints(path: string, options: ScalingOptions = {}): UslPo
   return pointsIn(table, columns);
 }
 
-/** The same of one system. @throws DataError where the table has several, and none is named */
+/** Like `scalingPoints`, but throws a `DataError` if the table mixes several systems and none is selected. */
 export function scalingOfOne(path: string): UslPoint[] {
   const { table, columns, isChosen } = scalingTable(path, {});
   return pointsIn(isChosen ? table : rowsOfOne(table).table, columns);
@@ -54,7 +54,7 @@ export function scalingOfOne(path: string): UslPoint[] {
 interface ChosenTable {
   readonly table: NumberTable;
   readonly columns: ScalingOptions;
-  /** Whether the rows of one system were chosen. */
+  /** True if the path selected the rows of one system. */
   readonly isChosen: boolean;
 }
 
@@ -75,13 +75,13 @@ function scalingTable(path: string, options: ScalingOptions): ChosenTable {
   return { table, isChosen: rows.length > 0, columns: { ...(first === undefined ? {} : both), ...options } };
 }
 
-/** The column that is wanted, or all that are called so. */
+/** Returns the requested column or, if there is none, all columns whose names match `words`. */
 const named = (table: NumberTable, wanted: string | undefined, words: RegExp): number[] =>
   wanted !== undefined
     ? [columnNamed(table, wanted)]
     : table.names.flatMap((name, i) => (wordsOf(name).some((word) => words.test(word)) ? [i] : []));
 
-/** `12k` and `1.2M ops/s` as numbers that every reader knows: 12e3, 1.2e6. */
+/** Rewrites cells such as `12k` and `1.2M ops/s` as 12e3 and 1.2e6. */
 function withPowers(table: NumberTable): NumberTable {
   const power = (cell: string): string => {
     const [, number, prefix, what = ""] =
@@ -93,7 +93,10 @@ function withPowers(table: NumberTable): NumberTable {
   return { ...table, body, every: () => body };
 }
 
-/** What one in a column counts: `k ops/s` thousands a second, `requests per minute` a 60th. */
+/**
+ * Returns the factor that converts a column to events per second: 1000 for `k ops/s`, 1/60 for `requests per
+ * minute`.
+ */
 function countedBy(name: string): number {
   const thousands = /\b(?:k|thousands?|kops|ktps|krps|kqps|kiops|kreqs?)\b/i.test(name);
   const millions = /\b(?:m|millions?|mops|mtps|mrps|mqps|miops|mreqs?)\b/i.test(name);
@@ -125,7 +128,7 @@ function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
   });
 }
 
-/** A fit refuses these as well, but knows no line. */
+/** Rejects out-of-range values here, where the error can include a line number. */
 function refuseBelow(
   table: NumberTable,
   column: number,
@@ -149,14 +152,14 @@ function scalingColumns(table: NumberTable, options: ScalingOptions): readonly [
   const called = named(table, options.throughput, RATES);
   const perTime = table.names.flatMap((name, i) => (PER_TIME.test(name) ? [i] : []));
   const rates = called.length > 0 ? called : perTime;
-  // X(N) is a throughput.
+  // A column such as X(N) matches both patterns, but is a throughput.
   const sizes = sizeColumns(table, options).filter(
     (column) => options.nodes !== undefined || !rates.includes(column),
   );
   const [size] = sizes;
   const others = rates.filter((column) => column !== size);
   if (sizes.length === 1 && others.length === 1) return [size, others[0]];
-  // Two columns without telling names stand in the order of a plot.
+  // If neither of two columns has a recognized name, assume size and then throughput.
   if (table.width === 2 && others.length === 0 && sizes.length === 0) return [0, 1];
   if (table.width === 2 && sizes.length + rates.length === 1)
     return size === 1 || rates[0] === 0 ? [1, 0] : [0, 1];

@@ -1,4 +1,4 @@
-/** Rows of a text file with columns: which character parts them is found out, and what holds nothing is left out. */
+/** Parses delimited text into rows. Detects the separator and drops empty rows. */
 import { type Options, parse } from "csv-parse/sync";
 import { DataError, show } from "../core/errors.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
@@ -6,35 +6,35 @@ import { tidy } from "./file-text.ts";
 import { tabsForSpaces } from "./space-columns.ts";
 import { startOfText, type TextSource, wholeLines } from "./text-source.ts";
 
-/** One row with the line it ends on. */
+/** A row and the number of the line on which it starts. */
 export interface SheetRow {
   readonly line: number;
   readonly cells: readonly string[];
 }
 
-/** The comma last: it also stands inside numbers and names. */
+/** Candidate separators. The comma comes last, because it also appears inside numbers and names. */
 const SEPARATORS = { "\t": "tabs", ";": "semicolons", "|": "bars", ",": "commas" } as const;
 export type Separator = keyof typeof SEPARATORS;
 
-/** A file's rows, title and header still among them. */
+/** The rows of a file, including any title and header rows. */
 export interface Sheet {
-  /** As the caller wrote it: first word of every error. */
+  /** The path as the caller gave it, used as the prefix of error messages. */
   readonly path: string;
-  /** Lines before the rows that begin with `#`, without it, and units below a header. */
+  /** Leading comment lines without their `#`, plus the unit from any row of units below the header. */
   readonly comments: readonly string[];
-  /** `json` for rows that were values, where a number is one already. */
+  /** `json` if the rows came from JSON, whose numbers always have a decimal point as their mark. */
   readonly separator: Separator | "json";
-  /** No row is empty, and no row ends with an empty cell. Of a large file these are the first. */
+  /** Nonempty rows, without trailing empty cells. For a large file, only the first ones. */
   readonly rows: readonly SheetRow[];
-  /** All rows, those of a large file read again with each call. */
+  /** Iterates over all rows. For a large file, each call rereads it. */
   readonly every: () => Iterable<SheetRow>;
-  /** What a spreadsheet adds up below a table; no part of the rows. */
+  /** Summary rows at the end of the table, such as totals. They are not included in `rows`. */
   readonly totals: readonly SheetRow[];
-  /** What was guessed. */
+  /** Assumptions made while parsing. */
   readonly notes: readonly string[];
 }
 
-/** The rows of a text. @throws DataError for a text that has no rows, or has quotes out of place */
+/** Parses delimited text. Throws a `DataError` if it has no rows or a misplaced quote. */
 export function sheetOf(source: TextSource): Sheet {
   const { path, isWhole } = source;
   if (/^\s*<(?:!doctype|html|\?xml|body|table|div|p)\b/i.test(source.start))
@@ -45,14 +45,14 @@ export function sheetOf(source: TextSource): Sheet {
   let skipped = 0;
   const comments: string[] = [];
   for (;;) {
-    // A column may be called #.
+    // A `#` that is followed by a separator is a column name, not a comment.
     const line = /^(?:\s*#(?!\s*[,;\t|])(.*)|[ \t]*)(?:\r\n|\r|\n)/.exec(body);
     if (line === null) break;
     if (line[1] !== undefined) comments.push(line[1].trim());
     body = body.slice(line[0].length);
     skipped++;
   }
-  // The line by which spreadsheets tell one another the separator.
+  // Excel's `sep=` line declares the separator.
   const told = /^"?sep=(.)"?(?:\r\n|\r|\n)/i.exec(body);
   if (told !== null) {
     body = body.slice(told[0].length);
@@ -66,7 +66,7 @@ export function sheetOf(source: TextSource): Sheet {
   const margin = marginOf(all);
   const rows = withoutMargin(all, margin);
   if (rows.length === 0) throw new DataError(`${path}:${skipped + 1}: table must have rows, got none`);
-  // A spreadsheet puts remarks with commas in quotes.
+  // Spreadsheets quote comments that contain commas, so these show up as rows.
   while (rows.length > 1 && /^#.{40}/.test(rows[0].cells[0]))
     comments.push(rows.shift()?.cells[0].slice(1).trim() ?? "");
   const totals = isWhole ? takeTotals(rows) : [];
@@ -90,7 +90,7 @@ export function sheetOf(source: TextSource): Sheet {
   };
 }
 
-/** The rows that are held, and those that follow in a large file. */
+/** Yields the rows already in memory, and then streams the rest of a large file. */
 function* furtherRows(
   first: readonly SheetRow[],
   source: TextSource,
@@ -98,7 +98,7 @@ function* furtherRows(
   last: number,
 ): Generator<SheetRow, void, undefined> {
   yield* first;
-  // The last rows are held back until it is known that they are the last: sums below a table are no measurements.
+  // Hold back the latest chunk, so that summary rows can be removed if it turns out to be the last.
   let held: SheetRow[] = [];
   for (const { text, line } of wholeLines(source.pieces())) {
     const rows = parsed(text, line).filter((row) => row.line > last);
@@ -117,7 +117,7 @@ const TOTAL =
 
 const nameOfRow = (cells: readonly string[]): string => cells.find((cell) => cell !== "") ?? "";
 
-/** Takes out what a spreadsheet adds up below a table, and a database's count of the rows. */
+/** Removes and returns trailing summary rows, such as spreadsheet totals or a database's row count. */
 function takeTotals(rows: SheetRow[]): SheetRow[] {
   let end = rows.length;
   while (end > 2 && TOTAL.test(nameOfRow(rows[end - 1].cells))) end--;
@@ -129,11 +129,14 @@ const timeUnit = (cell: string): string | undefined => {
   return words.length === 1 && unitIn(words) !== undefined ? words[0] : undefined;
 };
 
-/** What a row of units says of a column that holds no time. */
+/** Matches the entries that a row of units may have for columns that are not times. */
 const OTHER_UNIT =
   /^(?:[-–—%#]?|[([]?(?:count|text|bytes|[kmg]?i?b(?:\/s)?|(?:1|ops|req|requests)\/s)[)\]]?)$/i;
 
-/** Takes out a row of units below a header: one unit for all as a remark, several as parts of the names. */
+/**
+ * Removes a row of units below the header. A single shared unit is returned as a comment, and differing units
+ * are appended to the column names.
+ */
 function takeUnits(rows: SheetRow[]): string[] {
   const at = rows
     .slice(0, 20)
@@ -156,7 +159,7 @@ function takeUnits(rows: SheetRow[]): string[] {
 
 const isSeparator = (text: string): text is Separator => Object.hasOwn(SEPARATORS, text);
 
-/** The character that gives most rows the same number of cells, 2 or more. */
+/** Returns the separator that splits the most rows into the same number of cells (at least two). */
 function separatorOf(text: string): Separator {
   const sample = startOfText(text);
   if (hasOneColumn(sample)) return ";";
@@ -171,13 +174,15 @@ function separatorOf(text: string): Separator {
   return best.separator;
 }
 
-/** Whether every comma stands inside a number: one column below a name without a comma, or among whole numbers. */
+/**
+ * Returns true if the commas are decimal marks in a single column, judging by lines that have no separator.
+ */
 function hasOneColumn(sample: string): boolean {
   const lines = sample.split(/\r\n|\r|\n/).filter((line) => line.trim() !== "");
   const first = lines.findIndex((line) => /^\s*[+-]?\d+,\d+\s*$/.test(line));
   if (first < 0 || !lines.slice(first).every((line) => /^\s*[+-]?\d+(?:,\d+)?\s*$/.test(line))) return false;
   const isBare = (line: string | undefined): boolean => line !== undefined && !/[,;\t|]/.test(line);
-  // 0,08 is a fraction: no second column holds 08.
+  // In 0,08 the comma must be a decimal mark, because a second column would not hold 08.
   const hasFractions = first === 0 && lines.some((line) => /,0\d/.test(line));
   return hasFractions || isBare(lines[first - 1]) || lines.slice(first).some(isBare);
 }
@@ -194,7 +199,7 @@ function widthsOf(sample: string, separator: Separator): number[] {
 const optionsFor = (separator: Separator): Options => ({
   delimiter: separator,
   relax_column_count: true,
-  // Between tabs a space is part of the text, and is cut later.
+  // In tab-separated files, spaces belong to the cell and are trimmed later.
   trim: separator !== "\t",
   record_delimiter: ["\r\n", "\n", "\r"],
 });
@@ -202,14 +207,14 @@ const optionsFor = (separator: Separator): Options => ({
 function parseRows(path: string, given: string, separator: Separator, skipped: number): SheetRow[] {
   const rows: SheetRow[] = [];
   let line = skipped;
-  // A bar at the start of a line parts nothing.
+  // A leading bar is a table border, not a separator.
   const text = separator === "|" ? given.replace(/^[ \t]*\|/gm, "") : given;
   for (const record of recordsOf(path, text, separator, skipped)) {
     line++;
     const cells = separator === "|" ? record.map((cell) => unmarked(tidy(cell))) : record.map(tidy);
     while (cells.at(-1) === "") cells.pop();
     if (cells.length > 0 && !isRule(cells)) rows.push({ line, cells });
-    // A cell in quotes may go over several lines.
+    // A quoted cell can span several lines.
     for (const cell of record) if (cell.includes("\n")) line += cell.split("\n").length - 1;
   }
   return rows;
@@ -217,7 +222,7 @@ function parseRows(path: string, given: string, separator: Separator, skipped: n
 
 const firstFilled = ({ cells }: SheetRow): number => cells.findIndex((cell) => cell !== "");
 
-/** Empty columns at the left: a table need not begin in a sheet's first one, whatever its title does. */
+/** Counts the empty columns to the left of the table. Ignores single-cell rows, such as titles. */
 function marginOf(rows: readonly SheetRow[]): number {
   const wide = rows.filter(({ cells }) => cells.length > 1);
   return wide.length === 0 ? 0 : wide.reduce((least, row) => Math.min(least, firstFilled(row)), 100);
@@ -228,13 +233,15 @@ const withoutMargin = (rows: SheetRow[], margin: number): SheetRow[] =>
     ? rows
     : rows.map((row) => ({ line: row.line, cells: row.cells.slice(Math.min(margin, firstFilled(row))) }));
 
-/** The lines that Markdown and databases draw in a table: `|---|---:|`, `|:-:|:-:|`, `+-----+----+`. */
+/**
+ * Returns true for a horizontal rule in Markdown or database output, such as `|---|---:|` or `+-----+----+`.
+ */
 const isRule = (cells: readonly string[]): boolean =>
   cells.length > 1
     ? cells.every((cell) => cell === "" || /^:?-+:?$/.test(cell)) && cells.some((cell) => /--|:/.test(cell))
     : /^(?=.*\+)[-+=]{3,}$/.test(cells[0]);
 
-/** A cell of a Markdown table without its marks: `**Oslo**`, `` `eu-west-1` ``, `[Oslo](https://…)`. */
+/** Strips Markdown formatting from a cell such as `**Oslo**`, `` `eu-west-1` ``, or `[Oslo](https://…)`. */
 function unmarked(cell: string): string {
   const plain = cell
     .replace(/^\[([^\]]+)\]\([^)]*\)$/, "$1")
@@ -243,7 +250,7 @@ function unmarked(cell: string): string {
 }
 
 function recordsOf(path: string, text: string, separator: Separator, skipped: number): readonly string[][] {
-  // Rows come by the million, and most files have no quotes: then there is nothing to parse.
+  // Fast path. Files can have millions of rows, and without quotes, splitting is enough.
   if (!text.includes('"')) {
     const lines = text.split(/\r\n|\r|\n/);
     const cut = (cell: string): string => cell.trim();
@@ -256,7 +263,7 @@ function recordsOf(path: string, text: string, separator: Separator, skipped: nu
   }
 }
 
-/** The parser's complaint with the line of the file. */
+/** Converts a CSV parser error to a message with the file's line number. */
 export function quoteError(path: string, error: unknown, skipped: number): string {
   const { message, lines } = error as { message: string; lines?: number };
   const reason = message.startsWith("Quote Not Closed")
@@ -269,16 +276,16 @@ export function quoteError(path: string, error: unknown, skipped: number): strin
   return `${path}:${(lines ?? 1) + skipped}: ${reason}`;
 }
 
-/** Cells that a message shows: a row may have hundreds. */
+/** Maximum number of cells listed in a message. */
 const SHOWN = 8;
 
-/** Cells as messages show them. */
+/** Formats cells for an error message. */
 export function cellsText(cells: readonly string[]): string {
   const more = cells.length > SHOWN ? `, and ${cells.length - SHOWN} more` : "";
   return `${cells.slice(0, SHOWN).map(show).join(", ")}${more}`;
 }
 
-/** The error for a row with more cells than the header. */
+/** Returns the error for a row that has more cells than the header. */
 export function tooWide(path: string, { cells, line }: SheetRow, width: number): DataError {
   return new DataError(
     `${path}:${line}: row must have ${width} fields, got ${cells.length} (a decimal comma?)`,

@@ -1,22 +1,22 @@
-/** Columns that only spaces part, as R, NumPy and terminals print them. */
+/** Detects space-separated columns, as printed by R, NumPy, and command-line tools. */
 import { startOfText } from "./text-source.ts";
 
-/** The spaces within a date part no columns. */
+/** Removes the spaces within timestamps, so that they are not split into columns. */
 const datesInOne = (text: string): string =>
   text
     .replace(/(\d[-/.]\d\d?[-/.]\d+) (?=\d\d?[:.]\d\d)/g, "$1T")
-    // Fri Dec 25 09:00:03 2026, 20261225 090003
+    // Formats such as "Fri Dec 25 09:00:03 2026" and "20261225 090003".
     .replace(/\b(?:\w{3} )?([A-Z]\w\w) +(\d{1,2}) (\d\d:\d\d:\d\d\S*)(?: \w{3,4})? (\d{4})\b/g, "$2-$1-$4T$3")
     .replace(/\b((?:19|20)\d{6}) (?=\d{6}\b)/g, "$1T")
     .replace(/(:\d\d(?:\.\d+)?) (?=[+-]\d{4}\b)/g, "$1");
 
 const trimmed = (text: string): string => text.replace(/^ +| +$/gm, "");
 
-/** Every space parts two columns. */
+/** Treats any run of spaces as a separator. */
 const single = (text: string): string => trimmed(datesInOne(text)).replace(/ +/g, "\t");
-/** Names have spaces themselves: `New York     183`. */
+/** Treats only two or more spaces as a separator, for names with spaces: `New York     183`. */
 const wide = (text: string): string => trimmed(datesInOne(text)).replace(/ {2,}/g, "\t");
-/** R puts its texts in quotes: `"New York" 0 183`. */
+/** Treats spaces outside quotes as separators, for R's output: `"New York" 0 183`. */
 const quoted = (text: string): string =>
   trimmed(text).replace(/"([^"\n]*)"|(\S+)| +/g, (_, inQuotes?: string, bare?: string) =>
     inQuotes !== undefined ? (inQuotes === "" ? " " : inQuotes) : (bare ?? "\t"),
@@ -24,7 +24,7 @@ const quoted = (text: string): string =>
 
 const NUMERAL = /^[\d.+-]+(?:e[+-]?\d+)?$/i;
 
-/** Whether rows below the first have the same number of cells, the last one a number. */
+/** Returns true if all rows after the first have the same number of cells and end with a number. */
 function isTable(lines: readonly string[], most: number): boolean {
   const rows = lines.map((line) => line.split("\t"));
   const width = rows.at(-1)?.length ?? 0;
@@ -35,7 +35,10 @@ function isTable(lines: readonly string[], most: number): boolean {
   );
 }
 
-/** How a text whose columns are parted by spaces gets tabs in their place; undefined for another text. */
+/**
+ * Returns a function that converts the text's separating spaces to tabs, or undefined if it is not
+ * space-separated.
+ */
 export function tabsForSpaces(given: string): ((text: string) => string) | undefined {
   const lines = startOfText(given)
     .split(/\r\n|\r|\n/)
@@ -45,7 +48,7 @@ export function tabsForSpaces(given: string): ((text: string) => string) | undef
   const inTabs = (change: (text: string) => string): string[] => lines.map(change);
   if (has(/"/)) return has(/" +["\d]/) && isTable(inTabs(quoted), 1) ? quoted : undefined;
   const first = inTabs(single);
-  // A list of numbers on one line.
+  // Also accept a list of numbers on a single line.
   const numbers = first.length === 1 ? first[0].split("\t") : [];
   if (isTable(first, 2) || (numbers.length > 2 && numbers.every((one) => /^[\d.+-]+$/.test(one))))
     return single;

@@ -1,4 +1,7 @@
-/** Quantiles, means and extremes under the names that tools give them: `p99`, `p(99)`, `99th`, `99.000000`, `med`, `Slowest`. */
+/**
+ * Recognizes the names that tools give to statistics, such as `p99`, `p(99)`, `99th`, `99.000000`, `med`, and
+ * `Slowest`.
+ */
 import { bareName } from "./column-names.ts";
 import type { LatencySummary } from "./latency-summary.ts";
 
@@ -40,13 +43,13 @@ const WORDS: Readonly<Record<string, Statistic | number>> = {
 
 const EXTREMES: Readonly<Record<number, Statistic>> = { 0: "least", 1: "most" };
 
-/** What comes before a quantile's number: `p99`, `TP99`, `q0.99`, `perc_99`. */
+/** Matches quantile names with a prefix, such as `p99`, `TP99`, `q0.99`, and `perc_99`. */
 const QUANTILE = /^(?:p|q|tp|pc|pct|perc|percentile|quantile)[ _(]*(\d+(?:[._]\d+)?)\)?%?$/;
 
 /**
- * What a name says; a quantile as its share of the latencies.
+ * Returns the statistic that a name denotes. A quantile is returned as its probability, such as 0.99.
  *
- * @param bare whether a number alone is a percentile, as in a list of them
+ * @param bare whether to read a plain number as a percentile
  */
 export function statisticOf(name: string, bare = false): Statistic | number | undefined {
   const plain = bareName(name)
@@ -61,7 +64,7 @@ export function statisticOf(name: string, bare = false): Statistic | number | un
   const isNamed = bare || after?.[2] !== undefined || after?.[3] !== undefined;
   const digits = QUANTILE.exec(plain)?.[1] ?? (isNamed ? after?.[1] : undefined);
   if (digits === undefined) return undefined;
-  // p999 is 99.9 %.
+  // p999 means 99.9%.
   const exact =
     /^\d{3,}$/.test(digits) && digits !== "100" ? `${digits.slice(0, 2)}.${digits.slice(2)}` : digits;
   return shareOf(Number(exact.replace("_", ".")) / 100);
@@ -71,7 +74,9 @@ function shareOf(share: number): Statistic | number | undefined {
   return share > 1 ? undefined : (EXTREMES[share] ?? Number(share.toPrecision(12)));
 }
 
-/** Whether numbers are percentiles, or their shares: 50, 90, 99. */
+/**
+ * Returns true if the numbers look like a list of percentiles (50, 90, 99) or probabilities (0.5, 0.9, 0.99).
+ */
 function arePercentiles(numbers: readonly number[]): boolean {
   const [all, half] = numbers.every((number) => number <= 1) ? [1, 0.5] : [100, 50];
   return (
@@ -84,9 +89,11 @@ function arePercentiles(numbers: readonly number[]): boolean {
 }
 
 /**
- * What names say that are in one list: numbers alone may be percentiles, and those up to 1 shares.
+ * Applies `statisticOf` to a list of names, using the whole list to decide between percentiles and
+ * probabilities.
  *
- * @param bare whether numbers alone are percentiles; absent: if they look like a list of them
+ * @param bare whether to read plain numbers as percentiles. By default, they are if they look like
+ *   percentiles.
  */
 export function statisticsOf(names: readonly string[], bare?: boolean): (Statistic | number | undefined)[] {
   const plain = names.map((name) => (/^\d+,\d+$/.test(name) ? name.replace(",", ".") : name));
@@ -99,16 +106,19 @@ export function statisticsOf(names: readonly string[], bare?: boolean): (Statist
     ),
   );
   const shares = found.flatMap((one) => (typeof one === "number" ? [one] : []));
-  // Nobody prints quantiles of the first hundredth alone.
+  // If all quantiles are at most 1%, the names must have been probabilities and not percentages.
   return shares.length > 1 && shares.every((share) => share <= 0.01)
     ? found.map((one) => (typeof one === "number" ? shareOf(Number((100 * one).toPrecision(12))) : one))
     : found;
 }
 
-/** A name with its number: a time in seconds, or a count. */
+/** A statistic's name and its value, which is a time in seconds or a count. */
 export type Entry = readonly [name: string, value: number];
 
-/** The summary that some named numbers make; undefined without a quantile or a mean with its deviation. */
+/**
+ * Builds a summary from named values. Returns undefined unless there is a quantile, or a mean and a standard
+ * deviation.
+ */
 export function summaryOf(entries: readonly Entry[]): LatencySummary | undefined {
   const quantiles: (readonly [number, number])[] = [];
   const others: Partial<Record<Statistic, number>> = {};
@@ -126,11 +136,14 @@ export function summaryOf(entries: readonly Entry[]): LatencySummary | undefined
   return { quantiles, ...others };
 }
 
-/** A statistic under a name that is read as the same. */
+/** Returns a name that `statisticOf` maps back to the same statistic. */
 export const nameOfStatistic = (statistic: Statistic | number): string =>
   typeof statistic === "number" ? `${Number((100 * statistic).toPrecision(12))}%` : statistic;
 
-/** Names without the parts that all of them share: `job read clat` and `job write clat` are `read` and `write`. */
+/**
+ * Drops the parts that all names share, so that `job read clat` and `job write clat` become `read` and
+ * `write`.
+ */
 export function shortNames(names: readonly (readonly string[])[]): string[] {
   const depth = Math.max(0, ...names.map((parts) => parts.length));
   const differs = Array.from({ length: depth }, (_, i) => names.some((parts) => parts[i] !== names[0][i]));

@@ -1,24 +1,24 @@
-/** The text of a file: whole where it is small, else in pieces, so that memory does not grow with the file. */
+/** Reads small text files whole and streams large ones, so that memory use does not grow with file size. */
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { isPlainText, readFileText, startOf, unreadable, withoutMarks } from "./file-text.ts";
 import { projectFile } from "./project-file.ts";
 
-/** Smaller files are read whole. */
+/** Files with fewer bytes than this are read whole. */
 const LARGE = 2e6;
-/** Small enough that the rows of a piece are gone before memory is tidied at length. */
+/** Chunk size in bytes. Small enough that a chunk's rows become garbage before they are promoted. */
 const PIECE = 2 ** 16;
 
-/** A file's text. */
+/** The text of a file, which may be only partly in memory. */
 export interface TextSource {
   readonly path: string;
-  /** All of a small file, the beginning of a large one: whole lines, unless one line is all there is. */
+  /** All of a small file, or the start of a large one. Ends at a line break unless there is none. */
   readonly start: string;
   readonly isWhole: boolean;
-  /** The text from its beginning, read again with each call and cut anywhere. */
+  /** Streams the text from the start, in chunks that may end mid-line. Each call rereads the file. */
   readonly pieces: () => Iterable<string>;
 }
 
-/** A text that is there already. */
+/** Wraps a string that is already in memory. */
 export const wholeText = (path: string, text: string): TextSource => ({
   path,
   start: text,
@@ -27,15 +27,15 @@ export const wholeText = (path: string, text: string): TextSource => ({
 });
 
 /**
- * Opens a file of text.
+ * Opens a text file.
  *
- * @throws DataError as `readFileText` does; one that is read in pieces may have any size
+ * @throws DataError in the same cases as `readFileText`, except that streamed files have no size limit
  */
 export function openText(path: string): TextSource {
   const file = projectFile(path);
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   const first = size < LARGE ? "" : beginning(startOf(file, PIECE));
-  // One value of JSON cannot be read in parts; the lines of a log can.
+  // JSON arrays and JSON Lines can be streamed, but a single JSON object must be read whole.
   const end = first.lastIndexOf("\n") + 1;
   const isJsonList = /^\s*\[/.test(first);
   if (first === "" || (end === 0 && !isJsonList) || (/^\s*\{/.test(first) && !isJsonLines(first)))
@@ -48,17 +48,17 @@ export function openText(path: string): TextSource {
   };
 }
 
-/** A text in UTF-8 whose end may be cut; empty for another. */
+/** Decodes a UTF-8 prefix that may end mid-character. Returns "" for other encodings and binary data. */
 const beginning = (bytes: Uint8Array): string =>
   isPlainText(bytes) ? new TextDecoder().decode(bytes, { stream: true }) : "";
 
-/** The start of a text that shows its form, without the line that it cuts. */
+/** Returns a sample for format detection: the whole lines within the first 50,000 characters. */
 export function startOfText(text: string): string {
   const start = text.slice(0, 50_000);
   return start.length < text.length ? start.slice(0, start.lastIndexOf("\n") + 1) : start;
 }
 
-/** Whether the first line of a text is a record of JSON by itself, and another follows. */
+/** Returns true if the first line is a complete JSON object and another object follows. */
 export const isJsonLines = (text: string): boolean => /^\s*\{.*\}[ \t]*\r?\n\s*\{/.test(text);
 
 function* piecesOf(path: string, file: string): Generator<string> {
@@ -85,14 +85,14 @@ function* piecesOf(path: string, file: string): Generator<string> {
   }
 }
 
-/** Whole lines, none of which ends within quotes. */
+/** A run of whole lines that does not end inside a quoted field. */
 export interface Lines {
   readonly text: string;
-  /** Lines before them. */
+  /** Number of preceding lines. */
   readonly line: number;
 }
 
-/** The lines of a text that comes in pieces. */
+/** Regroups arbitrary chunks into runs of whole lines. */
 export function* wholeLines(pieces: Iterable<string>): Generator<Lines> {
   let [parts, line] = [[] as string[], 0];
   for (const piece of pieces) {
@@ -108,7 +108,7 @@ export function* wholeLines(pieces: Iterable<string>): Generator<Lines> {
   if (rest !== "") yield { text: rest, line };
 }
 
-/** Where the last whole line ends that is not within quotes; 0 where there is none. */
+/** Returns the offset after the last line break that is outside quotes, or 0 if there is none. */
 function endOfLines(text: string): number {
   for (let end = text.lastIndexOf("\n") + 1; end > 0; end = text.lastIndexOf("\n", end - 2) + 1) {
     if (!text.includes('"')) return end;

@@ -1,4 +1,4 @@
-/** JSON of tools that measure latencies: numbers under the names of quantiles, wherever in the value they are. */
+/** Extracts latency quantiles from the JSON output of benchmark tools, at any nesting depth. */
 import { DataError, show } from "../core/errors.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 import { jsonValue } from "./json-records.ts";
@@ -12,18 +12,21 @@ type Fields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** A tool by fields that only its JSON has; its times are in a unit that it does not write. */
+/**
+ * A tool whose JSON is recognized by its distinctive `fields`. This determines the unit, which the JSON
+ * omits.
+ */
 interface Tool {
   readonly name: string;
   readonly fields: readonly string[];
-  /** Units a second. */
+  /** The tool's time unit, as units per second. */
   readonly unit: number;
   readonly kind: string;
-  /** The measurement that is meant where none is named. */
+  /** Picks the default measurement. */
   readonly usual?: (names: readonly string[]) => string | undefined;
-  /** What makes it write quantiles. */
+  /** The option that makes the tool output quantiles. */
   readonly help: string;
-  /** What is taken for granted. */
+  /** An assumption to report with the result. */
   readonly note?: string;
 }
 
@@ -81,11 +84,11 @@ interface Found {
   readonly entries: readonly Entry[];
 }
 
-/** Lists of quantiles, and what wraps the statistics of one thing. */
+/** Matches the keys of nested objects that hold quantiles. */
 const LISTS = /percentile|quantile|distribution/i;
 const isPart = (key: string): boolean => LISTS.test(key) || key === "values";
 
-/** Gatling numbers its percentiles, and has each statistic of all, of good and of failed requests. */
+/** Standard names for Gatling's statistics. Each has values for all, successful, and failed requests. */
 const GATLING_NAMES: Readonly<Record<string, string>> = {
   percentiles1: "50%",
   percentiles2: "75%",
@@ -115,7 +118,7 @@ function numbersOf(value: Fields, isList: boolean): Entry[] {
   });
 }
 
-/** Everything in a value that has quantiles. */
+/** Returns every object within a value that holds quantiles, along with its path. */
 function found(value: unknown, path: readonly string[]): Found[] {
   if (Array.isArray(value))
     return value.flatMap((item, i) => {
@@ -135,7 +138,7 @@ function found(value: unknown, path: readonly string[]): Found[] {
   );
 }
 
-/** The quantiles in a tool's JSON, also below lines that the tool printed before it. */
+/** Parses the quantiles in a tool's JSON output, skipping any text that precedes the JSON. */
 export const toolJson: Format = (path, text, given) => {
   const value = jsonIn(text);
   if (!isFields(value)) return undefined;
@@ -176,20 +179,20 @@ function scaled(entries: readonly Entry[], unit: number): LatencySummary {
   return summaryOf(seconds) as LatencySummary;
 }
 
-/** vegeta and others count requests next to the latencies. */
+/** Fills in the count from a top-level `requests` field, which vegeta and others provide. */
 const withCount = (summary: LatencySummary, { requests }: Fields): LatencySummary =>
   summary.count === undefined && typeof requests === "number" ? { ...summary, count: requests } : summary;
 
 function jsonIn(text: string): unknown {
   const start = /^\s*\{/m.exec(text);
   if (start === null) return undefined;
-  // fio prints warnings before, and its usual report after.
+  // fio can print warnings before the JSON and a text report after it.
   const end = text.lastIndexOf("\n}");
   for (const part of [text.slice(start.index), text.slice(start.index, end + 2)])
     try {
       return jsonValue(part);
     } catch {
-      // No JSON: a text of another tool.
+      // Not JSON. Try the next candidate, or leave the text to another parser.
     }
   return undefined;
 }

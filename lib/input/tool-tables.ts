@@ -1,13 +1,15 @@
-/** Tables with a row per request that load generators write, and what their columns mean: their names do not say it. */
+/**
+ * Recognizes the per-request tables of known load generators, whose column names do not state their units.
+ */
 
-/** One tool's table. */
+/** The table format of one tool. */
 interface ToolTable {
   readonly tool: string;
-  /** Columns that only its tables have. */
+  /** Columns that identify the tool. */
   readonly columns: readonly string[];
-  /** The column of the whole response time, and its units a second. */
+  /** The column of total response time, and its unit as units per second. */
   readonly latency: readonly [name: string, unit: number];
-  /** The column of the instant at which a request was sent. */
+  /** The column that holds each request's send time. */
   readonly sent?: string;
 }
 
@@ -19,6 +21,6 @@ const TABLES: readonly ToolTable[] = [
   { tool: "curl", columns: ["time_total"], latency: ["time_total", 1] },
 ];
 
-/** The tool that wrote a table with these columns; undefined for all others. */
+/** Returns the known format that has these columns, or undefined. */
 export const toolTable = (names: readonly string[]): ToolTable | undefined =>
   TABLES.find(({ columns }) => columns.every((name) => names.includes(name)));

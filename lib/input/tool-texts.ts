@@ -1,17 +1,17 @@
-/** Texts of tools that print quantiles by name: fio, YCSB, vegeta, k6, memtier, redis-benchmark, ab. */
+/** Parses the text reports of fio, YCSB, vegeta, k6, memtier, redis-benchmark, and ab. */
 import { unitIn } from "./column-names.ts";
 import { DURATION, secondsIn } from "./durations.ts";
 import { type Format, numbered, type ToolOutput } from "./latency-output.ts";
 import type { LatencySummary } from "./latency-summary.ts";
 import { type Entry, shortNames, summaryOf } from "./statistics-by-name.ts";
 
-/** What one tool printed about one thing. */
+/** The statistics that a tool printed for one measurement. */
 interface Found {
   readonly name: readonly string[];
   readonly entries: Entry[];
 }
 
-/** The output made of what was found; undefined where that has no latencies. */
+/** Converts parsed statistics to a `ToolOutput`. Returns undefined if they include no latencies. */
 function outputOf(
   tool: string,
   kind: string,
@@ -38,7 +38,10 @@ function outputOf(
 const linesOf = (text: string): string[] => text.split(/\r\n|\r|\n/);
 const perSecond = (unit: string): number => unitIn([unit.toLowerCase()]) ?? Number.NaN;
 
-/** Statistics by the thing that they are of; one that comes again is of another run in the same file. */
+/**
+ * Groups statistics by measurement name. A repeated statistic starts a new group, because it comes from
+ * another run.
+ */
 class Runs {
   readonly found: Found[] = [];
 
@@ -50,11 +53,11 @@ class Runs {
   }
 }
 
-/** fio shortens long numbers: `max=1233k`. */
+/** Parses a number with fio's suffixes, as in `max=1233k`. */
 const fioNumber = (text: string): number =>
   Number.parseFloat(text) * (/k$/i.test(text) ? 1e3 : /m$/i.test(text) ? 1e6 : 1);
 
-/** fio: for each job and direction, times and their percentiles. */
+/** Parses fio's report, which has statistics and percentiles for each job and I/O direction. */
 const fio: Format = (_path, text) => {
   if (!/^\s*(?:clat|lat|sync) percentiles \(\w+\):|^\s*(?:c?lat) \(\w+\): *min=/m.test(text))
     return undefined;
@@ -78,10 +81,13 @@ const fio: Format = (_path, text) => {
   return outputOf("fio", "measurement", withQuantiles.length > 0 ? withQuantiles : runs.found);
 };
 
-/** Sections of YCSB that are no operations, or none that ended well. */
+/** YCSB sections that do not describe successful operations. */
 const NO_OPERATION = /^(?:OVERALL|CLEANUP|TOTAL.*|.*-FAILED)$/;
 
-/** YCSB: `[READ], 99thPercentileLatency(us), 875`, the same in JSON, and go-ycsb's `READ - Takes(s): …, 99th(us): 875`. */
+/**
+ * Parses YCSB's text (`[READ], 99thPercentileLatency(us), 875`) and JSON output, and go-ycsb's (`READ -
+ * Takes(s): …, 99th(us): 875`).
+ */
 const ycsb: Format = (_path, text) => {
   const runs = new Runs();
   const entryOf = (name: string, value: string): Entry[] => {
@@ -91,12 +97,12 @@ const ycsb: Format = (_path, text) => {
   const lines = /\[([\w-]+)\],\s*(\w[^,\n]*),\s*([\d.]+(?:E\d+)?)/gi;
   const json =
     /"metric"\s*:\s*"([^"]+)"\s*,\s*"measurement"\s*:\s*"([^"]+)"\s*,\s*"value"\s*:\s*"?([\d.E+]+)/gi;
-  // Names with a unit are times; without one only the number of operations is needed.
+  // Keep only the latencies and the operation count.
   for (const pattern of [lines, json])
     for (const [, operation, name, value] of text.matchAll(pattern))
       if (/Latency\(\w+\)$|^Operations$/.test(name) && !NO_OPERATION.test(operation))
         runs.add([operation], entryOf(name, value));
-  // Printed every ten seconds: the last line is of all.
+  // go-ycsb reports every ten seconds. The last line for each operation covers the whole run.
   const takes = new Map(
     [...text.matchAll(/^\s*(\w+)\s+- Takes\(s\): [\d.]+, (.*)$/gm)].map(([, operation, list]) => [
       operation,
@@ -114,7 +120,9 @@ const ycsb: Format = (_path, text) => {
   return outputOf("YCSB", "operation", runs.found);
 };
 
-/** vegeta: names in brackets, then the times in their order. */
+/**
+ * Parses vegeta's report, which lists statistic names in brackets and then their values in the same order.
+ */
 const vegeta: Format = (_path, text) => {
   const found = [...text.matchAll(/^\W*Latencies\s+\[([^\]]*)\]\s+(.*)$/gm)].map(
     ([, names, times], i): Found => {
@@ -129,16 +137,19 @@ const vegeta: Format = (_path, text) => {
   return outputOf("vegeta", "run", found);
 };
 
-/** The metrics of k6 that are a request from its first byte to the answer's last. */
+/** The k6 metrics that measure a request's total duration. */
 const REQUESTS = ["http_req_duration", "grpc_req_duration"];
 
-/** The metric that is meant where none is named. */
+/** Returns k6's request-duration metric, if exactly one is among the names. */
 export const requestMetric = (names: readonly string[]): string | undefined => {
   const known = REQUESTS.filter((name) => names.includes(name));
   return known.length === 1 ? known[0] : undefined;
 };
 
-/** k6: `http_req_duration...: avg=1.17ms min=264.58µs med=798µs p(95)=3ms`, below it the same for some requests. */
+/**
+ * Parses k6's summary, such as `http_req_duration...: avg=1.17ms min=264.58µs med=798µs p(95)=3ms`, including
+ * sub-metrics.
+ */
 const k6: Format = (_path, text) => {
   const found: Found[] = [];
   let metric = "";
@@ -158,7 +169,7 @@ const k6: Format = (_path, text) => {
   return outputOf("k6", "metric", found, requestMetric(found.map(({ name }) => name[0])));
 };
 
-/** memtier_benchmark: a row per command, its latencies in milliseconds. */
+/** Parses memtier_benchmark's table, which has one row per command, with latencies in milliseconds. */
 const memtier: Format = (_path, text) => {
   const lines = linesOf(text);
   const found: Found[] = [];
@@ -177,7 +188,7 @@ const memtier: Format = (_path, text) => {
   return outputOf("memtier", "command", found, "Totals");
 };
 
-/** redis-benchmark: names in one line, times in milliseconds in the next. */
+/** Parses redis-benchmark's summary: a line of names, then a line of times in milliseconds. */
 const redisBenchmark: Format = (_path, text) => {
   const sections = text.split(/^\W*====== (?=.* ======)/m).slice(1);
   const found = sections.flatMap((section): Found[] => {
@@ -193,7 +204,7 @@ const redisBenchmark: Format = (_path, text) => {
   return outputOf("redis-benchmark", "command", found);
 };
 
-/** ApacheBench: whole milliseconds. */
+/** Parses ApacheBench's percentile table, which is in whole milliseconds. */
 const apacheBench: Format = (_path, text) => {
   const counts = [...text.matchAll(/Complete requests:\s+(\d+)/g)];
   const tables = text.split(/^.*requests served within a certain time \(ms\).*$/m).slice(1);
@@ -206,7 +217,7 @@ const apacheBench: Format = (_path, text) => {
   return outputOf("ApacheBench", "run", found);
 };
 
-/** Every tool that prints quantiles by name. */
+/** The parsers in this module, in the order tried. */
 export const namedQuantiles: readonly Format[] = [
   fio,
   ycsb,
