@@ -10,18 +10,18 @@ import type { Zone, ZoneConflict } from "./register-zones.ts";
 
 /** The kinds of linearizability violations, each with a description. */
 export const ANOMALIES = {
-  "phantom value": "a read returned what nobody wrote to its key",
-  "read of a failed write": "a read returned the value of a write that surely was not done",
-  "read from the future": "a read ended before the write whose value it returned began",
-  "stale read": "a read that began after a newer write had ended returned an older value",
+  "phantom value": "a read returned a value that was never written to its key",
+  "read of a failed write": "a read returned the value of a write that definitely failed",
+  "read from the future": "a read returned the value of a write that began only after the read had ended",
+  "stale read": "a read returned an older value although a newer write had ended before the read began",
   "lost write":
-    "an acknowledged write is gone: from some read on only older values return, at least two reads long",
+    "an acknowledged write disappeared: from some point on, all reads (at least two) returned older values",
   "new-old inversion":
-    "a read returned an older value than a read that had ended before it began, while the newer write was open",
+    "during a write, one read returned the new value and a later read returned the old one",
   "double apply":
-    "a value came back after a newer one was written, its own write open all the while, as if a retry was applied again",
-  "no order": "no order of the operations explains what the reads returned",
-  "wrong answer": "no order of the calls explains these answers, whatever came of the others",
+    "a value reappeared after being overwritten while its own write was still in progress, as if a retry had been applied twice",
+  "no order": "no order of the operations explains the values that the reads returned",
+  "wrong answer": "no order of the calls explains these results, whatever the outcome of the other calls",
 } as const;
 
 /** The name of a linearizability anomaly, as a key of `ANOMALIES`. */

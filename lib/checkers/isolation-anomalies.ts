@@ -16,27 +16,31 @@
 
 /** The isolation anomalies with their descriptions, ordered by the weakest level that forbids each. */
 export const ISOLATION_ANOMALIES = {
-  "garbage read": "a transaction read or replaced a value that was never written to the key",
-  "internal inconsistency": "a transaction did not read what it had itself written last",
-  "dirty update": "a transaction replaced a version of one that was aborted",
-  "forked versions": "two transactions replaced the same version, so the key has no one order of versions",
-  "dirty write": "G0: transactions overwrote each other in a circle",
-  "aborted read": "G1a: a transaction read what an aborted one had written",
-  "intermediate read": "G1b: a transaction read a version that its writer then replaced itself",
-  "circular information flow": "G1c: transactions read or overwrote each other's writes in a circle",
-  "lost update": "G-single: a transaction wrote a key that another had written since it read it",
+  "garbage read": "a transaction read or overwrote a value that was never written to the key",
+  "internal inconsistency": "a transaction's read did not reflect its own earlier writes",
+  "dirty update": "a transaction overwrote a version that an aborted transaction wrote",
+  "forked versions": "two transactions overwrote the same version, so the key has no single version order",
+  "dirty write": "G0: transactions overwrote each other's writes in a cycle",
+  "aborted read": "G1a: a transaction read a value that an aborted transaction wrote",
+  "intermediate read": "G1b: a transaction read a value that was not its writer's final write to the key",
+  "circular information flow": "G1c: transactions read or overwrote each other's writes in a cycle",
+  "lost update":
+    "G-single: a transaction read a key, another transaction updated it, and the first then overwrote that update",
   "write conflict":
-    "G-single: a transaction overwrote one that had committed since its reads: the first committer did not win",
-  "non-repeatable read": "G-single: a transaction read a key twice and found different versions",
-  "fractured read": "G-single: a transaction saw one write of another and missed another",
-  "read skew": "G-single: a transaction saw the effects of another whose past it missed",
+    "G-single: a transaction overwrote a write that committed after its snapshot, violating first-committer-wins",
+  "non-repeatable read": "G-single: a transaction read a key twice and got different versions",
+  "fractured read": "G-single: a transaction saw some, but not all, of another transaction's writes",
+  "read skew":
+    "G-single: a transaction saw another transaction's writes but missed an earlier write that they depend on",
   "long fork": "G-nonadjacent: transactions saw independent writes in different orders",
-  "write skew": "G2-item: transactions each wrote on the strength of what another was overwriting",
-  "stale read": "a transaction missed a write that had been committed before it began",
-  "immortal write": "a transaction's write counts as older than one that had been committed before it began",
-  "read from the future": "a transaction read from one that began after it had ended",
-  "causal reverse": "a later transaction took effect before one that had ended before it began",
-  "no order": "no order of the transactions explains what they read, whichever of their writes came first",
+  "write skew":
+    "G2-item: concurrent transactions each made a write based on data that another was overwriting",
+  "stale read": "a transaction missed a write that had committed before it began",
+  "immortal write":
+    "a transaction's write was ordered before a write that had committed before the transaction began",
+  "read from the future": "a transaction read a value from a transaction that began after it had ended",
+  "causal reverse": "a transaction was ordered before another one that had ended before it began",
+  "no order": "no order of the transactions explains their reads, under any order of their writes",
 } as const;
 
 /** The name of an isolation anomaly, as a key of `ISOLATION_ANOMALIES`. */

@@ -15,13 +15,13 @@ function describeTransaction(transaction: CheckedTransaction): string {
 }
 
 function describeDependency({ kind, from, to, key, value }: Dependency): string {
-  const [a, b] = [from === null ? "nobody" : `T${from}`, `T${to}`];
-  const version = value === undefined ? "" : value === NO_VALUE ? "the first state" : `version ${value}`;
+  const [a, b] = [from === null ? "no transaction" : `T${from}`, `T${to}`];
+  const version = value === undefined ? "" : value === NO_VALUE ? "the initial value" : `version ${value}`;
   const why = {
     ww:
       value === undefined
-        ? `both replaced the same version of key ${key}`
-        : `${b} replaced ${version} of key ${key}, which ${a} wrote`,
+        ? `both overwrote the same version of key ${key}`
+        : `${b} overwrote ${version} of key ${key}, which ${a} wrote`,
     wr: `${b} read ${version} of key ${key}, which ${a} wrote`,
     rw: `${a} read ${version} of key ${key}, and ${b} wrote a later one`,
     rt: `${a} had ended before ${b} began`,
@@ -35,7 +35,7 @@ function describeDependency({ kind, from, to, key, value }: Dependency): string 
  * Dependencies are labeled `ww` (write), `wr` (read), `rw` (anti-dependency), and `rt` (real time).
  *
  * @example
- * describeIsolation({ anomaly: "garbage read", transactions: [], dependencies: [{ kind: "wr", from: null, to: 2, key: 3, value: 7 }] }).split("\n")[1]; // => "  nobody → T2 (wr): T2 read version 7 of key 3, which nobody wrote"
+ * describeIsolation({ anomaly: "garbage read", transactions: [], dependencies: [{ kind: "wr", from: null, to: 2, key: 3, value: 7 }] }).split("\n")[1]; // => "  no transaction → T2 (wr): T2 read version 7 of key 3, which no transaction wrote"
  */
 export function describeIsolation({ anomaly, transactions, dependencies }: IsolationWitness): string {
   return [

@@ -184,7 +184,7 @@ export class LinearizabilityMonitor {
       const slot = this.slots.get(id);
       if (slot !== NO_SLOT) {
         const reader = this.zones.sinceId[slot];
-        const message = `read ${reader} returned ${id}, of a write that had failed`;
+        const message = `read ${reader} returned ${id}, the value of a failed write`;
         this.violate(this.zones.key[slot], [id, reader], message);
       }
     } else {
@@ -225,8 +225,8 @@ export class LinearizabilityMonitor {
       // Until the write is reported, it is unknown which of the two reads is wrong.
       const [other, reader] = [keys.key[zones.key[slot]], zones.sinceId[slot]];
       const how = Number.isNaN(zones.began[slot])
-        ? `as read ${reader} of key ${other} did`
-        : "which was not written to it";
+        ? `which read ${reader} also returned for key ${other}`
+        : "which was not written to this key";
       this.violate(key, [id], `read ${id} returned ${value}, ${how}`);
       return;
     }
@@ -250,8 +250,8 @@ export class LinearizabilityMonitor {
       const reader = zones.sinceId[slot];
       const how =
         zones.key[slot] === key
-          ? `what write ${id} wrote before it began`
-          : `${id}, which was not written to it`;
+          ? `${id} before write ${id} began`
+          : `${id}, which was not written to this key`;
       this.violate(zones.key[slot], [id, reader], `read ${reader} returned ${how}`);
       return;
     } else this.waiting--;
@@ -331,7 +331,11 @@ export class LinearizabilityMonitor {
     if (orphan !== NO_SLOT) {
       const reader = zones.sinceId[orphan];
       const value = zones.value[orphan];
-      this.violate(key, [reader], `read ${reader} returned ${value}, never written or long overwritten`);
+      this.violate(
+        key,
+        [reader],
+        `read ${reader} returned ${value}, which was either never written or overwritten long before`,
+      );
       return;
     }
     const clash = sweep.clash(key);
@@ -339,9 +343,7 @@ export class LinearizabilityMonitor {
     const { a, b, c, d } = clash;
     const forth = a === NO_SLOT ? "its value had been there" : `${a} ended`;
     const back = `${c} ended before ${d} began`;
-    const message = `operations on one value came before and after those on another: ${
-      b === NO_SLOT ? "" : `${forth} before ${b} began, and `
-    }${back}`;
+    const message = `operations on one value came both before and after operations on another: ${b === NO_SLOT ? "" : `${forth} before ${b} began, and `}${back}`;
     this.violate(
       key,
       [...new Set([a, b, c, d])].filter((id) => id !== NO_SLOT),

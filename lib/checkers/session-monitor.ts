@@ -64,7 +64,7 @@ type Row = Pick<CheckedOperation, "id" | "client" | "kind" | "key" | "value" | "
  * Checks incrementally whether a history of reads and writes satisfies the session guarantees.
  *
  * @example
- * ((monitor) => (monitor.take({ id: 0, client: 1, kind: "write", key: 0, value: 0, invoked: 0, completed: 1, outcome: "ok" }), monitor.take({ id: 1, client: 1, kind: "read", key: 0, value: -1, invoked: 2, completed: 3, outcome: "ok" }), monitor.finish().violation?.message))(new SessionMonitor()); // => "key 0: no read your writes: read 1 of client 1 returned nothing, after its write 0"
+ * ((monitor) => (monitor.take({ id: 0, client: 1, kind: "write", key: 0, value: 0, invoked: 0, completed: 1, outcome: "ok" }), monitor.take({ id: 1, client: 1, kind: "read", key: 0, value: -1, invoked: 2, completed: 3, outcome: "ok" }), monitor.finish().violation?.message))(new SessionMonitor()); // => "key 0: read your writes violated: read 1 of client 1 returned nothing, after its write 0"
  */
 export class SessionMonitor {
   violation: SessionViolation | null = null;
@@ -187,9 +187,9 @@ export class SessionMonitor {
       return;
     }
     const began = this.began[at];
-    if (this.keys[at] !== key) this.wrong(row, `${told} ${value}, which was not written to it`);
+    if (this.keys[at] !== key) this.wrong(row, `${told} ${value}, which was not written to this key`);
     else if (Number.isNaN(this.ended[at])) this.wrong(row, `${told} ${value}, whose write had failed`);
-    else if (began > completed) this.wrong(row, `${told} ${value} before that was written`);
+    else if (began > completed) this.wrong(row, `${told} ${value} before it was written`);
     else if (floor !== null && this.ended[at] < floor.began) this.violate(row, floor, `${told} ${value}`);
     else this.raise(row, began);
   }
@@ -220,7 +220,7 @@ export class SessionMonitor {
   private violate(row: Row, { by, wrote }: Floor, told: string): void {
     const [guarantee, before] = wrote ? ["read your writes", "write"] : ["monotonic reads", "read"];
     const { key, client, id } = row;
-    const message = `key ${key}: no ${guarantee}: ${told}, after its ${before} ${by}`;
+    const message = `key ${key}: ${guarantee} violated: ${told}, after its ${before} ${by}`;
     this.violation = { key, client, operations: [by, id], message };
   }
 

@@ -23,10 +23,10 @@ import { describeOperation, inOrder } from "./witness.ts";
 
 /** The four session guarantees, in the order checked, each with a description of its violation. */
 export const SESSION_GUARANTEES = {
-  "monotonic reads": "a client read an older value than it had read before",
-  "monotonic writes": "a client's later write counts as older than an earlier one",
-  "writes follow reads": "a client's write counts as older than what it had read before",
-  "read your writes": "a client read an older value than it had written before",
+  "monotonic reads": "a client read a value older than one that it had already read",
+  "monotonic writes": "a client's write was ordered before one of its own earlier writes",
+  "writes follow reads": "a client's write was ordered before a value that it had already read",
+  "read your writes": "a client read a value older than one that it had already written",
 } as const;
 
 /** The name of a session guarantee, as a key of `SESSION_GUARANTEES`. */
@@ -103,10 +103,10 @@ export function sessionGuarantees(
  * describeSession({ guarantee: "monotonic reads", holds: true }); // => "monotonic reads hold"
  */
 export function describeSession({ guarantee, witness, judged }: SessionVerdict): string {
-  if (judged === 0) return `${guarantee}: nothing to judge`;
+  if (judged === 0) return `${guarantee}: nothing to check`;
   if (witness === undefined) return `${guarantee} hold`;
   return [
-    `key ${witness.key}: no ${guarantee}: ${SESSION_GUARANTEES[guarantee]}`,
+    `key ${witness.key}: ${guarantee} violated: ${SESSION_GUARANTEES[guarantee]}`,
     ...witness.operations.map((operation) => `  ${describeOperation(operation)}`),
   ].join("\n");
 }
@@ -160,7 +160,7 @@ function demandsByKey(
       if (position !== null && position(operation) === undefined) {
         if (operation.outcome === "unknown") continue; // The write never took effect.
         throw new DomainError(
-          `sessions: versions of key ${operation.key} must hold every value acknowledged or read, got none of ${operation.value}`,
+          `sessions: versions of key ${operation.key} must include every value acknowledged or read, but ${operation.value} is missing`,
         );
       }
       const here = past.get(operation.key) ?? { read: null, write: null };

@@ -80,5 +80,5 @@ export function timeOrderViolation(history: readonly CheckedOperation[]): string
   );
   return wrong === undefined
     ? null
-    : `operation ${wrong.id} has time stamp ${wrong.value}, and began after one had ended with a later one`;
+    : `operation ${wrong.id} has timestamp ${wrong.value}, but an operation with an equal or later timestamp ended before it began`;
 }

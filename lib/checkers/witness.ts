@@ -64,7 +64,7 @@ export function describeSpan({
   completed,
   outcome,
 }: Pick<CheckedOperation, "invoked" | "completed" | "outcome">): string {
-  const end = { ok: "to", failed: "refused at", unknown: "no answer by" }[outcome];
+  const end = { ok: "to", failed: "rejected at", unknown: "no reply by" }[outcome];
   return `${seconds(invoked)} ${end} ${seconds(completed)}`;
 }
 

@@ -99,7 +99,7 @@ function parsed(where: string, name: string, given: unknown): unknown {
   try {
     return JSON.parse(given);
   } catch {
-    throw new DomainError(`${where}: ${name} must be a list as JSON, such as [1, 2], got ${show(given)}`);
+    throw new DomainError(`${where}: ${name} must be a JSON list, such as [1, 2], got ${show(given)}`);
   }
 }
 
@@ -107,7 +107,7 @@ function parsed(where: string, name: string, given: unknown): unknown {
 export function readData(where: string, name: string, given: unknown, p: DataParameter, read: Read): unknown {
   if (p.kind === "text") {
     if (typeof given !== "string")
-      throw new DomainError(`${where}: ${name} must be a text, got ${show(given)}`);
+      throw new DomainError(`${where}: ${name} must be a string, got ${show(given)}`);
     return given;
   }
   if (p.kind === "distribution")

@@ -126,7 +126,7 @@ function fromJson(where: string, text: string): Readonly<Record<string, unknown>
   try {
     return JSON.parse(text);
   } catch {
-    throw new UsageError(`${where} must be a distribution's data as JSON, got ${show(text)}`);
+    throw new UsageError(`${where} must be a distribution spec in valid JSON, got ${show(text)}`);
   }
 }
 
@@ -186,7 +186,7 @@ export function toDistribution(
     if (isDistribution(given)) return given;
     return fromData(where, given as unknown as Readonly<Record<string, unknown>>, dimension);
   }
-  throw new DomainError(`${where} must be a number, a text or a distribution, got ${show(given)}`);
+  throw new DomainError(`${where} must be a number, a string, or a distribution, got ${show(given)}`);
 }
 
 /**

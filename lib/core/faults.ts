@@ -95,7 +95,7 @@ function timesOf(where: string, given: TimesGiven, whenNothing?: TimesGiven): Fa
       every !== undefined
     )
       throw new UsageError(
-        `${where}: times must be at, lasts, every or mttf with mttr, got ${given_(stated)}`,
+        `${where}: timing must use either at, lasts, and every, or both mttf and mttr, got ${given_(stated)}`,
       );
     return {
       times: "random",
@@ -124,7 +124,7 @@ function timesOf(where: string, given: TimesGiven, whenNothing?: TimesGiven): Fa
 const given_ = (given: TimesGiven): string =>
   TIMES.filter((name) => given[name] !== undefined).join(", ") || "nothing";
 
-const SHARE = { dimension: "one", above: 0, max: 1, meaning: "share of the nodes" } as const;
+const SHARE = { dimension: "one", above: 0, max: 1, meaning: "fraction of the nodes" } as const;
 const isNode = (one: unknown): one is number => Number.isInteger(one) && (one as number) >= 0;
 
 /** Validates the `node` option and converts it to the target fields of a spec. */
@@ -137,7 +137,7 @@ function targetOf(where: string, node: NodesGiven): Pick<CrashFault, "node" | "n
     return { node: "random", share: checkNumber(where, "share", node.share, SHARE) };
   }
   throw new DomainError(
-    `${where}: node must be a number from 0, a list of them, { share }, leader, random or each, got ${show(node)}`,
+    `${where}: node must be a node number >= 0, a list of them, { share }, leader, random, or each, got ${show(node)}`,
   );
 }
 
@@ -149,7 +149,7 @@ const onNode = <F extends string>(fault: F, given: OnNode, more: readonly string
   known(fault, given, ["node", "role", ...more]);
   const { role } = given;
   if (role !== undefined && given.node !== "each")
-    throw new UsageError(`${fault}: role must be given with node each, got ${show(given.node)}`);
+    throw new UsageError(`${fault}: role requires node to be each, got ${show(given.node)}`);
   const struck = { ...targetOf(fault, given.node), ...(role === undefined ? {} : { role }) };
   return { fault, ...struck, when: timesOf(fault, given) };
 };

@@ -42,6 +42,6 @@ export function readFormat(
   if (!Number.isSafeInteger(given) || (given as number) < 1)
     refuse(`a whole number >= 1, got ${show(given)}`);
   if ((given as number) > highest)
-    refuse(`at most ${highest}, which this version reads, got ${given}: a later Protolab wrote this file`);
+    refuse(`at most ${highest}, got ${given}: this file was written by a newer version of Protolab`);
   return given as number;
 }

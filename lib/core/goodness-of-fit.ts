@@ -66,7 +66,7 @@ export function kolmogorovPValue(distance: number, n: number): number {
 export function chiSquarePValue(counts: ArrayLike<number>, expected: ArrayLike<number>): number {
   if (counts.length !== expected.length || counts.length < 2) {
     throw new DomainError(
-      `chiSquarePValue: counts must be of the length of expected and >= 2, got ${counts.length} and ${expected.length}`,
+      `chiSquarePValue: counts and expected must have the same length >= 2, got ${counts.length} and ${expected.length}`,
     );
   }
   let statistic = 0;

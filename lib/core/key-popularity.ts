@@ -126,7 +126,7 @@ function checked(spec: PopularitySpec): PopularitySpec {
     checkNumber(where, "hotKeys", spec.hotKeys, { ...count, max: keys });
     checkNumber(where, "share", spec.share, { dimension: "one", min: 0, max: 1, meaning: "" });
     if (spec.hotKeys === keys && spec.share !== 1)
-      throw new DomainError(`popularity: share must be 1 where all keys are hot, got ${spec.share}`);
+      throw new DomainError(`popularity: share must be 1 if all keys are hot, got ${spec.share}`);
   } else if (spec.kind === "shifting") {
     checkNumber(where, "every", spec.every, { dimension: "one", above: 0, meaning: "" });
     checkNumber(where, "step", spec.step, { ...count, min: 0 });
@@ -141,7 +141,8 @@ function checked(spec: PopularitySpec): PopularitySpec {
 }
 
 function refuseScan(of: PopularitySpec, kind: string): void {
-  if (of.kind === "scan") throw new DomainError(`popularity: ${kind} must be of single keys, got a scan`);
+  if (of.kind === "scan")
+    throw new DomainError(`popularity: ${kind} must wrap a distribution of single keys, got a scan`);
 }
 
 /** Samples keys from a popularity spec and computes their access probabilities. */
@@ -300,6 +301,6 @@ export function hottestShare(spec: PopularitySpec, hottest: number): number {
     case "shifting":
       return hottestShare(spec.of, hottest);
     case "scan":
-      throw new DomainError("hottestShare: popularity must be of single keys, got a scan");
+      throw new DomainError("hottestShare: popularity must be a distribution of single keys, got a scan");
   }
 }

@@ -42,10 +42,12 @@ function checkRole(name: string, load: WorkloadSpec): void {
       `${WHERE}: a role must have a name such as producers or slowReaders, got ${show(name)}`,
     );
   if (load === null || typeof load !== "object" || load.arrivals === undefined)
-    throw new DomainError(`${WHERE}: ${name} must be a load such as workload.poisson(10), got ${show(load)}`);
+    throw new DomainError(
+      `${WHERE}: ${name} must be a workload such as workload.poisson(10), got ${show(load)}`,
+    );
   if (load.roles !== undefined)
     throw new UsageError(
-      `${WHERE}: ${name} must be a load without roles, got ${show(load.roles.map((r) => r.name))}`,
+      `${WHERE}: ${name} must be a workload without roles, got ${show(load.roles.map((r) => r.name))}`,
     );
 }
 

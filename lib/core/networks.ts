@@ -110,7 +110,9 @@ function ports(where: string, options: PortOptions): Ports {
   const framing = framingOf(where, options.framing);
   if (framing === undefined) return limits;
   if (limits.egress === null && limits.ingress === null)
-    throw new DomainError(`${where}: framing must have a bandwidth to have an effect, got none`);
+    throw new DomainError(
+      `${where}: framing has no effect without a bandwidth limit; set bandwidth, egress, or ingress`,
+    );
   return { ...limits, framing };
 }
 

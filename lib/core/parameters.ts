@@ -80,7 +80,7 @@ const isVarying = (p: Parameter): p is VaryingParameter => "varies" in p && p.va
 export function valuesText(p: Parameter): string {
   if (p.kind === "boolean") return "true or false";
   if (p.kind === "choice") return p.choices.join(", ");
-  if (p.kind === "text") return "a text";
+  if (p.kind === "text") return "a string";
   if (p.kind === "distribution") return "a distribution";
   if (p.kind === "list") return `a list, each ${valuesText(p.of)}`;
   if (p.kind === "table") return `a list of { ${Object.keys(p.fields).join(", ")} }`;

@@ -218,7 +218,7 @@ function appended(path: readonly number[], kind: number, content: readonly numbe
 }
 
 function unitsOf(where: string, name: string): number[] {
-  if (typeof name !== "string") throw new DomainError(`${where}: name must be a text, got ${show(name)}`);
+  if (typeof name !== "string") throw new DomainError(`${where}: name must be a string, got ${show(name)}`);
   return Array.from({ length: name.length }, (_, i) => name.charCodeAt(i));
 }
 
@@ -247,7 +247,7 @@ class NamedStreams implements RandomStreams {
     }
     if (!Number.isSafeInteger(name) || name < 0) {
       throw new DomainError(
-        `RandomStreams.child: name must be a text or an integer >= 0 and <= ${Number.MAX_SAFE_INTEGER}, got ${show(name)}`,
+        `RandomStreams.child: name must be a string or an integer >= 0 and <= ${Number.MAX_SAFE_INTEGER}, got ${show(name)}`,
       );
     }
     return new NamedStreams(appended(this.path, CHILD_NUMBER, halves(name)));

@@ -213,7 +213,7 @@ class Reader {
   private place(name: string, at: unknown): string | null {
     if (at === undefined) return null;
     if (typeof at === "string") return at;
-    throw new DomainError(`${this.where}: ${name}.at must be the name of a place, got ${show(at)}`);
+    throw new DomainError(`${this.where}: ${name}.at must be the name of a site, got ${show(at)}`);
   }
 
   private step(place: string, step: StepInput): ServiceStep {
@@ -310,7 +310,7 @@ export function readServices(where: string, given: ServicesInput | string): read
   const visit = (at: number, path: readonly number[]): void => {
     if (path.includes(at))
       throw new UsageError(
-        `${where}: services must not call each other in a circle, got ${[...path, at].map((i) => names[i]).join(" → ")}`,
+        `${where}: services must not call each other in a cycle, got ${[...path, at].map((i) => names[i]).join(" → ")}`,
       );
     if (called.has(at)) return;
     for (const { to } of callsOf(services[at])) visit(to, [...path, at]);
@@ -320,7 +320,7 @@ export function readServices(where: string, given: ServicesInput | string): read
   const idle = names.find((_, i) => !called.has(i));
   if (idle !== undefined)
     throw new UsageError(
-      `${where}: ${idle} must be called by a service that ${names[0]} reaches, got no call`,
+      `${where}: ${idle} must be reachable from ${names[0]}, but no chain of calls leads to it`,
     );
   return services;
 }

@@ -144,7 +144,7 @@ export function parseQuantity(where: string, value: unknown, dimension: Dimensio
     return value;
   }
   if (typeof value !== "string")
-    throw new DomainError(`${where} must be a number or a text with a unit, got ${show(value)}`);
+    throw new DomainError(`${where} must be a number or a string with a unit, got ${show(value)}`);
   const match = NUMBER_WITH_UNIT.exec(value);
   if (match === null)
     throw new UsageError(

@@ -55,7 +55,7 @@ const KEYS = [
 
 function places(given: WorkloadOptions["clients"]): ClientSpec[] {
   const list = given === undefined ? ["leader"] : typeof given === "string" ? [given] : given;
-  if (list.length === 0) throw new DomainError("workload: clients must name at least 1 place, got []");
+  if (list.length === 0) throw new DomainError("workload: clients must name at least 1 location, got []");
   const places = list.map((place, i) => {
     if (typeof place === "string") return { at: place, share: 1 / list.length };
     refuseStray("workload", `clients[${i}]`, place, ["at", "share"]);
@@ -95,7 +95,7 @@ function retryOf(given: TimeInput): number {
 function keysAndPopularity(options: WorkloadOptions): Pick<WorkloadSpec, "keys" | "popularity"> {
   const popularity = options.popularity === undefined ? null : checkedPopularity(options.popularity);
   if (popularity?.kind === "scan" && !((options.reads ?? 0) > 0))
-    throw new DomainError("workload: reads must be > 0 where they are scans, got 0");
+    throw new DomainError("workload: reads must be > 0 if popularity is a scan, got 0");
   const keys = checkNumber(
     "workload",
     "keys",
@@ -110,7 +110,7 @@ function keysAndPopularity(options: WorkloadOptions): Pick<WorkloadSpec, "keys" 
   );
   if (popularity !== null && keysOf(popularity) !== keys)
     throw new DomainError(
-      `workload: keys must be those of the popularity, ${keysOf(popularity)}, got ${keys}`,
+      `workload: keys must match the popularity's key count of ${keysOf(popularity)}, got ${keys}`,
     );
   return popularity === null || popularity.kind === "uniform" ? { keys } : { keys, popularity };
 }
@@ -154,7 +154,7 @@ function transactions({ transactionSize, semantics, keys, popularity }: Workload
     integer: true,
     min: 1,
     max: Math.min(there, MOST_STEPS),
-    meaning: "keys of a transaction",
+    meaning: "number of keys per transaction",
   });
   return { semantics: TRANSACTION, transactionSize };
 }
@@ -164,7 +164,7 @@ function semanticsSpec(given: NonNullable<WorkloadOptions["semantics"]>): Semant
   const spec: unknown = typeof given === "string" ? given : given?.spec;
   if (typeof spec === "string" || (spec !== null && typeof spec === "object")) return spec as SemanticsSpec;
   throw new DomainError(
-    `workload: semantics must be a name such as "counter", or what defineSemantics gives, got ${show(given)}`,
+    `workload: semantics must be a name such as "counter" or the result of defineSemantics, got ${show(given)}`,
   );
 }
 
@@ -188,7 +188,9 @@ function scheduleOf(
     return [time, checkNumber(where, "rate", value, { dimension: "rate", min: 0, meaning: "rate" })] as const;
   });
   if (points.length < 2)
-    throw new DomainError(`${where}: points must be at least 2, got ${points.length} (poisson has one rate)`);
+    throw new DomainError(
+      `${where}: points must have at least 2 entries, got ${points.length} (for a constant rate, use workload.poisson)`,
+    );
   const [end, last] = points[points.length - 1];
   const cycle =
     every === undefined
@@ -203,7 +205,7 @@ function scheduleOf(
       `${where}: the last rate must be > 0 unless every is set, got 0: no more requests would arrive`,
     );
   const { whole } = new LoadSchedule({ points, every: cycle });
-  if (!(whole > 0)) throw new DomainError(`${where}: a rate must be > 0, got ${show(points)}`);
+  if (!(whole > 0)) throw new DomainError(`${where}: at least one rate must be > 0, got ${show(points)}`);
   const rate = whole / (cycle ?? end);
   if (mean === undefined) return { process: "schedule", rate, points, every: cycle };
   const wanted = rateOf(mean);
@@ -218,7 +220,7 @@ function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
   const where = "workload.replay";
   checkNumber(where, "speed", speed, { dimension: "one", above: 0, meaning: "speed" });
   if (given.length < 2 || given.length > MOST_INSTANTS)
-    throw new DomainError(`${where}: instants must be 2 to ${MOST_INSTANTS}, got ${given.length}`);
+    throw new DomainError(`${where}: instants must have 2 to ${MOST_INSTANTS} entries, got ${given.length}`);
   // Skip `parseQuantity` for plain numbers, because there may be millions of them.
   const secondsAt = (i: number): number => {
     const time = given[i];
@@ -231,7 +233,9 @@ function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
   for (let i = 0; i < given.length; i++) {
     const time = secondsAt(i);
     if (time < before)
-      throw new DomainError(`${where}: instants must be in order, got ${time} s after ${before} s at ${i}`);
+      throw new DomainError(
+        `${where}: instants must be in ascending order, got ${time} s after ${before} s at index ${i}`,
+      );
     if (i === 0) first = time;
     instants.push((time - first) / speed);
     before = time;

@@ -62,7 +62,7 @@ export function recordedArrivals(
   const column = instantColumn(table, kind, named === undefined ? chosen.column : undefined);
   const { times, notes } = kind === undefined ? numbersOf(table, column, given) : kind.read(table, column);
   if (times.length < 2)
-    throw new DataError(`${file}: file must hold at least 2 instants, got ${times.length}`);
+    throw new DataError(`${file}: file must contain at least 2 arrival times, got ${times.length}`);
   const sorted = new Float64Array(times);
   // Most files are already sorted, and sorting a long one takes seconds.
   if (!sorted.every((time, i) => i === 0 || time >= sorted[i - 1])) sorted.sort((a, b) => a - b);
@@ -128,7 +128,7 @@ function readDates(table: NumberTable, column: number): Read {
     const instants = ORDERS.map((order) => instantOf(text, order));
     const possible = orders.filter((order) => instants[ORDERS.indexOf(order)] !== undefined);
     if (possible.length === 0) {
-      const rule = isInstant(text) ? "have day and month in one order" : "be a date with a time";
+      const rule = isInstant(text) ? "use a consistent order of day and month" : "be a date with a time";
       throw new DataError(`${placeOf(table, column, row)} must ${rule}, got ${show(text)}`);
     }
     orders = possible;
@@ -222,7 +222,7 @@ function refuseCounts(table: NumberTable, column: number): void {
   const counts = table.names.findIndex((name, i) => i !== column && COUNTS.test(wordsOf(name).join(" ")));
   if (counts < 0 || !columnsOf(table).includes(counts)) return;
   throw new DataError(
-    `${table.sheet.path}: table must have a row per arrival, got counts in column ${show(table.names[counts])}; workload.schedule takes rates that change`,
+    `${table.sheet.path}: table must have one row per arrival, got counts in column ${show(table.names[counts])}; for a rate that varies over time, use workload.schedule`,
   );
 }
 
@@ -238,7 +238,7 @@ function numbersOf(table: NumberTable, column: number, given: number | undefined
     sum += value;
     values.push(isGaps ? sum : value);
   });
-  const notes = [...numbers.notes, ...(isGaps ? ["times between arrivals added up"] : [])];
+  const notes = [...numbers.notes, ...(isGaps ? ["values read as inter-arrival times"] : [])];
   if (numbers.inSeconds) return { times: values, notes };
   const stated = given ?? unitIn(wordsOf(nameOf(table, column))) ?? table.unit;
   if (stated === undefined && !isGaps) {
@@ -246,11 +246,11 @@ function numbersOf(table: NumberTable, column: number, given: number | undefined
       return {
         // Round to milliseconds, the resolution of spreadsheet times.
         times: values.map((value) => Math.round(value * DAY * 1000) / 1000),
-        notes: [...notes, "days as spreadsheets count them"],
+        notes: [...notes, "values read as spreadsheet serial dates"],
       };
     if (mayBeDays(values))
       throw new DataError(
-        `${table.sheet.path}:${table.body[0].line}: column ${show(nameOf(table, column))} may hold seconds or a spreadsheet's days (${dayText(values[0])}), got ${values[0]}; name the unit (FILE#s), or save the column as dates`,
+        `${table.sheet.path}:${table.body[0].line}: column ${show(nameOf(table, column))} could be seconds or spreadsheet serial dates (${dayText(values[0])}), got ${values[0]}; specify the unit (FILE#s) or save the column as dates`,
       );
   }
   const unit = stated ?? sinceEpoch(values[0]);

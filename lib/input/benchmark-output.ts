@@ -29,7 +29,7 @@ export function measuredThroughput(path: string): number {
   throw new DataError(
     found.length === 1
       ? `${path}: requests per second must be > 0, got ${found[0]}`
-      : `${path}: must have the requests per second of one run, as a benchmark tool prints them, got ${found.length || "none"}`,
+      : `${path}: file must contain the requests per second of exactly one benchmark run, got ${found.length || "none"}`,
   );
 }
 

@@ -11,7 +11,7 @@ const MOST_BYTES = 64e6;
 const NO_TEXT: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
   [[0x50, 0x4b, 3, 4], "an Excel, OpenDocument or zip file", "save the sheet as CSV"],
   [[0xd0, 0xcf, 0x11, 0xe0], "an old Excel file", "save the sheet as CSV"],
-  [[0x1f, 0x8b], "compressed by gzip", "unpack it"],
+  [[0x1f, 0x8b], "a gzip archive", "decompress it"],
   [[0x50, 0x41, 0x52, 0x31], "a Parquet file", "save it as CSV"],
   [[0x25, 0x50, 0x44, 0x46], "a PDF", "copy the table out of it"],
   [[0x89, 0x50, 0x4e, 0x47], "a picture", "type the numbers into a CSV file"],
@@ -82,7 +82,7 @@ function readBytes(path: string): Uint8Array {
     const start = noText(startOf(file, 16));
     if (start !== undefined) throw new DataError(`${path}: file must be text, got ${start[1]}: ${start[2]}`);
     throw new DataError(
-      `${path}: file must be <= ${MOST_BYTES / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep the rows and columns that are needed`,
+      `${path}: file must be <= ${MOST_BYTES / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need`,
     );
   } catch (error) {
     if (error instanceof DataError) throw error;

@@ -16,7 +16,7 @@ export const fioLog: Format = (path, text, unit = NS) => {
   // Bandwidth and IOPS logs have the same format, so only the file name identifies a latency log.
   if (!/lat/i.test(path.replace(/^.*[/\\]/, "")))
     throw new DataError(
-      `${path}: name of a log of fio must end with _lat.log, for its bandwidth logs look the same`,
+      `${path}: the name of a fio latency log must end with _lat.log, because bandwidth logs have the same format`,
     );
   const byDirection = DIRECTIONS.map((): number[] => []);
   for (const line of lines) {

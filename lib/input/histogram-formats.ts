@@ -53,10 +53,14 @@ function logged(path: string, intervals: readonly Interval[], given: number | un
       counts.set(value, (counts.get(value) ?? 0) + count);
     }
   }
-  if (counts.size === 0) throw new DataError(`${path}: histograms must have latencies, got none`);
+  if (counts.size === 0)
+    throw new DataError(`${path}: histograms must contain at least one latency, got none`);
   const greatest = [...counts.keys()].reduce((a, b) => Math.max(a, b));
   const unit = given ?? provenUnit(path, greatest, intervals);
-  const notes = given === undefined ? ["times in ns: in us the longest would not fit into the log"] : [];
+  const notes =
+    given === undefined
+      ? ["times in ns, because in us the highest latency would exceed the log's duration"]
+      : [];
   return { values: [...counts.keys()].map((value) => value / unit), weights: [...counts.values()], notes };
 }
 
@@ -75,7 +79,7 @@ function provenUnit(path: string, greatest: number, intervals: readonly Interval
   if (greatest / us > end - begin) return ns;
   const [inUs, inNs] = [us, ns].map((unit) => formatQuantity(greatest / unit, "time"));
   throw new DataError(
-    `${path}: unit must be given, for the log names none: ${path}#us where microseconds were recorded (YCSB; the longest is ${inUs}), #ns for nanoseconds (jHiccup; ${inNs})`,
+    `${path}: unit must be given because the log does not state one: use ${path}#us for microseconds (YCSB; highest latency ${inUs}) or #ns for nanoseconds (jHiccup; ${inNs})`,
   );
 }
 
@@ -83,7 +87,7 @@ function decoded(library: typeof hdr, path: string, line: number, code: string):
   try {
     return library.decodeFromCompressedBase64(code, 64) as hdr.JsHistogram;
   } catch {
-    throw new DataError(`${path}:${line}: histogram must be whole, got ${show(code)}`);
+    throw new DataError(`${path}:${line}: histogram is truncated or corrupt, got ${show(code)}`);
   }
 }
 

@@ -42,7 +42,7 @@ export function sheetIn(source: TextSource): Sheet {
       comments,
     };
   throw new DataError(
-    `${path}: JSON must hold places within places, {"Oslo": {"Lima": 183}}, or a list of records, got ${show(value)}`,
+    `${path}: JSON must be a list of records or a nested map of sites such as {"Oslo": {"Lima": 183}}, got ${show(value)}`,
   );
 }
 

@@ -76,7 +76,7 @@ function fromOutput(path: string, output: ToolOutput, wanted: string | undefined
   const distribution = summary === undefined ? undefined : fromSummary(summary);
   if (summary === undefined || distribution === undefined)
     throw new DataError(
-      `${path}: output of ${output.tool} must have quantiles up to the tail, or a mean and its deviation`,
+      `${path}: output of ${output.tool} must include tail quantiles, or a mean and a standard deviation`,
     );
   return {
     distribution,

@@ -13,13 +13,13 @@ import { namedQuantiles } from "./tool-texts.ts";
 /** Formats that are recognized but hold no usable latencies, each with advice for the user. */
 const NOT_READ: readonly (readonly [sign: RegExp, what: string, help: string])[] = [
   [/^\d;fio-[\d.]+;/m, "fio's terse output", "run it with --output-format=json"],
-  [/^HOST: .*\bLoss%/m, "mtr's report", "ping the host"],
+  [/^HOST: .*\bLoss%/m, "mtr's report", "use ping instead"],
   [/<testResults\b/, "JMeter's XML", "save the results as CSV"],
   [/longest_?[ _]transaction"?:/i, "siege's summary, rounded to 10 ms,", "measure with wrk, hey or ab"],
   [
     /^\s*\d+ \d+ \d+\.\d\d \d+\s*$(?![\s\S])|\bavg: [\d.]+ \(\d+ samples\)/,
-    "redis-cli's least, greatest and mean latency",
-    "redis-benchmark prints quantiles",
+    "redis-cli's min, max, and mean latency",
+    "use redis-benchmark, which prints quantiles",
   ],
   [/^Bucket +# +% +Histogram/m, "vegeta's histogram", "use vegeta report -type=json"],
   [
@@ -27,13 +27,13 @@ const NOT_READ: readonly (readonly [sign: RegExp, what: string, help: string])[]
     "YCSB's output without percentiles",
     "run it with -p measurementtype=hdrhistogram",
   ],
-  [/^RUN\t\S+\t/m, "Gatling's simulation.log", "take js/global_stats.json of its report"],
+  [/^RUN\t\S+\t/m, "Gatling's simulation.log", "use js/global_stats.json from its report"],
 ];
 
 /** Parses latencies from a tool's output. Returns undefined if the text matches no known format. */
 export const toolOutput: Format = (path, text, unit) => {
   const other = NOT_READ.find(([sign]) => sign.test(text));
-  if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not read; ${other[2]}`);
+  if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not supported; ${other[2]}`);
   for (const format of FORMATS) {
     const found = format(path, text, unit);
     if (found !== undefined) return found;
@@ -96,7 +96,7 @@ function wrkRun(text: string): Run | undefined {
   const quantiles = quantilesIn(corrected);
   const count = Number(/(\d+) requests in/.exec(text)?.[1] ?? 0);
   const summary = { quantiles, mean, deviation, most, ...(count > 0 ? { count } : {}) };
-  const law = "lognormal law of the mean and deviation; wrk --latency prints quantiles";
+  const law = "lognormal fitted to the mean and standard deviation; run wrk with --latency for quantiles";
   const left = corrected === text ? [] : ["uncorrected latencies left out"];
   // Without quantiles, the maximum is of no use, and a lognormal is fitted instead.
   return { tool: "wrk", recorded: { summary, notes: [...(quantiles.length === 0 ? [law] : []), ...left] } };

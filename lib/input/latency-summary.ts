@@ -88,5 +88,5 @@ function timeAt(known: readonly (readonly [number, number])[], p: number): numbe
 export function meanNote({ mean, quantiles }: LatencySummary, { mean: got }: Distribution): string[] {
   if (mean === undefined || quantiles.length === 0) return [];
   const [stated, here] = [mean, got].map((time) => formatQuantity(time, "time"));
-  return [`through the stated quantiles; mean ${here}, stated ${stated}`];
+  return [`interpolated between the reported quantiles; mean ${here}, reported ${stated}`];
 }

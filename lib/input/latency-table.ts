@@ -69,7 +69,7 @@ export function latencyTable(
   const isGuessed = !numbers.inSeconds && stated === undefined;
   if (isGuessed && distribution.quantile(0.5) > LONGEST)
     throw new DataError(
-      `${sheet.path}: unit of column ${show(name)} must be given, for ${distribution.quantile(0.5) * MS} ms would be too long: ${sheet.path}#us or #ns`,
+      `${sheet.path}: unit of column ${show(name)} must be given, because a median of ${distribution.quantile(0.5) * MS} ms is implausible; use ${sheet.path}#us or #ns`,
     );
   return {
     distribution,
@@ -96,7 +96,7 @@ function latencyColumn(table: NumberTable, known: string | undefined): number {
   const [first] = table.body;
   if (table.names.length === 0 && table.width === 2 && table.sheet.separator === ",")
     throw new DataError(
-      `${table.sheet.path}:${first.line}: row may hold two columns or one number with a decimal comma, got ${show(first.cells.join(","))}; write a name such as latency_ms above the numbers, or choose ${table.sheet.path}#1 or #2`,
+      `${table.sheet.path}:${first.line}: row could be two columns or one number with a decimal comma, got ${show(first.cells.join(","))}; add a header such as latency_ms, or choose ${table.sheet.path}#1 or #2`,
     );
   throw chooseColumn(table, "the latency", likely);
 }
@@ -162,7 +162,7 @@ class Histogram {
   constructor(name: string, column: number) {
     this.column = column;
     this.isCumulative = /cum/i.test(name);
-    this.notes = [`counted by column ${show(name)}`];
+    this.notes = [`counts from column ${show(name)}`];
   }
 
   add(value: number, { cells }: SheetRow): void {

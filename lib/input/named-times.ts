@@ -106,7 +106,7 @@ export const namedTimes: Format = (_path, whole, given) => {
   if (chosen.length === 0) return undefined;
   const names = numbered(chosen.map(({ title }) => title));
   return {
-    tool: "times by name",
+    tool: "labeled statistics",
     kind: "section",
     measurements: chosen.map(({ recorded }, i) => ({ name: names[i], read: (): Recorded => recorded })),
   };

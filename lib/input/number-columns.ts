@@ -177,7 +177,7 @@ export function chooseColumn(table: NumberTable, what: string, likely: readonly 
   const some = likely.length > 1 ? likely.map((column) => nameOf(table, column)) : names;
   const got = some.length > 0 ? cellsText(some) : `${width} without names (${sheet.path}#1 is the first)`;
   return new DataError(
-    `${sheet.path}:${line}: one column must be chosen as that of ${what} (FILE#COLUMN), got ${got}`,
+    `${sheet.path}:${line}: one column must be chosen for ${what} (FILE#COLUMN), got ${got}`,
   );
 }
 
@@ -279,7 +279,7 @@ export class NumberColumn {
     const rule = inSeconds ? "a number with its unit" : plain;
     // In locales with decimal commas, spreadsheets turn 1.5 into May 1.
     const isDate = /^(?:\d{1,2}[. -]+\p{L}{3,}\.?|\p{L}{3}[- ]\d\d)$/u.test(text);
-    const hint = isDate ? " (a date that a spreadsheet made of a number?)" : "";
+    const hint = isDate ? " (did a spreadsheet convert a number to a date?)" : "";
     throw new DataError(
       `${table.sheet.path}:${line}: column ${show(name)} must be ${rule}, got ${show(text)}${hint}`,
     );

@@ -108,7 +108,7 @@ export class Numerals {
     if (byProgram || separator === "json") return ".";
     const digits = text.replace(/[.,]/, "");
     throw new DataError(
-      `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; write ${digits}${text.includes(".") ? ",0" : ".0"} or ${text}0 there, and the table is read alike`,
+      `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; write ${digits}${text.includes(".") ? ",0" : ".0"} or ${text}0 in that cell to set the format for the whole table`,
     );
   }
 
@@ -139,7 +139,7 @@ export class Numerals {
     const { found, limits } = this;
     return [
       ...(found === "," ? ["decimal commas"] : []),
-      ...(limits === 0 ? [] : [`${limits} numbers such as <1 taken as half of it`]),
+      ...(limits === 0 ? [] : [`${limits} upper bounds such as <1 read as half the bound`]),
     ];
   }
 }

@@ -31,7 +31,7 @@ export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layou
     if (times.length > 1) {
       const names = times.map((column) => show(header.cells[column])).join(" or ");
       throw new DataError(
-        `${path}:${header.line}: one column must hold the round trip, got ${names}; keep one`,
+        `${path}:${header.line}: exactly one column must hold the round-trip time, got ${names}; remove the others`,
       );
     }
     return longLayout(where, sheet, i, [...ends, times[0]], choice);
@@ -141,7 +141,9 @@ function longLayout(
     .map(({ cells, line }): Entry => {
       const empty = [from, to].find((end) => (cells[end] ?? "") === "");
       if (empty !== undefined)
-        throw new DataError(`${path}:${line}: column ${show(header.cells[empty])} must be a text, got ""`);
+        throw new DataError(
+          `${path}:${line}: column ${show(header.cells[empty])} must be a site name, got ""`,
+        );
       return { from: cells[from], to: cells[to], text: cells[time] ?? "", line, column };
     });
   const words = wordsOf(column);
@@ -151,8 +153,8 @@ function longLayout(
     unit: unitIn(words) ?? unitAbove(sheet, top),
     ways,
     notes: [
-      ...(words[0] === "rtt" ? [] : [`round trips in column ${show(column)}`]),
-      ...(ways === 2 ? ["one way doubled"] : []),
+      ...(words[0] === "rtt" ? [] : [`round-trip times from column ${show(column)}`]),
+      ...(ways === 2 ? ["one-way delays doubled"] : []),
       ...(top > 0 ? [`header on line ${header.line}`] : []),
     ],
   };
@@ -187,6 +189,6 @@ function windowOf(
   const reason =
     chosen.length === 0
       ? `must be dates, got ${texts.slice(0, 4).map(show).join(", ")}`
-      : `may have the day or the month first: the latest is ${chosen.map(show).join(" or ")}`;
-  throw new DataError(`${path}:${header.line}: column ${name} ${reason}; name one as window`);
+      : `could be day first or month first, so the latest date is ${chosen.map(show).join(" or ")}`;
+  throw new DataError(`${path}:${header.line}: column ${name} ${reason}; choose one with the window option`);
 }

@@ -65,7 +65,7 @@ export const pings: Format = (path, text) => {
   const measured = [...hosts].filter(([, { times, summary }]) => times.length > 0 || summary !== undefined);
   const [silent] = hosts.keys();
   if (measured.length === 0 && silent)
-    throw new DataError(`${path}: ping must have answers, got none from ${show(silent)}`);
+    throw new DataError(`${path}: ping output must contain replies, got none from ${show(silent)}`);
   if (measured.length === 0) return undefined;
   return {
     tool: "ping",
@@ -91,22 +91,22 @@ function readStatistics(line: string, host: Host): void {
 }
 
 function recordedOf({ times, summary, lost, answered }: Host): Recorded {
-  const notes = lost === undefined || Number(lost) === 0 ? [] : [`${lost} % of the packets were lost`];
+  const notes = lost === undefined || Number(lost) === 0 ? [] : [`${lost}% of the packets were lost`];
   if (times.length > 0) {
     const under = times.filter((answer) => answer.under).length;
-    const half = under === 0 ? [] : [`${under} answers under 1 ms taken as half of it`];
+    const half = under === 0 ? [] : [`${under} replies under 1 ms read as 0.5 ms`];
     return { values: times.map(({ time }) => time), notes: [...notes, ...half] };
   }
   const [least, mean, most, deviation] = summary ?? [];
   if (deviation !== undefined) {
-    const law = "lognormal law of the mean and deviation, for there is nothing else";
+    const law = "only a summary is available, so a lognormal was fitted to its mean and standard deviation";
     return { summary: { quantiles: [], least, mean, most, deviation }, notes: [...notes, law] };
   }
   // With no standard deviation, use the minimum and maximum once, and give the rest a value that fits the
   // mean.
   const others = Math.max(1, (answered ?? 0) - 2);
   const middle = Math.min(most, Math.max(least, ((others + 2) * mean - least - most) / others));
-  const law = "only the least, mean and greatest time are known: all others taken as equal";
+  const law = "only the minimum, mean, and maximum are known, so all other times are assumed equal";
   return answered === 1
     ? { values: [mean], notes }
     : { values: [least, middle, most], weights: [1, others, 1], notes: [...notes, law] };

@@ -93,7 +93,7 @@ export function placeMatrix(sheet: Sheet): Layout | undefined {
     return {
       entries: entries.filter(({ from }) => from !== ""),
       unit: unitStated([names[start]]) ?? unitIn(wordsOf(names[start])) ?? unitAbove(sheet, i),
-      notes: ["a matrix of places"],
+      notes: ["a matrix of sites"],
       ...waysIn(said),
     };
   }
@@ -131,7 +131,7 @@ function refuseOtherUnit(path: string, line: number, texts: readonly string[]): 
     (text) => text.length <= 40 && other.test(text) && unitIn(wordsOf(text)) === undefined,
   );
   if (wrong !== undefined)
-    throw new DataError(`${path}:${line}: matrix must hold round trips, got ${show(wrong)}`);
+    throw new DataError(`${path}:${line}: matrix must hold round-trip times, got ${show(wrong)}`);
 }
 
 /** Returns true if the first column is empty or just numbers the rows, like a pandas index. */
@@ -155,7 +155,7 @@ export function squareMatrix(sheet: Sheet): Layout | undefined {
     return {
       entries,
       unit: unitStated(corner) ?? unitIn(corner.flatMap(wordsOf)) ?? unitAbove(sheet, top),
-      notes: ["a matrix of places, rows in the order of the columns"],
+      notes: ["a matrix of sites, with rows in the same order as the columns"],
       ...waysIn([...corner, ...textsAbove(sheet, top)]),
     };
   }
@@ -199,7 +199,7 @@ export function matrixWithoutHeader({ rows }: Sheet): Layout | undefined {
   const entries = rows.flatMap(({ cells, line }, i) =>
     names.map((to, at) => ({ from: names[i], to, text: cells[at + 1] ?? "", line, column: to })),
   );
-  const notes = ["no header: a matrix of places, columns in the order of the rows"];
+  const notes = ["no header: a matrix of sites, with columns in the same order as the rows"];
   return isSquare(entries) ? { entries, unit: undefined, ways: 1, notes } : undefined;
 }
 
@@ -224,5 +224,10 @@ export function pairsAlone({ rows }: Sheet): Layout | undefined {
   );
   if (!plain) return undefined;
   const entries = rows.map(({ cells: [from, to, text], line }) => ({ from, to, text, line, column: "3" }));
-  return { entries, unit: undefined, ways: 1, notes: ["no header: from, to, round trip"] };
+  return {
+    entries,
+    unit: undefined,
+    ways: 1,
+    notes: ["no header: columns read as from, to, and round-trip time"],
+  };
 }

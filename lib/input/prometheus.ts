@@ -32,7 +32,7 @@ interface Answer {
 export const prometheusAnswer: Format = (path, text, unit) => {
   const [, reason] = /^\s*\{\s*"status":\s*"error"[\s\S]*"error":\s*("(?:[^"\\]|\\.)*")/.exec(text) ?? [];
   if (reason !== undefined)
-    throw new DataError(`${path}: answer of Prometheus must have a result, got the error ${reason}`);
+    throw new DataError(`${path}: Prometheus response must have a result, got the error ${reason}`);
   if (!/^\s*\{/.test(text) || !/"resultType"/.test(text)) return undefined;
   let answer: Answer;
   try {
@@ -43,11 +43,11 @@ export const prometheusAnswer: Format = (path, text, unit) => {
   const { resultType, result } = answer.data;
   if (resultType !== "vector")
     throw new DataError(
-      `${path}: answer of Prometheus must be of one instant, got a ${resultType}; ask /api/v1/query instead of query_range, with rate(…_bucket[1h]) for an hour`,
+      `${path}: Prometheus response must be an instant vector, got a ${resultType}; use /api/v1/query instead of query_range, with rate(…_bucket[1h]) to cover an hour`,
     );
   if (result.length === 0)
     throw new DataError(
-      `${path}: answer of Prometheus must have a result, got none: no series fits the query`,
+      `${path}: Prometheus response must have a result, got none: no series matches the query`,
     );
   const samples = result.flatMap(({ metric, value, histogram }): Sample[] => {
     if (histogram !== undefined) return nativeBuckets(metric, histogram[1].buckets ?? []);
@@ -56,7 +56,7 @@ export const prometheusAnswer: Format = (path, text, unit) => {
   const output = outputOf(path, samples, unit);
   if (output !== undefined) return output;
   throw new DataError(
-    `${path}: answer of Prometheus must have the label le or quantile, got ${show(result[0]?.metric ?? {})}; ask for the buckets, as in sum by (le) (rate(http_request_duration_seconds_bucket[1h]))`,
+    `${path}: Prometheus response must have the label le or quantile, got ${show(result[0]?.metric ?? {})}; query the buckets, as in sum by (le) (rate(http_request_duration_seconds_bucket[1h]))`,
   );
 };
 
@@ -124,7 +124,7 @@ function recordedOf(
   const unit = unitIn(wordsOf(metric)) ?? given;
   if (unit === undefined)
     throw new DataError(
-      `${path}: unit must be given, for ${metric === "" ? "the answer has no metric's name" : `${show(metric)} names none`}: ${path}#s where the buckets are in seconds, #ms in milliseconds`,
+      `${path}: unit must be given, because ${metric === "" ? "the response has no metric name" : `${show(metric)} does not state one`}: use ${path}#s if the buckets are in seconds, or #ms for milliseconds`,
     );
   if (quantiles.length > 0) {
     const summary = summaryOf(quantiles.map(([name, time]) => [name, time / unit]));
@@ -151,10 +151,10 @@ function recordedOf(
       ...(Number.isInteger(total) ? { count: total } : {}),
     },
     notes: [
-      "between the bounds of its buckets interpolated",
+      "interpolated between bucket bounds",
       ...(beyond > 0
         ? [
-            `${Number((100 * beyond).toPrecision(2))} % were longer than the last bound: their times are extrapolated`,
+            `${Number((100 * beyond).toPrecision(2))}% of samples exceed the highest bucket bound, so their times are extrapolated`,
           ]
         : []),
     ],

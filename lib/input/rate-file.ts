@@ -53,7 +53,7 @@ export function recordedRates(path: string): RecordedRates {
   const wrong = gaps.findIndex((gap) => !(gap > 0));
   if (wrong >= 0)
     throw new DataError(
-      `${file}: times must rise from row to row, got ${times[wrong + 1]} s after ${times[wrong]} s`,
+      `${file}: times must increase from row to row, got ${times[wrong + 1]} s after ${times[wrong]} s`,
     );
   // Use the median gap, so that missing rows do not distort the interval.
   const interval = [...gaps].sort((a, b) => a - b)[Math.floor(gaps.length / 2)];

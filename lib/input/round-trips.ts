@@ -101,7 +101,7 @@ function noRoundTrips({ path, rows }: Sheet, { region }: RowChoice): DataError {
   const widest = rows.slice(0, HEADER_WITHIN).reduce((a, b) => (b.cells.length > a.cells.length ? b : a));
   const [columns, example] =
     region === undefined
-      ? ["from, to, rtt_ms, or a matrix of places", "Oslo,Lima,183"]
+      ? ["from, to, rtt_ms, or a matrix of sites", "Oslo,Lima,183"]
       : ["region, from, to, rtt_ms", "Oslo,zone a,zone b,0.8"];
   return new DataError(
     `${path}:${widest.line}: columns must be ${columns}, got ${cellsText(widest.cells)}; a line looks like ${example}`,

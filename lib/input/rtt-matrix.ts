@@ -50,7 +50,7 @@ const WHERE = "network.fromRttMatrix";
 function fromRttMatrix(path: string, options: RttMatrixOptions): NetworkSpec {
   if (options === null || typeof options !== "object" || options.place === undefined)
     throw new DomainError(
-      `${WHERE}: place must give the number of nodes at each place, got ${show(options?.place)}`,
+      `${WHERE}: place must give the number of nodes at each site, got ${show(options?.place)}`,
     );
   const { within, window, ...rest } = options;
   const sites = Object.keys(options.place);
@@ -113,7 +113,9 @@ const SHOWN = 5;
 function contradictions(apart: readonly string[]): string[] {
   if (apart.length === 0) return [];
   const more = apart.length > SHOWN ? `, and ${apart.length - SHOWN} more pairs` : "";
-  return [`mean of round trips that differ by more than a fifth: ${apart.slice(0, SHOWN).join(", ")}${more}`];
+  return [
+    `averaged round-trip times that differ by more than 20%: ${apart.slice(0, SHOWN).join(", ")}${more}`,
+  ];
 }
 
 function withinOf(site: string, options: RttMatrixOptions, trips: RoundTrips): number {
@@ -124,7 +126,7 @@ function withinOf(site: string, options: RttMatrixOptions, trips: RoundTrips): n
     const own = trips.from(site, site);
     if (own.length > 0) return average(own);
     throw new DomainError(
-      `${WHERE}: within must be given where nodes share a place (${site}: ${nodes}): a time such as "0.8 ms", or the path of a file of zones`,
+      `${WHERE}: within must be given if a site has several nodes (${site}: ${nodes}): a time such as "0.8 ms", or the path of a file of availability zones`,
     );
   }
   if (
@@ -133,7 +135,7 @@ function withinOf(site: string, options: RttMatrixOptions, trips: RoundTrips): n
   )
     return zoneMean(within, site, nodes, options.window);
   const seconds = parseQuantity(`${WHERE}: within`, within, "time");
-  return checkNumber(WHERE, "within", seconds, { dimension: "time", min: 0, meaning: "RTT within a place" });
+  return checkNumber(WHERE, "within", seconds, { dimension: "time", min: 0, meaning: "RTT within a site" });
 }
 
 /**

@@ -118,7 +118,7 @@ function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
   const isRate = PER_TIME.test(name) || wordsOf(name).some((word) => RATES.test(word));
   if (!isRate && timeColumns([name]).length > 0)
     throw new DataError(
-      `${table.sheet.path}:${table.line}: column ${show(name)} must hold throughputs, got times; divide the work by them`,
+      `${table.sheet.path}:${table.line}: column ${show(name)} must hold throughputs, got times; divide the amount of work by each time`,
     );
   const unit = countedBy(name);
   const byRow = new Map(throughput.rows.map((row, i) => [row, throughput.values[i]]));

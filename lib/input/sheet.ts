@@ -80,7 +80,7 @@ export function sheetOf(source: TextSource): Sheet {
     totals,
     comments: [...comments, ...takeUnits(rows)],
     notes: [
-      ...(plain ? [] : [`columns parted by ${parted}`]),
+      ...(plain ? [] : [`columns separated by ${parted}`]),
       ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
     ],
     every: () =>
@@ -269,9 +269,9 @@ export function quoteError(path: string, error: unknown, skipped: number): strin
   const reason = message.startsWith("Quote Not Closed")
     ? "quote must be closed before the end of the file"
     : message.startsWith("Invalid Closing Quote")
-      ? "quote must end its field"
+      ? "a closing quote must be at the end of its field"
       : message.startsWith("Invalid Opening Quote")
-        ? "quote must begin its field"
+        ? "an opening quote must be at the start of its field"
         : `row cannot be read (${message})`;
   return `${path}:${(lines ?? 1) + skipped}: ${reason}`;
 }

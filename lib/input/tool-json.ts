@@ -36,9 +36,9 @@ const GATLING = {
   name: "Gatling",
   unit: 1e3,
   kind: "request",
-  help: "its usual settings",
+  help: "its default settings",
   usual: (names: readonly string[]): string | undefined => names[0],
-  note: "percentiles 50, 75, 95 and 99, as Gatling has them unless it is set otherwise",
+  note: "assumed Gatling's default percentiles: 50, 75, 95, and 99",
 };
 
 const TOOLS: readonly Tool[] = [
@@ -162,7 +162,7 @@ export const toolJson: Format = (path, text, given) => {
           unitIn(wordsOf(keys.at(-1) ?? "")) ?? tool?.unit ?? unitIn(keys.flatMap(wordsOf)) ?? given;
         if (unit === undefined)
           throw new DataError(
-            `${path}: unit must be given, for ${show(keys.join("."))} names none: ${path}#ms, #us, #ns or #s`,
+            `${path}: unit must be given, because ${show(keys.join("."))} does not state one: use ${path}#ms, #us, #ns, or #s`,
           );
         return {
           summary: withCount(scaled(entries, unit), value),

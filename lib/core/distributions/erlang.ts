@@ -94,7 +94,7 @@ export const erlangFamily: Family = {
     {
       parameters: (dimension) => ({
         shape: { dimension: "one", integer: true, min: 1, max: 1_000_000, meaning: "the number of phases" },
-        mean: { dimension, above: 0, meaning: "the mean of the whole" },
+        mean: { dimension, above: 0, meaning: "the mean of the sum of all phases" },
       }),
       make: (_where, { shape, mean }) => new Erlang(shape, mean),
     },

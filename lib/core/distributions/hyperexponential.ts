@@ -109,7 +109,9 @@ function fromLists(where: string, data: Readonly<Record<string, unknown>>): Dist
     return checkNumber(where, `means[${i}]`, seconds, { dimension: "time", above: 0, meaning: "a mean" });
   });
   if (p.length !== means.length)
-    throw new DomainError(`${where}: p of ${p.length} values must be as long as means of ${means.length}`);
+    throw new DomainError(
+      `${where}: p and means must have the same length, got ${p.length} and ${means.length}`,
+    );
   const total = p.reduce((a, b) => a + b, 0);
   if (Math.abs(total - 1) > 1e-9) throw new DomainError(`${where}: p must sum to 1, got ${show(total)}`);
   return new Hyperexponential(p, means);

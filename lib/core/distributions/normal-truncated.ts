@@ -123,8 +123,8 @@ export const normalTruncatedFamily: Family = {
   forms: [
     {
       parameters: (dimension) => ({
-        mean: { dimension, meaning: "the mean before the cut at 0" },
-        sd: { dimension, above: 0, meaning: "the standard deviation before the cut at 0" },
+        mean: { dimension, meaning: "the mean before truncation at 0" },
+        sd: { dimension, above: 0, meaning: "the standard deviation before truncation at 0" },
       }),
       make: (where, { mean, sd }) => {
         // Below this limit, the moments lose precision and the distribution is nearly exponential anyway.

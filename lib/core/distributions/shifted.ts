@@ -89,7 +89,7 @@ export function readShift(
   dimension: Dimension,
 ): Distribution {
   const by = parseQuantity(`${where}: by`, given, dimension);
-  return shiftedBy(of, checkNumber(where, "by", by, { dimension, meaning: "the constant" }));
+  return shiftedBy(of, checkNumber(where, "by", by, { dimension, meaning: "the constant to add" }));
 }
 
 export const shiftedFamily: Family = {

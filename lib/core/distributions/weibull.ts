@@ -67,7 +67,7 @@ export const weibullFamily: Family = {
     {
       parameters: (dimension) => ({
         // Outside this range, the moments overflow or the variance loses precision.
-        shape: { dimension: "one", min: 0.05, max: 100, meaning: "the power of time in the exponent" },
+        shape: { dimension: "one", min: 0.05, max: 100, meaning: "the shape parameter" },
         scale: { dimension, above: 0, meaning: "the 63rd percentile" },
       }),
       make: (_where, { shape, scale }) => new Weibull(shape, scale),
