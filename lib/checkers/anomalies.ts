@@ -28,7 +28,7 @@ export const ANOMALIES = {
 export type Anomaly = keyof typeof ANOMALIES;
 
 /** Two conflicting zones, and the read of the older value that exposes the conflict. */
-interface Relapse {
+interface Regression {
   readonly older: Zone;
   readonly newer: Zone;
   readonly read: CheckedOperation;
@@ -45,7 +45,7 @@ function endedBefore(a: Zone, b: Zone, rules: RegisterRules): boolean {
  * Decides which zone is older. Uses real-time order if the writes do not overlap. Otherwise, the value that
  * was read last is taken as the older one.
  */
-function relapseOf(zones: readonly [Zone, Zone], rules: RegisterRules): Relapse {
+function regressionOf(zones: readonly [Zone, Zone], rules: RegisterRules): Regression {
   const [a, b] = zones;
   const [first, second] = [endedBefore(a, b, rules), endedBefore(b, a, rules)];
   const ordered = first || second;
@@ -57,12 +57,12 @@ function relapseOf(zones: readonly [Zone, Zone], rules: RegisterRules): Relapse 
  * Returns true if the newer write appears lost: after it ended, the older value was read at least twice and
  * the newer value never returned. A single stale read could come from a lagging replica.
  */
-function isGone({ older, newer }: Relapse, rules: RegisterRules): boolean {
+function isLostWrite({ older, newer }: Regression, rules: RegisterRules): boolean {
   if (newer.write === null) return false;
   const done = rules.ends(newer.write);
-  const relapses = older.reads.filter((read) => rules.begins(read) > done);
-  const first = Math.min(...relapses.map((read) => rules.begins(read)));
-  return relapses.length >= 2 && newer.reads.every((read) => rules.begins(read) < first);
+  const staleReads = older.reads.filter((read) => rules.begins(read) > done);
+  const first = Math.min(...staleReads.map((read) => rules.begins(read)));
+  return staleReads.length >= 2 && newer.reads.every((read) => rules.begins(read) < first);
 }
 
 /**
@@ -79,11 +79,11 @@ export function nameConflict(
   if (conflict.kind === "unwritten") {
     return failedWriteOf(conflict.read, history) === undefined ? "phantom value" : "read of a failed write";
   }
-  const relapse = relapseOf(conflict.zones, rules);
-  const { newer, read, ordered } = relapse;
+  const regression = regressionOf(conflict.zones, rules);
+  const { newer, read, ordered } = regression;
   if (newer.write === null || rules.ends(newer.write) >= rules.begins(read)) return "new-old inversion";
   if (!ordered) return "double apply";
-  return isGone(relapse, rules) ? "lost write" : "stale read";
+  return isLostWrite(regression, rules) ? "lost write" : "stale read";
 }
 
 /** Returns the failed write whose value a read returned, if there is one. */

@@ -15,7 +15,7 @@ export interface CallColumns extends OperationColumns {
 }
 
 /** Step budget for backtracking, in addition to two steps per operation. */
-const SEARCHING = 50_000;
+const BACKTRACKING_STEPS = 50_000;
 const OUTCOMES = ["ok", "failed", "unknown"] as const;
 
 /** Converts columns to the row objects that the call checkers take. */
@@ -46,7 +46,7 @@ export class CallMonitor {
     readonly violation?: { readonly message: string };
   } {
     const all = [...this.history, ...(inProgress as readonly CalledOperation[])];
-    const { witness } = linearizableCalls(all, { steps: SEARCHING + 2 * all.length });
+    const { witness } = linearizableCalls(all, { steps: BACKTRACKING_STEPS + 2 * all.length });
     return witness === undefined ? {} : { violation: { message: describeWitness(witness) } };
   }
 }

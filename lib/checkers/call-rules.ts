@@ -5,7 +5,7 @@
  */
 import type { Call, Plain } from "../semantics/semantics.ts";
 import type { CalledOperation } from "./call-search.ts";
-import { Place, type UnseenValues } from "./unseen-values.ts";
+import { Placeholder, type UnseenValues } from "./unseen-values.ts";
 
 export interface CallRules {
   /** Returns true if the call definitely took effect. */
@@ -29,9 +29,9 @@ export interface CallRules {
   /**
    * Returns a key that is equal for interchangeable pending calls, which are then tried in invocation order.
    */
-  alike(call: Call): string;
+  equivalenceKey(call: Call): string;
   /** Returns the latest invocation time of a call whose value took effect before `end`. */
-  askedBy(end: number): number;
+  latestInvocation(end: number): number;
   /**
    * Returns the memoization key of a search state, given the set of linearized calls and the object's state.
    */
@@ -43,28 +43,28 @@ export const CALL_RULES: CallRules = {
   mayBeDone: ({ outcome, call }) => outcome === "unknown" && !call.reads,
   begins: ({ invoked }) => invoked,
   ends: ({ completed }) => completed,
-  isAnswer,
+  isAnswer: matchesResult,
   changesNothing: (call, answer) => call.changesNothing(answer),
-  alike: (call) => (call.carries ? call.name : String(call)),
-  askedBy: (end) => end,
+  equivalenceKey: (call) => (call.carries ? call.name : String(call)),
+  latestInvocation: (end) => end,
   memo: (order, state) => `${order} ${state}`,
 };
 
-function isAnswer(a: unknown, b: Plain | undefined, unseen: UnseenValues): boolean {
+function matchesResult(a: unknown, b: Plain | undefined, unseen: UnseenValues): boolean {
   if (a === b) return true;
-  if (a instanceof Place) return unseen.shows(a, b);
+  if (a instanceof Placeholder) return unseen.resolve(a, b);
   if (a === null || b === null || typeof a !== "object" || typeof b !== "object") return false;
   if (Array.isArray(a) || Array.isArray(b))
     return (
       Array.isArray(a) &&
       Array.isArray(b) &&
       a.length === b.length &&
-      a.every((part, i) => isAnswer(part, b[i], unseen))
+      a.every((part, i) => matchesResult(part, b[i], unseen))
     );
   const [left, right] = [a, b] as Readonly<Record<string, Plain | undefined>>[];
   const names = Object.keys(left);
   return (
     names.length === Object.keys(right).length &&
-    names.every((name) => isAnswer(left[name], right[name], unseen))
+    names.every((name) => matchesResult(left[name], right[name], unseen))
   );
 }

@@ -35,8 +35,11 @@ export const CALL_MUTANTS: readonly { readonly name: string; readonly patch: Par
     },
   },
   { name: "answers do not say that nothing has changed", patch: { changesNothing: () => true } },
-  { name: "calls of one name do the same", patch: { alike: ({ name }) => name } },
-  { name: "a value may be seen before it was asked for", patch: { askedBy: () => Number.POSITIVE_INFINITY } },
+  { name: "calls of one name do the same", patch: { equivalenceKey: ({ name }) => name } },
+  {
+    name: "a value may be seen before it was asked for",
+    patch: { latestInvocation: () => Number.POSITIVE_INFINITY },
+  },
   { name: "what the calls have left is not remembered", patch: { memo: (order) => order } },
   { name: "who is in the order is not remembered", patch: { memo: (_, state) => state } },
 ];

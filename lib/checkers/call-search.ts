@@ -43,15 +43,17 @@ export function searchCalls(
   rules: CallRules = CALL_RULES,
 ): CallSearch {
   const { begins, ends } = rules;
-  const answered = operations.filter(rules.isDone).sort((a, b) => ends(a) - ends(b) || begins(a) - begins(b));
-  const open = operations.filter(rules.mayBeDone).sort((a, b) => begins(a) - begins(b));
-  return new Search(answered, open, rules).run(steps);
+  const completed = operations
+    .filter(rules.isDone)
+    .sort((a, b) => ends(a) - ends(b) || begins(a) - begins(b));
+  const pending = operations.filter(rules.mayBeDone).sort((a, b) => begins(a) - begins(b));
+  return new Search(completed, pending, rules).run(steps);
 }
 
 class Search {
   /** Completed calls in order of completion, followed by pending calls in order of invocation. */
   private readonly all: readonly CalledOperation[];
-  private readonly answered: number;
+  private readonly completedCount: number;
   private readonly rules: CallRules;
   /** Invocation time of each call, and completion time of each completed call. */
   private readonly begins: Float64Array;
@@ -59,7 +61,7 @@ class Search {
   /** Entry i is the earliest invocation time among the completed calls at index i and later. */
   private readonly beginsFrom: Float64Array;
   /** For each pending call, the index of the previous identical pending call, or −1. */
-  private readonly twin: Int32Array;
+  private readonly previousIdentical: Int32Array;
   private readonly done: Uint8Array;
   /** Index of the first completed call that has not been linearized. */
   private low = 0;
@@ -75,23 +77,27 @@ class Search {
    * alternatives.
    */
   private readonly free: boolean[] = [];
-  private hasTurned = false;
+  private hasBacktracked = false;
   /** Pending calls whose argument is an opaque value, grouped by method name. */
   private readonly carrying: Readonly<Record<string, readonly CalledOperation[]>>;
   /** Memoized dead ends, indexed by the length of the linearization. */
-  private readonly dead: (Map<string, (readonly number[])[]> | undefined)[] = [];
+  private readonly deadEnds: (Map<string, (readonly number[])[]> | undefined)[] = [];
 
-  constructor(answered: readonly CalledOperation[], open: readonly CalledOperation[], rules: CallRules) {
-    this.all = [...answered, ...open];
+  constructor(
+    completedCount: readonly CalledOperation[],
+    open: readonly CalledOperation[],
+    rules: CallRules,
+  ) {
+    this.all = [...completedCount, ...open];
     this.rules = rules;
     this.begins = Float64Array.from(this.all, rules.begins);
-    this.ends = Float64Array.from(answered, rules.ends);
-    this.answered = answered.length;
+    this.ends = Float64Array.from(completedCount, rules.ends);
+    this.completedCount = completedCount.length;
     this.done = new Uint8Array(this.all.length);
-    this.beginsFrom = new Float64Array(answered.length + 1).fill(Number.POSITIVE_INFINITY);
-    for (let i = answered.length - 1; i >= 0; i--)
+    this.beginsFrom = new Float64Array(completedCount.length + 1).fill(Number.POSITIVE_INFINITY);
+    for (let i = completedCount.length - 1; i >= 0; i--)
       this.beginsFrom[i] = Math.min(this.begins[i], this.beginsFrom[i + 1]);
-    this.twin = new Int32Array(this.all.length).fill(-1);
+    this.previousIdentical = new Int32Array(this.all.length).fill(-1);
     this.carrying = Object.fromEntries(
       [...new Set(open.filter(({ call }) => call.carries).map(({ call }) => call.name))].map((name) => [
         name,
@@ -100,9 +106,9 @@ class Search {
     );
     const last = new Map<string, number>();
     for (const [i, { call }] of open.entries()) {
-      const text = rules.alike(call);
-      this.twin[answered.length + i] = last.get(text) ?? -1;
-      last.set(text, answered.length + i);
+      const text = rules.equivalenceKey(call);
+      this.previousIdentical[completedCount.length + i] = last.get(text) ?? -1;
+      last.set(text, completedCount.length + i);
     }
   }
 
@@ -110,17 +116,17 @@ class Search {
     let taken = 0;
     let furthest = 0;
     let from = 0;
-    while (this.low < this.answered) {
+    while (this.low < this.completedCount) {
       const next = this.tryFrom(from);
       if (next >= 0) {
         if (++taken > steps) return { verdict: "unknown", steps };
         if (this.low > furthest) furthest = this.low;
-        from = this.isDead() ? this.back() : 0;
+        from = this.isKnownDeadEnd() ? this.backtrack() : 0;
         continue;
       }
       if (this.order.length === 0) return { verdict: "violation", steps: taken, by: this.ends[furthest] };
-      this.bury();
-      from = this.back();
+      this.recordDeadEnd();
+      from = this.backtrack();
     }
     return { verdict: "linearizable", steps: taken };
   }
@@ -130,12 +136,12 @@ class Search {
    * none.
    */
   private tryFrom(from: number): number {
-    const { all, answered, begins, beginsFrom, done, twin } = this;
+    const { all, completedCount: answered, begins, beginsFrom, done, previousIdentical: twin } = this;
     const end = this.ends[this.low]; // Any call invoked after this time must follow call `low`.
     let i = Math.max(from, this.low);
     // Prefer calls that leave the state unchanged. The extra pass pays off only once the search has
     // backtracked.
-    if (this.hasTurned && from === 0)
+    if (this.hasBacktracked && from === 0)
       for (let j = i; j < answered && beginsFrom[j] <= end; j++)
         if (done[j] === 0 && begins[j] <= end && this.take(j, true)) return j;
     for (; i < answered && beginsFrom[i] <= end; i++)
@@ -146,69 +152,69 @@ class Search {
   }
 
   /** Linearizes call `i` if its result matches or, for a pending call, if it changes the state. */
-  private take(i: number, onlyFree = false): boolean {
+  private take(i: number, onlyNoOp = false): boolean {
     const { call, answer } = this.all[i];
     const { state, unseen, rules } = this;
     const { mark } = unseen;
-    const isDone = i < this.answered;
-    const asked = !isDone && call.carries ? this.withPlace(call) : call;
-    const [after, given] = asked.apply(state);
+    const isDone = i < this.completedCount;
+    const applied = !isDone && call.carries ? this.withPlaceholder(call) : call;
+    const [after, given] = applied.apply(state);
     const fits = isDone ? answer === undefined || rules.isAnswer(given, answer, unseen) : after !== state;
-    const isFree = isDone && unseen.mark[1] === mark[1] && rules.changesNothing(call, answer);
-    if (!fits || (onlyFree && !isFree)) {
+    const isNoOp = isDone && unseen.mark[1] === mark[1] && rules.changesNothing(call, answer);
+    if (!fits || (onlyNoOp && !isNoOp)) {
       unseen.backTo(mark);
       return false;
     }
     this.marks.push(mark);
-    this.free.push(isFree);
+    this.free.push(isNoOp);
     this.order.push(i);
     this.states.push(state);
     this.lows.push(this.low);
     this.done[i] = 1;
     this.state = after;
-    while (this.low < this.answered && this.done[this.low] === 1) this.low++;
+    while (this.low < this.completedCount && this.done[this.low] === 1) this.low++;
     return true;
   }
 
   /** Returns the call with a placeholder as its argument. */
-  private withPlace({ semantics, name }: Call): Call {
+  private withPlaceholder({ semantics, name }: Call): Call {
     return semantics.call(
       name,
-      this.unseen.place(this.carrying[name], this.rules.askedBy(this.ends[this.low])),
+      this.unseen.place(this.carrying[name], this.rules.latestInvocation(this.ends[this.low])),
     );
   }
 
   /** Undoes the last linearized call. Returns the index from which to try alternatives. */
-  private back(): number {
+  private backtrack(): number {
     const i = this.order.pop() as number;
     this.state = this.states.pop();
     this.low = this.lows.pop() as number;
     this.unseen.backTo(this.marks.pop() as UnseenValues["mark"]);
     this.done[i] = 0;
-    this.hasTurned = true;
+    this.hasBacktracked = true;
     return this.free.pop() === true ? this.all.length : i + 1;
   }
 
-  private bury(): void {
+  private recordDeadEnd(): void {
     const { length } = this.order;
-    const dead = this.dead[length] ?? new Map<string, (readonly number[])[]>();
-    this.dead[length] = dead;
+    const deadEnds = this.deadEnds[length] ?? new Map<string, (readonly number[])[]>();
+    this.deadEnds[length] = deadEnds;
     const { text, bounds } = this.key();
-    const known = dead.get(text);
-    if (known === undefined) dead.set(text, [bounds]);
+    const known = deadEnds.get(text);
+    if (known === undefined) deadEnds.set(text, [bounds]);
     else known.push(bounds);
   }
 
-  private isDead(): boolean {
-    const dead = this.dead[this.order.length];
-    if (dead === undefined) return false;
+  private isKnownDeadEnd(): boolean {
+    const deadEnds = this.deadEnds[this.order.length];
+    if (deadEnds === undefined) return false;
     const { text, bounds } = this.key();
-    return dead.get(text)?.some((known) => bounds.every((by, i) => by <= known[i])) === true;
+    return deadEnds.get(text)?.some((known) => bounds.every((by, i) => by <= known[i])) === true;
   }
 
   /** Returns the memoization key: the set of linearized calls and the resulting state. */
   private key(): ReturnType<UnseenValues["key"]> {
-    const { all, answered, beginsFrom, done, ends, low } = this;
+    const { all, completedCount: answered, beginsFrom, done, ends, low } = this;
     const beyond: number[] = [low];
     const end = low < answered ? ends[low] : 0;
     for (let i = low; i < answered && beginsFrom[i] <= end; i++) if (done[i] === 1) beyond.push(i);

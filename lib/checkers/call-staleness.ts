@@ -40,7 +40,7 @@ const endedBefore = ({ ended }: Updates, time: number): number => {
 };
 
 /** Returns the increments of the updates at index `from` or later that began by time `until`. */
-function underWay({ began, by, earliest }: Updates, from: number, until: number): number[] {
+function concurrentUpdates({ began, by, earliest }: Updates, from: number, until: number): number[] {
   const found: number[] = [];
   for (let i = from; i < by.length && earliest[i] <= until; i++) if (began[i] <= until) found.push(by[i]);
   return found;
@@ -49,11 +49,11 @@ function underWay({ began, by, earliest }: Updates, from: number, until: number)
 /**
  * Steps back through a counter's updates until their total, plus some concurrent ones, can equal the result.
  */
-function missedByCount(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
+function missedCounterUpdates(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
   const known = endedBefore(updates, invoked);
-  const meanwhile = underWay(updates, known, completed);
+  const concurrent = concurrentUpdates(updates, known, completed);
   const [less, more] = [Math.min, Math.max].map((pick) =>
-    meanwhile.reduce((sum, by) => sum + pick(0, by), 0),
+    concurrent.reduce((sum, by) => sum + pick(0, by), 0),
   );
   for (let first = known; first >= 0; first--) {
     const above = Number(answer) - (updates.totals[first] ?? 0);
@@ -64,12 +64,12 @@ function missedByCount(updates: Updates, { invoked, completed, answer }: CalledO
 }
 
 /** Steps back through a set member's updates to the last one that agrees with the result. */
-function missedByMember(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
+function missedSetUpdates(updates: Updates, { invoked, completed, answer }: CalledOperation): Missed {
   const { began, ended, by } = updates;
   const known = endedBefore(updates, invoked);
-  const said = Number(answer === true);
-  if (underWay(updates, known, completed).includes(said)) return null;
-  const last = by.lastIndexOf(said, known - 1);
+  const observed = Number(answer === true);
+  if (concurrentUpdates(updates, known, completed).includes(observed)) return null;
+  const last = by.lastIndexOf(observed, known - 1);
   const since = last < 0 || known === 0 ? Number.NEGATIVE_INFINITY : ended[last];
   const missed = [...began.keys()].slice(Math.max(0, last + 1), known).filter((i) => began[i] > since);
   return missed.length === 0 ? null : [missed.length, missed[0]];
@@ -95,20 +95,20 @@ export class CallStaleness {
   }
 
   result(): Staleness {
-    const byPlace = new Map<string, CalledOperation[]>();
+    const byTarget = new Map<string, CalledOperation[]>();
     for (const update of this.updates) {
-      const place = placeOf(update);
-      const others = byPlace.get(place);
-      if (others === undefined) byPlace.set(place, [update]);
+      const target = targetOf(update);
+      const others = byTarget.get(target);
+      if (others === undefined) byTarget.set(target, [update]);
       else others.push(update);
     }
-    const known = new Map([...byPlace].map(([place, updates]) => [place, inOrder(updates)]));
+    const known = new Map([...byTarget].map(([target, updates]) => [target, indexUpdates(updates)]));
     const counts = { reads: 0, staleReads: 0, versionsMissed: 0, secondsStale: 0 };
     for (const read of this.reads) {
       counts.reads++;
-      const updates = known.get(placeOf(read));
+      const updates = known.get(targetOf(read));
       if (updates === undefined) continue;
-      const missed = (isOfSet(read) ? missedByMember : missedByCount)(updates, read);
+      const missed = (isOfSet(read) ? missedSetUpdates : missedCounterUpdates)(updates, read);
       if (missed === null) continue;
       counts.staleReads++;
       counts.versionsMissed += missed[0];
@@ -121,13 +121,13 @@ export class CallStaleness {
 const isOfSet = ({ call }: CalledOperation): boolean => call.semantics.name === "set";
 
 /** Identifies the target of a call: a key, or one member of the set at a key. */
-const placeOf = (operation: CalledOperation): string =>
+const targetOf = (operation: CalledOperation): string =>
   isOfSet(operation) ? `${operation.key} ${operation.call.given[0]}` : String(operation.key);
 
 const endOf = ({ outcome, completed }: CalledOperation): number =>
   outcome === "ok" ? completed : Number.POSITIVE_INFINITY;
 
-function inOrder(updates: readonly CalledOperation[]): Updates {
+function indexUpdates(updates: readonly CalledOperation[]): Updates {
   const sorted = [...updates].sort((a, b) => (endOf(a) === endOf(b) ? a.id - b.id : endOf(a) - endOf(b)));
   const began = sorted.map(({ invoked }) => invoked);
   const by = sorted.map((update) =>

@@ -41,13 +41,13 @@ export function checkHistory(where: string, history: readonly CheckedOperation[]
  * violations.
  */
 function checkFields(where: string, operation: CheckedOperation, row: number): void {
-  const refuse = (what: string, value: unknown): never => {
+  const fail = (what: string, value: unknown): never => {
     throw new DomainError(`${where}: history[${row}]${what}, got ${show(value)}`);
   };
-  if (operation === null || typeof operation !== "object") refuse(" must be an operation", operation);
+  if (operation === null || typeof operation !== "object") fail(" must be an operation", operation);
   for (const name of NUMBERS)
-    if (typeof operation[name] !== "number") refuse(`.${name} must be a number`, operation[name]);
+    if (typeof operation[name] !== "number") fail(`.${name} must be a number`, operation[name]);
   const { kind, outcome } = operation;
-  if (!KINDS.includes(kind)) refuse('.kind must be "read" or "write"', kind);
-  if (!OUTCOMES.includes(outcome)) refuse('.outcome must be "ok", "failed" or "unknown"', outcome);
+  if (!KINDS.includes(kind)) fail('.kind must be "read" or "write"', kind);
+  if (!OUTCOMES.includes(outcome)) fail('.outcome must be "ok", "failed" or "unknown"', outcome);
 }

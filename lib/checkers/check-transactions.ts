@@ -29,29 +29,29 @@ export function checkTransactions(where: string, history: readonly CheckedTransa
     if (ids.has(id)) throw new DomainError(`${where}: ids must be unique, got ${id} twice`);
     ids.add(id);
     for (let i = 0; i < accesses.length; i++) {
-      const wrong = faultOf(accesses[i]);
+      const wrong = accessError(accesses[i]);
       if (wrong !== null) throw new DomainError(`${where}: history[${row}].accesses[${i}]${wrong}`);
     }
   }
 }
 
-function checkFields(place: string, transaction: CheckedTransaction): void {
+function checkFields(path: string, transaction: CheckedTransaction): void {
   if (transaction === null || typeof transaction !== "object")
-    throw new DomainError(`${place} must be a transaction, got ${show(transaction)}`);
+    throw new DomainError(`${path} must be a transaction, got ${show(transaction)}`);
   for (const name of NUMBERS)
     if (typeof transaction[name] !== "number")
-      throw new DomainError(`${place}.${name} must be a number, got ${show(transaction[name])}`);
+      throw new DomainError(`${path}.${name} must be a number, got ${show(transaction[name])}`);
   const { outcome, accesses } = transaction;
   if (!OUTCOMES.includes(outcome))
-    throw new DomainError(`${place}.outcome must be "ok", "failed" or "unknown", got ${show(outcome)}`);
+    throw new DomainError(`${path}.outcome must be "ok", "failed" or "unknown", got ${show(outcome)}`);
   if (!Array.isArray(accesses))
-    throw new DomainError(`${place}.accesses must be a list of reads and writes, got ${show(accesses)}`);
+    throw new DomainError(`${path}.accesses must be a list of reads and writes, got ${show(accesses)}`);
 }
 
 const isNumber = (value: unknown): boolean => typeof value === "number" && !Number.isNaN(value);
 
 /** Returns the end of an error message if an access is malformed, or null if it is valid. */
-function faultOf(access: Access): string | null {
+function accessError(access: Access): string | null {
   if (access === null || typeof access !== "object") return ` must be a read or a write, got ${show(access)}`;
   const { kind, key, value, replaced } = access;
   if (!KINDS.includes(kind)) return `.kind must be "read" or "write", got ${show(kind)}`;

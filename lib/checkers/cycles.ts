@@ -23,10 +23,10 @@ export class EdgeList {
   private readonly label: Int32Array;
   private size = 0;
 
-  constructor(most: number) {
-    this.from = new Int32Array(most);
-    this.to = new Int32Array(most);
-    this.label = new Int32Array(most);
+  constructor(capacity: number) {
+    this.from = new Int32Array(capacity);
+    this.to = new Int32Array(capacity);
+    this.label = new Int32Array(capacity);
   }
 
   add(from: number, to: number, label: number): void {

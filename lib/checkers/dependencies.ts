@@ -11,7 +11,7 @@
 import { type Access, type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
 import { type IsolationRules, KIND } from "./isolation-rules.ts";
-import { NOBODY, type Versioned, Versions } from "./versions.ts";
+import { type KeyState, NO_TRANSACTION, Versions } from "./versions.ts";
 
 /** A dependency edge, with the key and version involved. Transactions are indexed in order of completion. */
 export interface Link {
@@ -23,7 +23,7 @@ export interface Link {
 }
 
 /** An anomaly that is detected without a cycle search. */
-export interface Fault {
+export interface DirectAnomaly {
   readonly anomaly: IsolationAnomaly;
   /** Index of the transaction to which the anomaly is attributed. */
   readonly by: number;
@@ -34,7 +34,7 @@ export interface Fault {
  * Returns, for each transaction, whether it counts as committed. One with an unknown outcome does if a
  * committed transaction read or overwrote one of its writes.
  */
-function takenPlace(
+function committedFlags(
   transactions: readonly CheckedTransaction[],
   versions: Versions,
   rules: IsolationRules,
@@ -43,10 +43,12 @@ function takenPlace(
   const open = counts.flatMap((does, at) => (does ? [at] : []));
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
     for (const { kind, key, value, replaced } of transactions[at].accesses) {
-      const met = kind === "read" ? value : replaced;
-      const version = met === undefined ? undefined : versions.keyOf(key, NOBODY).versions.get(met);
-      const writer = version === undefined ? NOBODY : versions.writer[version];
-      if (writer === NOBODY || counts[writer] || !rules.counts(transactions[writer].outcome, true)) continue;
+      const observed = kind === "read" ? value : replaced;
+      const version =
+        observed === undefined ? undefined : versions.keyOf(key, NO_TRANSACTION).versions.get(observed);
+      const writer = version === undefined ? NO_TRANSACTION : versions.writer[version];
+      if (writer === NO_TRANSACTION || counts[writer] || !rules.counts(transactions[writer].outcome, true))
+        continue;
       counts[writer] = true;
       open.push(writer);
     }
@@ -60,7 +62,7 @@ export class Dependencies {
   readonly transactions: readonly CheckedTransaction[];
   readonly counts: readonly boolean[];
   readonly versions: Versions;
-  readonly faults: Fault[] = [];
+  readonly faults: DirectAnomaly[] = [];
   readonly kind: number[] = [];
   readonly from: number[] = [];
   readonly to: number[] = [];
@@ -75,7 +77,7 @@ export class Dependencies {
    */
   private readonly first: Int32Array;
   private readonly last: Int32Array;
-  private readonly told: Int32Array;
+  private readonly reported: Int32Array;
 
   /** @throws DomainError if a value is written to the same key twice */
   constructor(where: string, history: readonly CheckedTransaction[], rules: IsolationRules) {
@@ -84,11 +86,11 @@ export class Dependencies {
       (a, b) => a.completed - b.completed || a.invoked - b.invoked || a.id - b.id,
     );
     this.versions = new Versions(where, this.transactions);
-    this.counts = takenPlace(this.transactions, this.versions, rules);
+    this.counts = committedFlags(this.transactions, this.versions, rules);
     const versions = this.versions.value.length;
-    this.first = new Int32Array(versions).fill(NOBODY);
-    this.last = new Int32Array(versions).fill(NOBODY);
-    this.told = new Int32Array(versions).fill(NOBODY);
+    this.first = new Int32Array(versions).fill(NO_TRANSACTION);
+    this.last = new Int32Array(versions).fill(NO_TRANSACTION);
+    this.reported = new Int32Array(versions).fill(NO_TRANSACTION);
     for (let by = 0; by < this.transactions.length; by++) {
       if (!this.counts[by]) continue;
       for (const access of this.transactions[by].accesses) {
@@ -97,11 +99,11 @@ export class Dependencies {
         else this.write(by, at, access);
       }
     }
-    this.antiDependencies();
+    this.addAntiDependencies();
   }
 
   private link(kind: number, from: number, to: number, version: number): void {
-    if (from === to || from === NOBODY) return;
+    if (from === to || from === NO_TRANSACTION) return;
     this.kind.push(kind);
     this.from.push(from);
     this.to.push(to);
@@ -113,21 +115,21 @@ export class Dependencies {
     kind: number,
     from: number,
     to: number,
-    at: Versioned,
+    at: KeyState,
     value: number,
   ) {
     this.faults.push({ anomaly, by: to, links: [{ kind, from, to, key: at.key, value }] });
   }
 
-  private read(by: number, at: Versioned, value: number): void {
+  private read(by: number, at: KeyState, value: number): void {
     const { writer, isLast } = this.versions;
     const version = at.versions.get(value);
-    const from = version === undefined ? NOBODY : writer[version];
+    const from = version === undefined ? NO_TRANSACTION : writer[version];
     if (at.wrote >= 0 || (from === by && version !== undefined)) {
       if (version !== at.wrote) this.fault("internal inconsistency", KIND.read, from, by, at, value);
     } else if (version === undefined) {
-      this.fault("garbage read", KIND.read, NOBODY, by, at, value);
-    } else if (from !== NOBODY && !this.counts[from]) {
+      this.fault("garbage read", KIND.read, NO_TRANSACTION, by, at, value);
+    } else if (from !== NO_TRANSACTION && !this.counts[from]) {
       this.fault("aborted read", KIND.read, from, by, at, value);
     } else if (!this.rules.mayBeRead(isLast[version])) {
       this.fault("intermediate read", KIND.read, from, by, at, value);
@@ -136,33 +138,33 @@ export class Dependencies {
       this.reader.push(by);
       this.seen.push(version);
       // The transaction read two versions, so it precedes the writer of the newer one (an anti-dependency).
-      if (at.read >= 0 && from !== NOBODY) this.link(KIND.anti, by, from, at.read);
+      if (at.read >= 0 && from !== NO_TRANSACTION) this.link(KIND.anti, by, from, at.read);
       else if (at.read >= 0) this.link(KIND.anti, by, writer[at.read], version);
       at.read = version;
     }
   }
 
-  private write(by: number, at: Versioned, access: Access): void {
+  private write(by: number, at: KeyState, access: Access): void {
     const { value, writer } = this.versions;
     const replaced = this.rules.replaced(access, at.wrote >= 0 || at.read < 0 ? undefined : value[at.read]);
     at.wrote = at.versions.get(access.value) as number;
     if (replaced === undefined) {
       // A blind write is only known to follow the key's initial value.
-      const beginning = at.versions.get(NO_VALUE) as number;
-      if (this.first[beginning] === NOBODY) this.first[beginning] = by;
+      const initial = at.versions.get(NO_VALUE) as number;
+      if (this.first[initial] === NO_TRANSACTION) this.first[initial] = by;
       return;
     }
     const version = at.versions.get(replaced);
     if (version === undefined) {
-      this.fault("garbage read", KIND.write, NOBODY, by, at, replaced);
+      this.fault("garbage read", KIND.write, NO_TRANSACTION, by, at, replaced);
       return;
     }
     const from = writer[version];
-    if (from !== NOBODY && !this.counts[from]) {
+    if (from !== NO_TRANSACTION && !this.counts[from]) {
       this.fault("dirty update", KIND.write, from, by, at, replaced);
       return;
     }
-    const isTold = access.replaced !== undefined;
+    const isReported = access.replaced !== undefined;
     if (from !== by && !this.versions.isLast[version]) {
       // The version's writer wrote the key again, so the two transactions overwrote each other.
       const links = [{ kind: KIND.write, from, to: by, key: at.key, value: replaced }];
@@ -173,28 +175,28 @@ export class Dependencies {
       });
       return;
     }
-    if (isTold) this.link(KIND.write, from, by, version);
-    if (at.read >= 0 && at.read !== version && from !== NOBODY && from !== by) {
+    if (isReported) this.link(KIND.write, from, by, version);
+    if (at.read >= 0 && at.read !== version && from !== NO_TRANSACTION && from !== by) {
       const missed = { kind: KIND.anti, from: by, to: from, key: at.key, value: value[at.read] };
       const links = [missed, { kind: KIND.write, from, to: by, key: at.key, value: replaced }];
       this.faults.push({ anomaly: "lost update", by, links });
     }
-    this.replace(by, at, version, isTold);
+    this.replace(by, at, version, isReported);
   }
 
   /**
    * Records that `by` overwrote a version. If another transaction also did, one of the two overwrote the
    * other.
    */
-  private replace(by: number, at: Versioned, version: number, isTold: boolean): void {
-    const { first, last, told } = this;
-    if (last[version] === NOBODY) first[version] = by;
+  private replace(by: number, at: KeyState, version: number, isReported: boolean): void {
+    const { first, last, reported: told } = this;
+    if (last[version] === NO_TRANSACTION) first[version] = by;
     else this.link(KIND.overwrite, last[version], by, version);
     last[version] = by;
-    if (!isTold) return;
+    if (!isReported) return;
     const other = told[version];
     told[version] = by;
-    if (other === NOBODY || other === by) return;
+    if (other === NO_TRANSACTION || other === by) return;
     const link = { kind: KIND.write, from: this.versions.writer[version], key: at.key };
     const value = this.versions.value[version];
     const links = [other, by].map((to) => ({ ...link, to, value }));
@@ -202,10 +204,10 @@ export class Dependencies {
   }
 
   /** Adds an edge from each reader of a version to the first transaction that overwrote it. */
-  private antiDependencies(): void {
+  private addAntiDependencies(): void {
     for (let i = 0; i < this.reader.length; i++) {
       const next = this.first[this.seen[i]];
-      if (next !== NOBODY) this.link(KIND.anti, this.reader[i], next, this.seen[i]);
+      if (next !== NO_TRANSACTION) this.link(KIND.anti, this.reader[i], next, this.seen[i]);
     }
   }
 }

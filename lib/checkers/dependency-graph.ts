@@ -37,7 +37,9 @@ export class DependencyGraph {
       }
     }
     const nodes = 2 * transactions.length;
-    this.ends = rules.binds(stage, KIND.time, false) ? addTime(edges, found, rules) : new Int32Array(0);
+    this.ends = rules.binds(stage, KIND.time, false)
+      ? addRealTimeEdges(edges, found, rules)
+      : new Int32Array(0);
     this.digraph = edges.graph(nodes + this.ends.length, nodes);
   }
 
@@ -78,14 +80,14 @@ export class DependencyGraph {
    * Shortens a cycle whose only anti-dependency is its first edge, by pointing that edge at the last
    * transaction on the cycle that wrote the same key. That transaction also wrote a later version.
    */
-  shortcut(circle: readonly Link[]): readonly Link[] {
+  shortcut(cycle: readonly Link[]): readonly Link[] {
     const { transactions } = this.found;
-    const [missed, ...rest] = circle;
+    const [missed, ...rest] = cycle;
     const wrote = rest.map(({ from }) =>
       transactions[from].accesses.some(({ kind, key }) => kind === "write" && key === missed.key),
     );
     const last = wrote.lastIndexOf(true);
-    return last < 0 ? circle : [{ ...missed, to: rest[last].from }, ...rest.slice(last)];
+    return last < 0 ? cycle : [{ ...missed, to: rest[last].from }, ...rest.slice(last)];
   }
 }
 
@@ -93,7 +95,11 @@ export class DependencyGraph {
  * Adds real-time edges: from each transaction to its completion waypoint, from each waypoint to the next, and
  * to each transaction from the last waypoint before it began. Returns the transaction of each waypoint.
  */
-function addTime(edges: EdgeList, { transactions, counts }: Dependencies, rules: IsolationRules): Int32Array {
+function addRealTimeEdges(
+  edges: EdgeList,
+  { transactions, counts }: Dependencies,
+  rules: IsolationRules,
+): Int32Array {
   const ends = transactions
     .map((transaction, at) => ({
       at,
@@ -101,11 +107,11 @@ function addTime(edges: EdgeList, { transactions, counts }: Dependencies, rules:
     }))
     .filter(({ time }) => time < Number.POSITIVE_INFINITY)
     .sort((a, b) => a.time - b.time);
-  const moment = 2 * transactions.length;
+  const firstWaypoint = 2 * transactions.length;
   for (const [i, { at }] of ends.entries()) {
-    edges.add(2 * at, moment + i, TIME);
-    edges.add(2 * at + 1, moment + i, TIME);
-    if (i > 0) edges.add(moment + i - 1, moment + i, TIME);
+    edges.add(2 * at, firstWaypoint + i, TIME);
+    edges.add(2 * at + 1, firstWaypoint + i, TIME);
+    if (i > 0) edges.add(firstWaypoint + i - 1, firstWaypoint + i, TIME);
   }
   for (let at = 0; at < transactions.length; at++) {
     if (!counts[at]) continue;
@@ -115,7 +121,7 @@ function addTime(edges: EdgeList, { transactions, counts }: Dependencies, rules:
       if (rules.precedes(ends[middle].time, transactions[at].invoked)) low = middle + 1;
       else high = middle;
     }
-    if (low > 0) edges.add(moment + low - 1, 2 * at, TIME);
+    if (low > 0) edges.add(firstWaypoint + low - 1, 2 * at, TIME);
   }
   return Int32Array.from(ends, ({ at }) => at);
 }

@@ -26,7 +26,7 @@ export class IdTable {
   /** Inserts an ID, which must not already be present. */
   add(id: number, slot: number): void {
     if (2 * ++this.used > this.mask) this.grow();
-    this.place(id, slot);
+    this.insert(id, slot);
   }
 
   /** Removes an ID if it is present. */
@@ -56,7 +56,7 @@ export class IdTable {
     return -1;
   }
 
-  private place(newId: number, newSlot: number): void {
+  private insert(newId: number, newSlot: number): void {
     const { ids, slots, mask } = this;
     let id = newId;
     let slot = newSlot;
@@ -83,6 +83,6 @@ export class IdTable {
     this.ids = new Float64Array(size).fill(EMPTY);
     this.slots = new Int32Array(size);
     this.mask = size - 1;
-    for (const [at, id] of ids.entries()) if (id !== EMPTY) this.place(id, slots[at]);
+    for (const [at, id] of ids.entries()) if (id !== EMPTY) this.insert(id, slots[at]);
   }
 }

@@ -13,7 +13,7 @@ import { Dependencies } from "./dependencies.ts";
 import type { IsolationOptions } from "./isolation.ts";
 import { ISOLATION_ANOMALIES, type IsolationAnomaly } from "./isolation-anomalies.ts";
 import { ForbiddenCycles, nameCycle } from "./isolation-cycles.ts";
-import { stageOfFault, stagesOfLevel } from "./isolation-levels.ts";
+import { stageOfAnomaly, stagesOfLevel } from "./isolation-levels.ts";
 import { ISOLATION_RULES } from "./isolation-rules.ts";
 
 /** The number of transactions in a history that exhibit each isolation anomaly. */
@@ -49,7 +49,7 @@ export function isolationAnomalies(
   const counted = new Uint8Array(found.transactions.length);
   for (const stage of stages) {
     for (const { anomaly, by } of found.faults) {
-      if (counted[by] === 1 || stageOfFault(anomaly) !== stage) continue;
+      if (counted[by] === 1 || stageOfAnomaly(anomaly) !== stage) continue;
       counted[by] = 1;
       anomalies[anomaly]++;
     }

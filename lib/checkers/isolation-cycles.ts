@@ -6,7 +6,7 @@ import type { IsolationAnomaly } from "./isolation-anomalies.ts";
 import { type IsolationRules, KIND, STAGE } from "./isolation-rules.ts";
 
 /** Limit on edges examined in the search for the shortest cycle. After that, the best so far is returned. */
-const MOST_STEPS = 2e7;
+const MAX_SEARCH_STEPS = 2e7;
 
 /**
  * Searches for the cycles that a stage forbids.
@@ -50,10 +50,10 @@ export class ForbiddenCycles {
   shortest(): readonly Link[] | null {
     for (const isSingle of this.passes) {
       let best = null as readonly Link[] | null;
-      const most = this.search.steps + MOST_STEPS;
+      const stepLimit = this.search.steps + MAX_SEARCH_STEPS;
       for (let node = 0; node < this.graph.digraph.waypoints; node++) {
         best = this.through(node, isSingle, best?.length) ?? best;
-        if (best?.length === 2 || this.search.steps > most) break;
+        if (best?.length === 2 || this.search.steps > stepLimit) break;
       }
       if (best !== null) return isSingle ? this.graph.shortcut(best) : best;
     }
@@ -80,7 +80,7 @@ export class ForbiddenCycles {
   private through(node: number, isSingle: boolean, below = Number.POSITIVE_INFINITY): readonly Link[] | null {
     const { graph, closed } = this;
     const { to } = graph.digraph;
-    if (!this.goesBack(node)) return null;
+    if (!this.hasBackEdge(node)) return null;
     const allows = (edge: number, from: number): boolean => {
       const [before, after] = [graph.transactionOf(from), graph.transactionOf(to[edge])];
       const isOtherHalf = to[edge] === (node ^ 1);
@@ -92,7 +92,7 @@ export class ForbiddenCycles {
     return path === null ? null : graph.linksOf(path, node);
   }
 
-  private goesBack(node: number): boolean {
+  private hasBackEdge(node: number): boolean {
     const { first, to } = this.graph.digraph;
     const { component, graph } = this;
     if (component[node] < 0) return false;
@@ -107,7 +107,7 @@ export function nameCycle(stage: number, cycle: readonly Link[], found: Dependen
   if (stage === STAGE.dirty) return "dirty write";
   if (stage === STAGE.committed) return "circular information flow";
   if (stage === STAGE.serial) return "write skew";
-  if (stage === STAGE.strict || stage === STAGE.recent) return nameTravel(cycle);
+  if (stage === STAGE.strict || stage === STAGE.recent) return nameRealTimeCycle(cycle);
   const anti = cycle.filter(({ kind }) => kind === KIND.anti);
   const into = anti.map(({ from }) => cycle.find(({ to }) => to === from) as Link);
   // If snapshots are mutually consistent, the cycle must include a transaction that overwrote an unseen
@@ -125,7 +125,7 @@ export function nameCycle(stage: number, cycle: readonly Link[], found: Dependen
 }
 
 /** Classifies a cycle that includes real-time edges. */
-function nameTravel(cycle: readonly Link[]): IsolationAnomaly {
+function nameRealTimeCycle(cycle: readonly Link[]): IsolationAnomaly {
   const data = cycle.filter(({ kind }) => kind !== KIND.time);
   if (data.length > 1) return "causal reverse";
   if (data[0].kind === KIND.anti) return "stale read";

@@ -27,7 +27,7 @@ export function stagesOfLevel(where: string, level: IsolationLevel): readonly nu
 }
 
 /** Returns the weakest stage that forbids an anomaly that was detected without a cycle search. */
-export function stageOfFault(anomaly: IsolationAnomaly): number {
+export function stageOfAnomaly(anomaly: IsolationAnomaly): number {
   if (anomaly === "lost update") return STAGE.snapshot;
   return anomaly === "aborted read" || anomaly === "intermediate read" ? STAGE.committed : STAGE.dirty;
 }

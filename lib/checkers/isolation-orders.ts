@@ -7,7 +7,7 @@ import type { IsolationRules } from "./isolation-rules.ts";
 import { type ScheduleOptions, searchSchedule } from "./isolation-search.ts";
 
 /** Total step budget for minimizing a witness. */
-const SHRINKING = 200_000;
+const SHRINK_STEPS = 200_000;
 
 /**
  * Looks for keys with an ambiguous version order: several writers, at least one of them blind. `any` is true
@@ -39,7 +39,7 @@ function unorderedKeys(
 }
 
 /** The result of the version-order search. A violation comes with a minimized set of transactions. */
-export type OrdersTried =
+export type OrderSearchResult =
   | { readonly verdict: "holds" | "unknown" }
   | { readonly verdict: "violation"; readonly transactions: readonly CheckedTransaction[] };
 
@@ -54,39 +54,39 @@ export function tryOrders(
   level: IsolationLevel,
   rules: IsolationRules,
   steps: number,
-): OrdersTried {
+): OrderSearchResult {
   const unordered = unorderedKeys(transactions, rules);
   if (!unordered.any) return { verdict: "holds" };
   const isWeak = level.startsWith("read-");
   // The two weakest levels forbid only cycles of ww and wr edges. If no version order is prescribed, an
   // acyclic one always exists.
   if (isWeak && !unordered.told) return { verdict: "holds" };
-  const asked = {
+  const constraints = {
     serial: !level.includes("snapshot"),
     strict: level.startsWith("str"),
   };
-  const { found } = searchSchedule(transactions, { ...asked, steps }, rules);
+  const { found } = searchSchedule(transactions, { ...constraints, steps }, rules);
   if (found === "order") return { verdict: "holds" };
   if (found === "unknown" || isWeak) return { verdict: "unknown" };
-  return { verdict: "violation", transactions: fewest(transactions, asked, rules) };
+  return { verdict: "violation", transactions: minimize(transactions, constraints, rules) };
 }
 
 /**
  * Removes transactions, along with those that depend on their writes, as long as the rest has no valid order.
  */
-function fewest(
+function minimize(
   transactions: readonly CheckedTransaction[],
-  asked: Omit<ScheduleOptions, "steps">,
+  constraints: Omit<ScheduleOptions, "steps">,
   rules: IsolationRules,
 ): readonly CheckedTransaction[] {
   let kept = transactions;
-  let left = SHRINKING;
+  let left = SHRINK_STEPS;
   for (let size = Math.max(1, kept.length >> 1); left > 0; size = Math.max(1, size >> 1)) {
     const before = kept.length;
     for (let at = kept.length - size; at > -size && left > 0; at -= size) {
       const rest = without(kept, kept.slice(Math.max(0, at), at + size));
       left -= rest.length;
-      const { found, steps } = searchSchedule(rest, { ...asked, steps: left }, rules);
+      const { found, steps } = searchSchedule(rest, { ...constraints, steps: left }, rules);
       left -= steps;
       if (found === "none") kept = rest;
     }
@@ -105,12 +105,12 @@ function without(
     for (const { kind, key, value } of accesses) if (kind === "write") values.add(`${key} ${value}`);
   };
   for (const one of gone) lose(one);
-  const met = ({ accesses }: CheckedTransaction): boolean =>
+  const dependsOnDropped = ({ accesses }: CheckedTransaction): boolean =>
     accesses.some(({ kind, key, value, replaced }) =>
       values.has(`${key} ${kind === "read" ? value : replaced}`),
     );
   for (let more = true; more; ) {
-    const next = transactions.filter((one) => !gone.has(one) && met(one));
+    const next = transactions.filter((one) => !gone.has(one) && dependsOnDropped(one));
     more = next.length > 0;
     for (const one of next) {
       gone.add(one);

@@ -44,20 +44,20 @@ function taskOf(transaction: CheckedTransaction, rules: IsolationRules): Task {
   const reads = new Map<number, number>();
   const writes = new Map<number, number>();
   const replaced: [number, number][] = [];
-  let isWhole = true;
+  let isRepeatable = true;
   for (const access of transaction.accesses) {
     const { kind, key, value } = access;
     if (kind === "write") {
       if (access.replaced !== undefined && !writes.has(key)) replaced.push([key, access.replaced]);
       writes.set(key, value);
     } else if (!writes.has(key)) {
-      isWhole &&= (reads.get(key) ?? value) === value;
+      isRepeatable &&= (reads.get(key) ?? value) === value;
       reads.set(key, value);
     }
   }
   const { invoked } = transaction;
   const ended = rules.ended(transaction);
-  return { invoked, ended, reads: isWhole ? [...reads] : null, writes: [...writes], replaced };
+  return { invoked, ended, reads: isRepeatable ? [...reads] : null, writes: [...writes], replaced };
 }
 
 const IDLE = 0;
@@ -68,7 +68,7 @@ const DONE = 2;
 const MOVES = ["whole", "end", "begin"] as const;
 
 /** An applied move, with the overwritten values that are needed to undo it. */
-interface Made {
+interface AppliedMove {
   readonly at: number;
   readonly move: (typeof MOVES)[number];
   readonly before: readonly (readonly [key: number, value: number])[];
@@ -84,7 +84,7 @@ class Search {
    * For each version, keyed by `"key value"`, the number of remaining reads and overwrites that require it.
    */
   private readonly needed = new Map<string, number>();
-  private readonly dead = new Set<string>();
+  private readonly deadEnds = new Set<string>();
   /** Index of the first unfinished transaction, in order of completion. */
   private first = 0;
   private steps = 0;
@@ -100,30 +100,31 @@ class Search {
   run(): Schedule {
     const { tasks } = this;
     if (tasks.some(({ reads }) => reads === null)) return { found: "none", steps: 0 };
-    const made: Made[] = [];
+    const made: AppliedMove[] = [];
     // Moves are numbered. `next` is the first one that has not been tried from the current state.
     let next = 0;
     while (this.first < tasks.length) {
       const move = this.firstMove(next);
       if (this.steps > this.options.steps) return { found: "unknown", steps: this.steps };
       if (move !== null) {
-        made.push(this.make(move));
-        next = this.isDead() ? Number.POSITIVE_INFINITY : 0;
+        made.push(this.applyMove(move));
+        next = this.isKnownDeadEnd() ? Number.POSITIVE_INFINITY : 0;
         continue;
       }
-      if (next !== Number.POSITIVE_INFINITY) this.dead.add(this.nameOfState());
+      if (next !== Number.POSITIVE_INFINITY) this.deadEnds.add(this.encodeState());
       const last = made.pop();
       if (last === undefined) return { found: "none", steps: this.steps };
-      this.takeBack(last);
+      this.undo(last);
       next = this.numberOf(last.at, last.move) + 1;
     }
     return { found: "order", steps: this.steps };
   }
 
-  private numberOf = (at: number, move: Made["move"]): number => MOVES.indexOf(move) * this.tasks.length + at;
+  private numberOf = (at: number, move: AppliedMove["move"]): number =>
+    MOVES.indexOf(move) * this.tasks.length + at;
 
   /** Returns the first legal move whose number is at least `from`, or null. */
-  private firstMove(from: number): Pick<Made, "at" | "move"> | null {
+  private firstMove(from: number): Pick<AppliedMove, "at" | "move"> | null {
     const { length } = this.tasks;
     const kinds = this.options.serial ? 1 : MOVES.length;
     for (let number = from; number < kinds * length; number++) {
@@ -139,7 +140,7 @@ class Search {
     return null;
   }
 
-  private isPossible(at: number, move: Made["move"]): boolean {
+  private isPossible(at: number, move: AppliedMove["move"]): boolean {
     const { invoked, reads, writes, replaced } = this.tasks[at];
     if (move !== "end") {
       if (this.options.strict && this.isEarly(at, invoked)) return false;
@@ -158,11 +159,11 @@ class Search {
 
   /** Returns true if an unfinished transaction must precede this one in real time. */
   private isEarly(at: number, invoked: number): boolean {
-    const other = this.first === at ? this.nextLeft(at + 1) : this.first;
+    const other = this.first === at ? this.nextUnfinished(at + 1) : this.first;
     return other < this.tasks.length && this.rules.precedes(this.tasks[other].ended, invoked);
   }
 
-  private nextLeft(from: number): number {
+  private nextUnfinished(from: number): number {
     let at = from;
     while (at < this.tasks.length && this.state[at] === DONE) at++;
     return at;
@@ -177,7 +178,7 @@ class Search {
     );
   }
 
-  private make({ at, move }: Pick<Made, "at" | "move">): Made {
+  private applyMove({ at, move }: Pick<AppliedMove, "at" | "move">): AppliedMove {
     const { reads, writes, replaced } = this.tasks[at];
     if (move !== "end") this.need(reads ?? [], -1);
     if (move === "begin") {
@@ -188,11 +189,11 @@ class Search {
     const before = writes.map(([key]) => [key, this.valueOf(key)] as const);
     for (const [key, value] of writes) this.store.set(key, value);
     this.state[at] = DONE;
-    this.first = this.nextLeft(this.first);
+    this.first = this.nextUnfinished(this.first);
     return { at, move, before };
   }
 
-  private takeBack({ at, move, before }: Made): void {
+  private undo({ at, move, before }: AppliedMove): void {
     const { reads, replaced } = this.tasks[at];
     this.state[at] = move === "end" ? OPEN : IDLE;
     if (move !== "end") this.need(reads ?? [], 1);
@@ -212,9 +213,9 @@ class Search {
   /**
    * Returns true if this state is a known dead end. Skips the costly encoding until one has been recorded.
    */
-  private isDead = (): boolean => this.dead.size > 0 && this.dead.has(this.nameOfState());
+  private isKnownDeadEnd = (): boolean => this.deadEnds.size > 0 && this.deadEnds.has(this.encodeState());
 
-  private nameOfState(): string {
+  private encodeState(): string {
     this.steps += this.tasks.length;
     const held = [...this.store].filter(([, value]) => value !== NO_VALUE).sort(([a], [b]) => a - b);
     return `${this.state.join("")} ${held.join(" ")}`;

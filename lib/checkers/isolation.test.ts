@@ -5,7 +5,7 @@ import type { Access, CheckedTransaction, IsolationLevel } from "../core/history
 import { randomStreams } from "../core/random.ts";
 import { ISOLATION_FIXTURES, transactionsOf } from "./isolation.fixture.ts";
 import { ISOLATION_MUTANTS } from "./isolation.mutants.ts";
-import { isolation, isolationUnder } from "./isolation.ts";
+import { checkIsolationWithRules, isolation } from "./isolation.ts";
 import { ISOLATION_ANOMALIES } from "./isolation-anomalies.ts";
 import {
   bruteForceAdya,
@@ -141,7 +141,8 @@ test("nothing judged is no pass: too many orders, and nobody who took part", () 
 for (const { name, patch } of ISOLATION_MUTANTS) {
   test(`mutant "${name}" is found out`, () => {
     const rules = { ...ISOLATION_RULES, ...patch };
-    const judge = (history: History, level: IsolationLevel) => isolationUnder(rules, history, { level });
+    const judge = (history: History, level: IsolationLevel) =>
+      checkIsolationWithRules(rules, history, { level });
     const caught =
       JUDGED.some(({ history, keeps }) =>
         LEVELS.some((level, at) => (judge(history, level).verdict === "holds") !== keeps[at]),

@@ -30,10 +30,10 @@ import { checkTransactions } from "./check-transactions.ts";
 import { Dependencies, type Link } from "./dependencies.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
 import { ForbiddenCycles, nameCycle } from "./isolation-cycles.ts";
-import { stageOfFault, stagesOfLevel } from "./isolation-levels.ts";
+import { stageOfAnomaly, stagesOfLevel } from "./isolation-levels.ts";
 import { tryOrders } from "./isolation-orders.ts";
 import { ISOLATION_RULES, type IsolationRules, KIND, STAGE } from "./isolation-rules.ts";
-import { NOBODY } from "./versions.ts";
+import { NO_TRANSACTION } from "./versions.ts";
 
 /** An edge in the dependency graph: the reason that transaction `from` must precede transaction `to`. */
 export interface Dependency {
@@ -100,11 +100,11 @@ export interface IsolationOptions {
  */
 export function isolation(history: readonly CheckedTransaction[], options: IsolationOptions): Isolation {
   refuseMisplaced("isolation", "option", options, ["level", "steps"]);
-  return isolationUnder(ISOLATION_RULES, history, options);
+  return checkIsolationWithRules(ISOLATION_RULES, history, options);
 }
 
 /** Like `isolation`, but with replaceable rules, so that tests can inject bugs into the checker. */
-export function isolationUnder(
+export function checkIsolationWithRules(
   rules: IsolationRules,
   history: readonly CheckedTransaction[],
   { level, steps = 1e6 }: IsolationOptions,
@@ -112,64 +112,74 @@ export function isolationUnder(
   const stages = stagesOfLevel("isolation", level);
   if (!(steps >= 1)) throw new DomainError(`isolation: steps must be >= 1, got ${show(steps)}`);
   checkTransactions("isolation", history);
-  const found = new Dependencies("isolation", history, rules);
-  const transactions = found.counts.filter((counts) => counts).length;
-  const judged = { level, transactions, keys: found.versions.size };
-  const fault = weakestFault(found, stages, rules);
-  if (fault !== null) return { verdict: "violation", ...judged, witness: witnessOf(fault, found) };
-  if (transactions === 0) return { verdict: "unknown", ...judged };
-  const tried = tryOrders(
-    found.transactions.filter((_, at) => found.counts[at]),
+  const graph = new Dependencies("isolation", history, rules);
+  const transactions = graph.counts.filter((counts) => counts).length;
+  const summary = { level, transactions, keys: graph.versions.size };
+  const violation = findWeakestViolation(graph, stages, rules);
+  if (violation !== null) return { verdict: "violation", ...summary, witness: witnessOf(violation, graph) };
+  if (transactions === 0) return { verdict: "unknown", ...summary };
+  const orderSearch = tryOrders(
+    graph.transactions.filter((_, at) => graph.counts[at]),
     level,
     rules,
     steps,
   );
-  if (tried.verdict !== "violation") return { verdict: tried.verdict, ...judged };
-  return { verdict: "violation", ...judged, witness: orderlessWitness(tried.transactions, level, rules) };
+  if (orderSearch.verdict !== "violation") return { verdict: orderSearch.verdict, ...summary };
+  return {
+    verdict: "violation",
+    ...summary,
+    witness: noValidOrderWitness(orderSearch.transactions, level, rules),
+  };
 }
 
 /** Builds the witness for transactions that no version order can explain, with their known dependencies. */
-function orderlessWitness(
+function noValidOrderWitness(
   transactions: readonly CheckedTransaction[],
   level: IsolationLevel,
   rules: IsolationRules,
 ): IsolationWitness {
-  const found = new Dependencies("isolation", transactions, rules);
-  const links = found.kind.map((kind, i): Link => {
-    const [version, from, to] = [found.version[i], found.from[i], found.to[i]];
-    return { kind, from, to, key: found.versions.key[version], value: found.versions.value[version] };
+  const graph = new Dependencies("isolation", transactions, rules);
+  const links = graph.kind.map((kind, i): Link => {
+    const [version, from, to] = [graph.version[i], graph.from[i], graph.to[i]];
+    return { kind, from, to, key: graph.versions.key[version], value: graph.versions.value[version] };
   });
-  const members = found.transactions;
+  const members = graph.transactions;
   const isStrict = stagesOfLevel("isolation", level).some(
     (stage) => stage === STAGE.strict || stage === STAGE.recent,
   );
   for (const [from, before] of isStrict ? members.entries() : [])
     for (const [to, after] of members.entries())
       if (rules.precedes(rules.ended(before), after.invoked)) links.push({ kind: KIND.time, from, to });
-  return { ...witnessOf({ anomaly: "no order", links }, found), transactions: members };
+  return { ...witnessOf({ anomaly: "no order", links }, graph), transactions: members };
 }
 
 /** An anomaly and the edges that demonstrate it. */
-interface Shown {
+interface Violation {
   readonly anomaly: IsolationAnomaly;
   readonly links: readonly Link[];
 }
 
 /** Returns the first anomaly at the weakest violated level, or null. Non-cycle anomalies take precedence. */
-function weakestFault(found: Dependencies, stages: readonly number[], rules: IsolationRules): Shown | null {
-  const asked = stages[stages.length - 1];
-  const all = new ForbiddenCycles(found, asked, rules);
+function findWeakestViolation(
+  graph: Dependencies,
+  stages: readonly number[],
+  rules: IsolationRules,
+): Violation | null {
+  const requestedStage = stages[stages.length - 1];
+  const forbiddenCycles = new ForbiddenCycles(graph, requestedStage, rules);
   for (const stage of stages) {
-    const fault = found.faults.find((candidate) => stageOfFault(candidate.anomaly) === stage);
-    if (fault !== undefined) return fault;
-    if (all.none) continue;
-    const links = (stage === asked ? all : new ForbiddenCycles(found, stage, rules)).shortest();
-    if (links !== null) return { anomaly: nameCycle(stage, links, found), links };
+    const violation = graph.faults.find((candidate) => stageOfAnomaly(candidate.anomaly) === stage);
+    if (violation !== undefined) return violation;
+    if (forbiddenCycles.none) continue;
+    const links = (
+      stage === requestedStage ? forbiddenCycles : new ForbiddenCycles(graph, stage, rules)
+    ).shortest();
+    if (links !== null) return { anomaly: nameCycle(stage, links, graph), links };
   }
   return null;
 }
 
-const KINDS = {
+const EDGE_LABELS = {
   [KIND.write]: "ww",
   [KIND.overwrite]: "ww",
   [KIND.read]: "wr",
@@ -177,12 +187,12 @@ const KINDS = {
   [KIND.time]: "rt",
 } as const;
 
-function witnessOf({ anomaly, links }: Shown, { transactions }: Dependencies): IsolationWitness {
-  const members = new Set(links.flatMap(({ from, to }) => (from === NOBODY ? [to] : [from, to])));
+function witnessOf({ anomaly, links }: Violation, { transactions }: Dependencies): IsolationWitness {
+  const members = new Set(links.flatMap(({ from, to }) => (from === NO_TRANSACTION ? [to] : [from, to])));
   const dependencies = links.map(({ kind, from, to, key, value }: Link): Dependency => {
     return {
-      kind: KINDS[kind as keyof typeof KINDS],
-      from: from === NOBODY ? null : transactions[from].id,
+      kind: EDGE_LABELS[kind as keyof typeof EDGE_LABELS],
+      from: from === NO_TRANSACTION ? null : transactions[from].id,
       to: transactions[to].id,
       ...(key === undefined ? {} : { key }),
       ...(value === undefined || kind === KIND.overwrite ? {} : { value }),

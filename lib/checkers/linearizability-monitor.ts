@@ -62,11 +62,11 @@ export class LinearizabilityMonitor {
   private readonly touched: number[] = [];
   private rows = 0;
   /** True once any operation has succeeded, or any write has ended with an unknown outcome. */
-  private tookPart = false;
-  private unseen = 0;
+  private hasEvidence = false;
+  private rowsSinceCheck = 0;
   /** Number of values that have been read but whose write has not been reported yet. */
   private waiting = 0;
-  private most = 0;
+  private peakHeld = 0;
   private settled = Number.NEGATIVE_INFINITY;
 
   /** Number of values currently retained. */
@@ -87,18 +87,18 @@ export class LinearizabilityMonitor {
       throw new DomainError(
         `monitor: openSince must be >= ${show(this.settled)} s, got ${show(openSince)} s`,
       );
-    this.tookPart ||= chunk.outcome
+    this.hasEvidence ||= chunk.outcome
       .subarray(0, chunk.rows)
       .some((outcome, row) => outcome === 0 || (outcome === 2 && chunk.isRead[row] === 0));
     const quick = this.waiting === 0 && this.onlyWrites(chunk, openSince);
     for (let row = 0; row < chunk.rows && this.violation === null; row++)
-      if (!quick || !this.passes(chunk, row)) this.read(chunk, row);
+      if (!quick || !this.trySkipWrite(chunk, row)) this.processRow(chunk, row);
     if (quick) this.keys.forgetChunk(chunk);
     this.settled = openSince;
-    this.unseen += chunk.rows;
-    if (this.zones.count > this.most) this.most = this.zones.count;
+    this.rowsSinceCheck += chunk.rows;
+    if (this.zones.count > this.peakHeld) this.peakHeld = this.zones.count;
     // A check costs one step per retained zone, so amortize it over a proportional number of operations.
-    if (4 * this.unseen >= this.zones.count) this.look();
+    if (4 * this.rowsSinceCheck >= this.zones.count) this.checkTouchedKeys();
   }
 
   /**
@@ -111,7 +111,7 @@ export class LinearizabilityMonitor {
       if (isRead[row] === 1 || !(key[row] >= 0 && key[row] <= LARGEST_KEY)) return false;
     const { keys } = this;
     for (let row = 0; row < rows; row++) {
-      const at = keys.placeOf(key[row]);
+      const at = keys.indexOf(key[row]);
       if (outcome[row] === 0 && completed[row] < settled && invoked[row] > keys.chunkUntil[at])
         keys.chunkUntil[at] = invoked[row];
     }
@@ -125,9 +125,9 @@ export class LinearizabilityMonitor {
    * `ZoneSweep.release`). It can be skipped if it also cannot conflict with a retained value, which holds if
    * it ended after every operation on those values began.
    */
-  private passes(chunk: OperationColumns, row: number): boolean {
+  private trySkipWrite(chunk: OperationColumns, row: number): boolean {
     const { keys } = this;
-    const key = keys.placeOf(chunk.key[row]);
+    const key = keys.indexOf(chunk.key[row]);
     const id = chunk.id[row];
     const invoked = chunk.invoked[row];
     const completed = chunk.completed[row];
@@ -158,17 +158,17 @@ export class LinearizabilityMonitor {
       throw new DomainError("monitor: history must have at least 1 operation, got 0");
     for (const { kind, key, id, invoked } of inProgress) {
       if (kind === "write" && this.violation === null)
-        this.write(id, this.keys.placeOf(key), invoked, Number.POSITIVE_INFINITY);
+        this.write(id, this.keys.indexOf(key), invoked, Number.POSITIVE_INFINITY);
     }
     this.settled = Number.POSITIVE_INFINITY;
-    if (this.violation === null) this.look();
-    const { violation, rows, most } = this;
+    if (this.violation === null) this.checkTouchedKeys();
+    const { violation, rows, peakHeld: most } = this;
     if (violation !== null) return { verdict: "violation", operations: rows, held: most, violation };
-    const isJudged = this.tookPart || inProgress.some(({ kind }) => kind === "write");
-    return { verdict: isJudged ? "linearizable" : "unknown", operations: rows, held: most };
+    const isConclusive = this.hasEvidence || inProgress.some(({ kind }) => kind === "write");
+    return { verdict: isConclusive ? "linearizable" : "unknown", operations: rows, held: most };
   }
 
-  private read(chunk: OperationColumns, row: number): void {
+  private processRow(chunk: OperationColumns, row: number): void {
     const id = chunk.id[row];
     const name = chunk.key[row];
     const invoked = chunk.invoked[row];
@@ -176,10 +176,10 @@ export class LinearizabilityMonitor {
     const outcome = chunk.outcome[row];
     this.rows++;
     if (!(id >= 0 && name >= 0 && name <= LARGEST_KEY && completed >= invoked && invoked >= this.settled))
-      this.refuse(id, name, invoked, completed);
-    const key = this.keys.placeOf(name);
+      this.throwInvalidRow(id, name, invoked, completed);
+    const key = this.keys.indexOf(name);
     if (chunk.isRead[row] === 1) {
-      if (outcome === 0) this.answer(id, key, chunk.value[row], invoked, completed);
+      if (outcome === 0) this.recordRead(id, key, chunk.value[row], invoked, completed);
     } else if (outcome === FAILED) {
       const slot = this.slots.get(id);
       if (slot !== NO_SLOT) {
@@ -194,7 +194,7 @@ export class LinearizabilityMonitor {
     }
   }
 
-  private refuse(id: number, key: number, invoked: number, completed: number): never {
+  private throwInvalidRow(id: number, key: number, invoked: number, completed: number): never {
     const wrong = (what: string) => new DomainError(`monitor: ${what}`);
     if (!(id >= 0)) throw wrong(`id must be >= 0, got ${show(id)}`);
     if (!(key >= 0 && key <= LARGEST_KEY)) throw wrong(`key must be >= 0 and <= ${LARGEST_KEY}, got ${key}`);
@@ -206,7 +206,7 @@ export class LinearizabilityMonitor {
   }
 
   /** Records a successful read. */
-  private answer(id: number, key: number, value: number, invoked: number, completed: number): void {
+  private recordRead(id: number, key: number, value: number, invoked: number, completed: number): void {
     const { keys, zones } = this;
     this.touch(key);
     if (value === -1) {
@@ -234,8 +234,8 @@ export class LinearizabilityMonitor {
       this.violate(key, [id, value], `read ${id} returned ${value} before write ${value} began`);
       return;
     }
-    if (invoked > zones.until[slot]) this.last(slot, invoked, id);
-    if (completed < zones.since[slot]) this.show(slot, completed, id);
+    if (invoked > zones.until[slot]) this.raiseUntil(slot, invoked, id);
+    if (completed < zones.since[slot]) this.lowerSince(slot, completed, id);
   }
 
   /** Records a write. `done` is the time by which it took effect, or Infinity if it may never have. */
@@ -256,12 +256,12 @@ export class LinearizabilityMonitor {
       return;
     } else this.waiting--;
     zones.began[slot] = invoked;
-    if (invoked > zones.until[slot]) this.last(slot, invoked, id);
-    if (done < zones.since[slot]) this.show(slot, done, id);
+    if (invoked > zones.until[slot]) this.raiseUntil(slot, invoked, id);
+    if (done < zones.since[slot]) this.lowerSince(slot, done, id);
   }
 
   /** Raises a zone's `until` to the invocation time of operation `id`. */
-  private last(slot: number, invoked: number, id: number): void {
+  private raiseUntil(slot: number, invoked: number, id: number): void {
     const { zones, keys } = this;
     zones.until[slot] = invoked;
     zones.untilId[slot] = id;
@@ -272,9 +272,9 @@ export class LinearizabilityMonitor {
   /**
    * Lowers a zone's `since` to the completion time of operation `id`, and adds the zone to its key's list.
    */
-  private show(slot: number, moment: number, id: number): void {
+  private lowerSince(slot: number, time: number, id: number): void {
     const { zones, keys } = this;
-    zones.since[slot] = moment;
+    zones.since[slot] = time;
     zones.sinceId[slot] = id;
     if (zones.next[slot] !== slot) return;
     const key = zones.key[slot];
@@ -305,27 +305,27 @@ export class LinearizabilityMonitor {
   }
 
   /** Checks every key that has had new operations, and releases the zones that are no longer needed. */
-  private look(): void {
+  private checkTouchedKeys(): void {
     const { sweep, zones } = this;
     const drop = (slot: number): void => {
       this.slots.remove(zones.value[slot]);
-      zones.give(slot);
+      zones.release(slot);
     };
     let kept = 0;
     for (const key of this.touched) {
       if (this.violation !== null) break;
       sweep.gather(key);
-      this.judge(key);
+      this.checkKey(key);
       if (this.violation === null) sweep.release(key, this.settled, drop);
       // If a read is still waiting for its write, check this key again even if it gets no more operations.
       if (sweep.waits) this.touched[kept++] = key;
       else this.keys.touched[key] = 0;
     }
     this.touched.length = kept;
-    this.unseen = 0;
+    this.rowsSinceCheck = 0;
   }
 
-  private judge(key: number): void {
+  private checkKey(key: number): void {
     const { zones, sweep } = this;
     const orphan = sweep.unwritten(this.settled);
     if (orphan !== NO_SLOT) {
@@ -338,7 +338,7 @@ export class LinearizabilityMonitor {
       );
       return;
     }
-    const clash = sweep.clash(key);
+    const clash = sweep.findConflict(key);
     if (clash === null) return;
     const { a, b, c, d } = clash;
     const forth = a === NO_SLOT ? "its value had been there" : `${a} ended`;
@@ -351,8 +351,8 @@ export class LinearizabilityMonitor {
     );
   }
 
-  private violate(place: number, operations: readonly number[], message: string): void {
-    const key = this.keys.key[place];
+  private violate(keyIndex: number, operations: readonly number[], message: string): void {
+    const key = this.keys.key[keyIndex];
     this.violation ??= { key, operations, message: `key ${key}: ${message}` };
   }
 }

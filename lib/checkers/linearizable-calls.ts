@@ -12,7 +12,7 @@ import type { Linearizability, LinearizableOptions } from "./linearizable.ts";
 import { inOrder } from "./witness.ts";
 
 /** Total step budget for minimizing a witness. */
-const SHRINKING = 200_000;
+const SHRINK_STEPS = 200_000;
 
 /**
  * Checks whether a history of calls is linearizable with respect to the calls' semantics.
@@ -70,13 +70,13 @@ function witnessOf(counting: readonly CalledOperation[], by: number): readonly C
   // Calls that begin after all of these have ended are ordered after them and can be ignored.
   const end = kept.reduce((last, { completed }) => Math.max(last, completed), by);
   const begun = counting.filter(({ invoked }) => invoked <= end);
-  let left = SHRINKING;
+  let left = SHRINK_STEPS;
   const isWrong = (answered: readonly CalledOperation[]): boolean => {
     const counts = new Set(answered);
     const weaker = begun.map((operation) =>
       counts.has(operation) ? operation : ({ ...operation, outcome: "unknown" } as const),
     );
-    const found = searchCalls(weaker, Math.min(left, SHRINKING / 20));
+    const found = searchCalls(weaker, Math.min(left, SHRINK_STEPS / 20));
     left -= found.steps;
     return found.verdict === "violation";
   };

@@ -6,7 +6,7 @@ import { randomStreams } from "../core/random.ts";
 import { semanticsOf } from "../semantics/index.ts";
 import { bruteForceLinearizable, verdictOf } from "./brute-force.fixture.ts";
 import { RULE_MUTANTS } from "./linearizable.mutants.ts";
-import { linearizable, linearizableUnder } from "./linearizable.ts";
+import { checkLinearizableWithRules, linearizable } from "./linearizable.ts";
 import { linearizableCalls } from "./linearizable-calls.ts";
 import {
   type HistoryShape,
@@ -102,7 +102,7 @@ for (const { name, patch, methods } of RULE_MUTANTS) {
     test(`mutant "${name}" is found out (${method})`, () => {
       const rules = { ...REGISTER_RULES, ...patch };
       const caught = HISTORIES.findIndex((history, i) => {
-        const isViolated = linearizableUnder(rules, history, { method }).verdict === "violation";
+        const isViolated = checkLinearizableWithRules(rules, history, { method }).verdict === "violation";
         return isViolated === TRUTH[i];
       });
       assert.notEqual(caught, -1, "it agrees with the truth on all histories");

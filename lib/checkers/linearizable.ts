@@ -63,11 +63,11 @@ export function linearizable(
   history: readonly CheckedOperation[],
   options: LinearizableOptions = {},
 ): Linearizability {
-  return linearizableUnder(REGISTER_RULES, history, options);
+  return checkLinearizableWithRules(REGISTER_RULES, history, options);
 }
 
 /** Like `linearizable`, but with replaceable rules, so that tests can inject bugs into the checker. */
-export function linearizableUnder(
+export function checkLinearizableWithRules(
   rules: RegisterRules,
   history: readonly CheckedOperation[],
   options: LinearizableOptions = {},
@@ -142,11 +142,14 @@ function shrinkConflict(
     return failed === undefined ? [conflict.read] : [failed, conflict.read];
   }
   const [a, b] = conflict.zones;
-  return shrink([...edgesOf(a), ...edgesOf(b)], (rest) => zoneConflict(rest, rules) !== null);
+  return shrink(
+    [...boundingOperations(a), ...boundingOperations(b)],
+    (rest) => zoneConflict(rest, rules) !== null,
+  );
 }
 
 /** Returns a zone's write and the operations that determine its bounds. */
-function edgesOf({ write, first, last }: Zone): CheckedOperation[] {
+function boundingOperations({ write, first, last }: Zone): CheckedOperation[] {
   return [...new Set([write, first, last])].filter(
     (operation): operation is CheckedOperation => operation !== null,
   );

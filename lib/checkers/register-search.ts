@@ -80,11 +80,11 @@ export function searchOrder(
       continue;
     }
     const ending = open.get(operation) as Open;
-    const led = leadOn(configurations, ending, [...open.values()], rules, steps - taken);
-    if (led === null) return { verdict: "unknown", steps };
-    taken += led.steps;
-    if (led.configurations.length === 0) return { verdict: "violation", steps: taken, at: operation };
-    configurations = led.configurations;
+    const expanded = expandConfigurations(configurations, ending, [...open.values()], rules, steps - taken);
+    if (expanded === null) return { verdict: "unknown", steps };
+    taken += expanded.steps;
+    if (expanded.configurations.length === 0) return { verdict: "violation", steps: taken, at: operation };
+    configurations = expanded.configurations;
     open.delete(operation);
     freeBits.push(ending.bit);
   }
@@ -92,7 +92,7 @@ export function searchOrder(
 }
 
 /** Returns all configurations that are possible once `ending` completes, or null if the step limit is hit. */
-function leadOn(
+function expandConfigurations(
   from: readonly Configuration[],
   ending: Open,
   open: readonly Open[],
@@ -112,7 +112,7 @@ function leadOn(
   let steps = 0;
   for (let here = stack.pop(); here !== undefined; here = stack.pop()) {
     if (++steps > limit) return null;
-    const linearized = answerReads(here, open, rules);
+    const linearized = linearizeReads(here, open, rules);
     if ((linearized & ending.bit) !== 0n) {
       const without = linearized & ~ending.bit;
       after.set(rules.memo(here.state, without), { state: here.state, linearized: without });
@@ -126,7 +126,7 @@ function leadOn(
 }
 
 /** Linearizes every open read that matches the current value. Doing so never rules out a later choice. */
-function answerReads(
+function linearizeReads(
   { state, linearized }: Configuration,
   open: readonly Open[],
   rules: RegisterRules,

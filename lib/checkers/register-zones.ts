@@ -107,11 +107,11 @@ function cycleOfTwo(zones: readonly Zone[]): ZoneConflict | null {
 }
 
 /** Counts the zones among the first `limit` whose `since` is before `time`. */
-function countSince(sorted: readonly Zone[], limit: number, moment: number): number {
+function countSince(sorted: readonly Zone[], limit: number, time: number): number {
   let [low, high] = [0, limit];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (sorted[middle].since < moment) low = middle + 1;
+    if (sorted[middle].since < time) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -21,10 +21,10 @@ import { type CheckedOperation, NO_VALUE, type OperationColumns } from "../core/
 
 const OUTCOMES: readonly CheckedOperation["outcome"][] = ["ok", "failed", "unknown"];
 /** Number of writes retained (about 8 MB). Must be a power of two. */
-const MOST = 2 ** 18;
-const FIRST = 256;
+const MAX_WRITES = 2 ** 18;
+const INITIAL_CAPACITY = 256;
 /** Exclusive upper bound on keys, so that a session and a key can be packed into one number. */
-const KEYS = 2 ** 24;
+const KEY_LIMIT = 2 ** 24;
 
 /** A violation of a session guarantee that `SessionMonitor` found. */
 export interface SessionViolation {
@@ -78,10 +78,10 @@ export class SessionMonitor {
   /** Entries of `floors` that have been raised since they were last pruned. */
   private readonly raised = new Set<number>();
   // Ring buffer of writes, indexed by ID modulo its length: ID, key, invocation time, and completion time.
-  private ids = new Float64Array(FIRST).fill(-1);
-  private keys = new Int32Array(FIRST);
-  private began = new Float64Array(FIRST);
-  private ended = new Float64Array(FIRST);
+  private ids = new Float64Array(INITIAL_CAPACITY).fill(-1);
+  private keys = new Int32Array(INITIAL_CAPACITY);
+  private began = new Float64Array(INITIAL_CAPACITY);
+  private ended = new Float64Array(INITIAL_CAPACITY);
 
   /**
    * Processes a chunk of completed operations, which may be in any order.
@@ -100,7 +100,7 @@ export class SessionMonitor {
         completed: chunk.completed[row],
         outcome: OUTCOMES[chunk.outcome[row]],
       });
-    this.judge(openSince);
+    this.checkCompleted(openSince);
   }
 
   /**
@@ -111,8 +111,8 @@ export class SessionMonitor {
   take(operation: CheckedOperation): void {
     const { id, kind, key, invoked, completed, outcome } = operation;
     if (this.violation !== null) return;
-    if (!(key >= 0 && key < KEYS))
-      throw new DomainError(`session monitor: key must be >= 0 and < ${KEYS}, got ${show(key)}`);
+    if (!(key >= 0 && key < KEY_LIMIT))
+      throw new DomainError(`session monitor: key must be >= 0 and < ${KEY_LIMIT}, got ${show(key)}`);
     if (!(completed >= invoked))
       throw new DomainError(
         `session monitor: operation ${id} must end at or after ${show(invoked)} s, got ${show(completed)} s`,
@@ -122,7 +122,7 @@ export class SessionMonitor {
     if (kind === "write") {
       const end =
         outcome === "ok" ? completed : outcome === "unknown" ? Number.POSITIVE_INFINITY : Number.NaN;
-      this.note(id, key, invoked, end);
+      this.recordWrite(id, key, invoked, end);
     }
     if (outcome !== "ok") return;
     this.answered++;
@@ -136,8 +136,8 @@ export class SessionMonitor {
    */
   finish(inProgress: readonly CheckedOperation[] = []): SessionMonitorResult {
     for (const { id, kind, key, invoked } of inProgress)
-      if (kind === "write") this.note(id, key, invoked, Number.POSITIVE_INFINITY);
-    this.judge(Number.POSITIVE_INFINITY);
+      if (kind === "write") this.recordWrite(id, key, invoked, Number.POSITIVE_INFINITY);
+    this.checkCompleted(Number.POSITIVE_INFINITY);
     const { rows: operations, unjudged, violation } = this;
     if (violation !== null) return { verdict: "violation", operations, unjudged, violation };
     return { verdict: this.answered > unjudged ? "hold" : "unknown", operations, unjudged };
@@ -146,7 +146,7 @@ export class SessionMonitor {
   /**
    * Checks the operations that completed before `openSince`. All writes that they could have read are known.
    */
-  private judge(openSince: number): void {
+  private checkCompleted(openSince: number): void {
     const later: Row[] = [];
     const due: Row[] = [];
     let [last, inOrder] = [Number.NEGATIVE_INFINITY, true];
@@ -175,35 +175,38 @@ export class SessionMonitor {
   private read(row: Row): void {
     const { id, client, key, value, invoked, completed } = row;
     const floor = this.floorOf(row, invoked);
-    const told = `read ${id} of client ${client} returned`;
+    const description = `read ${id} of client ${client} returned`;
     if (value === NO_VALUE) {
-      if (floor !== null) this.violate(row, floor, `${told} nothing`);
+      if (floor !== null) this.violate(row, floor, `${description} nothing`);
       return;
     }
-    const at = this.placeOf(value);
+    const at = this.slotOf(value);
     if (this.ids[at] !== value) {
       if (this.ids[at] > value) this.unjudged++;
-      else this.wrong(row, `${told} ${value}, which was never written`);
+      else this.reportInvalidRead(row, `${description} ${value}, which was never written`);
       return;
     }
     const began = this.began[at];
-    if (this.keys[at] !== key) this.wrong(row, `${told} ${value}, which was not written to this key`);
-    else if (Number.isNaN(this.ended[at])) this.wrong(row, `${told} ${value}, whose write had failed`);
-    else if (began > completed) this.wrong(row, `${told} ${value} before it was written`);
-    else if (floor !== null && this.ended[at] < floor.began) this.violate(row, floor, `${told} ${value}`);
+    if (this.keys[at] !== key)
+      this.reportInvalidRead(row, `${description} ${value}, which was not written to this key`);
+    else if (Number.isNaN(this.ended[at]))
+      this.reportInvalidRead(row, `${description} ${value}, whose write had failed`);
+    else if (began > completed) this.reportInvalidRead(row, `${description} ${value} before it was written`);
+    else if (floor !== null && this.ended[at] < floor.began)
+      this.violate(row, floor, `${description} ${value}`);
     else this.raise(row, began);
   }
 
   /** Returns the floor that applied to the row's session and key at `time`, or null if there was none. */
-  private floorOf({ client, key }: Row, moment: number): Floor | null {
-    let floor = this.floors.get(client * KEYS + key) ?? null;
-    while (floor !== null && floor.since > moment) floor = floor.before;
+  private floorOf({ client, key }: Row, time: number): Floor | null {
+    let floor = this.floors.get(client * KEY_LIMIT + key) ?? null;
+    while (floor !== null && floor.since > time) floor = floor.before;
     return floor;
   }
 
   /** Raises the session's floor to `began`, effective from the operation's completion. */
   private raise({ id, client, key, kind, completed }: Row, began: number): void {
-    const name = client * KEYS + key;
+    const name = client * KEY_LIMIT + key;
     const before = this.floors.get(name) ?? null;
     if (before !== null && began <= before.began) return;
     this.floors.set(name, { since: completed, began, by: id, wrote: kind === "write", before });
@@ -217,26 +220,26 @@ export class SessionMonitor {
     if (needed !== null) needed.before = null;
   }
 
-  private violate(row: Row, { by, wrote }: Floor, told: string): void {
+  private violate(row: Row, { by, wrote }: Floor, description: string): void {
     const [guarantee, before] = wrote ? ["read your writes", "write"] : ["monotonic reads", "read"];
     const { key, client, id } = row;
-    const message = `key ${key}: ${guarantee} violated: ${told}, after its ${before} ${by}`;
+    const message = `key ${key}: ${guarantee} violated: ${description}, after its ${before} ${by}`;
     this.violation = { key, client, operations: [by, id], message };
   }
 
-  private wrong({ key, client, id }: Row, told: string): void {
-    this.violation = { key, client, operations: [id], message: `key ${key}: ${told}` };
+  private reportInvalidRead({ key, client, id }: Row, description: string): void {
+    this.violation = { key, client, operations: [id], message: `key ${key}: ${description}` };
   }
 
-  private placeOf(id: number): number {
+  private slotOf(id: number): number {
     return id & (this.ids.length - 1);
   }
 
-  private note(id: number, key: number, began: number, ended: number): void {
-    let at = this.placeOf(id);
-    while (this.ids[at] >= 0 && this.ids.length < MOST) {
-      this.widen();
-      at = this.placeOf(id);
+  private recordWrite(id: number, key: number, began: number, ended: number): void {
+    let at = this.slotOf(id);
+    while (this.ids[at] >= 0 && this.ids.length < MAX_WRITES) {
+      this.grow();
+      at = this.slotOf(id);
     }
     if (this.ids[at] > id) return; // Too old to retain.
     this.ids[at] = id;
@@ -245,7 +248,7 @@ export class SessionMonitor {
     this.ended[at] = ended;
   }
 
-  private widen(): void {
+  private grow(): void {
     const { ids, keys, began, ended } = this;
     const size = 2 * ids.length;
     this.ids = new Float64Array(size).fill(-1);
@@ -254,7 +257,7 @@ export class SessionMonitor {
     this.ended = new Float64Array(size);
     for (let from = 0; from < ids.length; from++) {
       if (ids[from] < 0) continue;
-      const at = this.placeOf(ids[from]);
+      const at = this.slotOf(ids[from]);
       this.ids[at] = ids[from];
       this.keys[at] = keys[from];
       this.began[at] = began[from];

@@ -52,7 +52,7 @@ export interface SessionOptions {
 }
 
 /** An ordering constraint from two operations of a session: `older` must precede `newer` in version order. */
-export interface Demand {
+export interface Constraint {
   readonly guarantee: SessionGuarantee;
   readonly older: number;
   readonly newer: number;
@@ -83,10 +83,12 @@ export function sessionGuarantees(
   const position = options.versions === undefined ? null : positionsOf(options.versions);
   const broken = new Map<SessionGuarantee, SessionVerdict>();
   const judged = new Map<SessionGuarantee, number>();
-  for (const [key, demands] of demandsByKey(history, position, judged)) {
-    for (const [guarantee, shown] of position === null ? unmet(demands) : refuted(demands, position)) {
+  for (const [key, constraints] of constraintsByKey(history, position, judged)) {
+    for (const [guarantee, shown] of position === null
+      ? unsatisfiable(constraints)
+      : violatedByOrder(constraints, position)) {
       if (broken.has(guarantee)) continue;
-      const operations = inOrder([...new Set(shown.flatMap((demand) => demand.operations))]);
+      const operations = inOrder([...new Set(shown.flatMap((constraint) => constraint.operations))]);
       broken.set(guarantee, { guarantee, holds: false, witness: { key, operations } });
     }
   }
@@ -135,13 +137,13 @@ interface Past {
   write: CheckedOperation | null;
 }
 
-function demandsByKey(
+function constraintsByKey(
   history: readonly CheckedOperation[],
   position: Position | null,
   judged: Map<SessionGuarantee, number>,
-): Map<number, Demand[]> {
-  const demand = (
-    found: Demand[],
+): Map<number, Constraint[]> {
+  const constraint = (
+    found: Constraint[],
     guarantee: SessionGuarantee,
     before: CheckedOperation | null,
     operation: CheckedOperation,
@@ -151,7 +153,7 @@ function demandsByKey(
     const [older, newer] = [before.value, operation.value];
     if (older !== newer) found.push({ guarantee, older, newer, operations: [before, operation] });
   };
-  const demands = new Map<number, Demand[]>();
+  const constraints = new Map<number, Constraint[]>();
   for (const operations of sessionsOf(history)) {
     const past = new Map<number, Past>();
     for (const operation of operations) {
@@ -165,16 +167,16 @@ function demandsByKey(
       }
       const here = past.get(operation.key) ?? { read: null, write: null };
       past.set(operation.key, here);
-      const found = demands.get(operation.key) ?? [];
-      demands.set(operation.key, found);
-      demand(found, isRead ? "monotonic reads" : "writes follow reads", here.read, operation);
-      demand(found, isRead ? "read your writes" : "monotonic writes", here.write, operation);
+      const found = constraints.get(operation.key) ?? [];
+      constraints.set(operation.key, found);
+      constraint(found, isRead ? "monotonic reads" : "writes follow reads", here.read, operation);
+      constraint(found, isRead ? "read your writes" : "monotonic writes", here.write, operation);
       if (operation.outcome !== "ok") continue;
       if (isRead) here.read = newest(here.read, operation, position);
       else here.write = newest(here.write, operation, position);
     }
   }
-  return demands;
+  return constraints;
 }
 
 /**
@@ -211,24 +213,28 @@ function sessionsOf(history: readonly CheckedOperation[]): CheckedOperation[][] 
 }
 
 /** Returns, for each guarantee, the first constraint that the known version order violates. */
-function refuted(demands: readonly Demand[], position: Position): Map<SessionGuarantee, Demand[]> {
-  const found = new Map<SessionGuarantee, Demand[]>();
-  for (const demand of demands) {
-    const [before, after] = demand.operations;
-    if (found.has(demand.guarantee)) continue;
-    if ((position(before) as number) > (position(after) as number)) found.set(demand.guarantee, [demand]);
+function violatedByOrder(
+  constraints: readonly Constraint[],
+  position: Position,
+): Map<SessionGuarantee, Constraint[]> {
+  const found = new Map<SessionGuarantee, Constraint[]>();
+  for (const constraint of constraints) {
+    const [before, after] = constraint.operations;
+    if (found.has(constraint.guarantee)) continue;
+    if ((position(before) as number) > (position(after) as number))
+      found.set(constraint.guarantee, [constraint]);
   }
   return found;
 }
 
 /** Returns the guarantees that no version order can satisfy, each with a set of contradictory constraints. */
-function unmet(demands: readonly Demand[]): Map<SessionGuarantee, readonly Demand[]> {
-  const found = new Map<SessionGuarantee, readonly Demand[]>();
-  let believed: readonly Demand[] = [];
+function unsatisfiable(constraints: readonly Constraint[]): Map<SessionGuarantee, readonly Constraint[]> {
+  const found = new Map<SessionGuarantee, readonly Constraint[]>();
+  let accepted: readonly Constraint[] = [];
   for (const guarantee of NAMES) {
-    const own = demands.filter((demand) => demand.guarantee === guarantee);
-    const shown = contradiction(believed, own);
-    if (shown === null) believed = [...believed, ...own];
+    const own = constraints.filter((constraint) => constraint.guarantee === guarantee);
+    const shown = contradiction(accepted, own);
+    if (shown === null) accepted = [...accepted, ...own];
     else found.set(guarantee, shown);
   }
   return found;

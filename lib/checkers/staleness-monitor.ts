@@ -15,7 +15,7 @@
 import type { OperationColumns } from "../core/history-types.ts";
 
 /** Number of writes retained (12 MB). Must be a power of two. */
-const MOST = 2 ** 18;
+const MAX_WRITES = 2 ** 18;
 const OK = 0;
 
 /** Staleness totals over all successful reads. */
@@ -60,9 +60,9 @@ export class StalenessMonitor {
     const { rows, id, isRead, key, value, invoked, completed, outcome, version } = chunk;
     for (let row = 0; row < rows; row++) {
       if (outcome[row] !== OK) continue;
-      const place = version?.[row] ?? 0;
-      if (isRead[row] === 0) this.note(id[row], key[row], invoked[row], completed[row], place);
-      else if (id[row] >= this.from) this.judge(key[row], value[row], invoked[row], place);
+      const position = version?.[row] ?? 0;
+      if (isRead[row] === 0) this.recordWrite(id[row], key[row], invoked[row], completed[row], position);
+      else if (id[row] >= this.from) this.checkRead(key[row], value[row], invoked[row], position);
     }
   }
 
@@ -70,9 +70,9 @@ export class StalenessMonitor {
     return { ...this.counts };
   }
 
-  private judge(key: number, value: number, invoked: number, version: number): void {
+  private checkRead(key: number, value: number, invoked: number, version: number): void {
     this.counts.reads++;
-    const source = this.placeOf(value);
+    const source = this.slotOf(value);
     const isKnown = value >= 0 && this.ids[source] === value;
     if (version > 0 && value >= 0) {
       // If a replica missed writes, the version that it reports can be newer than its value for this key.
@@ -104,18 +104,18 @@ export class StalenessMonitor {
   private count(
     key: number,
     invoked: number,
-    isOver: (place: number) => boolean,
-    isNewer: (place: number) => boolean,
+    isOver: (slot: number) => boolean,
+    isNewer: (slot: number) => boolean,
   ): void {
     let [missed, first] = [0, invoked];
     for (let id = this.last.get(key) ?? -1; id >= 0; ) {
-      const place = this.placeOf(id);
-      if (this.ids[place] !== id || isOver(place)) break;
-      if (this.ended[place] < invoked && isNewer(place)) {
+      const slot = this.slotOf(id);
+      if (this.ids[slot] !== id || isOver(slot)) break;
+      if (this.ended[slot] < invoked && isNewer(slot)) {
         missed++;
-        first = Math.min(first, this.ended[place]);
+        first = Math.min(first, this.ended[slot]);
       }
-      id = this.before[place];
+      id = this.before[slot];
     }
     if (missed === 0) return;
     this.counts.staleReads++;
@@ -123,27 +123,27 @@ export class StalenessMonitor {
     this.counts.secondsStale += invoked - first;
   }
 
-  private note(id: number, key: number, began: number, ended: number, version: number): void {
-    while (this.ids[this.placeOf(id)] >= 0 && this.size < MOST) this.widen();
-    const place = this.placeOf(id);
-    if (this.ids[place] > id) return; // Too old to retain.
+  private recordWrite(id: number, key: number, began: number, ended: number, version: number): void {
+    while (this.ids[this.slotOf(id)] >= 0 && this.size < MAX_WRITES) this.grow();
+    const slot = this.slotOf(id);
+    if (this.ids[slot] > id) return; // Too old to retain.
     const before = this.last.get(key) ?? -1;
-    const known = this.placeOf(before);
+    const known = this.slotOf(before);
     const newest = before >= 0 && this.ids[known] === before ? this.newest[known] : 0;
-    this.ids[place] = id;
-    this.began[place] = began;
-    this.ended[place] = ended;
-    this.version[place] = version;
-    this.newest[place] = Math.max(version, newest);
-    this.before[place] = before;
+    this.ids[slot] = id;
+    this.began[slot] = began;
+    this.ended[slot] = ended;
+    this.version[slot] = version;
+    this.newest[slot] = Math.max(version, newest);
+    this.before[slot] = before;
     this.last.set(key, id);
   }
 
-  private placeOf(id: number): number {
+  private slotOf(id: number): number {
     return id & (this.size - 1);
   }
 
-  private widen(): void {
+  private grow(): void {
     const { ids } = this;
     const columns = [this.began, this.ended, this.version, this.newest, this.before];
     this.size *= 2;
@@ -151,9 +151,9 @@ export class StalenessMonitor {
     this.ids = new Float64Array(this.size).fill(-1);
     for (const [from, id] of ids.entries()) {
       if (id < 0) continue;
-      const place = this.placeOf(id);
-      this.ids[place] = id;
-      for (const [column, values] of columns.entries()) wider[column][place] = values[from];
+      const slot = this.slotOf(id);
+      this.ids[slot] = id;
+      for (const [column, values] of columns.entries()) wider[column][slot] = values[from];
     }
     [this.began, this.ended, this.version, this.newest, this.before] = wider;
   }

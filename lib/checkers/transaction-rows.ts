@@ -38,9 +38,9 @@ export function transactionsOf(history: readonly CalledOperation[]): CheckedTran
     for (const access of accesses) if (access.kind === "write") seen.delete(access.value);
     return { id, client, invoked, completed, outcome, accesses };
   });
-  const asked = new Map(attempts ? transactions.map((one) => [one.id, one]) : []);
+  const byId = new Map(attempts ? transactions.map((one) => [one.id, one]) : []);
   const aborted = [...seen].flatMap(([value, keys]): CheckedTransaction[] => {
-    const later = asked.get(Math.floor(value));
+    const later = byId.get(Math.floor(value));
     if (later === undefined) return [];
     const accesses = later.accesses.flatMap(({ kind, key }): Access[] =>
       kind === "write" && keys.has(key) ? [{ kind, key, value }] : [],

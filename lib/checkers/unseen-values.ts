@@ -9,7 +9,7 @@
 import type { CalledOperation } from "./call-search.ts";
 
 /** A placeholder for a value that no result has revealed yet. */
-export class Place {
+export class Placeholder {
   /** The call that supplied the value, once known. */
   whose: CalledOperation | null = null;
   /** The pending calls that could have supplied the value. */
@@ -17,11 +17,11 @@ export class Place {
   /** The call must have been invoked by this time, in seconds. */
   readonly by: number;
 
-  private readonly all: { readonly met: Place[] };
+  private readonly all: { readonly met: Placeholder[] };
 
-  constructor(all: { readonly met: Place[] }, among: readonly CalledOperation[], by: number) {
+  constructor(all: { readonly met: Placeholder[] }, candidates: readonly CalledOperation[], by: number) {
     this.all = all;
-    this.among = among;
+    this.among = candidates;
     this.by = by;
   }
 
@@ -39,23 +39,23 @@ export class Place {
  * The placeholders of a partial linearization, kept in order of creation and of resolution for backtracking.
  */
 export class UnseenValues {
-  private readonly places: Place[] = [];
-  private readonly told: Place[] = [];
+  private readonly places: Placeholder[] = [];
+  private readonly resolved: Placeholder[] = [];
   /** The unresolved placeholders encountered while serializing a state. */
-  readonly met: Place[] = [];
+  readonly met: Placeholder[] = [];
 
   /** A checkpoint that `backTo` can restore. */
   get mark(): readonly [places: number, told: number] {
-    return [this.places.length, this.told.length];
+    return [this.places.length, this.resolved.length];
   }
 
-  backTo([places, told]: readonly [places: number, told: number]): void {
-    while (this.told.length > told) (this.told.pop() as Place).whose = null;
+  backTo([places, resolved]: readonly [places: number, told: number]): void {
+    while (this.resolved.length > resolved) (this.resolved.pop() as Placeholder).whose = null;
     this.places.length = places;
   }
 
-  place(among: readonly CalledOperation[], by: number): Place {
-    const place = new Place(this, among, by);
+  place(among: readonly CalledOperation[], by: number): Placeholder {
+    const place = new Placeholder(this, among, by);
     this.places.push(place);
     return place;
   }
@@ -64,7 +64,7 @@ export class UnseenValues {
    * Resolves a placeholder to an observed value. Returns false if that is inconsistent with the pending
    * calls.
    */
-  shows(place: Place, value: unknown): boolean {
+  resolve(place: Placeholder, value: unknown): boolean {
     if (place.whose !== null) return place.whose.call.given[0] === value;
     const { among, by } = place;
     const alike = this.places.filter((other) => other.among === among);
@@ -76,7 +76,7 @@ export class UnseenValues {
     while (at >= 0 && !(free[at].invoked <= by && free[at].call.given[0] === value)) at--;
     if (at < 0) return false;
     [place.whose] = free.splice(at, 1);
-    this.told.push(place);
+    this.resolved.push(place);
     const open = alike.filter(({ whose }) => whose === null).sort((a, b) => a.by - b.by);
     return open.every((other, i) => free[i].invoked <= other.by);
   }
@@ -91,7 +91,7 @@ export class UnseenValues {
     const met = new Set(this.met);
     const gone = this.places.filter((place) => place.whose === null && !met.has(place));
     const bounds = [...[...met].map(({ by }) => by), ...gone.map(({ by }) => by).sort((a, b) => a - b)];
-    const whose = this.told.map((place) => place.whose?.id ?? 0).sort((a, b) => a - b);
+    const whose = this.resolved.map((place) => place.whose?.id ?? 0).sort((a, b) => a - b);
     return { text: `${text} ${whose.join(" ")}`, bounds };
   }
 }

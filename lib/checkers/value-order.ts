@@ -10,7 +10,7 @@ export interface Precedence {
 /**
  * Maximum number of cycles to compare when looking for the shortest. More would rarely improve the witness.
  */
-const TRIES = 20;
+const MAX_TRIES = 20;
 
 /**
  * Returns a small set of contradictory constraints, or null if some order satisfies them all.
@@ -19,64 +19,64 @@ const TRIES = 20;
  * @param added further constraints. The result includes at least one of them.
  */
 export function contradiction<D extends Precedence>(
-  believed: readonly D[],
+  accepted: readonly D[],
   added: readonly D[],
 ): readonly D[] | null {
   // No value can be older than the initial value.
-  const beforeAll = added.find((demand) => demand.newer === NO_VALUE);
+  const beforeAll = added.find((constraint) => constraint.newer === NO_VALUE);
   if (beforeAll !== undefined) return [beforeAll];
-  const suspects = onCycles([...believed, ...added]);
+  const suspects = onCycles([...accepted, ...added]);
   if (suspects.size === 0) return null;
   const byOlder = new Map<number, D[]>();
-  for (const demand of suspects) {
-    const from = byOlder.get(demand.older);
-    if (from === undefined) byOlder.set(demand.older, [demand]);
-    else from.push(demand);
+  for (const constraint of suspects) {
+    const from = byOlder.get(constraint.older);
+    if (from === undefined) byOlder.set(constraint.older, [constraint]);
+    else from.push(constraint);
   }
   let best: D[] | null = null;
-  let tries = TRIES;
-  for (const demand of added) {
-    if (!suspects.has(demand)) continue;
-    const way = shortestWay(byOlder, demand.newer, demand.older);
-    if (way === null) continue;
-    if (best === null || way.length + 1 < best.length) best = [demand, ...way];
+  let tries = MAX_TRIES;
+  for (const constraint of added) {
+    if (!suspects.has(constraint)) continue;
+    const path = shortestPath(byOlder, constraint.newer, constraint.older);
+    if (path === null) continue;
+    if (best === null || path.length + 1 < best.length) best = [constraint, ...path];
     if (best.length === 2 || --tries === 0) break;
   }
   return best;
 }
 
 /** Repeatedly removes the edges of sources and sinks. The remaining constraints include every cycle. */
-function onCycles<D extends Precedence>(demands: readonly D[]): Set<D> {
-  let left = demands;
+function onCycles<D extends Precedence>(constraints: readonly D[]): Set<D> {
+  let left = constraints;
   for (const [from, to] of [
     ["older", "newer"],
     ["newer", "older"],
   ] as const) {
     const pending = new Map<number, number>();
     const leaving = new Map<number, D[]>();
-    for (const demand of left) {
-      pending.set(demand[to], (pending.get(demand[to]) ?? 0) + 1);
-      const out = leaving.get(demand[from]);
-      if (out === undefined) leaving.set(demand[from], [demand]);
-      else out.push(demand);
+    for (const constraint of left) {
+      pending.set(constraint[to], (pending.get(constraint[to]) ?? 0) + 1);
+      const out = leaving.get(constraint[from]);
+      if (out === undefined) leaving.set(constraint[from], [constraint]);
+      else out.push(constraint);
     }
     const free = [...leaving.keys()].filter((value) => !pending.has(value));
     const gone = new Set<D>();
     for (let value = free.pop(); value !== undefined; value = free.pop()) {
-      for (const demand of leaving.get(value) ?? []) {
-        gone.add(demand);
-        const rest = (pending.get(demand[to]) as number) - 1;
-        pending.set(demand[to], rest);
-        if (rest === 0) free.push(demand[to]);
+      for (const constraint of leaving.get(value) ?? []) {
+        gone.add(constraint);
+        const rest = (pending.get(constraint[to]) as number) - 1;
+        pending.set(constraint[to], rest);
+        if (rest === 0) free.push(constraint[to]);
       }
     }
-    left = left.filter((demand) => !gone.has(demand));
+    left = left.filter((constraint) => !gone.has(constraint));
   }
   return new Set(left);
 }
 
 /** Returns the shortest chain of constraints from one value to another, or null. */
-function shortestWay<D extends Precedence>(
+function shortestPath<D extends Precedence>(
   byOlder: ReadonlyMap<number, readonly D[]>,
   from: number,
   to: number,
@@ -85,18 +85,18 @@ function shortestWay<D extends Precedence>(
   const queue = [from];
   for (const value of queue) {
     if (value === to) {
-      const way: D[] = [];
+      const path: D[] = [];
       for (let at = to; at !== from; ) {
-        const demand = cameBy.get(at) as D;
-        way.unshift(demand);
-        at = demand.older;
+        const constraint = cameBy.get(at) as D;
+        path.unshift(constraint);
+        at = constraint.older;
       }
-      return way;
+      return path;
     }
-    for (const demand of byOlder.get(value) ?? []) {
-      if (demand.newer === from || cameBy.has(demand.newer)) continue;
-      cameBy.set(demand.newer, demand);
-      queue.push(demand.newer);
+    for (const constraint of byOlder.get(value) ?? []) {
+      if (constraint.newer === from || cameBy.has(constraint.newer)) continue;
+      cameBy.set(constraint.newer, constraint);
+      queue.push(constraint.newer);
     }
   }
   return null;

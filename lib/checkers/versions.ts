@@ -6,10 +6,10 @@ import { DomainError } from "../core/errors.ts";
 import { type CheckedTransaction, NO_VALUE } from "../core/history-types.ts";
 
 /** The writer of a key's initial value. */
-export const NOBODY = -1;
+export const NO_TRANSACTION = -1;
 
 /** A key's map from value to version, and the access state of the current transaction, `by`. */
-export interface Versioned {
+export interface KeyState {
   readonly key: number;
   readonly versions: Map<number, number>;
   by: number;
@@ -19,7 +19,7 @@ export interface Versioned {
 }
 
 export class Versions {
-  private readonly keys = new Map<number, Versioned>();
+  private readonly keys = new Map<number, KeyState>();
   readonly key: number[] = [];
   readonly value: number[] = [];
   readonly writer: number[] = [];
@@ -40,7 +40,7 @@ export class Versions {
         at.wrote = this.add(at, value, by);
       }
     }
-    for (const at of this.keys.values()) at.by = NOBODY;
+    for (const at of this.keys.values()) at.by = NO_TRANSACTION;
   }
 
   /** Number of keys. */
@@ -51,12 +51,12 @@ export class Versions {
   /**
    * Returns a key's state for transaction `by`. Callers must finish one transaction before starting the next.
    */
-  keyOf(key: number, by: number): Versioned {
+  keyOf(key: number, by: number): KeyState {
     let at = this.keys.get(key);
     if (at === undefined) {
       at = { key, versions: new Map(), by, read: -1, wrote: -1 };
       this.keys.set(key, at);
-      this.add(at, NO_VALUE, NOBODY);
+      this.add(at, NO_VALUE, NO_TRANSACTION);
     }
     if (at.by !== by) {
       at.by = by;
@@ -65,7 +65,7 @@ export class Versions {
     return at;
   }
 
-  private add(at: Versioned, value: number, writer: number): number {
+  private add(at: KeyState, value: number, writer: number): number {
     const version = this.value.length;
     at.versions.set(value, version);
     this.key.push(at.key);

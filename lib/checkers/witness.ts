@@ -71,17 +71,17 @@ export function describeSpan({
 /** Formats an operation: its client, its action and result, and its times. */
 export function describeOperation(operation: CheckedOperation): string {
   const { client, kind, value, outcome } = operation;
-  const { call, answer: told } = operation as Partial<CalledOperation>;
+  const { call, answer: result } = operation as Partial<CalledOperation>;
   const answer = value === NO_VALUE ? "nothing" : `${value}`;
-  const said = outcome === "ok" && told !== undefined ? ` → ${JSON.stringify(told)}` : "";
-  const asked = call === undefined ? null : `${call}${said}`;
-  const what =
-    asked !== null
-      ? asked
+  const resultText = outcome === "ok" && result !== undefined ? ` → ${JSON.stringify(result)}` : "";
+  const callText = call === undefined ? null : `${call}${resultText}`;
+  const action =
+    callText !== null
+      ? callText
       : kind === "write"
         ? `write ${value}`
         : `read ${outcome === "ok" ? `→ ${answer}` : ""}`;
-  return `client ${client}: ${what.trim()}, ${describeSpan(operation)}`;
+  return `client ${client}: ${action.trim()}, ${describeSpan(operation)}`;
 }
 
 /**

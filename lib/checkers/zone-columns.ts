@@ -3,23 +3,23 @@
 /** Marks a missing slot or ID. */
 export const NONE = -1;
 
-const FIRST = 1024;
+const INITIAL_CAPACITY = 1024;
 
 export class ZoneColumns {
   /** Earliest completion of an operation on the value, in seconds. Infinity until one is known. */
-  since: Float64Array = new Float64Array(FIRST);
+  since: Float64Array = new Float64Array(INITIAL_CAPACITY);
   /** Latest invocation of an operation on the value, in seconds. */
-  until: Float64Array = new Float64Array(FIRST);
+  until: Float64Array = new Float64Array(INITIAL_CAPACITY);
   /** IDs of the operations that determine `since` and `until`. */
-  sinceId: Float64Array = new Float64Array(FIRST);
-  untilId: Float64Array = new Float64Array(FIRST);
+  sinceId: Float64Array = new Float64Array(INITIAL_CAPACITY);
+  untilId: Float64Array = new Float64Array(INITIAL_CAPACITY);
   /** Invocation time of the write, or NaN until the write is reported. */
-  began: Float64Array = new Float64Array(FIRST);
-  value: Float64Array = new Float64Array(FIRST);
+  began: Float64Array = new Float64Array(INITIAL_CAPACITY);
+  value: Float64Array = new Float64Array(INITIAL_CAPACITY);
   /** Index of the zone's key in `KeyColumns`. */
-  key: Int32Array = new Int32Array(FIRST);
+  key: Int32Array = new Int32Array(INITIAL_CAPACITY);
   /** Next zone of the same key, or `NONE` for the last. A zone that is not in a list points to itself. */
-  next: Int32Array = new Int32Array(FIRST);
+  next: Int32Array = new Int32Array(INITIAL_CAPACITY);
   private readonly free: number[] = [];
   private used = 0;
 
@@ -30,7 +30,7 @@ export class ZoneColumns {
     return this.used++;
   }
 
-  give(slot: number): void {
+  release(slot: number): void {
     this.free.push(slot);
   }
 
@@ -79,17 +79,17 @@ export class KeyColumns {
   touched: Uint8Array = new Uint8Array(0);
 
   /** Maps a key to its index plus one, or to 0 if it has none yet. */
-  private places: Int32Array = new Int32Array(0);
+  private indexes: Int32Array = new Int32Array(0);
   private used = 0;
 
   /** Returns the index of a key, assigning one if needed. */
-  placeOf(key: number): number {
-    if (key < this.places.length && this.places[key] > 0) return this.places[key] - 1;
-    if (key >= this.places.length)
-      this.places = grown(this.places, new Int32Array(Math.max(16, 2 * this.places.length, key + 1)));
+  indexOf(key: number): number {
+    if (key < this.indexes.length && this.indexes[key] > 0) return this.indexes[key] - 1;
+    if (key >= this.indexes.length)
+      this.indexes = grown(this.indexes, new Int32Array(Math.max(16, 2 * this.indexes.length, key + 1)));
     if (this.used === this.key.length) this.grow();
     this.key[this.used] = key;
-    this.places[key] = ++this.used;
+    this.indexes[key] = ++this.used;
     return this.used - 1;
   }
 
@@ -113,7 +113,7 @@ export class KeyColumns {
 
   /** Resets `chunkUntil` for the keys in a chunk. */
   forgetChunk({ rows, key }: { readonly rows: number; readonly key: ArrayLike<number> }): void {
-    for (let row = 0; row < rows; row++) this.chunkUntil[this.placeOf(key[row])] = Number.NEGATIVE_INFINITY;
+    for (let row = 0; row < rows; row++) this.chunkUntil[this.indexOf(key[row])] = Number.NEGATIVE_INFINITY;
   }
 }
 

@@ -10,7 +10,7 @@ import { type KeyColumns, NONE, type ZoneColumns } from "./zone-columns.ts";
  * Operation IDs that show a conflict: `a` ended before `b` began, and `c` ended before `d` began. `a` and `d`
  * belong to one zone, and `b` and `c` to the other.
  */
-export interface Clash {
+export interface Conflict {
   readonly a: number;
   readonly b: number;
   readonly c: number;
@@ -46,15 +46,15 @@ export class ZoneSweep {
     // Zones are usually almost sorted, so try insertion sort, and fall back to a full sort if it takes too
     // long.
     const { sorted } = this;
-    let patience = 8 * count;
-    for (let i = 1; i < count && patience > 0; i++) {
+    let moveBudget = 8 * count;
+    for (let i = 1; i < count && moveBudget > 0; i++) {
       const slot = sorted[i];
       const at = since[slot];
       let j = i - 1;
-      for (; j >= 0 && since[sorted[j]] > at; j--, patience--) sorted[j + 1] = sorted[j];
+      for (; j >= 0 && since[sorted[j]] > at; j--, moveBudget--) sorted[j + 1] = sorted[j];
       sorted[j + 1] = slot;
     }
-    if (patience <= 0) sorted.subarray(0, count).sort((a, b) => since[a] - since[b]);
+    if (moveBudget <= 0) sorted.subarray(0, count).sort((a, b) => since[a] - since[b]);
     if (count > 0 && since[sorted[0]] < this.keys.firstSince[key]) {
       this.keys.firstSince[key] = since[sorted[0]];
       this.keys.firstId[key] = this.zones.sinceId[sorted[0]];
@@ -76,7 +76,7 @@ export class ZoneSweep {
   }
 
   /** Returns the first conflict between two zones, or between a zone and the initial value, or null. */
-  clash(key: number): Clash | null {
+  findConflict(key: number): Conflict | null {
     const { zones, keys, sorted, longest, count } = this;
     const { since, until, sinceId, untilId } = zones;
     if (keys.firstSince[key] < keys.emptyUntil[key]) {
@@ -141,12 +141,12 @@ export class ZoneSweep {
   }
 
   /** Counts the zones among the first `limit` whose `since` is before `time`. */
-  private countSince(limit: number, moment: number): number {
+  private countSince(limit: number, time: number): number {
     const { since } = this.zones;
     let [low, high] = [0, limit];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (since[this.sorted[middle]] < moment) low = middle + 1;
+      if (since[this.sorted[middle]] < time) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -16,8 +16,8 @@ import type { RandomStream } from "./random.ts";
  */
 export class AliasTable {
   readonly length: number;
-  private readonly parts: Float64Array;
-  private readonly others: Int32Array;
+  private readonly thresholds: Float64Array;
+  private readonly aliases: Int32Array;
 
   /**
    * @param weights relative probabilities, which need not sum to 1
@@ -33,14 +33,14 @@ export class AliasTable {
     }
     if (!(sum > 0)) throw new DomainError(`AliasTable: weights must not all be 0, got ${n} of them`);
     this.length = n;
-    this.parts = Float64Array.from({ length: n }, (_, i) => (weights[i] * n) / sum);
-    this.others = Int32Array.from({ length: n }, (_, i) => i);
-    this.pair();
+    this.thresholds = Float64Array.from({ length: n }, (_, i) => (weights[i] * n) / sum);
+    this.aliases = Int32Array.from({ length: n }, (_, i) => i);
+    this.assignAliases();
   }
 
   /** Pairs each underfull cell (scaled weight below 1) with an overfull cell, which becomes its alias. */
-  private pair(): void {
-    const { parts, others, length } = this;
+  private assignAliases(): void {
+    const { thresholds: parts, aliases: others, length } = this;
     // One array holds both work lists: underfull cells at the front, overfull cells at the back.
     const cells = new Int32Array(length);
     let small = 0;
@@ -68,6 +68,6 @@ export class AliasTable {
   draw(stream: RandomStream): number {
     const u = stream.uniform() * this.length;
     const cell = Math.floor(u);
-    return u - cell < this.parts[cell] ? cell : this.others[cell];
+    return u - cell < this.thresholds[cell] ? cell : this.aliases[cell];
   }
 }

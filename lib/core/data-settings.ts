@@ -94,7 +94,7 @@ export const isData = (p: Parameter): p is DataParameter => KINDS.includes(p.kin
 type Read = (where: string, name: string, given: unknown, p: Parameter) => unknown;
 
 /** Parses a list or table that was given as a JSON string. Returns any other value unchanged. */
-function parsed(where: string, name: string, given: unknown): unknown {
+function parseIfJson(where: string, name: string, given: unknown): unknown {
   if (typeof given !== "string") return given;
   try {
     return JSON.parse(given);
@@ -112,34 +112,34 @@ export function readData(where: string, name: string, given: unknown, p: DataPar
   }
   if (p.kind === "distribution")
     return toDistribution(`${where}: ${name}`, given as DistributionInput, p.dimension).spec;
-  const items = parsed(where, name, given);
+  const items = parseIfJson(where, name, given);
   if (!Array.isArray(items)) throw new DomainError(`${where}: ${name} must be a list, got ${show(items)}`);
   return items.map((item: unknown, i) => {
-    const place = `${name}[${i}]`;
-    return p.kind === "list" ? read(where, place, item, p.of) : readRecord(where, place, item, p, read);
+    const path = `${name}[${i}]`;
+    return p.kind === "list" ? read(where, path, item, p.of) : readRecord(where, path, item, p, read);
   });
 }
 
 function readRecord(
   where: string,
-  place: string,
+  path: string,
   item: unknown,
   { fields }: TableParameter,
   read: Read,
 ): object {
   if (item === null || typeof item !== "object" || Array.isArray(item))
     throw new DomainError(
-      `${where}: ${place} must be a record such as { ${Object.keys(fields)[0]}: … }, got ${show(item)}`,
+      `${where}: ${path} must be a record such as { ${Object.keys(fields)[0]}: … }, got ${show(item)}`,
     );
-  refuseUnknown(where, `field of ${place}`, Object.keys(item), Object.keys(fields));
+  refuseUnknown(where, `field of ${path}`, Object.keys(item), Object.keys(fields));
   const values = Object.entries(fields).flatMap(([field, p]) => {
     const given = (item as Readonly<Record<string, unknown>>)[field] ?? p.default;
-    return given === undefined ? [] : [[field, read(where, `${place}.${field}`, given, p)]];
+    return given === undefined ? [] : [[field, read(where, `${path}.${field}`, given, p)]];
   });
   return Object.fromEntries(values);
 }
 
-const laws = new WeakMap<DistributionSpec, Distribution>();
+const distributionCache = new WeakMap<DistributionSpec, Distribution>();
 
 /**
  * Draws one sample from a distribution spec, such as the value of a protocol's distribution setting.
@@ -147,10 +147,10 @@ const laws = new WeakMap<DistributionSpec, Distribution>();
  * @example drawFrom(deterministic(ms(5)).spec, randomStreams(1).stream("demo")); // => 0.005
  */
 export function drawFrom(spec: DistributionSpec, random: RandomStream): number {
-  let law = laws.get(spec);
-  if (law === undefined) {
-    law = distributionFrom(spec);
-    laws.set(spec, law);
+  let distribution = distributionCache.get(spec);
+  if (distribution === undefined) {
+    distribution = distributionFrom(spec);
+    distributionCache.set(spec, distribution);
   }
-  return law.sample(random);
+  return distribution.sample(random);
 }

@@ -64,7 +64,7 @@ export function show(value: unknown): string {
 /**
  * Returns the edit distance, counting a swap of adjacent characters as one edit (optimal string alignment).
  */
-function distance(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   const rows = a.length + 1;
   const cols = b.length + 1;
   const d = new Int32Array(rows * cols);
@@ -97,7 +97,7 @@ export function nearest(name: string, known: readonly string[]): string | undefi
   let best: string | undefined;
   let least = Number.POSITIVE_INFINITY;
   for (const candidate of known) {
-    const d = distance(name.toLowerCase(), candidate.toLowerCase());
+    const d = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (d < least) {
       least = d;
       best = candidate;
@@ -136,7 +136,7 @@ export function refuseUnknown(
  */
 export function unknownName(where: string, what: string, name: string, known: readonly string[]): UsageError {
   const near = synonym(name, known) ?? nearest(name, known);
-  return refusal(where, what, name, known, near && `did you mean ${near}?`);
+  return unknownNameError(where, what, name, known, near && `did you mean ${near}?`);
 }
 
 /**
@@ -154,7 +154,7 @@ export function refuseMisplaced(where: string, what: string, given: object, know
     if (known.includes(name)) continue;
     const elsewhere = synonym(name, known) === undefined ? belongsTo(name) : undefined;
     if (elsewhere === undefined) throw unknownName(where, what, name, known);
-    throw refusal(where, what, name, known, elsewhere);
+    throw unknownNameError(where, what, name, known, elsewhere);
   }
 }
 
@@ -174,7 +174,7 @@ export function refuseStray(where: string, part: string, given: unknown, known: 
   refuseMisplaced(where, `option of ${part}`, given, known);
 }
 
-function refusal(
+function unknownNameError(
   where: string,
   what: string,
   name: string,
@@ -188,17 +188,17 @@ function refusal(
 }
 
 /** If there are more known names than this, an error lists only the closest ones. */
-const MANY = 30;
-const SHOWN = 8;
+const MAX_NAMES_LISTED = 30;
+const CLOSEST_NAMES_LISTED = 8;
 
 function shortList(name: string, known: readonly string[]): string {
-  if (known.length <= MANY) return known.join(", ");
-  const asked = name.toLowerCase();
-  const unlike = (one: string): number =>
-    one.toLowerCase().includes(asked) ? 0 : distance(asked, one.toLowerCase());
-  const nearby = known.map((one) => [unlike(one), one] as const).sort(([a], [b]) => a - b);
+  if (known.length <= MAX_NAMES_LISTED) return known.join(", ");
+  const wanted = name.toLowerCase();
+  const distanceTo = (one: string): number =>
+    one.toLowerCase().includes(wanted) ? 0 : editDistance(wanted, one.toLowerCase());
+  const nearby = known.map((one) => [distanceTo(one), one] as const).sort(([a], [b]) => a - b);
   return `${nearby
-    .slice(0, SHOWN)
+    .slice(0, CLOSEST_NAMES_LISTED)
     .map(([, one]) => one)
-    .join(", ")} and ${known.length - SHOWN} more`;
+    .join(", ")} and ${known.length - CLOSEST_NAMES_LISTED} more`;
 }

@@ -29,7 +29,7 @@ export class EventLists {
   }
 
   /** Returns a whole list to the pool, given its first and last nodes. */
-  protected giveNodes(first: number, last: number): void {
+  protected releaseNodes(first: number, last: number): void {
     this.nodeNext[last] = this.freeNode;
     this.freeNode = first;
   }

@@ -24,19 +24,19 @@ import { EventRung } from "./event-rung.ts";
  */
 const NIL = -1;
 /** A push that finds this many events in the near array moves them into a new rung. */
-const CROWDED = 96;
+const MAX_NEAR = 96;
 /** Largest bucket or far list that is insertion-sorted. Larger ones are split into a new rung. */
-const SPLIT = 32;
+const SPLIT_THRESHOLD = 32;
 /** A refill takes buckets until the near array holds at least this many events, if possible. */
-const HANDFUL = 16;
+const MIN_REFILL = 16;
 /**
  * Maximum number of nested rungs. Each divides the width by at least 64, and 64^12 exceeds double precision.
  */
-const DEPTH = 12;
+const MAX_DEPTH = 12;
 /**
  * `shedTail` evicts events whose distance from the first event exceeds this multiple of the median distance.
  */
-const FAR = 16;
+const OUTLIER_FACTOR = 16;
 /**
  * Initial capacity of the near array. Large enough that recentering is needed only every few hundred pushes.
  */
@@ -59,7 +59,7 @@ export class EventQueue extends EventLists {
   time = 0;
 
   /** Number of events in the rungs and the far list. */
-  private behind = 0;
+  private laterCount = 0;
 
   // The near events occupy indexes [nearStart, nearEnd), earliest first.
   private nearTime = new Float64Array(NEAR_LENGTH);
@@ -83,7 +83,7 @@ export class EventQueue extends EventLists {
 
   /** Number of pending events. */
   get size(): number {
-    return this.nearEnd - this.nearStart + this.behind;
+    return this.nearEnd - this.nearStart + this.laterCount;
   }
 
   /**
@@ -92,17 +92,17 @@ export class EventQueue extends EventLists {
    * @throws DomainError if the time is NaN or Infinity, or the payload is not a 32-bit integer
    */
   push(time: number, payload: number): void {
-    if (payload !== (payload | 0)) refusePayload(payload);
+    if (payload !== (payload | 0)) throwBadPayload(payload);
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
     // Take the slow path if the event is too late for the near array, the array is full or has reached the
     // end of its buffer, or the event belongs in its first half.
     if (
       !(time < this.nearMax) ||
-      end - start >= CROWDED ||
+      end - start >= MAX_NEAR ||
       end === times.length ||
       (start < end && time < times[(start + end) >> 1])
     ) {
-      this.pushRare(time, payload);
+      this.pushSlowPath(time, payload);
       return;
     }
     // Insert in sorted order by shifting later events up one slot.
@@ -119,11 +119,11 @@ export class EventQueue extends EventLists {
     this.nearEnd = end + 1;
   }
 
-  private pushRare(time: number, payload: number): void {
+  private pushSlowPath(time: number, payload: number): void {
     const { nearStart: start, nearEnd: end } = this;
-    if (!(time < this.nearMax)) this.pushBehind(time, payload);
+    if (!(time < this.nearMax)) this.pushLater(time, payload);
     // `nearStart` cannot reach 0: each push lowers it by at most one, and popping that event raises it again.
-    else if (end - start >= CROWDED || end === this.nearTime.length) this.pushCrowded(time, payload);
+    else if (end - start >= MAX_NEAR || end === this.nearTime.length) this.pushCrowded(time, payload);
     else this.insertFromStart(time, payload);
   }
 
@@ -147,7 +147,7 @@ export class EventQueue extends EventLists {
   popBefore(limit: number, last: number): number {
     const i = this.nearStart;
     if (i === this.nearEnd) {
-      if (this.behind === 0) return -1;
+      if (this.laterCount === 0) return -1;
       this.refill();
       return this.popBefore(limit, last);
     }
@@ -161,7 +161,7 @@ export class EventQueue extends EventLists {
   /** Returns the time of the earliest event without removing it, or Infinity if the queue is empty. */
   peekTime(): number {
     if (this.nearStart === this.nearEnd) {
-      if (this.behind === 0) return Number.POSITIVE_INFINITY;
+      if (this.laterCount === 0) return Number.POSITIVE_INFINITY;
       this.refill();
     }
     return this.nearTime[this.nearStart];
@@ -184,11 +184,11 @@ export class EventQueue extends EventLists {
   }
 
   /** Adds an event to the earliest rung that covers its time, or else to the far list. */
-  private pushBehind(time: number, payload: number): void {
+  private pushLater(time: number, payload: number): void {
     if (!(time < Number.POSITIVE_INFINITY)) {
       throw new DomainError(`event queue: time must be finite, got ${show(time)}`);
     }
-    this.behind++;
+    this.laterCount++;
     const k = this.node(time, payload);
     let rung = this.rung;
     for (let d = this.depth - 2; d >= 0 && time >= rung.max; d--) rung = this.rungs[d];
@@ -206,8 +206,8 @@ export class EventQueue extends EventLists {
   /** Handles a push when the near array is full or has reached the end of its buffer. */
   private pushCrowded(time: number, payload: number): void {
     const count = this.nearEnd - this.nearStart;
-    this.centreNear(count + 1);
-    if (count < CROWDED) {
+    this.recenterNear(count + 1);
+    if (count < MAX_NEAR) {
       this.shedTail();
       this.push(time, payload);
       return;
@@ -215,20 +215,20 @@ export class EventQueue extends EventLists {
     // Events at or after the last near event can go to the rungs, so a burst of equal times costs O(1) each.
     this.nearMax = this.nearTime[this.nearEnd - 1];
     if (time >= this.nearMax) {
-      this.pushBehind(time, payload);
+      this.pushLater(time, payload);
       return;
     }
     if (!this.openRung(this.nearTime[this.nearStart], this.nearMax, count)) {
       this.insertFromStart(time, payload);
       return;
     }
-    this.behind += count;
+    this.laterCount += count;
     for (let i = this.nearStart; i < this.nearEnd; i++) {
       this.link(this.rung, this.node(this.nearTime[i], this.nearPayload[i]));
     }
     this.nearStart = this.nearEnd;
     this.nearMax = Number.NEGATIVE_INFINITY;
-    this.pushBehind(time, payload);
+    this.pushLater(time, payload);
   }
 
   /**
@@ -240,22 +240,23 @@ export class EventQueue extends EventLists {
     // Other tiers may hold newer events at time `nearMax`. Evicting older ones would break FIFO order.
     if (end === start || times[end - 1] >= this.nearMax) return;
     const first = times[start];
-    const horizon = first + FAR * (times[(start + end) >> 1] - first);
+    const horizon = first + OUTLIER_FACTOR * (times[(start + end) >> 1] - first);
     let cut = end;
     while (times[cut - 1] > horizon) cut--;
     if (cut === end) return;
     this.nearEnd = cut;
     this.nearMax = times[cut];
-    for (let i = cut; i < end; i++) this.pushBehind(times[i], payloads[i]);
+    for (let i = cut; i < end; i++) this.pushLater(times[i], payloads[i]);
   }
 
   /** Refills the empty near array from the earliest buckets, first splitting a bucket that is too large. */
   private refill(): void {
-    if (this.behind === 0) throw new UsageError("event queue: pop must follow a push, got an empty queue");
+    if (this.laterCount === 0)
+      throw new UsageError("event queue: pop must follow a push, got an empty queue");
     for (;;) {
       if (this.depth === 0) {
         const count = this.farCount;
-        const opened = count > SPLIT && this.openRung(this.farMin, this.farMax, count);
+        const opened = count > SPLIT_THRESHOLD && this.openRung(this.farMin, this.farMax, count);
         const list = this.takeFar();
         if (!opened) {
           this.drain(list, count);
@@ -289,7 +290,7 @@ export class EventQueue extends EventLists {
   private takeBuckets(rung: EventRung): boolean {
     const start = this.nearTime.length >> 1;
     let end = start;
-    while (end - start < HANDFUL && end - start < rung.count) {
+    while (end - start < MIN_REFILL && end - start < rung.count) {
       const list = rung.takeFirst();
       const next = this.insertAll(list, end);
       if (next === end) {
@@ -300,7 +301,7 @@ export class EventQueue extends EventLists {
     }
     if (end === start) return false;
     rung.count -= end - start;
-    this.behind -= end - start;
+    this.laterCount -= end - start;
     this.nearStart = start;
     this.nearEnd = end;
     this.nearMax = this.nearTime[end - 1];
@@ -323,7 +324,7 @@ export class EventQueue extends EventLists {
    * Opens an empty rung below the current one. Returns false at the depth limit or if the span is too narrow.
    */
   private openRung(min: number, max: number, count: number): boolean {
-    if (this.depth === DEPTH) return false;
+    if (this.depth === MAX_DEPTH) return false;
     if (this.depth === this.rungs.length) this.rungs.push(new EventRung());
     const rung = this.rungs[this.depth];
     if (!rung.open(min, max, count)) return false;
@@ -357,10 +358,10 @@ export class EventQueue extends EventLists {
 
   /** Sorts a list into the empty near array and releases its nodes. */
   private drain(list: number, count: number): void {
-    if (this.nearTime.length < 4 * count) this.centreNear(count);
+    if (this.nearTime.length < 4 * count) this.recenterNear(count);
     this.nearStart = this.nearEnd = (this.nearTime.length - count) >> 1;
-    this.behind -= count;
-    if (count > SPLIT) this.sortAll(list, count);
+    this.laterCount -= count;
+    if (count > SPLIT_THRESHOLD) this.sortAll(list, count);
     else if (list !== NIL) this.nearEnd = this.insertAll(list, this.nearStart);
   }
 
@@ -374,7 +375,7 @@ export class EventQueue extends EventLists {
     let last = list;
     // The list is newest first, so each event goes before any already inserted event with the same time.
     for (let k = list; k !== NIL; k = nodeNext[k]) {
-      if (end - start === SPLIT) return start;
+      if (end - start === SPLIT_THRESHOLD) return start;
       const time = this.nodeTime[k];
       let i = end++;
       while (i > start && times[i - 1] >= time) {
@@ -386,7 +387,7 @@ export class EventQueue extends EventLists {
       payloads[i] = this.nodePayload[k];
       last = k;
     }
-    this.giveNodes(list, last);
+    this.releaseNodes(list, last);
     return end;
   }
 
@@ -399,12 +400,12 @@ export class EventQueue extends EventLists {
     for (const k of nodes) {
       this.nearTime[this.nearEnd] = this.nodeTime[k];
       this.nearPayload[this.nearEnd++] = this.nodePayload[k];
-      this.giveNodes(k, k);
+      this.releaseNodes(k, k);
     }
   }
 
   /** Moves the near events to the middle of their buffer, growing it if it holds fewer than 4 · `count`. */
-  private centreNear(count: number): void {
+  private recenterNear(count: number): void {
     const { nearTime: times, nearPayload: payloads, nearStart: start, nearEnd: end } = this;
     if (times.length < 4 * count) {
       this.nearTime = new Float64Array(8 * count);
@@ -435,6 +436,6 @@ export class EventQueue extends EventLists {
   }
 }
 
-function refusePayload(payload: number): never {
+function throwBadPayload(payload: number): never {
   throw new DomainError(`event queue: payload must be a 32-bit integer, got ${show(payload)}`);
 }

@@ -57,7 +57,7 @@ interface OnLinks extends TimesGiven {
 }
 
 const TIMES = ["at", "lasts", "every", "until", "mttf", "mttr"] as const;
-const FOR_EVER = { at: 0 } as const;
+const WHOLE_RUN = { at: 0 } as const;
 
 function seconds(where: string, name: string, given: TimeInput, above?: number): number {
   const value = parseQuantity(`${where}: ${name}`, given, "time");
@@ -65,7 +65,7 @@ function seconds(where: string, name: string, given: TimeInput, above?: number):
   return checkNumber(where, name, value, { dimension: "time", ...domain, meaning: name });
 }
 
-function drawn(where: string, given: DurationInput): DistributionSpec {
+function durationDistribution(where: string, given: DurationInput): DistributionSpec {
   const isMean = typeof given === "number" || typeof given === "string";
   const spec = isMean
     ? exponential(seconds(where, "mean", given as TimeInput, 0)).spec
@@ -82,8 +82,8 @@ function extraOf(where: string, given: DurationInput): DistributionSpec {
   return distribution.spec;
 }
 
-function timesOf(where: string, given: TimesGiven, whenNothing?: TimesGiven): FaultTimes {
-  const stated = TIMES.some((name) => given[name] !== undefined) ? given : (whenNothing ?? given);
+function timesOf(where: string, given: TimesGiven, defaults?: TimesGiven): FaultTimes {
+  const stated = TIMES.some((name) => given[name] !== undefined) ? given : (defaults ?? given);
   const { at, lasts, every, until, mttf, mttr } = stated;
   const end = until === undefined ? null : seconds(where, "until", until, 0);
   if (mttf !== undefined || mttr !== undefined) {
@@ -95,25 +95,25 @@ function timesOf(where: string, given: TimesGiven, whenNothing?: TimesGiven): Fa
       every !== undefined
     )
       throw new UsageError(
-        `${where}: timing must use either at, lasts, and every, or both mttf and mttr, got ${given_(stated)}`,
+        `${where}: timing must use either at, lasts, and every, or both mttf and mttr, got ${timingOptionNames(stated)}`,
       );
     return {
       times: "random",
-      mttf: drawn(`${where}: mttf`, mttf),
-      mttr: drawn(`${where}: mttr`, mttr),
+      mttf: durationDistribution(`${where}: mttf`, mttf),
+      mttr: durationDistribution(`${where}: mttr`, mttr),
       until: end,
     };
   }
   if (at === undefined)
-    throw new UsageError(`${where}: at (or mttf and mttr) must be given, got ${given_(stated)}`);
+    throw new UsageError(`${where}: at (or mttf and mttr) must be given, got ${timingOptionNames(stated)}`);
   const period = every === undefined ? null : seconds(where, "every", every, 0);
   const begins = seconds(where, "at", at);
   if (end !== null && end <= begins)
     throw new DomainError(`${where}: until must be > at ${begins} s, got ${end} s`);
   // Commands and clock jumps can be instantaneous. Any other fault needs a positive duration to have an
   // effect.
-  const isMoment = where === "command" || where === "clock";
-  const length = lasts === undefined ? null : seconds(where, "lasts", lasts, isMoment ? undefined : 0);
+  const isInstantaneous = where === "command" || where === "clock";
+  const length = lasts === undefined ? null : seconds(where, "lasts", lasts, isInstantaneous ? undefined : 0);
   if (period !== null && length === null)
     throw new UsageError(`${where}: lasts must be given with every, got every ${period} s alone`);
   if (period !== null && length !== null && length >= period)
@@ -121,7 +121,7 @@ function timesOf(where: string, given: TimesGiven, whenNothing?: TimesGiven): Fa
   return { times: "scheduled", at: begins, lasts: length, every: period, until: end };
 }
 
-const given_ = (given: TimesGiven): string =>
+const timingOptionNames = (given: TimesGiven): string =>
   TIMES.filter((name) => given[name] !== undefined).join(", ") || "nothing";
 
 const SHARE = { dimension: "one", above: 0, max: 1, meaning: "fraction of the nodes" } as const;
@@ -141,17 +141,17 @@ function targetOf(where: string, node: NodesGiven): Pick<CrashFault, "node" | "n
   );
 }
 
-function known(where: string, given: object, names: readonly string[]): void {
+function checkOptionNames(where: string, given: object, names: readonly string[]): void {
   refuseUnknown(where, "option", Object.getOwnPropertyNames(given), [...names, ...TIMES]);
 }
 
 const onNode = <F extends string>(fault: F, given: OnNode, more: readonly string[] = []) => {
-  known(fault, given, ["node", "role", ...more]);
+  checkOptionNames(fault, given, ["node", "role", ...more]);
   const { role } = given;
   if (role !== undefined && given.node !== "each")
     throw new UsageError(`${fault}: role requires node to be each, got ${show(given.node)}`);
-  const struck = { ...targetOf(fault, given.node), ...(role === undefined ? {} : { role }) };
-  return { fault, ...struck, when: timesOf(fault, given) };
+  const target = { ...targetOf(fault, given.node), ...(role === undefined ? {} : { role }) };
+  return { fault, ...target, when: timesOf(fault, given) };
 };
 
 /** Rejects an empty or malformed list of links, and any link from a node to itself. */
@@ -165,10 +165,10 @@ function checkLinks(where: string, links: FaultLinks | undefined): void {
 }
 
 const onLinks = <F extends string>(fault: F, given: OnLinks, more: readonly string[]) => {
-  known(fault, given, ["links", ...more]);
+  checkOptionNames(fault, given, ["links", ...more]);
   const links: FaultLinks = given.links ?? null;
   checkLinks(fault, links);
-  return { fault, links, when: timesOf(fault, given, FOR_EVER) };
+  return { fault, links, when: timesOf(fault, given, WHOLE_RUN) };
 };
 
 const probabilityOf = (where: string, probability: number): number =>
@@ -265,7 +265,7 @@ const members = {
    * @example fault.partition({ groups: [[0, 1], [2, 3, 4]], at: "20 s", lasts: "2 s" }).groups.length; // => 2
    */
   partition: (given: TimesGiven & { readonly groups: readonly (readonly number[])[] }): PartitionFault => {
-    known("partition", given, ["groups"]);
+    checkOptionNames("partition", given, ["groups"]);
     const { groups } = given;
     if (!Array.isArray(groups) || groups.length === 0 || !groups.every((group) => Array.isArray(group)))
       throw new DomainError(
@@ -277,7 +277,7 @@ const members = {
   cut: (
     given: TimesGiven & { readonly links: readonly (readonly [from: number, to: number])[] },
   ): CutFault => {
-    known("cut", given, ["links"]);
+    checkOptionNames("cut", given, ["links"]);
     checkLinks("cut", given.links);
     return { fault: "cut", links: given.links, when: timesOf("cut", given) };
   },

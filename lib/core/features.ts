@@ -22,10 +22,10 @@ function hasDistantClients({ settings }: SystemSpec, { clients }: WorkloadSpec):
 }
 
 /** Conflicts between concurrent operations matter if they affect more than this fraction of operations. */
-const MEET_OFTEN = 0.005;
+const CONFLICT_THRESHOLD = 0.005;
 
 /** Returns true if EPaxos commands often interfere with an in-flight command on the same key. */
-function meetOften(
+function hasFrequentInterference(
   { protocol, network }: SystemSpec,
   { arrivals, keys, popularity, reads }: WorkloadSpec,
 ): boolean {
@@ -34,17 +34,20 @@ function meetOften(
   // Two commands interfere if at least one writes. The conflict window is one one-way delay in each
   // direction, which adds up to a round trip.
   const interfering = (arrivals.rate * (1 - reads * reads)) / keys;
-  return interfering * longestRtt(network, "sites") > MEET_OFTEN;
+  return interfering * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
 }
 
 /**
  * Returns true if, in Fast Paxos or Mencius, proposals from different client locations often overlap in time.
  */
-function proposeAtOnce({ protocol, network }: SystemSpec, { arrivals, clients }: WorkloadSpec): boolean {
+function hasConcurrentProposers(
+  { protocol, network }: SystemSpec,
+  { arrivals, clients }: WorkloadSpec,
+): boolean {
   if (protocol !== "fast-paxos" && protocol !== "mencius") return false;
   if (new Set(clients.filter(({ share }) => share > 0).map(({ at }) => at)).size < 2) return false;
   if (arrivals.process === "closed") return true;
-  return arrivals.rate * longestRtt(network, "sites") > MEET_OFTEN;
+  return arrivals.rate * longestRtt(network, "sites") > CONFLICT_THRESHOLD;
 }
 
 /**
@@ -56,16 +59,16 @@ function proposeAtOnce({ protocol, network }: SystemSpec, { arrivals, clients }:
 export const changes = ({ arrivals }: WorkloadSpec): boolean =>
   arrivals.process === "schedule" || arrivals.process === "replay";
 
-const costsTime = ({ cpu }: SystemSpec): boolean =>
+const hasCpuCost = ({ cpu }: SystemSpec): boolean =>
   distributionFrom(cpu.receive).mean > 0 || distributionFrom(cpu.send).mean > 0 || cpu.perByte > 0;
 
 /**
  * Above this SCV, quantiles cannot be inferred from the mean. An exponential distribution has an SCV of 1.
  */
-const UNEVEN = 1.5;
-const isUneven = (law: Parameters<typeof distributionFrom>[0]): boolean => {
-  const { mean, variance } = distributionFrom(law);
-  return variance > UNEVEN * mean * mean;
+const HIGH_SCV = 1.5;
+const isHighlyVariable = (spec: Parameters<typeof distributionFrom>[0]): boolean => {
+  const { mean, variance } = distributionFrom(spec);
+  return variance > HIGH_SCV * mean * mean;
 };
 
 /** CPU utilizations above which a CPU counts as busy: in general, and when messages arrive in bursts. */
@@ -75,7 +78,11 @@ const BUSY_IN_BURSTS = 0.2;
 /**
  * Returns true if the busiest CPU is busy and a round trip is shorter than its service time per operation.
  */
-function isBackEarly({ network, cpu }: SystemSpec, { arrivals }: WorkloadSpec, busiest: number): boolean {
+function hasShortRoundTrips(
+  { network, cpu }: SystemSpec,
+  { arrivals }: WorkloadSpec,
+  busiest: number,
+): boolean {
   if (busiest < BUSY || arrivals.process === "closed" || !("rate" in arrivals)) return false;
   return longestRtt(network, "nodes") < (busiest * cpu.cores) / arrivals.rate;
 }
@@ -84,15 +91,15 @@ function isBackEarly({ network, cpu }: SystemSpec, { arrivals }: WorkloadSpec, b
  * Maps each feature to a test of whether a system or its workload uses it. `busiest` is the model's estimate
  * of the highest CPU utilization.
  */
-const SEEN = {
+const FEATURE_TESTS = {
   "client distance": hasDistantClients,
   "payload size": (_s, w) => distributionFrom(w.payload).mean > 0,
   "payload spread": (_s, w) => distributionFrom(w.payload).variance > 0,
-  "quantiles of mixed sizes": (_s, w) => isUneven(w.payload),
+  "quantiles of mixed sizes": (_s, w) => isHighlyVariable(w.payload),
   reads: (_s, w) => w.reads > 0,
   "uneven keys": (_s, w) => w.popularity !== undefined,
-  "interfering commands": meetOften,
-  "concurrent proposers": proposeAtOnce,
+  "interfering commands": hasFrequentInterference,
+  "concurrent proposers": hasConcurrentProposers,
   "non-Poisson arrivals": (_s, w) => w.arrivals.process !== "poisson",
   "changing load": (_s, w) => changes(w),
   "overload in bursts": (_s, w) => w.arrivals.process === "on-off",
@@ -109,8 +116,9 @@ const SEEN = {
   // assumes TCP).
   "overtaken appends": (s) =>
     (s.protocol === "raft" || s.protocol === "zab") && s.network.order === "datagram" && hasJitter(s),
-  cpu: costsTime,
-  "quantiles of uneven processor times": (s) => isUneven(s.cpu.receive) || isUneven(s.cpu.send),
+  cpu: hasCpuCost,
+  "quantiles of uneven processor times": (s) =>
+    isHighlyVariable(s.cpu.receive) || isHighlyVariable(s.cpu.send),
   cores: (s) => s.cpu.cores > 1,
   "cost of requests": (s) => s.cpu.request !== undefined || s.cpu.reply !== undefined,
   "delay of requests": (s) => s.cpu.requestDelay !== undefined,
@@ -122,7 +130,7 @@ const SEEN = {
   batching: (s) => Number(s.settings.batchMax ?? 1) > 1,
   // With no batch delay, a batch consists of the requests that arrive while the leader's CPU is busy.
   "batches of a busy leader": (s) =>
-    Number(s.settings.batchMax ?? 1) > 1 && Number(s.settings.batchDelay ?? 0) === 0 && costsTime(s),
+    Number(s.settings.batchMax ?? 1) > 1 && Number(s.settings.batchDelay ?? 0) === 0 && hasCpuCost(s),
   "batch delay": (s) => Number(s.settings.batchDelay ?? 0) > 0,
   "limited pipeline": (s) => Number(s.settings.pipeline ?? 0) > 0,
   heartbeats: (s) => Number(s.settings.heartbeatInterval ?? 0) > 0,
@@ -130,16 +138,16 @@ const SEEN = {
   "jitter at a busy processor": (s, _w, busiest) =>
     s.network.order === "stream" && hasJitter(s) && busiest > BUSY_IN_BURSTS,
   "quantiles at a busy processor": (_s, _w, busiest) => busiest > BUSY,
-  "short round trips at a busy processor": isBackEarly,
+  "short round trips at a busy processor": hasShortRoundTrips,
 } as const satisfies Record<string, (system: SystemSpec, workload: WorkloadSpec, busiest: number) => boolean>;
 
-export type Feature = keyof typeof SEEN;
+export type Feature = keyof typeof FEATURE_TESTS;
 
 /** All features that a model may ignore, in the order in which an operation encounters them. */
-export const FEATURES: readonly Feature[] = Object.keys(SEEN) as Feature[];
+export const FEATURES: readonly Feature[] = Object.keys(FEATURE_TESTS) as Feature[];
 
 /** Features that are relevant only to models that predict quantiles as well as the mean. */
-const OF_QUANTILES: readonly Feature[] = [
+const QUANTILE_FEATURES: readonly Feature[] = [
   "quantiles of mixed sizes",
   "quantiles of uneven processor times",
   "quantiles at a busy processor",
@@ -148,10 +156,13 @@ const OF_QUANTILES: readonly Feature[] = [
 /**
  * Features that are relevant only to models that represent jitter and CPU time, but not their interaction.
  */
-const OF_BOTH: readonly Feature[] = ["jitter at a busy processor", "short round trips at a busy processor"];
+const JITTER_AND_CPU_FEATURES: readonly Feature[] = [
+  "jitter at a busy processor",
+  "short round trips at a busy processor",
+];
 
 /** Features that no model represents. They are reported even if a model does not list them. */
-const OF_NO_MODEL: readonly Feature[] = ["unequal machines"];
+const NEVER_REPRESENTED: readonly Feature[] = ["unequal machines"];
 
 /**
  * Returns the features that a simple model ignores, given the ones that it represents.
@@ -161,7 +172,7 @@ const OF_NO_MODEL: readonly Feature[] = ["unequal machines"];
  * @example allFeaturesBut("cpu").includes("disk"); // => true
  */
 export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
-  const special = [...represented, ...OF_QUANTILES, ...OF_BOTH];
+  const special = [...represented, ...QUANTILE_FEATURES, ...JITTER_AND_CPU_FEATURES];
   return FEATURES.filter((feature) => !special.includes(feature));
 }
 
@@ -179,6 +190,6 @@ export function unrepresented(
   busiest = 0,
 ): Feature[] {
   refuseUnknown(model.id, "feature", model.ignores ?? [], FEATURES);
-  const ignores = new Set<Feature>([...(model.ignores ?? []), ...OF_NO_MODEL]);
-  return [...ignores].filter((feature) => SEEN[feature](system, workload, busiest));
+  const ignores = new Set<Feature>([...(model.ignores ?? []), ...NEVER_REPRESENTED]);
+  return [...ignores].filter((feature) => FEATURE_TESTS[feature](system, workload, busiest));
 }

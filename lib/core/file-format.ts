@@ -36,12 +36,11 @@ export function readFormat(
 ): number {
   if (given === undefined) return 1;
   const highest = FILE_FORMATS[kind];
-  const refuse = (message: string): never => {
+  const fail = (message: string): never => {
     throw new DataError(`${typeof where === "string" ? where : where()}: format must be ${message}`);
   };
-  if (!Number.isSafeInteger(given) || (given as number) < 1)
-    refuse(`a whole number >= 1, got ${show(given)}`);
+  if (!Number.isSafeInteger(given) || (given as number) < 1) fail(`a whole number >= 1, got ${show(given)}`);
   if ((given as number) > highest)
-    refuse(`at most ${highest}, got ${given}: this file was written by a newer version of Protolab`);
+    fail(`at most ${highest}, got ${given}: this file was written by a newer version of Protolab`);
   return given as number;
 }

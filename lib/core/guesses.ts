@@ -4,7 +4,7 @@
  */
 
 /** Maps common terms, in lowercase, to the Protolab names that they may mean, most likely first. */
-const SAME: Readonly<Record<string, readonly string[]>> = {
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   latency: ["rtt", "responseTime", "commitLatency"],
   delay: ["rtt"],
   ping: ["rtt"],
@@ -59,7 +59,7 @@ const RUN = "the run: study(…).run({ seed, precision })";
 const GROUP = "the system: raft({ network, disk })";
 
 /** The call that accepts each option. */
-const HOMES: Readonly<Record<string, string>> = {
+const OPTION_OWNERS: Readonly<Record<string, string>> = {
   nodes: LAN,
   rtt: LAN,
   oneWay: LAN,
@@ -99,7 +99,7 @@ const HOMES: Readonly<Record<string, string>> = {
 /** Returns the member of `known` that `name` is a synonym for, or undefined if there is none. */
 export function synonym(name: string, known: readonly string[]): string | undefined {
   const key = name.toLowerCase();
-  const meant = Object.hasOwn(SAME, key) ? SAME[key] : [];
+  const meant = Object.hasOwn(SYNONYMS, key) ? SYNONYMS[key] : [];
   return meant.find((candidate) => known.includes(candidate));
 }
 
@@ -109,6 +109,6 @@ export function synonym(name: string, known: readonly string[]): string | undefi
  * @param name an option name or a synonym for one
  */
 export function belongsTo(name: string): string | undefined {
-  const own = Object.hasOwn(HOMES, name) ? name : synonym(name, Object.keys(HOMES));
-  return own === undefined ? undefined : `${own} belongs to ${HOMES[own]}`;
+  const own = Object.hasOwn(OPTION_OWNERS, name) ? name : synonym(name, Object.keys(OPTION_OWNERS));
+  return own === undefined ? undefined : `${own} belongs to ${OPTION_OWNERS[own]}`;
 }

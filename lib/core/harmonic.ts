@@ -7,7 +7,7 @@
 import { DomainError, show } from "./errors.ts";
 
 /** Number of terms that are summed directly. */
-const SUMMED = 64;
+const DIRECT_TERMS = 64;
 /** B(2k)/(2k)! for k = 1 … 7. */
 const BERNOULLI = [
   1 / 12,
@@ -38,7 +38,7 @@ export function harmonicNumber(n: number, s = 1): number {
   if (!Number.isSafeInteger(n) || n < 0)
     throw new DomainError(`harmonicNumber: n must be an integer >= 0, got ${show(n)}`);
   if (!(s >= 0 && s <= 20)) throw new DomainError(`harmonicNumber: s must be >= 0 and <= 20, got ${show(s)}`);
-  const first = Math.min(n, SUMMED);
+  const first = Math.min(n, DIRECT_TERMS);
   let sum = 0;
   for (let i = first; i >= 1; i--) sum += i ** -s;
   if (n === first) return sum;

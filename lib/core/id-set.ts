@@ -6,7 +6,7 @@
  */
 
 /** Number of IDs covered (128 KiB of bits). Must be a power of two. */
-const MOST = 1 << 20;
+const WINDOW = 1 << 20;
 
 export class IdSet {
   /** The bits, in 32-bit words. Grows to `WINDOW` bits and then wraps around. */
@@ -15,13 +15,13 @@ export class IdSet {
 
   /** Returns true if `id` was added and has not been forgotten. */
   has(id: number): boolean {
-    if (id > this.highest || id <= this.highest - MOST) return false;
-    return ((this.words[(id & (MOST - 1)) >>> 5] >>> (id & 31)) & 1) === 1;
+    if (id > this.highest || id <= this.highest - WINDOW) return false;
+    return ((this.words[(id & (WINDOW - 1)) >>> 5] >>> (id & 31)) & 1) === 1;
   }
 
   /** Returns true if `id` is too old for the set to know whether it was added. */
   forgets(id: number): boolean {
-    return id <= this.highest - MOST;
+    return id <= this.highest - WINDOW;
   }
 
   /** Returns true if `id` was added or has been forgotten. */
@@ -32,7 +32,7 @@ export class IdSet {
 
   /** Adds an ID. Has no effect if the ID has been forgotten. */
   add(id: number): void {
-    const word = (id & (MOST - 1)) >>> 5;
+    const word = (id & (WINDOW - 1)) >>> 5;
     // Fast path for consecutive IDs. The ID's own bit is about to be set, so nothing needs to be cleared.
     if (id === this.highest + 1 && word < this.words.length) this.highest = id;
     else if (id > this.highest) this.advance(id);
@@ -57,12 +57,12 @@ export class IdSet {
 
   /** Adds the IDs in `other`, except for those that it has forgotten. */
   merge(other: IdSet): void {
-    if (other.highest < MOST && this.highest < MOST) {
+    if (other.highest < WINDOW && this.highest < WINDOW) {
       if (other.highest > this.highest) this.advance(other.highest);
       for (let i = 0; i < other.words.length; i++) this.words[i] |= other.words[i];
       return;
     }
-    for (let id = Math.max(0, other.highest - MOST + 1); id <= other.highest; id++)
+    for (let id = Math.max(0, other.highest - WINDOW + 1); id <= other.highest; id++)
       if (other.has(id)) this.add(id);
   }
 
@@ -71,9 +71,9 @@ export class IdSet {
     const { words } = this;
     // Work a word at a time, because the gap between IDs can be large.
     for (let at = this.highest + 1; at <= id; at += 32 - (at & 31)) {
-      const word = (at & (MOST - 1)) >>> 5;
+      const word = (at & (WINDOW - 1)) >>> 5;
       if (word === words.length) words.push(0);
-      else if (at >= MOST) {
+      else if (at >= WINDOW) {
         const upTo = at - (at & 31) + 31 <= id ? -1 : (2 << (id & 31)) - 1;
         words[word] &= ~upTo | ((1 << (at & 31)) - 1);
       }

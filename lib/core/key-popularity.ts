@@ -35,7 +35,7 @@ export type PopularitySpec =
 
 const count = { dimension: "one", integer: true, min: 1, max: Number.MAX_SAFE_INTEGER, meaning: "" } as const;
 /** An alias table with this many keys takes 120 MB. */
-const MOST_ZIPF_KEYS = 1e7;
+const MAX_ZIPF_KEYS = 1e7;
 
 const members = {
   /**
@@ -120,7 +120,7 @@ function checked(spec: PopularitySpec): PopularitySpec {
   const where = "popularity";
   const keys = checkNumber(where, "keys", keysOf(spec), count);
   if (spec.kind === "zipf") {
-    checkNumber(where, "keys", keys, { ...count, max: MOST_ZIPF_KEYS });
+    checkNumber(where, "keys", keys, { ...count, max: MAX_ZIPF_KEYS });
     checkNumber(where, "exponent", spec.exponent, { dimension: "one", min: 0, max: 20, meaning: "" });
   } else if (spec.kind === "hot") {
     checkNumber(where, "hotKeys", spec.hotKeys, { ...count, max: keys });
@@ -132,15 +132,15 @@ function checked(spec: PopularitySpec): PopularitySpec {
     checkNumber(where, "step", spec.step, { ...count, min: 0 });
     if (spec.unit !== "operations" && spec.unit !== "seconds")
       throw new DomainError(`popularity: unit must be operations or seconds, got ${show(spec.unit)}`);
-    refuseScan(spec.of, "shifting");
+    rejectScan(spec.of, "shifting");
   } else if (spec.kind === "scan") {
     checkNumber(where, "longest", spec.longest, { ...count, max: keys });
-    refuseScan(spec.of, "scan");
+    rejectScan(spec.of, "scan");
   }
   return spec;
 }
 
-function refuseScan(of: PopularitySpec, kind: string): void {
+function rejectScan(of: PopularitySpec, kind: string): void {
   if (of.kind === "scan")
     throw new DomainError(`popularity: ${kind} must wrap a distribution of single keys, got a scan`);
 }

@@ -24,7 +24,7 @@ export function roleLoad(given: Readonly<Record<string, WorkloadSpec>>): Workloa
       );
   }
   if (roles.length === 1) return { ...first, roles };
-  return { ...together(roles), roles };
+  return { ...aggregate(roles), roles };
 }
 
 /** Applies `change` to a workload. If it has roles, applies it to each role and recomputes the aggregate. */
@@ -63,7 +63,7 @@ function weightsOf(roles: readonly RoleSpec[]): number[] {
 
 const usersOf = ({ arrivals }: WorkloadSpec): number => ("clients" in arrivals ? arrivals.clients : 0);
 
-function together(roles: readonly RoleSpec[]): WorkloadSpec {
+function aggregate(roles: readonly RoleSpec[]): WorkloadSpec {
   const loads = roles.map(({ load }) => load);
   const weights = weightsOf(roles);
   const popularity = loads.find((load) => load.popularity !== undefined)?.popularity;
@@ -102,18 +102,18 @@ function arrivalsOf(loads: readonly WorkloadSpec[]): ArrivalSpec {
     const thinks = all.flatMap((one) =>
       one.process === "closed" ? [{ weight: one.clients, of: one.think }] : [],
     );
-    return { process: "closed", clients, think: oneLaw(thinks) };
+    return { process: "closed", clients, think: mergeDistributions(thinks) };
   }
   return { process: "mixed", rate, clients };
 }
 
 const payloadOf = (loads: readonly WorkloadSpec[], weights: readonly number[]): DistributionSpec =>
-  oneLaw(loads.map(({ payload }, role) => ({ weight: weights[role], of: payload })));
+  mergeDistributions(loads.map(({ payload }, role) => ({ weight: weights[role], of: payload })));
 
 /**
  * Returns the mixture of the parts with a positive weight, or their common distribution if all are the same.
  */
-function oneLaw(
+function mergeDistributions(
   parts: readonly { readonly weight: number; readonly of: DistributionSpec }[],
 ): DistributionSpec {
   const counted = parts.filter(({ weight }) => weight > 0);

@@ -39,7 +39,7 @@ export interface CpuOptions {
 }
 
 /** Costs that appear in the spec only if they are given. */
-const MORE_COSTS = ["request", "reply", "delay", "requestDelay"] as const;
+const OPTIONAL_COSTS = ["request", "reply", "delay", "requestDelay"] as const;
 
 function duration(where: string, given: DurationInput): DistributionSpec {
   const drawn = toDistribution(where, given);
@@ -53,7 +53,7 @@ function duration(where: string, given: DurationInput): DistributionSpec {
  * @example cpu({ receive: us(10) }).cores; // => 1
  */
 export function cpu(options: CpuOptions = {}): CpuSpec {
-  refuseMisplaced("cpu", "option", options, ["receive", "send", "perByte", "cores", ...MORE_COSTS]);
+  refuseMisplaced("cpu", "option", options, ["receive", "send", "perByte", "cores", ...OPTIONAL_COSTS]);
   const perByte = parseQuantity("cpu: perByte", options.perByte ?? 0, "timePerByte");
   return {
     receive: duration("cpu: receive", options.receive ?? 0),
@@ -70,7 +70,7 @@ export function cpu(options: CpuOptions = {}): CpuSpec {
       meaning: "cores",
     }),
     ...Object.fromEntries(
-      MORE_COSTS.flatMap((name) => {
+      OPTIONAL_COSTS.flatMap((name) => {
         const given = options[name];
         return given === undefined ? [] : [[name, duration(`cpu: ${name}`, given)]];
       }),

@@ -6,11 +6,11 @@
 
 /** Per-lane constants: multipliers, rotations of the input word and of the lane, and addends. */
 const FACTORS = [0x239b961b, 0xab0e9789, 0x38b34ae5, 0xa1e38b93] as const;
-const WORD_TURNS = [15, 16, 17, 18] as const;
-const LANE_TURNS = [19, 17, 15, 13] as const;
+const WORD_ROTATIONS = [15, 16, 17, 18] as const;
+const LANE_ROTATIONS = [19, 17, 15, 13] as const;
 const ADDENDS = [0x561ccd1b, 0x0bcaa747, 0x96cd1c35, 0x32ac3b17] as const;
 
-function turn(x: number, bits: number): number {
+function rotateLeft(x: number, bits: number): number {
   return (x << bits) | (x >>> (32 - bits));
 }
 
@@ -24,7 +24,7 @@ function avalanche(word: number): number {
 }
 
 /** Adds the other lanes to the first, and then the first to each of the others. */
-function stir(h: Int32Array): void {
+function mixLanes(h: Int32Array): void {
   h[0] += h[1] + h[2] + h[3];
   for (let i = 1; i < 4; i++) h[i] += h[0];
 }
@@ -39,14 +39,17 @@ export function hash128(words: readonly number[]): Int32Array {
   for (let block = 0; block < words.length; block += 4) {
     for (let i = 0; i < 4; i++) {
       const next = (i + 1) & 3;
-      const word = Math.imul(turn(Math.imul(words[block + i], FACTORS[i]), WORD_TURNS[i]), FACTORS[next]);
-      h[i] = turn(h[i] ^ word, LANE_TURNS[i]) + h[next];
+      const word = Math.imul(
+        rotateLeft(Math.imul(words[block + i], FACTORS[i]), WORD_ROTATIONS[i]),
+        FACTORS[next],
+      );
+      h[i] = rotateLeft(h[i] ^ word, LANE_ROTATIONS[i]) + h[next];
       h[i] = Math.imul(h[i], 5) + ADDENDS[i];
     }
   }
   for (let i = 0; i < 4; i++) h[i] ^= words.length * 4;
-  stir(h);
+  mixLanes(h);
   for (let i = 0; i < 4; i++) h[i] = avalanche(h[i]);
-  stir(h);
+  mixLanes(h);
   return h;
 }

@@ -73,7 +73,7 @@ export interface MatrixOptions extends PortOptions {
   readonly jitter?: number;
 }
 
-const PORT_KEYS = ["bandwidth", "egress", "ingress", "order", "framing"] as const;
+const LINK_OPTIONS = ["bandwidth", "egress", "ingress", "order", "framing"] as const;
 
 function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["framing"] {
   if (given === undefined) return undefined;
@@ -90,9 +90,9 @@ function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["f
   return { payload: size("payload", { above: 0 }), overhead: size("overhead", { min: 0 }) };
 }
 
-type Ports = Pick<NetworkSpec, "egress" | "ingress" | "order" | "framing">;
+type LinkSettings = Pick<NetworkSpec, "egress" | "ingress" | "order" | "framing">;
 
-function ports(where: string, options: PortOptions): Ports {
+function linkSettings(where: string, options: PortOptions): LinkSettings {
   const bandwidth = (name: "egress" | "ingress"): number | null => {
     const given = options[name] ?? options.bandwidth;
     if (given === undefined) return null;
@@ -131,7 +131,7 @@ function delay(mean: number, jitter: number): DistributionSpec {
 
 function lan(options: LanOptions): NetworkSpec {
   const where = "network.lan";
-  refuseMisplaced(where, "option", options, [...PORT_KEYS, "nodes", "rtt", "oneWay", "jitter"]);
+  refuseMisplaced(where, "option", options, [...LINK_OPTIONS, "nodes", "rtt", "oneWay", "jitter"]);
   const nodes = checkNumber(where, "nodes", options.nodes, {
     dimension: "one",
     integer: true,
@@ -155,13 +155,20 @@ function lan(options: LanOptions): NetworkSpec {
     sites: ["LAN"],
     placement: new Array<number>(nodes).fill(0),
     oneWay: [[spec]],
-    ...ports(where, options),
+    ...linkSettings(where, options),
   };
 }
 
 function fromMatrix(options: MatrixOptions): NetworkSpec {
   const where = "network.fromMatrix";
-  refuseMisplaced(where, "option", options, [...PORT_KEYS, "sites", "rtt", "place", "interleave", "jitter"]);
+  refuseMisplaced(where, "option", options, [
+    ...LINK_OPTIONS,
+    "sites",
+    "rtt",
+    "place",
+    "interleave",
+    "jitter",
+  ]);
   const { sites, rtt } = options;
   if (rtt.length !== sites.length || rtt.some((row) => row.length !== sites.length)) {
     throw new DomainError(
@@ -199,7 +206,7 @@ function fromMatrix(options: MatrixOptions): NetworkSpec {
       return delay(time / 2, jitter);
     }),
   );
-  return { sites: [...sites], placement, oneWay, ...ports(where, options) };
+  return { sites: [...sites], placement, oneWay, ...linkSettings(where, options) };
 }
 
 /**

@@ -120,18 +120,19 @@ export function readParameter(
 }
 
 /** Returns the key that stores a setting's full distribution. The setting's own key stores the mean. */
-const lawName = (name: string): string => `${name}Law`;
+const distributionKey = (name: string): string => `${name}Law`;
 
 /** Returns true if a value is a distribution: an object, or a string such as `exponential(mean=1 ms)`. */
-const isLaw = (given: unknown): boolean =>
+const isDistributionInput = (given: unknown): boolean =>
   (typeof given === "object" && given !== null) || (typeof given === "string" && /[({]/.test(given));
 
 /** Parses a distribution and checks that its mean is in range and that it has no negative values. */
-function readLaw(where: string, name: string, given: unknown, p: NumberParameter): Distribution {
-  const law = toDistribution(`${where}: ${name}`, given as DistributionInput, p.dimension);
-  checkNumber(where, `mean of ${name}`, law.mean, p);
-  if (law.minimum < 0) throw new DomainError(`${where}: ${name} must never be negative, got ${show(given)}`);
-  return law;
+function readDistribution(where: string, name: string, given: unknown, p: NumberParameter): Distribution {
+  const distribution = toDistribution(`${where}: ${name}`, given as DistributionInput, p.dimension);
+  checkNumber(where, `mean of ${name}`, distribution.mean, p);
+  if (distribution.minimum < 0)
+    throw new DomainError(`${where}: ${name} must never be negative, got ${show(given)}`);
+  return distribution;
 }
 
 /**
@@ -140,7 +141,7 @@ function readLaw(where: string, name: string, given: unknown, p: NumberParameter
  * @example lawOfSetting(readParameters("demo", { work: { dimension: "time", varies: true, meaning: "work" } }, { work: "exponential(mean=2 ms)" }), "work")?.scv; // => 1
  */
 export function lawOfSetting(settings: Readonly<Record<string, unknown>>, name: string): Distribution | null {
-  const text = settings[lawName(name)];
+  const text = settings[distributionKey(name)];
   return typeof text === "string" ? distributionFrom(JSON.parse(text)) : null;
 }
 
@@ -162,15 +163,15 @@ export function readParameters<T extends ParameterTable>(
   options: { readonly text?: boolean } = {},
 ): ValuesOf<T> {
   const { text = false } = options;
-  const laws: Record<string, string> = {};
+  const distributions: Record<string, string> = {};
   const filled = fillTable<Parameter>(where, table, given, (name, value, p) => {
-    if (!isVarying(p) || !isLaw(value)) return readParameter(where, name, value, p, text);
-    const law = readLaw(where, name, value, p);
-    laws[lawName(name)] = JSON.stringify(law.spec);
-    return law.mean;
+    if (!isVarying(p) || !isDistributionInput(value)) return readParameter(where, name, value, p, text);
+    const distribution = readDistribution(where, name, value, p);
+    distributions[distributionKey(name)] = JSON.stringify(distribution.spec);
+    return distribution.mean;
   });
   // Defaults of structured settings are written in user syntax, so they need parsing too.
   for (const [name, p] of Object.entries(table))
     if (isData(p) && filled[name] === p.default) filled[name] = readParameter(where, name, p.default, p);
-  return { ...filled, ...laws } as ValuesOf<T>;
+  return { ...filled, ...distributions } as ValuesOf<T>;
 }

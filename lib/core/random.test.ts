@@ -7,7 +7,7 @@ import { normalCdf, normalSurvival } from "./special.ts";
 import {
   exponentialTable,
   exponentialTailStart,
-  normalRare,
+  normalSlowPath,
   normalTable,
   normalTailStart,
 } from "./ziggurat.ts";
@@ -228,7 +228,7 @@ test("the exponential and normal tails beyond the last layer have their mass and
 
 test("normal draws from the tail have the tail's shape", () => {
   const stream = randomStreams(6).stream("tail");
-  const sample = Float64Array.from({ length: 100_000 }, () => normalRare(stream, 0, 0));
+  const sample = Float64Array.from({ length: 100_000 }, () => normalSlowPath(stream, 0, 0));
   sample.sort((a, b) => a - b);
   const mass = normalSurvival(normalTailStart);
   const p = kolmogorovPValue(

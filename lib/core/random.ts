@@ -11,7 +11,7 @@
  */
 import { DomainError, show } from "./errors.ts";
 import { hash128 } from "./murmur.ts";
-import { exponentialRare, exponentialTable, normalRare, normalTable } from "./ziggurat.ts";
+import { exponentialSlowPath, exponentialTable, normalSlowPath, normalTable } from "./ziggurat.ts";
 
 // Local copies. Reading an imported binding in the hot methods would cost three times as much as a draw.
 const EXPONENTIAL = exponentialTable;
@@ -86,7 +86,7 @@ export class RandomStream {
       const entry = (word & 255) << 2;
       const x = ((word >>> 11) * TWO_32 + low) * EXPONENTIAL[entry];
       if (x < EXPONENTIAL[entry + 1]) return x;
-      const decided = exponentialRare(this, word & 255, x);
+      const decided = exponentialSlowPath(this, word & 255, x);
       if (decided >= 0) return decided;
     }
   }
@@ -101,7 +101,7 @@ export class RandomStream {
       // Bit 8 gives the sign. Multiply by it, because a branch would be mispredicted half the time.
       const sign = 1 - ((word & 256) >>> 7);
       if (x < NORMAL[entry + 1]) return sign * x;
-      const decided = normalRare(this, word & 255, x);
+      const decided = normalSlowPath(this, word & 255, x);
       if (decided >= 0) return sign * decided;
     }
   }
@@ -217,7 +217,7 @@ function appended(path: readonly number[], kind: number, content: readonly numbe
   return words;
 }
 
-function unitsOf(where: string, name: string): number[] {
+function codeUnitsOf(where: string, name: string): number[] {
   if (typeof name !== "string") throw new DomainError(`${where}: name must be a string, got ${show(name)}`);
   return Array.from({ length: name.length }, (_, i) => name.charCodeAt(i));
 }
@@ -235,7 +235,7 @@ class NamedStreams implements RandomStreams {
   }
 
   stream(name: string): RandomStream {
-    const h = hash128(appended(this.path, STREAM, unitsOf("RandomStreams.stream", name)));
+    const h = hash128(appended(this.path, STREAM, codeUnitsOf("RandomStreams.stream", name)));
     // The all-zero state is invalid. Any nonzero word fixes it.
     const s0 = (h[0] | h[1] | h[2] | h[3]) === 0 ? 1 : h[0];
     return new RandomStream(s0, h[1], h[2], h[3]);
@@ -243,7 +243,7 @@ class NamedStreams implements RandomStreams {
 
   child(name: string | number): RandomStreams {
     if (typeof name !== "number") {
-      return new NamedStreams(appended(this.path, CHILD_NAME, unitsOf("RandomStreams.child", name)));
+      return new NamedStreams(appended(this.path, CHILD_NAME, codeUnitsOf("RandomStreams.child", name)));
     }
     if (!Number.isSafeInteger(name) || name < 0) {
       throw new DomainError(

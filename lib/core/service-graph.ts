@@ -162,7 +162,7 @@ const POSITIVE: NumberParameter = { dimension: "time", above: 0, meaning: "time"
 const SHARE: NumberParameter = { dimension: "one", min: 0, meaning: "share" };
 
 /** Parses and validates services. Errors give the path to the invalid field. */
-class Reader {
+class ServiceParser {
   private calls = 0;
   private readonly where: string;
   private readonly names: readonly string[];
@@ -216,76 +216,75 @@ class Reader {
     throw new DomainError(`${this.where}: ${name}.at must be the name of a site, got ${show(at)}`);
   }
 
-  private step(place: string, step: StepInput): ServiceStep {
+  private step(path: string, step: StepInput): ServiceStep {
     const kind = STEPS.find((one) => step !== null && typeof step === "object" && one in step);
     if (kind === undefined)
-      throw new DomainError(
-        `${this.where}: ${place} must have one of ${STEPS.join(", ")}, got ${show(step)}`,
-      );
-    if ("call" in step) return { kind: "calls", calls: [this.call(place, step)] };
-    refuseStray(this.where, place, step, [kind]);
-    if ("queue" in step) return { kind: "queue", calls: [this.call(place, { call: step.queue })] };
+      throw new DomainError(`${this.where}: ${path} must have one of ${STEPS.join(", ")}, got ${show(step)}`);
+    if ("call" in step) return { kind: "calls", calls: [this.call(path, step)] };
+    refuseStray(this.where, path, step, [kind]);
+    if ("queue" in step) return { kind: "queue", calls: [this.call(path, { call: step.queue })] };
     if ("calls" in step) {
       if (!Array.isArray(step.calls) || step.calls.length === 0)
         throw new DomainError(
-          `${this.where}: ${place}.calls must be a list of calls, got ${show(step.calls)}`,
+          `${this.where}: ${path}.calls must be a list of calls, got ${show(step.calls)}`,
         );
-      return { kind: "calls", calls: step.calls.map((call, i) => this.call(`${place}.calls[${i}]`, call)) };
+      return { kind: "calls", calls: step.calls.map((call, i) => this.call(`${path}.calls[${i}]`, call)) };
     }
     if ("cache" in step) {
-      refuseStray(this.where, `${place}.cache`, step.cache, ["entries", "expires"]);
+      refuseStray(this.where, `${path}.cache`, step.cache, ["entries", "expires"]);
       const { entries, expires } = step.cache;
       return {
         kind: "cache",
-        entries: this.number(`${place}.cache.entries`, entries, { ...count(1), max: 1e7 }),
-        expires: this.number(`${place}.cache.expires`, expires, TIME, Number.POSITIVE_INFINITY),
+        entries: this.number(`${path}.cache.entries`, entries, { ...count(1), max: 1e7 }),
+        expires: this.number(`${path}.cache.expires`, expires, TIME, Number.POSITIVE_INFINITY),
       };
     }
-    const law = toDistribution(`${this.where}: ${place}.work`, step.work);
-    if (!(law.mean > 0)) throw new DomainError(`${this.where}: ${place}.work must be > 0 s, got ${law.mean}`);
-    const isMean = typeof step.work === "number" || law.spec.distribution === "deterministic";
+    const distribution = toDistribution(`${this.where}: ${path}.work`, step.work);
+    if (!(distribution.mean > 0))
+      throw new DomainError(`${this.where}: ${path}.work must be > 0 s, got ${distribution.mean}`);
+    const isMean = typeof step.work === "number" || distribution.spec.distribution === "deterministic";
     const isStated =
       typeof step.work === "object" || (typeof step.work === "string" && step.work.includes("("));
     return {
       kind: "work",
-      work: isMean && !isStated ? exponential(law.mean).spec : law.spec,
-      mean: law.mean,
+      work: isMean && !isStated ? exponential(distribution.mean).spec : distribution.spec,
+      mean: distribution.mean,
     };
   }
 
-  private call(place: string, given: CallInput): ServiceCall {
-    refuseStray(this.where, place, given, CALL);
+  private call(path: string, given: CallInput): ServiceCall {
+    refuseStray(this.where, path, given, CALL);
     const to = this.names.indexOf(given.call);
-    if (to < 0) throw unknownName(this.where, `service of ${place}`, String(given.call), this.names);
+    if (to < 0) throw unknownName(this.where, `service of ${path}`, String(given.call), this.names);
     const { breaker, retries, timeout } = given;
-    if (breaker !== undefined) refuseStray(this.where, `${place}.breaker`, breaker, ["after", "for"]);
+    if (breaker !== undefined) refuseStray(this.where, `${path}.breaker`, breaker, ["after", "for"]);
     const limit = Number.POSITIVE_INFINITY;
     return {
       id: this.calls++,
       to,
-      timeout: this.number(`${place}.timeout`, timeout, POSITIVE, limit),
-      retries: this.number(`${place}.retries`, retries, count(0), 0),
-      backoff: this.number(`${place}.backoff`, given.backoff, TIME, 0),
-      budget: this.number(`${place}.budget`, given.budget, SHARE, limit),
-      pool: this.number(`${place}.pool`, given.pool, count(1), limit),
-      breakAfter: this.number(`${place}.breaker.after`, breaker?.after, count(1), limit),
-      breakFor: breaker === undefined ? 0 : this.number(`${place}.breaker.for`, breaker.for, TIME),
-      deadline: this.flag(`${place}.deadline`, given.deadline ?? false),
-      optional: this.flag(`${place}.optional`, given.optional ?? false),
-      byKey: this.flag(`${place}.byKey`, given.byKey ?? false),
-      hedge: this.number(`${place}.hedge`, given.hedge, POSITIVE, limit),
-      reads: given.reads === undefined ? null : this.flag(`${place}.reads`, given.reads),
+      timeout: this.number(`${path}.timeout`, timeout, POSITIVE, limit),
+      retries: this.number(`${path}.retries`, retries, count(0), 0),
+      backoff: this.number(`${path}.backoff`, given.backoff, TIME, 0),
+      budget: this.number(`${path}.budget`, given.budget, SHARE, limit),
+      pool: this.number(`${path}.pool`, given.pool, count(1), limit),
+      breakAfter: this.number(`${path}.breaker.after`, breaker?.after, count(1), limit),
+      breakFor: breaker === undefined ? 0 : this.number(`${path}.breaker.for`, breaker.for, TIME),
+      deadline: this.flag(`${path}.deadline`, given.deadline ?? false),
+      optional: this.flag(`${path}.optional`, given.optional ?? false),
+      byKey: this.flag(`${path}.byKey`, given.byKey ?? false),
+      hedge: this.number(`${path}.hedge`, given.hedge, POSITIVE, limit),
+      reads: given.reads === undefined ? null : this.flag(`${path}.reads`, given.reads),
     };
   }
 
-  private number(place: string, given: unknown, p: NumberParameter, otherwise?: number): number {
+  private number(path: string, given: unknown, p: NumberParameter, otherwise?: number): number {
     if (given === undefined && otherwise !== undefined) return otherwise;
-    return readNumber(this.where, place, given, p);
+    return readNumber(this.where, path, given, p);
   }
 
-  private flag(place: string, given: unknown): boolean {
+  private flag(path: string, given: unknown): boolean {
     if (typeof given === "boolean") return given;
-    throw new DomainError(`${this.where}: ${place} must be true or false, got ${show(given)}`);
+    throw new DomainError(`${this.where}: ${path} must be true or false, got ${show(given)}`);
   }
 }
 
@@ -304,7 +303,7 @@ export function readServices(where: string, given: ServicesInput | string): read
   if (input === null || typeof input !== "object" || Array.isArray(input) || Object.keys(input).length === 0)
     throw new DomainError(`${where}: services must be { NAME: { steps: [...] } }, got ${show(input)}`);
   const names = Object.keys(input);
-  const reader = new Reader(where, names);
+  const reader = new ServiceParser(where, names);
   const services = names.map((name) => reader.service(name, input[name]));
   const called = new Set<number>();
   const visit = (at: number, path: readonly number[]): void => {
@@ -317,10 +316,10 @@ export function readServices(where: string, given: ServicesInput | string): read
     called.add(at);
   };
   visit(0, []);
-  const idle = names.find((_, i) => !called.has(i));
-  if (idle !== undefined)
+  const unreachable = names.find((_, i) => !called.has(i));
+  if (unreachable !== undefined)
     throw new UsageError(
-      `${where}: ${idle} must be reachable from ${names[0]}, but no chain of calls leads to it`,
+      `${where}: ${unreachable} must be reachable from ${names[0]}, but no chain of calls leads to it`,
     );
   return services;
 }

@@ -65,12 +65,12 @@ export class SlidingLog<T> {
       if (index === this.end) this.end = index + 1;
       else this.rewrites++;
     } else {
-      this.put(index, entry);
+      this.setSlowPath(index, entry);
     }
   }
 
   /** Slow path of `set`, for an index that leaves a gap or needs a larger buffer. */
-  private put(index: number, entry: T): void {
+  private setSlowPath(index: number, entry: T): void {
     if (index < this.first) throw new DomainError(`log: index must be >= ${this.first}, got ${index}`);
     if (index - this.first > this.mask) this.grow(index - this.first);
     while (this.end <= index) this.ring[this.end++ & this.mask] = undefined;

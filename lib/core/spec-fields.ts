@@ -103,19 +103,19 @@ const TIMES = {
  * Checks the fields of a constant distribution. Other kinds are checked when they are rebuilt from their
  * specs, but constants skip that step.
  */
-function constant(where: string, part: string, spec: DistributionSpec | undefined): void {
+function checkConstant(where: string, part: string, spec: DistributionSpec | undefined): void {
   if (spec?.distribution === "deterministic") refuseStray(where, part, spec, ["distribution", "value"]);
 }
 
-function cpu(where: string, part: string, spec: CpuSpec): void {
+function checkCpu(where: string, part: string, spec: CpuSpec): void {
   refuseStray(where, part, spec, CPU);
   for (const name of ["receive", "send", "request", "reply", "delay", "requestDelay"] as const)
-    constant(where, `${part}.${name}`, spec[name]);
+    checkConstant(where, `${part}.${name}`, spec[name]);
 }
 
-function disk(where: string, part: string, spec: DiskSpec): void {
+function checkDisk(where: string, part: string, spec: DiskSpec): void {
   refuseStray(where, part, spec, DISK);
-  constant(where, `${part}.fsync`, spec.fsync);
+  checkConstant(where, `${part}.fsync`, spec.fsync);
 }
 
 /** Rejects unknown fields in the network, CPU, disk, and faults of a system. */
@@ -129,8 +129,8 @@ export function refuseStrayMachines(
   },
 ): void {
   refuseStray(where, "network", spec.network, NETWORK);
-  if (spec.cpu !== undefined) cpu(where, "cpu", spec.cpu);
-  if (spec.disk != null) disk(where, "disk", spec.disk);
+  if (spec.cpu !== undefined) checkCpu(where, "cpu", spec.cpu);
+  if (spec.disk != null) checkDisk(where, "disk", spec.disk);
   for (const [i, fault] of (spec.faults ?? []).entries()) {
     const part = `faults[${i}]`;
     const own = Object.hasOwn(FAULTS, fault?.fault) ? FAULTS[fault.fault] : [];
@@ -147,8 +147,8 @@ export function refuseStraySystem(where: string, spec: SystemSpec): void {
   for (const [i, machine] of (spec.machines ?? []).entries()) {
     const part = `machines[${i}]`;
     refuseStray(where, part, machine, MACHINE);
-    if (machine.cpu !== undefined) cpu(where, `${part}.cpu`, machine.cpu);
-    if (machine.disk !== undefined) disk(where, `${part}.disk`, machine.disk);
+    if (machine.cpu !== undefined) checkCpu(where, `${part}.cpu`, machine.cpu);
+    if (machine.disk !== undefined) checkDisk(where, `${part}.disk`, machine.disk);
   }
 }
 
@@ -158,7 +158,7 @@ export function refuseStrayLoad(where: string, spec: WorkloadSpec): void {
   const { arrivals, clients = [] } = spec;
   refuseStray(where, "arrivals", arrivals, ["process", ...(ARRIVALS[arrivals?.process] ?? [])]);
   for (const [i, client] of clients.entries()) refuseStray(where, `clients[${i}]`, client, ["at", "share"]);
-  constant(where, "payload", spec.payload);
+  checkConstant(where, "payload", spec.payload);
   for (const [i, role] of (spec.roles ?? []).entries()) {
     refuseStray(where, `roles[${i}]`, role, ["name", "load"]);
     refuseStrayLoad(`${where}: ${role.name}`, role.load);

@@ -28,7 +28,7 @@ const INVERSE_SQRT_TWO_PI = 0.3989422804014327;
 /** Relative size at which a series is truncated: half an ulp. */
 const EPSILON = 1.1e-16;
 /** A continued fraction has converged once its next factor is this close to 1. */
-const SETTLED = 1e-15;
+const CONVERGED = 1e-15;
 /** Replaces a zero denominator in Lentz's method. */
 const TINY = 1e-300;
 /**
@@ -36,16 +36,17 @@ const TINY = 1e-300;
  */
 const NEARLY_NORMAL = 1e10;
 
-function refuse(where: string, name: string, rule: string, value: number): never {
+function throwOutOfRange(where: string, name: string, rule: string, value: number): never {
   throw new DomainError(`${where}: ${name} must be ${rule}, got ${show(value)}`);
 }
 
 function checkProbability(where: string, p: number): void {
-  if (!(p >= 0 && p <= 1)) refuse(where, "p", ">= 0 and <= 1", p);
+  if (!(p >= 0 && p <= 1)) throwOutOfRange(where, "p", ">= 0 and <= 1", p);
 }
 
 function checkPositive(where: string, name: string, value: number): void {
-  if (!(value > 0) || value === Number.POSITIVE_INFINITY) refuse(where, name, "> 0 and finite", value);
+  if (!(value > 0) || value === Number.POSITIVE_INFINITY)
+    throwOutOfRange(where, name, "> 0 and finite", value);
 }
 
 /** Returns the error of Stirling's formula, log Γ(a+1) − [(a+½) log a − a + ½ log 2π], for a > 0. */
@@ -128,13 +129,13 @@ function gammaFraction(a: number, x: number): number {
     d = 1 / d;
     const factor = d * c;
     fraction *= factor;
-    if (!(Math.abs(factor - 1) > SETTLED)) return gammaPrefactor(a, x) * fraction;
+    if (!(Math.abs(factor - 1) > CONVERGED)) return gammaPrefactor(a, x) * fraction;
   }
 }
 
 function checkGamma(where: string, a: number, x: number): void {
   checkPositive(where, "a", a);
-  if (!(x >= 0)) refuse(where, "x", ">= 0", x);
+  if (!(x >= 0)) throwOutOfRange(where, "x", ">= 0", x);
 }
 
 /**
@@ -195,7 +196,7 @@ function betaFraction(a: number, b: number, x: number, y: number): number {
     d = 1 / (denominator + numerator * d);
     c = denominator + numerator / c;
     fraction *= c * d;
-    if (!(Math.abs(c * d - 1) > SETTLED)) return betaPrefactor(a, b, x, y) / fraction;
+    if (!(Math.abs(c * d - 1) > CONVERGED)) return betaPrefactor(a, b, x, y) / fraction;
   }
 }
 
@@ -216,16 +217,16 @@ function betaRatio(a: number, b: number, x: number, y: number): number {
 export function incompleteBeta(a: number, b: number, x: number): number {
   checkPositive("incompleteBeta", "a", a);
   checkPositive("incompleteBeta", "b", b);
-  if (!(x >= 0 && x <= 1)) refuse("incompleteBeta", "x", ">= 0 and <= 1", x);
+  if (!(x >= 0 && x <= 1)) throwOutOfRange("incompleteBeta", "x", ">= 0 and <= 1", x);
   return betaRatio(a, b, x, 1 - x);
 }
 
-function checkFreedom(where: string, df: number): void {
-  if (!(df > 0)) refuse(where, "df", "> 0", df);
+function checkDegreesOfFreedom(where: string, df: number): void {
+  if (!(df > 0)) throwOutOfRange(where, "df", "> 0", df);
 }
 
 /** Beyond this t, P(T > t) equals its power-law asymptote to double precision, and t² risks overflow. */
-const FAR = 1e100;
+const ASYMPTOTIC_T = 1e100;
 
 /** Returns log c for the asymptote P(T > t) → c t^−df, which is x^(df/2) / (df B(df/2, ½)) with x = df/t². */
 function logFarConstant(df: number): number {
@@ -236,13 +237,13 @@ function logFarConstant(df: number): number {
 /** Returns P(T > t) for t ≥ 0. */
 function studentTail(t: number, df: number): number {
   if (df >= NEARLY_NORMAL) return normalSurvival(t < 100 ? t - (t * t * t + t) / (4 * df) : t);
-  if (t > FAR) return Math.exp(logFarConstant(df) - df * Math.log(t));
+  if (t > ASYMPTOTIC_T) return Math.exp(logFarConstant(df) - df * Math.log(t));
   const square = t * t;
   return 0.5 * betaRatio(0.5 * df, 0.5, df / (df + square), square / (df + square));
 }
 
 /** Returns P(0 < T < t) for t ≥ 0. */
-function studentCentre(t: number, df: number): number {
+function studentCenter(t: number, df: number): number {
   const square = t * t;
   return 0.5 * betaRatio(0.5, 0.5 * df, square / (df + square), df / (df + square));
 }
@@ -262,8 +263,8 @@ function studentSlope(t: number, df: number): number {
  * studentCdf(1, 1); // => 0.75
  */
 export function studentCdf(t: number, df: number): number {
-  checkFreedom("studentCdf", df);
-  if (Number.isNaN(t)) refuse("studentCdf", "t", "a number", t);
+  checkDegreesOfFreedom("studentCdf", df);
+  if (Number.isNaN(t)) throwOutOfRange("studentCdf", "t", "a number", t);
   return t < 0 ? studentTail(-t, df) : 1 - studentTail(t, df);
 }
 
@@ -275,7 +276,7 @@ export function studentCdf(t: number, df: number): number {
  */
 function studentFarQuantile(q: number, df: number): number {
   const asymptote = Math.exp((logFarConstant(df) - Math.log(q)) / df);
-  if (asymptote > FAR) return asymptote;
+  if (asymptote > ASYMPTOTIC_T) return asymptote;
   let t = -normalQuantile(q);
   for (let round = 0; round < 60; round++) {
     const tail = studentTail(t, df);
@@ -292,8 +293,8 @@ function studentFarQuantile(q: number, df: number): number {
 function studentNearQuantile(p: number, df: number): number {
   let t = p * Math.sqrt(df * Math.PI) * Math.exp(logGamma(0.5 * df) - logGamma(0.5 * df + 0.5));
   for (let round = 0; round < 60; round++) {
-    const centre = studentCentre(t, df);
-    const step = (Math.log(p / centre) * centre) / studentSlope(t, df);
+    const center = studentCenter(t, df);
+    const step = (Math.log(p / center) * center) / studentSlope(t, df);
     t *= Math.exp(step);
     if (Math.abs(step) < 1e-9) break;
   }
@@ -313,7 +314,7 @@ function studentNearQuantile(p: number, df: number): number {
  */
 export function studentQuantile(p: number, df: number): number {
   checkProbability("studentQuantile", p);
-  checkFreedom("studentQuantile", df);
+  checkDegreesOfFreedom("studentQuantile", df);
   if (p === 0) return Number.NEGATIVE_INFINITY;
   if (p === 1) return Number.POSITIVE_INFINITY;
   if (p === 0.5) return 0;

@@ -148,7 +148,7 @@ export function parseQuantity(where: string, value: unknown, dimension: Dimensio
   const match = NUMBER_WITH_UNIT.exec(value);
   if (match === null)
     throw new UsageError(
-      `${where} must be a number ${dimension === "one" ? "" : "with a unit "}such as ${show(sampleOf(dimension))}, got ${show(value)}`,
+      `${where} must be a number ${dimension === "one" ? "" : "with a unit "}such as ${show(exampleOf(dimension))}, got ${show(value)}`,
     );
   const number = Number(match[1].replaceAll("_", ""));
   const written = match[2] ?? match[3] ?? "";
@@ -159,7 +159,7 @@ export function parseQuantity(where: string, value: unknown, dimension: Dimensio
   return number * factor;
 }
 
-function sampleOf(dimension: Dimension): string {
+function exampleOf(dimension: Dimension): string {
   return {
     time: "5 ms",
     size: "4 KiB",
@@ -179,7 +179,7 @@ function unitError(where: string, value: unknown, unit: string, dimension: Dimen
   );
   if (other !== undefined) {
     return new UsageError(
-      `${where} must be a ${NAMES[dimension]}, got ${show(value)} which is a ${NAMES[other]}`,
+      `${where} must be a ${DIMENSION_NAMES[dimension]}, got ${show(value)} which is a ${DIMENSION_NAMES[other]}`,
     );
   }
   const near = nearest(unit, known);
@@ -188,7 +188,7 @@ function unitError(where: string, value: unknown, unit: string, dimension: Dimen
   );
 }
 
-const NAMES: { readonly [D in Dimension]: string } = {
+const DIMENSION_NAMES: { readonly [D in Dimension]: string } = {
   time: "time",
   size: "size",
   bandwidth: "bandwidth",
@@ -286,13 +286,13 @@ export function halfOf(rtt: RoundTripTime): OneWayDelay {
   return (rtt / 2) as number as OneWayDelay;
 }
 
-const MOST_VALUES = 1e7;
+const MAX_GRID_SIZE = 1e7;
 
-function grid(name: string, from: number, to: number, count: number): void {
+function checkGrid(name: string, from: number, to: number, count: number): void {
   if (!Number.isInteger(count) || count < 1)
     throw new DomainError(`${name}: count must be an integer >= 1, got ${show(count)}`);
-  if (count > MOST_VALUES)
-    throw new DomainError(`${name}: count must be <= ${MOST_VALUES}, got ${show(count)}`);
+  if (count > MAX_GRID_SIZE)
+    throw new DomainError(`${name}: count must be <= ${MAX_GRID_SIZE}, got ${show(count)}`);
   if (!(from > 0) || !Number.isFinite(from))
     throw new DomainError(`${name}: from must be > 0, got ${show(from)}`);
   if (!(to >= from) || !Number.isFinite(to))
@@ -306,11 +306,11 @@ function grid(name: string, from: number, to: number, count: number): void {
  * @example logspace(1, 100, 3); // => [1, 10, 100]
  */
 export function logspace(from: number, to: number, count: number): number[] {
-  grid("logspace", from, to, count);
+  checkGrid("logspace", from, to, count);
   if (count === 1) return [from];
   const step = Math.log(to / from) / (count - 1);
   return Array.from({ length: count }, (_, i) =>
-    i === count - 1 ? to : i === 0 ? from : round15(from * Math.exp(i * step)),
+    i === count - 1 ? to : i === 0 ? from : roundOffNoise(from * Math.exp(i * step)),
   );
 }
 
@@ -321,15 +321,15 @@ export function logspace(from: number, to: number, count: number): number[] {
  * @example linspace(1, 3, 3); // => [1, 2, 3]
  */
 export function linspace(from: number, to: number, count: number): number[] {
-  grid("linspace", from, to, count);
+  checkGrid("linspace", from, to, count);
   if (count === 1) return [from];
   return Array.from({ length: count }, (_, i) =>
-    i === count - 1 ? to : round15(from + ((to - from) * i) / (count - 1)),
+    i === count - 1 ? to : roundOffNoise(from + ((to - from) * i) / (count - 1)),
   );
 }
 
 /** Rounds to 12 significant digits, so that grids read 10, 100, 1000 and file names stay short. */
-function round15(x: number): number {
+function roundOffNoise(x: number): number {
   return Number(x.toPrecision(12));
 }
 

@@ -4,7 +4,7 @@
  * Keys below this limit are stored in the array. An array for a million keys would take 8 MB per node and
  * would be refilled in each of thousands of runs, although most runs write only a few thousand keys.
  */
-const COLUMN = 1024;
+const ARRAY_KEYS = 1024;
 
 export class ValueStore {
   /** A plain array, because stores are numerous and short-lived, and typed arrays are slower to create. */
@@ -18,7 +18,7 @@ export class ValueStore {
   }
 
   set(key: number, value: number): void {
-    if (key >= COLUMN) {
+    if (key >= ARRAY_KEYS) {
       this.others ??= new Map();
       this.others.set(key, value);
       return;

@@ -53,7 +53,7 @@ const KEYS = [
   ...(["semantics", "transactionSize"] as const),
 ] as const;
 
-function places(given: WorkloadOptions["clients"]): ClientSpec[] {
+function clientLocations(given: WorkloadOptions["clients"]): ClientSpec[] {
   const list = given === undefined ? ["leader"] : typeof given === "string" ? [given] : given;
   if (list.length === 0) throw new DomainError("workload: clients must name at least 1 location, got []");
   const places = list.map((place, i) => {
@@ -115,7 +115,7 @@ function keysAndPopularity(options: WorkloadOptions): Pick<WorkloadSpec, "keys" 
   return popularity === null || popularity.kind === "uniform" ? { keys } : { keys, popularity };
 }
 
-function complete(arrivals: ArrivalSpec, options: WorkloadOptions): WorkloadSpec {
+function buildWorkload(arrivals: ArrivalSpec, options: WorkloadOptions): WorkloadSpec {
   refuseMisplaced("workload", "option", options, KEYS);
   const timeout =
     options.timeout === undefined ? null : parseQuantity("workload: timeout", options.timeout, "time");
@@ -131,7 +131,7 @@ function complete(arrivals: ArrivalSpec, options: WorkloadOptions): WorkloadSpec
       meaning: "reads",
     }),
     ...keysAndPopularity(options),
-    clients: places(options.clients),
+    clients: clientLocations(options.clients),
     timeout,
     ...(options.retry === undefined ? {} : { retry: retryOf(options.retry) }),
     ...(options.semantics === undefined ? {} : { semantics: semanticsSpec(options.semantics) }),
@@ -140,7 +140,7 @@ function complete(arrivals: ArrivalSpec, options: WorkloadOptions): WorkloadSpec
 }
 
 /** Maximum number of keys per transaction. Each key takes a separate step. */
-const MOST_STEPS = 1000;
+const MAX_TRANSACTION_SIZE = 1000;
 
 function transactions({ transactionSize, semantics, keys, popularity }: WorkloadOptions) {
   if (transactionSize === undefined) return {};
@@ -148,12 +148,12 @@ function transactions({ transactionSize, semantics, keys, popularity }: Workload
     throw new DomainError(
       `workload: transactionSize needs the semantics ${TRANSACTION}, got ${show(semantics)}`,
     );
-  const there = keys ?? (popularity === undefined ? 1 : keysOf(popularity));
+  const keyCount = keys ?? (popularity === undefined ? 1 : keysOf(popularity));
   checkNumber("workload", "transactionSize", transactionSize, {
     dimension: "one",
     integer: true,
     min: 1,
-    max: Math.min(there, MOST_STEPS),
+    max: Math.min(keyCount, MAX_TRANSACTION_SIZE),
     meaning: "number of keys per transaction",
   });
   return { semantics: TRANSACTION, transactionSize };
@@ -214,13 +214,13 @@ function scheduleOf(
 }
 
 /** Maximum length of a recording. The workload is copied to every worker thread. */
-const MOST_INSTANTS = 5e6;
+const MAX_INSTANTS = 5e6;
 
 function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
   const where = "workload.replay";
   checkNumber(where, "speed", speed, { dimension: "one", above: 0, meaning: "speed" });
-  if (given.length < 2 || given.length > MOST_INSTANTS)
-    throw new DomainError(`${where}: instants must have 2 to ${MOST_INSTANTS} entries, got ${given.length}`);
+  if (given.length < 2 || given.length > MAX_INSTANTS)
+    throw new DomainError(`${where}: instants must have 2 to ${MAX_INSTANTS} entries, got ${given.length}`);
   // Skip `parseQuantity` for plain numbers, because there may be millions of them.
   const secondsAt = (i: number): number => {
     const time = given[i];
@@ -258,11 +258,11 @@ const members = {
    * workload.poisson(1000, { popularity: popularity.zipf(500) }).keys; // => 500
    */
   poisson: (rate: RateInput, options: WorkloadOptions = {}): WorkloadSpec =>
-    complete({ process: "poisson", rate: rateOf(rate) }, options),
+    buildWorkload({ process: "poisson", rate: rateOf(rate) }, options),
 
   /** Builds an open-loop workload with evenly spaced arrivals. */
   deterministic: (rate: RateInput, options: WorkloadOptions = {}): WorkloadSpec =>
-    complete({ process: "deterministic", rate: rateOf(rate) }, options),
+    buildWorkload({ process: "deterministic", rate: rateOf(rate) }, options),
 
   /**
    * Builds a bursty workload with exponential on and off periods.
@@ -279,7 +279,7 @@ const members = {
       const mean = parseQuantity(`workload: ${name}`, burst[name], "time");
       return checkNumber("workload", name, mean, { dimension: "time", above: 0, meaning: "mean period" });
     };
-    return complete(
+    return buildWorkload(
       { process: "on-off", rate: rateOf(rate), onMean: period("on"), offMean: period("off") },
       options,
     );
@@ -299,7 +299,7 @@ const members = {
     options: WorkloadOptions & { readonly every?: TimeInput; readonly rate?: RateInput } = {},
   ): WorkloadSpec => {
     const { every, rate, ...rest } = options;
-    return complete(scheduleOf(points, every, rate), rest);
+    return buildWorkload(scheduleOf(points, every, rate), rest);
   },
 
   /**
@@ -317,7 +317,7 @@ const members = {
     options: WorkloadOptions & { readonly speed?: number } = {},
   ): WorkloadSpec => {
     const { speed = 1, ...rest } = options;
-    return complete(replayOf(instants, speed), rest);
+    return buildWorkload(replayOf(instants, speed), rest);
   },
 
   /**
@@ -337,7 +337,7 @@ const members = {
       max: 1e6,
       meaning: "clients",
     });
-    return complete({ process: "closed", clients, think: drawn.spec }, rest);
+    return buildWorkload({ process: "closed", clients, think: drawn.spec }, rest);
   },
 
   /**

@@ -107,7 +107,7 @@ export const normalTailStart: number = normalEdges[1];
  *
  * @returns the sample, or −1 if the point is above the curve and the caller must try again
  */
-export function exponentialRare(source: Source, layer: number, x: number): number {
+export function exponentialSlowPath(source: Source, layer: number, x: number): number {
   // The distribution is memoryless, so a sample from the tail is r plus a new sample.
   if (layer === 0) return exponentialTailStart + source.exponential();
   const low = exponentialTable[4 * layer + 2];
@@ -120,7 +120,7 @@ export function exponentialRare(source: Source, layer: number, x: number): numbe
  *
  * @returns the absolute value of the sample, or −1 if the caller must try again
  */
-export function normalRare(source: Source, layer: number, x: number): number {
+export function normalSlowPath(source: Source, layer: number, x: number): number {
   if (layer === 0) return normalTail(source);
   const low = normalTable[4 * layer + 2];
   const high = normalTable[4 * layer + 3];

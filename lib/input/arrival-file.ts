@@ -77,23 +77,26 @@ export function recordedArrivals(
 /** Number of rows inspected to detect dates. */
 const SAMPLE = 1000;
 
-interface Read {
+interface ParsedTimes {
   readonly times: readonly number[];
   readonly notes: readonly string[];
 }
 
 /** A non-numeric timestamp format. */
-interface TextKind {
+interface TimestampFormat {
   readonly is: (text: string) => boolean;
   /** Returns each cell in seconds, in file order. Throws a `DataError` if the format is ambiguous. */
-  readonly read: (table: NumberTable, column: number) => Read;
+  readonly read: (table: NumberTable, column: number) => ParsedTimes;
 }
 
-const DATES: TextKind = { is: isInstant, read: readDates };
-const CLOCKS: TextKind = { is: (text) => clockTime(text) !== undefined, read: readClocks };
+const DATES: TimestampFormat = { is: isInstant, read: readDates };
+const CLOCKS: TimestampFormat = { is: (text) => clockTime(text) !== undefined, read: readClocks };
 
 /** Parses the table and detects its timestamp format. Merges separate date and time columns into one. */
-function arrivalTable(sheet: Sheet): { readonly table: NumberTable; readonly kind: TextKind | undefined } {
+function arrivalTable(sheet: Sheet): {
+  readonly table: NumberTable;
+  readonly kind: TimestampFormat | undefined;
+} {
   const kind = [DATES, CLOCKS].find(({ is }) =>
     sheet.rows.slice(0, SAMPLE).some(({ cells }) => cells.some(is)),
   );
@@ -117,10 +120,10 @@ function arrivalTable(sheet: Sheet): { readonly table: NumberTable; readonly kin
   };
 }
 
-const placeOf = (table: NumberTable, column: number, { line }: SheetRow): string =>
+const cellLocation = (table: NumberTable, column: number, { line }: SheetRow): string =>
   `${table.sheet.path}:${line}: column ${show(nameOf(table, column))}`;
 
-function readDates(table: NumberTable, column: number): Read {
+function readDates(table: NumberTable, column: number): ParsedTimes {
   const cells = new MeasuredCells(table, column);
   let orders: readonly Order[] = ORDERS;
   let unsure: readonly [text: string, row: SheetRow] | undefined;
@@ -129,7 +132,7 @@ function readDates(table: NumberTable, column: number): Read {
     const possible = orders.filter((order) => instants[ORDERS.indexOf(order)] !== undefined);
     if (possible.length === 0) {
       const rule = isInstant(text) ? "use a consistent order of day and month" : "be a date with a time";
-      throw new DataError(`${placeOf(table, column, row)} must ${rule}, got ${show(text)}`);
+      throw new DataError(`${cellLocation(table, column, row)} must ${rule}, got ${show(text)}`);
     }
     orders = possible;
     if (instants[0] !== instants[1]) unsure ??= [text, row];
@@ -140,7 +143,7 @@ function readDates(table: NumberTable, column: number): Read {
       new Date(instantOf(text, order) as number).toISOString().slice(0, 10),
     );
     throw new DataError(
-      `${placeOf(table, column, row)} may mean ${first} (month first) or ${second} (day first), got ${show(text)}; write the year first, as in ${second}`,
+      `${cellLocation(table, column, row)} may mean ${first} (month first) or ${second} (day first), got ${show(text)}; write the year first, as in ${second}`,
     );
   }
   const times: number[] = [];
@@ -151,7 +154,7 @@ function readDates(table: NumberTable, column: number): Read {
 const DAY = 86_400;
 
 /** Reads times of day in file order. A backward jump of more than 12 hours is taken as crossing midnight. */
-function readClocks(table: NumberTable, column: number): Read {
+function readClocks(table: NumberTable, column: number): ParsedTimes {
   const cells = new MeasuredCells(table, column);
   const times: number[] = [];
   let [days, before, isSure] = [0, 0, false];
@@ -159,7 +162,7 @@ function readClocks(table: NumberTable, column: number): Read {
   for (const [text, row] of cells) {
     const time = clockTime(text);
     if (time === undefined)
-      throw new DataError(`${placeOf(table, column, row)} must be a time of day, got ${show(text)}`);
+      throw new DataError(`${cellLocation(table, column, row)} must be a time of day, got ${show(text)}`);
     first ??= [text, row];
     isSure ||= !/^\d{1,2}:\d\d$/.test(text);
     if (time < before - DAY / 2) days++;
@@ -171,21 +174,25 @@ function readClocks(table: NumberTable, column: number): Read {
   if (first !== undefined && !isSure) {
     const [text, row] = first;
     throw new DataError(
-      `${placeOf(table, column, row)} may mean hours and minutes or minutes and seconds, got ${show(text)}; write ${text}:00 or 00:${text}`,
+      `${cellLocation(table, column, row)} may mean hours and minutes or minutes and seconds, got ${show(text)}; write ${text}:00 or 00:${text}`,
     );
   }
   return { times, notes: [...table.sheet.notes, "times without a date", ...cells.notes] };
 }
 
-const INSTANTS =
+const ARRIVAL_WORDS =
   /^(?:time|times|timestamp|ts|stamp|epoch|arrival|arrivals|arrived|sent|submit|submitted|start|started|begin|received|created|instant|instants|date|datetime|when|at|offset|zeit|uhrzeit|t)$/;
 /** Words that mark a column as some time other than the arrival. */
-const LATER = /^(?:end|ended|stop|stopped|finish|finished|done|completed|updated|closed|expires)$/;
+const END_WORDS = /^(?:end|ended|stop|stopped|finish|finished|done|completed|updated|closed|expires)$/;
 
 /**
  * Picks the arrival column: the requested one, the only one, or the only one with a fitting name or content.
  */
-function instantColumn(table: NumberTable, kind: TextKind | undefined, wanted: string | undefined): number {
+function instantColumn(
+  table: NumberTable,
+  kind: TimestampFormat | undefined,
+  wanted: string | undefined,
+): number {
   if (wanted !== undefined) return columnNamed(table, wanted);
   if (table.width === 1) return 0;
   const sent = table.names.indexOf(toolTable(table.names)?.sent ?? "");
@@ -193,24 +200,26 @@ function instantColumn(table: NumberTable, kind: TextKind | undefined, wanted: s
   const has = (column: number, words: RegExp): boolean =>
     wordsOf(nameOf(table, column)).some((word) => words.test(word));
   const all = columnsOf(table, kind?.is);
-  const some = all.filter((column) => !has(column, LATER));
-  const named = some.filter((column) => has(column, INSTANTS) || has(column, GAPS));
+  const some = all.filter((column) => !has(column, END_WORDS));
+  const named = some.filter((column) => has(column, ARRIVAL_WORDS) || has(column, GAPS));
   // Prefer a column named `time` to one named `responseTime`.
-  const exact = named.filter((column) => wordsOf(nameOf(table, column)).every((word) => INSTANTS.test(word)));
+  const exact = named.filter((column) =>
+    wordsOf(nameOf(table, column)).every((word) => ARRIVAL_WORDS.test(word)),
+  );
   const found = kind !== undefined && some.length === 1 ? some : exact.length === 1 ? exact : named;
-  if (found.length === 0) refuseTexts(table);
+  if (found.length === 0) rejectNonTimestamps(table);
   if (found.length !== 1) throw chooseColumn(table, "arrivals", found);
-  refuseCounts(table, found[0]);
+  rejectCounts(table, found[0]);
   return found[0];
 }
 
 /** Throws if a column is named like a timestamp but holds something else. */
-function refuseTexts(table: NumberTable): void {
-  const column = table.names.findIndex((name) => wordsOf(name).some((word) => INSTANTS.test(word)));
+function rejectNonTimestamps(table: NumberTable): void {
+  const column = table.names.findIndex((name) => wordsOf(name).some((word) => ARRIVAL_WORDS.test(word)));
   const wrong = table.body.find(({ cells }) => !isGap(cells[column] ?? ""));
   if (column < 0 || wrong === undefined) return;
   throw new DataError(
-    `${placeOf(table, column, wrong)} must be a number, or a date such as 2026-10-13 09:00:00, got ${show(wrong.cells[column])}`,
+    `${cellLocation(table, column, wrong)} must be a number, or a date such as 2026-10-13 09:00:00, got ${show(wrong.cells[column])}`,
   );
 }
 
@@ -218,7 +227,7 @@ const COUNTS =
   /^(?:(?:number of )?(?:count|counts|requests|arrivals|hits|calls|queries)|n|rps|qps|requests s)$/;
 
 /** Throws if the table holds request counts per interval instead of individual arrivals. */
-function refuseCounts(table: NumberTable, column: number): void {
+function rejectCounts(table: NumberTable, column: number): void {
   const counts = table.names.findIndex((name, i) => i !== column && COUNTS.test(wordsOf(name).join(" ")));
   if (counts < 0 || !columnsOf(table).includes(counts)) return;
   throw new DataError(
@@ -229,7 +238,7 @@ function refuseCounts(table: NumberTable, column: number): void {
 /** Words that mark a column of inter-arrival times. */
 const GAPS = /^(?:interarrival|inter|gap|gaps|interval|intervals|delta)$/;
 
-function numbersOf(table: NumberTable, column: number, given: number | undefined): Read {
+function numbersOf(table: NumberTable, column: number, given: number | undefined): ParsedTimes {
   const isGaps = wordsOf(nameOf(table, column)).some((word) => GAPS.test(word));
   const numbers = new NumberColumn(table, column, isGaps ? 0 : Number.NEGATIVE_INFINITY);
   const values: number[] = [];
@@ -242,18 +251,18 @@ function numbersOf(table: NumberTable, column: number, given: number | undefined
   if (numbers.inSeconds) return { times: values, notes };
   const stated = given ?? unitIn(wordsOf(nameOf(table, column))) ?? table.unit;
   if (stated === undefined && !isGaps) {
-    if (areDays(values))
+    if (areSerialDates(values))
       return {
         // Round to milliseconds, the resolution of spreadsheet times.
         times: values.map((value) => Math.round(value * DAY * 1000) / 1000),
         notes: [...notes, "values read as spreadsheet serial dates"],
       };
-    if (mayBeDays(values))
+    if (mayBeSerialDates(values))
       throw new DataError(
         `${table.sheet.path}:${table.body[0].line}: column ${show(nameOf(table, column))} could be seconds or spreadsheet serial dates (${dayText(values[0])}), got ${values[0]}; specify the unit (FILE#s) or save the column as dates`,
       );
   }
-  const unit = stated ?? sinceEpoch(values[0]);
+  const unit = stated ?? epochUnit(values[0]);
   const guessed = stated === undefined ? [`times in ${UNITS[unit]}`] : [];
   if (unit !== 1) for (let i = 0; i < values.length; i++) values[i] /= unit;
   return { times: values, notes: [...notes, ...guessed] };
@@ -265,12 +274,12 @@ const UNITS: Readonly<Record<number, string>> = { 1: "s", 1e3: "ms", 1e6: "us", 
  * Returns true if the values look like spreadsheet serial dates from 1954 to 2119. Requires more than six
  * decimal places, which timestamps in seconds rarely have.
  */
-const areDays = (values: readonly number[]): boolean =>
+const areSerialDates = (values: readonly number[]): boolean =>
   values.every((value) => value > 20_000 && value < 80_000) &&
   values.some((value) => Math.abs(value * 1e6 - Math.round(value * 1e6)) > 1e-3);
 
 /** Returns true if the values could be either seconds or fractional serial dates from 2009 to 2064. */
-const mayBeDays = (values: readonly number[]): boolean =>
+const mayBeSerialDates = (values: readonly number[]): boolean =>
   values.every((value) => value > 40_000 && value < 60_000) && !values.every(Number.isInteger);
 
 /** Formats a spreadsheet serial date, which counts days from December 30, 1899. */
@@ -280,7 +289,7 @@ const dayText = (day: number): string =>
 /**
  * Infers a Unix timestamp's units per second from its number of digits: 13 for ms, 16 for µs, and 19 for ns.
  */
-function sinceEpoch(instant: number): number {
+function epochUnit(instant: number): number {
   const digits = Math.floor(Math.log10(Math.abs(instant) || 1)) + 1;
   return ({ 13: 1e3, 16: 1e6, 19: 1e9 } as Readonly<Record<number, number>>)[digits] ?? 1;
 }

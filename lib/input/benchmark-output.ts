@@ -6,7 +6,7 @@ import { measuredLatency } from "./latency-file.ts";
 const NUMBER = String.raw`(\d[\d.]*(?:e[+-]?\d+)?)`;
 
 /** Patterns that capture the throughput in each tool's output. */
-const PRINTED: readonly RegExp[] = [
+const THROUGHPUT_PATTERNS: readonly RegExp[] = [
   new RegExp(`\\b${NUMBER} requests per second`, "g"), // redis-benchmark
   new RegExp(`^tps = ${NUMBER}`, "gm"), // pgbench
   new RegExp(`Requests/sec:\\s*${NUMBER}`, "g"), // hey, wrk, wrk2, oha, etcd's benchmark
@@ -24,7 +24,9 @@ const PRINTED: readonly RegExp[] = [
  */
 export function measuredThroughput(path: string): number {
   const text = readFileText(choicesIn(path)[0]);
-  const found = PRINTED.flatMap((pattern) => [...text.matchAll(pattern)].map(([, value]) => Number(value)));
+  const found = THROUGHPUT_PATTERNS.flatMap((pattern) =>
+    [...text.matchAll(pattern)].map(([, value]) => Number(value)),
+  );
   if (found.length === 1 && found[0] > 0) return found[0];
   throw new DataError(
     found.length === 1

@@ -61,14 +61,14 @@ export function wordsOf(name: string): string[] {
 }
 
 /** Words that show that "us" is part of a region, as in `us-east-1`, `us-central1`, or `West US 2`. */
-const IN_US = /^(?:gov|iso\w?|(?:north|south|east|west|central)\w*)$/;
+const US_REGION_WORDS = /^(?:gov|iso\w?|(?:north|south|east|west|central)\w*)$/;
 
 /** Returns the last time unit among the words, as units per second, or undefined if there is none. */
 export function unitIn(words: readonly string[]): number | undefined {
-  const isPlace = words.includes("us") && words.some((word) => IN_US.test(word));
+  const isRegion = words.includes("us") && words.some((word) => US_REGION_WORDS.test(word));
   const unit = [...words]
     .reverse()
-    .find((word) => Object.hasOwn(PER_SECOND, word) && !(isPlace && word === "us"));
+    .find((word) => Object.hasOwn(PER_SECOND, word) && !(isRegion && word === "us"));
   return unit === undefined ? undefined : PER_SECOND[unit];
 }
 
@@ -98,11 +98,11 @@ export function unitNamed(where: string, name: string): number {
 }
 
 /** Words that mark a column as something other than the typical latency, such as its maximum or a count. */
-const ASIDE =
+const OTHER_STATISTICS =
   /^(?:min|minimum|max|maximum|p(?!50$)\d+|stdev|stddev|std|sd|dev|mdev|var|variance|jitter|loss|lost|count|samples|n|error|ci|low|high|lower|upper|percent|throughput|distance|km|[kmgt]?(?:bits?|bytes?|bps))$/;
 
 /** Groups of words that suggest a latency column, most reliable first. */
-const TIMES: readonly (readonly string[])[] = [
+const LATENCY_WORDS: readonly (readonly string[])[] = [
   ["rtt", "rtts", "roundtrip", "round", "ping"],
   // In JMeter, `elapsed` is the response time, whereas `Latency` is the time to first byte.
   ["elapsed"],
@@ -119,19 +119,19 @@ const TIMES: readonly (readonly string[])[] = [
  */
 export function timeColumns(names: readonly string[]): number[] {
   const words = names.map(wordsOf);
-  const usual = words.map((list) => list.length > 0 && !list.some((word) => ASIDE.test(word)));
+  const usual = words.map((list) => list.length > 0 && !list.some((word) => OTHER_STATISTICS.test(word)));
   const holding = (some: readonly string[], among: readonly number[]): number[] =>
     among.filter((i) => words[i].some((word) => some.includes(word)));
   const all = words.flatMap((_, i) => (usual[i] ? [i] : []));
-  const found = TIMES.map((some) => holding(some, all)).find((columns) => columns.length > 0) ?? [];
+  const found = LATENCY_WORDS.map((some) => holding(some, all)).find((columns) => columns.length > 0) ?? [];
   if (found.length < 2) return found;
   // Break ties in favor of the mean, then the median: `rtt_avg_ms` wins over `rtt_median_ms`.
-  const mean = TIMES.slice(4, 6).map((some) => holding(some, found));
+  const mean = LATENCY_WORDS.slice(4, 6).map((some) => holding(some, found));
   return mean.find((columns) => columns.length > 0) ?? found;
 }
 
 /** Pairs of words that name the source and destination columns. */
-const ENDS: readonly (readonly [from: readonly string[], to: readonly string[]])[] = [
+const ENDPOINT_WORDS: readonly (readonly [from: readonly string[], to: readonly string[]])[] = [
   [["from"], ["to"]],
   [
     ["source", "src", "origin", "start"],
@@ -156,7 +156,7 @@ export function endColumns(names: readonly string[]): readonly (readonly [from: 
   const words = names.map((name) =>
     name.length > 40 ? [] : wordsOf(name.replace(/(\p{L})([12])$/u, "$1 $2")),
   );
-  for (const [from, to] of ENDS) {
+  for (const [from, to] of ENDPOINT_WORDS) {
     const [starts, ends] = [from, to].map((some) => {
       const columns = words.flatMap((list, i) => (list.some((word) => some.includes(word)) ? [i] : []));
       const alone = columns.filter((i) => words[i].length === 1);

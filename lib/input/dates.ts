@@ -41,7 +41,7 @@ function dayOf(year: number, month: number, day: number): number | undefined {
  * Parses a date with a month name, such as `16 Aug 2026`, `August 16, 2026`, `16. August 2026`, or `Aug
  * 2026`.
  */
-function inWords(text: string): number | undefined {
+function parseWithMonthName(text: string): number | undefined {
   const month = (text.match(/\p{L}+/gu) ?? [])
     .map((word) => monthNames().get(letters(word)))
     .find((m) => m !== undefined);
@@ -72,7 +72,7 @@ function dateOf(text: string, order: Order): number | undefined {
   const yearFirst = /^(\d{4})([-/.])(\d{1,2})(?:\2(\d{1,2}))?$/.exec(text);
   if (yearFirst !== null) return dayOf(Number(yearFirst[1]), Number(yearFirst[3]), Number(yearFirst[4] ?? 1));
   const yearLast = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d\d)$/.exec(text);
-  if (yearLast === null) return /\p{L}/u.test(text) ? inWords(text) : undefined;
+  if (yearLast === null) return /\p{L}/u.test(text) ? parseWithMonthName(text) : undefined;
   const [first, second, year] = [yearLast[1], yearLast[3], yearLast[4]].map(Number);
   const monthFirst = order === "month first" && yearLast[2] !== ".";
   return monthFirst ? dayOf(year, first, second) : dayOf(year, second, first);
@@ -81,12 +81,12 @@ function dateOf(text: string, order: Order): number | undefined {
 /** The two readings of a date such as 01/10. */
 export const ORDERS = ["month first", "day first"] as const;
 
-const PROGRAM =
+const ISO_TIMESTAMP =
   /^(\d{4})(-?)(\d\d)\2(\d\d)[T _-]?(\d\d)([:-]?)(\d\d)\6(\d\d(?:[.,]\d+)?)(?:Z|([+-]\d\d):?(\d\d)?)?$/;
 
 /** Fast path for ISO 8601 timestamps such as `2026-10-01T09:00:00.25Z`, which often come in large numbers. */
-function byProgram(text: string): number | undefined {
-  const parts = PROGRAM.exec(text);
+function parseIsoTimestamp(text: string): number | undefined {
+  const parts = ISO_TIMESTAMP.exec(text);
   if (parts === null) return undefined;
   const [year, month, date, hour, minute] = [1, 3, 4, 5, 7].map((i) => Number(parts[i]));
   const day = dayOf(year, month, date);
@@ -98,7 +98,7 @@ function byProgram(text: string): number | undefined {
 
 /** Parses a date with a time to Unix milliseconds. Returns undefined for any other text. */
 export function instantOf(text: string, order: Order): number | undefined {
-  const instant = byProgram(text);
+  const instant = parseIsoTimestamp(text);
   if (instant !== undefined) return instant;
   const plain = text
     .replace(/^\[(.*)\]$/, "$1")
@@ -114,7 +114,7 @@ export function instantOf(text: string, order: Order): number | undefined {
 
 /** Returns true if the text is a date with a time, in either order of day and month. */
 export const isInstant = (text: string): boolean =>
-  byProgram(text) !== undefined ||
+  parseIsoTimestamp(text) !== undefined ||
   (/\d(?::| \d{1,2}\.)\d\d/.test(text) && ORDERS.some((order) => instantOf(text, order) !== undefined));
 
 /** Returns true if the text is a date without a time. */

@@ -5,10 +5,10 @@ import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
 
 /** Larger files are rejected without being read, because their rows would not fit in memory. */
-const MOST_BYTES = 64e6;
+const MAX_BYTES = 64e6;
 
 /** Magic numbers of binary formats, each with a description and advice for the user. */
-const NO_TEXT: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
+const BINARY_FORMATS: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
   [[0x50, 0x4b, 3, 4], "an Excel, OpenDocument or zip file", "save the sheet as CSV"],
   [[0xd0, 0xcf, 0x11, 0xe0], "an old Excel file", "save the sheet as CSV"],
   [[0x1f, 0x8b], "a gzip archive", "decompress it"],
@@ -18,20 +18,21 @@ const NO_TEXT: readonly (readonly [start: readonly number[], kind: string, help:
 ];
 
 /** Reads up to `maxBytes` bytes from the start of a file. */
-export function startOf(file: string, most: number): Uint8Array {
+export function startOf(file: string, maxBytes: number): Uint8Array {
   const handle = openSync(file, "r");
   try {
-    const bytes = new Uint8Array(most);
-    return bytes.subarray(0, readSync(handle, bytes, 0, most, null));
+    const bytes = new Uint8Array(maxBytes);
+    return bytes.subarray(0, readSync(handle, bytes, 0, maxBytes, null));
   } finally {
     closeSync(handle);
   }
 }
 
-const noText = (bytes: Uint8Array) => NO_TEXT.find(([start]) => start.every((byte, i) => bytes[i] === byte));
+const binaryFormatOf = (bytes: Uint8Array) =>
+  BINARY_FORMATS.find(([start]) => start.every((byte, i) => bytes[i] === byte));
 
 /** Describes a binary file by its magic number. Returns undefined if the format is not recognized. */
-export const kindOfFile = (bytes: Uint8Array): string | undefined => noText(bytes)?.[1];
+export const kindOfFile = (bytes: Uint8Array): string | undefined => binaryFormatOf(bytes)?.[1];
 
 /**
  * Reads a file in UTF-8, with or without a byte order mark, or in UTF-16 of either byte order.
@@ -41,13 +42,13 @@ export const kindOfFile = (bytes: Uint8Array): string | undefined => noText(byte
 export function readFileText(path: string): string {
   const bytes = readBytes(path);
   if (bytes.length === 0) throw new DataError(`${path}:1: file must not be empty, got 0 bytes`);
-  const other = noText(bytes);
+  const other = binaryFormatOf(bytes);
   if (other !== undefined) throw new DataError(`${path}: file must be text, got ${other[1]}: ${other[2]}`);
   const encoding = encodingOf(bytes);
   try {
-    return withoutMarks(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    return stripPasteArtifacts(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch {
-    throw new DataError(oldCodePage(path, encoding, bytes));
+    throw new DataError(encodingErrorMessage(path, encoding, bytes));
   }
 }
 
@@ -56,7 +57,7 @@ const ESCAPE = "\u001b";
 /**
  * Removes copy-and-paste artifacts: ANSI escape sequences and Markdown code fences. Preserves line numbers.
  */
-export function withoutMarks(text: string): string {
+export function stripPasteArtifacts(text: string): string {
   const plain = text.includes(ESCAPE)
     ? text
         .split(ESCAPE)
@@ -68,21 +69,21 @@ export function withoutMarks(text: string): string {
 
 /** Returns true if the bytes look like the start of a UTF-8 text file. */
 export const isPlainText = (bytes: Uint8Array): boolean =>
-  noText(bytes) === undefined && encodingOf(bytes) === "utf-8";
+  binaryFormatOf(bytes) === undefined && encodingOf(bytes) === "utf-8";
 
 /** Returns the error for a chunk of a file that is not valid UTF-8. */
-export const unreadable = (path: string, bytes: Uint8Array, linesBefore: number): DataError =>
-  new DataError(oldCodePage(path, "utf-8", bytes, linesBefore));
+export const encodingError = (path: string, bytes: Uint8Array, linesBefore: number): DataError =>
+  new DataError(encodingErrorMessage(path, "utf-8", bytes, linesBefore));
 
 function readBytes(path: string): Uint8Array {
   const file = projectFile(path);
   try {
     const { size } = statSync(file);
-    if (size <= MOST_BYTES) return readFileSync(file);
-    const start = noText(startOf(file, 16));
+    if (size <= MAX_BYTES) return readFileSync(file);
+    const start = binaryFormatOf(startOf(file, 16));
     if (start !== undefined) throw new DataError(`${path}: file must be text, got ${start[1]}: ${start[2]}`);
     throw new DataError(
-      `${path}: file must be <= ${MOST_BYTES / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need`,
+      `${path}: file must be <= ${MAX_BYTES / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need`,
     );
   } catch (error) {
     if (error instanceof DataError) throw error;
@@ -104,7 +105,7 @@ function encodingOf(bytes: Uint8Array): string {
 /**
  * Builds an error message that names the first undecodable line. The actual encoding cannot be determined.
  */
-function oldCodePage(path: string, encoding: string, bytes: Uint8Array, linesBefore = 0): string {
+function encodingErrorMessage(path: string, encoding: string, bytes: Uint8Array, linesBefore = 0): string {
   const lines = new TextDecoder(encoding).decode(bytes).split(/\r\n|\r|\n/);
   const line = lines.findIndex((text) => text.includes("\ufffd"));
   return `${path}:${linesBefore + line + 1}: file must be UTF-8, got ${show(lines[line])}; save it as "CSV UTF-8"`;
@@ -148,4 +149,4 @@ export function tidy(text: string): string {
 }
 
 /** Returns a normalized, case-insensitive key for comparing site names. */
-export const placeKey = (place: string): string => tidy(place).toLowerCase();
+export const siteKey = (place: string): string => tidy(place).toLowerCase();

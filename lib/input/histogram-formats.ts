@@ -32,7 +32,7 @@ export const histogramLog: Format = (path, text, unit) => {
   const measurements = tags.map((tag) => ({
     name: tag,
     read: () =>
-      logged(
+      mergeIntervals(
         path,
         intervals.filter((interval) => interval.tag === tag),
         unit,
@@ -42,7 +42,7 @@ export const histogramLog: Format = (path, text, unit) => {
 };
 
 /** Merges the histograms of one tag. */
-function logged(path: string, intervals: readonly Interval[], given: number | undefined): Recorded {
+function mergeIntervals(path: string, intervals: readonly Interval[], given: number | undefined): Recorded {
   // Load the library lazily, because loading it takes longer than many simulations do.
   const library = createRequire(import.meta.url)("hdr-histogram-js") as typeof hdr;
   const counts = new Map<number, number>();
@@ -56,7 +56,7 @@ function logged(path: string, intervals: readonly Interval[], given: number | un
   if (counts.size === 0)
     throw new DataError(`${path}: histograms must contain at least one latency, got none`);
   const greatest = [...counts.keys()].reduce((a, b) => Math.max(a, b));
-  const unit = given ?? provenUnit(path, greatest, intervals);
+  const unit = given ?? inferUnit(path, greatest, intervals);
   const notes =
     given === undefined
       ? ["times in ns, because in us the highest latency would exceed the log's duration"]
@@ -71,7 +71,7 @@ function logged(path: string, intervals: readonly Interval[], given: number | un
  * million, and the C library never does. The only case that can be decided is nanoseconds, if the highest
  * latency read as microseconds would exceed the log's duration.
  */
-function provenUnit(path: string, greatest: number, intervals: readonly Interval[]): number {
+function inferUnit(path: string, greatest: number, intervals: readonly Interval[]): number {
   const [ns, us] = [1e9, 1e6];
   const end = Math.max(...intervals.map(({ start, length }) => start + length));
   // Interval times are relative either to the start of the log or to the Unix epoch.

@@ -19,7 +19,7 @@ const [OPENING, CLOSING] = ["[{", "]}"].map((signs) => [...signs].map((sign) => 
 export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boolean): Generator<JsonRecord> {
   const [separator, base] = isList ? [COMMA, 1] : [NEWLINE, 0];
   let [rest, line, first] = ["", 1, 1];
-  let [depth, inText, isEscaped] = [0, false, false];
+  let [depth, inString, isEscaped] = [0, false, false];
   for (const piece of pieces) {
     let from = 0;
     for (let i = 0; i < piece.length; i++) {
@@ -27,10 +27,10 @@ export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boo
       if (code === NEWLINE) line++;
       let ends = false;
       if (isEscaped) isEscaped = false;
-      else if (inText) {
+      else if (inString) {
         if (code === BACKSLASH) isEscaped = true;
-        else if (code === QUOTE) inText = false;
-      } else if (code === QUOTE) inText = true;
+        else if (code === QUOTE) inString = false;
+      } else if (code === QUOTE) inString = true;
       else if (OPENING.includes(code)) {
         // Skip the opening bracket of the outer array.
         if (depth++ === 0 && isList) [rest, from, first] = ["", i + 1, line];
@@ -74,22 +74,22 @@ export function parseJson(path: string, text: string, firstLine = 1): unknown {
   try {
     return jsonValue(text);
   } catch (error) {
-    const { reason, at } = faultIn((error as Error).message, text);
+    const { reason, at } = locateSyntaxError((error as Error).message, text);
     throw new DataError(`${path}:${firstLine + linesIn(text.slice(0, at))}: must be JSON (${reason})`);
   }
 }
 
 /** Number of context characters that V8 quotes on each side of a syntax error. */
-const SHOWN = 10;
+const CONTEXT_CHARS = 10;
 
 /**
  * Extracts the reason and offset from a V8 JSON error, which gives either a position or the surrounding text.
  */
-function faultIn(message: string, text: string): { readonly reason: string; readonly at: number } {
+function locateSyntaxError(message: string, text: string): { readonly reason: string; readonly at: number } {
   const [reason, position] = message.split(/ in JSON at position | after JSON at position /);
   if (position !== undefined) return { reason, at: Number.parseInt(position, 10) };
   const around = /^(.*?), (\.\.\.)?"([\s\S]*)"(?:\.\.\.)? is not valid JSON$/.exec(message);
   if (around === null) return { reason: message, at: text.length };
   const [, what, isCut, shown] = around;
-  return { reason: what, at: isCut === undefined ? 0 : text.indexOf(shown) + SHOWN };
+  return { reason: what, at: isCut === undefined ? 0 : text.indexOf(shown) + CONTEXT_CHARS };
 }

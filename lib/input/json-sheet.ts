@@ -28,11 +28,11 @@ export function sheetIn(source: TextSource): Sheet {
   if (isList || isJsonLines(start))
     return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList));
   const value = parseJson(path, start);
-  const places = placeRows(value, sharesNames);
-  const list = places === undefined ? listIn(value, "value") : undefined;
+  const sites = siteRows(value, sharesNames);
+  const list = sites === undefined ? listIn(value, "value") : undefined;
   const comments = unitsBeside(value).map((unit) => `in ${unit}`);
   if (list !== undefined) return { ...listSheet(path, list.name, () => recordsOf(list.items)), comments };
-  const rows = places ?? placeRows(value, holdsNumbers) ?? numbersByName(value);
+  const rows = sites ?? siteRows(value, holdsNumbers) ?? numbersByName(value);
   if (rows !== undefined)
     return {
       ...jsonSheet(
@@ -75,12 +75,12 @@ const fieldsIn = (value: Fields): [string, Fields][] =>
 
 // Nested maps of sites, such as {"Oslo": {"Lima": 183}}.
 
-function placeRows(value: unknown, isPlaces: (value: Fields) => boolean): unknown[][] | undefined {
+function siteRows(value: unknown, isSiteMap: (value: Fields) => boolean): unknown[][] | undefined {
   if (!isFields(value)) return undefined;
-  const found = placesIn(value, "", isPlaces);
+  const found = findSites(value, "", isSiteMap);
   if (found === undefined) return undefined;
-  const [name, places] = found;
-  const pairs = fieldsIn(places).flatMap(([from, there]) =>
+  const [name, sites] = found;
+  const pairs = fieldsIn(sites).flatMap(([from, there]) =>
     Object.entries(there).map(([to, item]) => ({ from, to, item })),
   );
   const records = pairs.filter(({ item }) => isFields(item)).map(({ item }) => item as Fields);
@@ -100,14 +100,14 @@ function placeRows(value: unknown, isPlaces: (value: Fields) => boolean): unknow
 }
 
 /** Finds the object whose keys are sites, and returns it with its name. */
-function placesIn(
+function findSites(
   value: Fields,
   name: string,
-  isPlaces: (value: Fields) => boolean,
+  isSiteMap: (value: Fields) => boolean,
 ): readonly [name: string, places: Fields] | undefined {
-  if (isPlaces(value)) return [name, value];
+  if (isSiteMap(value)) return [name, value];
   for (const [key, inner] of fieldsIn(value)) {
-    const found = placesIn(inner, key, isPlaces);
+    const found = findSites(inner, key, isSiteMap);
     if (found !== undefined) return found;
   }
   return undefined;

@@ -45,11 +45,11 @@ export function fittedLaws(measured: Distribution): FittedLaw[] {
   const rest = mean - minimum;
   // Shift by slightly less than the minimum, because a lognormal cannot produce 0.
   const start = Math.max(0, minimum - rest / 100);
-  const laws: readonly (readonly [FittedLaw["law"], Distribution])[] = [
+  const candidates: readonly (readonly [FittedLaw["law"], Distribution])[] = [
     ["exponential", exponential(mean)],
     ["shifted exponential", shifted(exponential(rest), minimum)],
-    ["lognormal", logarithmic(times)],
-    ["shifted lognormal", shifted(logarithmic(times.map((time) => time - start)), start)],
+    ["lognormal", fitLognormal(times)],
+    ["shifted lognormal", shifted(fitLognormal(times.map((time) => time - start)), start)],
     [
       "pareto",
       pareto({ minimum: times[0], shape: 1 / average(times.map((time) => Math.log(time / times[0]))) }),
@@ -57,7 +57,7 @@ export function fittedLaws(measured: Distribution): FittedLaw[] {
     ["uniform", uniform(times[0], times[times.length - 1])],
   ];
   const p99 = measured.quantile(0.99);
-  return laws
+  return candidates
     .map(([law, distribution]) => ({
       law,
       distribution,
@@ -71,7 +71,7 @@ const average = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** Fits a lognormal by matching the mean and variance of the logarithms. */
-function logarithmic(times: readonly number[]): Distribution {
+function fitLognormal(times: readonly number[]): Distribution {
   const logs = times.map(Math.log);
   const middle = average(logs);
   const variance = average(logs.map((log) => (log - middle) ** 2));

@@ -6,12 +6,12 @@ import { histogramLog, percentileTable } from "./histogram-formats.ts";
 import { type Format, numbered, type Recorded } from "./latency-output.ts";
 import { namedTimes, timesInLines } from "./named-times.ts";
 import { pings } from "./ping-format.ts";
-import { prometheusAnswer, prometheusMetrics } from "./prometheus.ts";
+import { prometheusMetrics, prometheusResponse } from "./prometheus.ts";
 import { toolJson } from "./tool-json.ts";
 import { namedQuantiles } from "./tool-texts.ts";
 
 /** Formats that are recognized but hold no usable latencies, each with advice for the user. */
-const NOT_READ: readonly (readonly [sign: RegExp, what: string, help: string])[] = [
+const UNSUPPORTED: readonly (readonly [sign: RegExp, what: string, help: string])[] = [
   [/^\d;fio-[\d.]+;/m, "fio's terse output", "run it with --output-format=json"],
   [/^HOST: .*\bLoss%/m, "mtr's report", "use ping instead"],
   [/<testResults\b/, "JMeter's XML", "save the results as CSV"],
@@ -32,7 +32,7 @@ const NOT_READ: readonly (readonly [sign: RegExp, what: string, help: string])[]
 
 /** Parses latencies from a tool's output. Returns undefined if the text matches no known format. */
 export const toolOutput: Format = (path, text, unit) => {
-  const other = NOT_READ.find(([sign]) => sign.test(text));
+  const other = UNSUPPORTED.find(([sign]) => sign.test(text));
   if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not supported; ${other[2]}`);
   for (const format of FORMATS) {
     const found = format(path, text, unit);
@@ -96,10 +96,13 @@ function wrkRun(text: string): Run | undefined {
   const quantiles = quantilesIn(corrected);
   const count = Number(/(\d+) requests in/.exec(text)?.[1] ?? 0);
   const summary = { quantiles, mean, deviation, most, ...(count > 0 ? { count } : {}) };
-  const law = "lognormal fitted to the mean and standard deviation; run wrk with --latency for quantiles";
+  const fitNote = "lognormal fitted to the mean and standard deviation; run wrk with --latency for quantiles";
   const left = corrected === text ? [] : ["uncorrected latencies left out"];
   // Without quantiles, the maximum is of no use, and a lognormal is fitted instead.
-  return { tool: "wrk", recorded: { summary, notes: [...(quantiles.length === 0 ? [law] : []), ...left] } };
+  return {
+    tool: "wrk",
+    recorded: { summary, notes: [...(quantiles.length === 0 ? [fitNote] : []), ...left] },
+  };
 }
 
 /**
@@ -118,7 +121,7 @@ function heyRun(text: string): Run | undefined {
 
 /** Formats in the order tried. JSON comes before histogram logs, because it can embed one as a string. */
 const FORMATS: readonly Format[] = [
-  prometheusAnswer,
+  prometheusResponse,
   toolJson,
   prometheusMetrics,
   histogramLog,

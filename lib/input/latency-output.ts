@@ -45,7 +45,7 @@ export type Format = (path: string, text: string, unit?: number) => ToolOutput |
 export function chosenMeasurement(path: string, output: ToolOutput, wanted: string | undefined): Recorded {
   const { tool, kind, measurements, usual } = output;
   const names = measurements.map(({ name }) => name);
-  const name = wanted === undefined ? (usual ?? names[0]) : nameMeant(wanted, names);
+  const name = wanted === undefined ? (usual ?? names[0]) : matchName(wanted, names);
   const measurement = measurements.find((one) => one.name === name);
   if (measurement === undefined) throw unknownName(path, kind, wanted ?? "", names);
   if (wanted === undefined && usual === undefined && names.length > 1)
@@ -59,7 +59,7 @@ export function chosenMeasurement(path: string, output: ToolOutput, wanted: stri
 /**
  * Matches a name ignoring case and punctuation, or else finds the only name that contains all of its words.
  */
-function nameMeant(wanted: string, names: readonly string[]): string | undefined {
+function matchName(wanted: string, names: readonly string[]): string | undefined {
   if (names.includes(wanted)) return wanted;
   const words = wordsOf(wanted);
   const same = names.filter((name) => wordsOf(name).join(" ") === words.join(" "));

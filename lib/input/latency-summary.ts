@@ -15,7 +15,7 @@ export interface LatencySummary {
 }
 
 /** Assumed sample size if a summary does not state one. */
-const USUAL_COUNT = 10_000;
+const DEFAULT_COUNT = 10_000;
 /** Number of points per decade of the tail: 0 to 90%, 90 to 99%, and so on. */
 const STEPS = 180;
 
@@ -33,12 +33,12 @@ export function fromSummary(summary: LatencySummary): Distribution | undefined {
     return mean === undefined || deviation === undefined || !(mean > 0)
       ? undefined
       : lognormal({ mean, scv: (deviation / mean) ** 2 });
-  const tenths = Math.min(6, Math.max(2, Math.ceil(Math.log10(summary.count ?? USUAL_COUNT))));
-  const whole = 10 ** (tenths + 2);
+  const decades = Math.min(6, Math.max(2, Math.ceil(Math.log10(summary.count ?? DEFAULT_COUNT))));
+  const whole = 10 ** (decades + 2);
   const [values, weights]: [number[], number[]] = [[], []];
   let reached = 0;
-  for (let tenth = 0; tenth < tenths; tenth++) {
-    const step = (0.005 * whole) / 10 ** tenth;
+  for (let decade = 0; decade < decades; decade++) {
+    const step = (0.005 * whole) / 10 ** decade;
     for (let i = 0; i < STEPS; i++) {
       const end = Math.round(reached + step);
       const stated = known.find(([p]) => Math.abs(p - end / whole) < 1e-12);
@@ -60,7 +60,7 @@ export function fromSummary(summary: LatencySummary): Distribution | undefined {
  */
 function knots({
   quantiles,
-  count = USUAL_COUNT,
+  count = DEFAULT_COUNT,
   least,
   most,
 }: LatencySummary): (readonly [number, number])[] {

@@ -12,7 +12,7 @@ import {
   numberTable,
 } from "./number-columns.ts";
 import { numberIn } from "./numerals.ts";
-import { type ChosenRows, rowsNamed, rowsOfOne } from "./row-groups.ts";
+import { type ChosenRows, rowsNamed, singleSeries } from "./row-groups.ts";
 import type { Sheet, SheetRow } from "./sheet.ts";
 import { toolTable } from "./tool-tables.ts";
 
@@ -28,11 +28,11 @@ export interface MeasuredLatency {
 
 const MS = 1000;
 /** Matches a scaled unit, as in `latency (1/1000 s)` or `ticks_10us`. */
-const PARTS_OF_UNITS = /(?:^|[\s_([])[\d^/*.-]*\d\s?(?:ns|us|µs|ms|s)\b/i;
+const SCALED_UNIT = /(?:^|[\s_([])[\d^/*.-]*\d\s?(?:ns|us|µs|ms|s)\b/i;
 /**
  * A median above this many seconds is implausible, so the unit must be smaller than the assumed milliseconds.
  */
-const LONGEST = 600;
+const MAX_PLAUSIBLE_MEDIAN = 600;
 
 /**
  * Reads the latencies in a table.
@@ -48,12 +48,13 @@ export function latencyTable(
   const whole = numberTable(sheet);
   const chosen = wanted === undefined ? undefined : rowsNamed(whole, wanted);
   const isColumn = wanted !== undefined && chosen === undefined;
-  const { table, notes }: ChosenRows = chosen ?? (isColumn ? { table: whole, notes: [] } : rowsOfOne(whole));
+  const { table, notes }: ChosenRows =
+    chosen ?? (isColumn ? { table: whole, notes: [] } : singleSeries(whole));
   const tool = toolTable(table.names);
   const column = isColumn ? columnNamed(table, wanted) : latencyColumn(table, tool?.latency[0]);
   const name = nameOf(table, column);
   const known = tool?.latency[0] === name ? tool.latency[1] : undefined;
-  if (given === undefined && PARTS_OF_UNITS.test(name))
+  if (given === undefined && SCALED_UNIT.test(name))
     throw new DataError(
       `${sheet.path}:${table.line}: unit of column ${show(name)} must be s, ms, us or ns; convert the numbers`,
     );
@@ -67,7 +68,7 @@ export function latencyTable(
   });
   const { distribution, count } = sample;
   const isGuessed = !numbers.inSeconds && stated === undefined;
-  if (isGuessed && distribution.quantile(0.5) > LONGEST)
+  if (isGuessed && distribution.quantile(0.5) > MAX_PLAUSIBLE_MEDIAN)
     throw new DataError(
       `${sheet.path}: unit of column ${show(name)} must be given, because a median of ${distribution.quantile(0.5) * MS} ms is implausible; use ${sheet.path}#us or #ns`,
     );
@@ -113,7 +114,7 @@ function countColumn(table: NumberTable, values: number): number | undefined {
 }
 
 /** Larger samples are rounded and stored as counts. */
-const MOST_VALUES = 10_000;
+const MAX_EXACT_VALUES = 10_000;
 const DIGITS = 4;
 
 /**
@@ -127,7 +128,7 @@ class Sample {
   add(value: number): void {
     this.count++;
     if (this.counts.size > 0) this.addRounded(value);
-    else if (this.exact.push(value) > MOST_VALUES) {
+    else if (this.exact.push(value) > MAX_EXACT_VALUES) {
       for (const one of this.exact) this.addRounded(one);
       this.exact = [];
     }

@@ -1,7 +1,7 @@
 /** Extracts the timestamps from a log that has one line per request. */
 import { type TextSource, wholeLines } from "./text-source.ts";
 
-const INSTANTS = [
+const TIMESTAMP = [
   // 2026-12-25T09:00:00.123Z, 2026/12/25 09:00:00, and Python's 09:00:00,123
   "\\d{4}[-/]\\d\\d[-/]\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d+)?(?:Z|[+-]\\d\\d:?\\d\\d\\b)?",
   // Web servers: 25/Dec/2026:09:00:00 +0000
@@ -14,17 +14,17 @@ const INSTANTS = [
 ].join("|");
 
 /** Matches a log entry: a timestamp at or near the start of the line, followed by text. */
-const ENTRY = new RegExp(`^(?:[^,;\\t|"]*?[ =])?\\[?(${INSTANTS})(?:\\]|\\s+(?![+-]?\\d|[,;|])\\S)`);
+const ENTRY = new RegExp(`^(?:[^,;\\t|"]*?[ =])?\\[?(${TIMESTAMP})(?:\\]|\\s+(?![+-]?\\d|[,;|])\\S)`);
 
 /** Matches a date with a comma, such as `Oct 13, 2026 @ 09:00:00.000`, which would parse as two columns. */
-const WRITTEN =
+const DATE_WITH_COMMA =
   /^"?((?:[A-Z][a-z]+, )?[A-Z][a-z]+ \d{1,2}, \d{4}\D{1,4}\d{1,2}:\d\d(?::\d\d(?:\.\d+)?)?(?: [AP]M)?)"?$/;
 
 /** Matches a line that holds only a syslog timestamp, which has no year. */
 const YEARLESS = /^"?([A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d(?:\.\d+)?)"?$/;
 
 const instantIn = (line: string): string | undefined =>
-  (ENTRY.exec(line) ?? WRITTEN.exec(line) ?? YEARLESS.exec(line))?.[1];
+  (ENTRY.exec(line) ?? DATE_WITH_COMMA.exec(line) ?? YEARLESS.exec(line))?.[1];
 
 const LINES = /\r\n|\r|\n/;
 /** Number of lines inspected to decide whether a file is a log. */

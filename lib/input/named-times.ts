@@ -14,28 +14,28 @@ const NAME_FIRST = new RegExp(
 );
 const NAME_LAST = new RegExp(`^(?<value>${NUMBER}) ?(?<unit>${UNIT}) (?<name>.+?)\\.?$`, "i");
 /** Matches slash-separated lists, such as `min/median/99th latency: 100/250/1500 µs`. */
-const IN_ORDER = new RegExp(
+const SLASH_SEPARATED = new RegExp(
   `([\\w.]+(?:/[\\w.]+)+)\\b[^:=\\d]*[:=] *([\\d.]+(?:/[\\d.]+)+) *(${UNIT})?`,
   "i",
 );
 
 /** Matches a line that holds only a number. A file with many such lines is read as raw samples instead. */
 const SAMPLE_LINE = new RegExp(`^[ \\t]*${NUMBER} ?(?:${UNIT})?[ \\t\\r]*$`, "gm");
-const MOST_NUMBERS = 5;
+const MAX_BARE_NUMBERS = 5;
 
 /** A labeled time or count, with its unit (as units per second) if one is stated. */
-type Stated = readonly [name: string, value: number, unit: number | undefined];
+type LabeledValue = readonly [name: string, value: number, unit: number | undefined];
 
 interface Section {
   readonly title: string;
-  readonly stated: Stated[];
+  readonly stated: LabeledValue[];
 }
 
 const unitOf = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : unitIn([text.toLowerCase()]);
 
 /** Parses a fragment that pairs a statistic's name with a value. Returns undefined for any other text. */
-function statedIn(part: string): Stated | undefined {
+function parseStatistic(part: string): LabeledValue | undefined {
   const text = part.trim();
   const { name = "", value, unit } = (NAME_FIRST.exec(text) ?? NAME_LAST.exec(text))?.groups ?? {};
   // Strip any prefix with the tool's name: `sockperf: ---> percentile 99.000 = 18.600`.
@@ -45,13 +45,13 @@ function statedIn(part: string): Stated | undefined {
   return [own, Number(value), unitOf(unit) ?? unitIn(wordsOf(own))];
 }
 
-function statedInOrder(line: string): Stated[] {
-  const [, names, times, unit] = IN_ORDER.exec(line) ?? [];
+function parseSlashSeparated(line: string): LabeledValue[] {
+  const [, names, times, unit] = SLASH_SEPARATED.exec(line) ?? [];
   if (names === undefined) return [];
   const values = times.split("/").map(Number);
   return names
     .split("/")
-    .flatMap((name, i): Stated[] =>
+    .flatMap((name, i): LabeledValue[] =>
       statisticOf(name) === undefined || values[i] === undefined ? [] : [[name, values[i], unitOf(unit)]],
     );
 }
@@ -68,8 +68,8 @@ function sectionsOf(text: string): Section[] {
       .replace(/\bp\((\d+(?:\.\d+)?)\)/g, "p$1")
       .replace(/ ?\((ns|us|µs|ms|s|\w*sec\w*)\)/gi, " $1")
       .split(/[,;[\]()]+/)
-      .map(statedIn);
-    const inOrder = statedInOrder(line);
+      .map(parseStatistic);
+    const inOrder = parseSlashSeparated(line);
     sections[sections.length - 1].stated.push(
       ...(inOrder.length > 0 ? inOrder : parts.flatMap((one) => (one === undefined ? [] : [one]))),
     );
@@ -84,7 +84,7 @@ export const namedTimes: Format = (_path, whole, given) => {
   // Ignore comments, which may summarize a table of raw samples below them.
   const text = whole.replace(/^[ \t]*#.*$/gm, "");
   const numbersAlone = text.match(SAMPLE_LINE)?.length ?? 0;
-  if (/^\s*[[{]/.test(text) || !/[:=%\p{L}]/u.test(text) || numbersAlone > MOST_NUMBERS) return undefined;
+  if (/^\s*[[{]/.test(text) || !/[:=%\p{L}]/u.test(text) || numbersAlone > MAX_BARE_NUMBERS) return undefined;
   // The default unit comes from the section title or, if the text mentions only one unit, from anywhere.
   const mentioned = new Set(
     [...text.matchAll(new RegExp(`(?<![\\p{L}\\d])${UNIT}(?![\\p{L}])`, "gu"))].map(([unit]) => unitOf(unit)),

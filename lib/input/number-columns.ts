@@ -65,7 +65,7 @@ function belowTimeName(rows: readonly SheetRow[], first: number, column: number)
  * Returns the index of the first data row, including any rows of missing values, such as `read,timeout`, that
  * precede the first number.
  */
-function missingAbove(rows: readonly SheetRow[], first: number, isValue: (text: string) => boolean): number {
+function firstDataRow(rows: readonly SheetRow[], first: number, isValue: (text: string) => boolean): number {
   const columns = rows[first].cells.flatMap((cell, i) => (isValue(cell) ? [i] : []));
   const below = columns.length === 1 ? belowTimeName(rows, first, columns[0]) : undefined;
   if (below !== undefined) return below;
@@ -77,13 +77,13 @@ function missingAbove(rows: readonly SheetRow[], first: number, isValue: (text: 
 }
 
 /** Returns the most common number. Used for the table's width, because a footer can contain commas too. */
-function usualOf(numbers: readonly number[]): number | undefined {
+function modeOf(numbers: readonly number[]): number | undefined {
   const often = (number: number): number => numbers.filter((one) => one === number).length;
   return [...new Set(numbers)].sort((a, b) => often(b) - often(a))[0];
 }
 
 /** Transposes a table that has a few long rows of values, such as `nodes,1,2,4`. Returns others unchanged. */
-function upright(sheet: Sheet, isValue: (text: string) => boolean): Sheet {
+function transposeIfWide(sheet: Sheet, isValue: (text: string) => boolean): Sheet {
   const width = Math.max(...sheet.rows.slice(0, 4).map(({ cells }) => cells.length));
   const areValues = (cells: readonly string[]): boolean =>
     cells.every((cell) => isValue(cell) || isGap(cell));
@@ -91,11 +91,11 @@ function upright(sheet: Sheet, isValue: (text: string) => boolean): Sheet {
   const isList = rows.length === 1 && areValues(rows[0].cells);
   const isNamed = rows.every(({ cells }) => !isValue(cells[0]) && areValues(cells.slice(1)));
   if (width <= Math.max(2, rows.length) || rows.length > 3 || !(isList || isNamed)) return sheet;
-  const turned = Array.from({ length: width }, (_, i) => ({
+  const transposed = Array.from({ length: width }, (_, i) => ({
     line: rows[0].line,
     cells: rows.map(({ cells }) => cells[i] ?? ""),
   }));
-  return { ...sheet, rows: turned, every: () => turned };
+  return { ...sheet, rows: transposed, every: () => transposed };
 }
 
 /** Finds the first row with a number or a missing-value marker, and takes the row above it as the header. */
@@ -104,16 +104,16 @@ export function numberTable(
   isValue: (text: string) => boolean = isNumeral,
   what = "numbers",
 ): NumberTable {
-  const sheet = upright(given, isValue);
+  const sheet = transposeIfWide(given, isValue);
   const { path, rows, comments } = sheet;
   const measured = firstMeasured(rows, isValue);
   if (measured < 0)
     throw new DataError(
       `${path}:${rows[0].line}: table must have a column of ${what}, got ${cellsText(rows[0].cells)}`,
     );
-  const first = missingAbove(rows, measured, isValue);
+  const first = firstDataRow(rows, measured, isValue);
   const names = first === 0 ? [] : rows[first - 1].cells;
-  const said = [...comments, ...rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells)];
+  const preamble = [...comments, ...rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells)];
   // Concatenated files repeat their header.
   const isHeader = ({ cells }: SheetRow): boolean =>
     cells[0] === names[0] && cells.length === names.length && cells.every((cell, i) => cell === names[i]);
@@ -125,8 +125,8 @@ export function numberTable(
     body,
     line: rows[Math.max(0, first - 1)].line,
     // The upper row of a two-row header may hold the unit, as with `latency_us` above `mean`.
-    unit: unitStated(said) ?? unitIn(said.filter(isTimeName).flatMap(wordsOf)),
-    width: names.length > 0 ? Math.max(names.length, ...widths) : (usualOf(widths) ?? 1),
+    unit: unitStated(preamble) ?? unitIn(preamble.filter(isTimeName).flatMap(wordsOf)),
+    width: names.length > 0 ? Math.max(names.length, ...widths) : (modeOf(widths) ?? 1),
     *every() {
       let i = 0;
       for (const row of sheet.every()) if (i++ >= first && !isHeader(row)) yield row;
@@ -146,7 +146,7 @@ export function columnNamed({ sheet, names, width }: NumberTable, wanted: string
     (name: string) => words(name) === words(wanted),
     (name: string) => words(bareName(name)) === words(wanted),
   ];
-  const found = ways.map((isMeant) => all.findIndex(isMeant)).find((column) => column >= 0);
+  const found = ways.map((matches) => all.findIndex(matches)).find((column) => column >= 0);
   if (found === undefined) throw unknownName(sheet.path, "column", wanted, all);
   return found;
 }

@@ -58,7 +58,7 @@ const other = (mark: Mark): Mark => (mark === "." ? "," : ".");
  * Infers the decimal mark from one number. `unsure` is true for 1.234 and 1,234, where it could separate
  * thousands.
  */
-function shown(text: string): { readonly mark: Mark; readonly unsure: boolean } | undefined {
+function inferMark(text: string): { readonly mark: Mark; readonly unsure: boolean } | undefined {
   const marks = text.match(/[.,]/g) as Mark[] | null;
   if (marks === null) return undefined;
   const last = marks[marks.length - 1];
@@ -72,7 +72,7 @@ export class Numerals {
   private readonly sheet: Pick<Sheet, "path" | "separator">;
   private readonly seen = new Map<Mark, Cell>();
   private unsure: Cell | undefined;
-  private whole = false;
+  private sawInteger = false;
   private limits = 0;
 
   constructor(sheet: Pick<Sheet, "path" | "separator">) {
@@ -83,8 +83,8 @@ export class Numerals {
   see(text: string, line: number, column: string): void {
     const numeral = clean(text);
     if (!NUMERAL.test(numeral)) return;
-    const form = shown(numeral);
-    if (form === undefined) this.whole = true;
+    const form = inferMark(numeral);
+    if (form === undefined) this.sawInteger = true;
     else if (form.unsure) this.unsure ??= { text, line, column };
     else if (!this.seen.has(form.mark)) this.seen.set(form.mark, { text, line, column });
   }
@@ -104,8 +104,9 @@ export class Numerals {
     const { text, line, column } = this.unsure;
     // Read 1.234 as a decimal if the file is comma-separated, or if no plain integers suggest that it means
     // 1234.
-    const byProgram = text.includes(".") && (separator === "," || (separator !== ";" && !this.whole));
-    if (byProgram || separator === "json") return ".";
+    const isDecimalPoint =
+      text.includes(".") && (separator === "," || (separator !== ";" && !this.sawInteger));
+    if (isDecimalPoint || separator === "json") return ".";
     const digits = text.replace(/[.,]/, "");
     throw new DataError(
       `${path}:${line}: column ${show(column)} may mean ${digits} or ${text.replace(",", ".")}, got ${show(text)}; write ${digits}${text.includes(".") ? ",0" : ".0"} or ${text}0 in that cell to set the format for the whole table`,

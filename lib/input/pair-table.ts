@@ -5,13 +5,13 @@
 import { DataError, show, unknownName } from "../core/errors.ts";
 import { endColumns, timeColumns, unitIn, wordsOf } from "./column-names.ts";
 import { Dates } from "./dates.ts";
-import { placeKey, tidy } from "./file-text.ts";
+import { siteKey, tidy } from "./file-text.ts";
 import {
   checkWidth,
   type Entry,
-  HEADER_WITHIN,
+  HEADER_SEARCH_ROWS,
   type Layout,
-  NAMES_WITHIN,
+  NAME_SEARCH_COLUMNS,
   type RowChoice,
   unitAbove,
   waysIn,
@@ -21,7 +21,7 @@ import type { Sheet, SheetRow } from "./sheet.ts";
 /** Reads the rows below the first header that has source, destination, and time columns, if there is one. */
 export function pairTable(where: string, sheet: Sheet, choice: RowChoice): Layout | undefined {
   const { path, rows } = sheet;
-  for (const [i, header] of rows.slice(0, HEADER_WITHIN).entries()) {
+  for (const [i, header] of rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
     const pairs = isMatrixHeader(header, rows.slice(i + 1)) ? [] : endColumns(header.cells);
     if (pairs.length === 0 || (choice.region !== undefined && regionColumn(header) < 0)) continue;
     const ends = pairs.length === 1 ? pairs[0] : pairWith(pairs, rows.slice(i + 1), choice.place);
@@ -48,21 +48,21 @@ const isSameRow = ({ cells }: SheetRow, other: SheetRow): boolean =>
  * destination.
  */
 function isMatrixHeader({ cells }: SheetRow, below: readonly SheetRow[]): boolean {
-  const names = cells.filter((name) => name !== "").map(placeKey);
-  return cells.slice(0, NAMES_WITHIN).some((_, column) => {
-    const starts = new Set(below.map((row) => placeKey(row.cells[column] ?? "")));
+  const names = cells.filter((name) => name !== "").map(siteKey);
+  return cells.slice(0, NAME_SEARCH_COLUMNS).some((_, column) => {
+    const starts = new Set(below.map((row) => siteKey(row.cells[column] ?? "")));
     return names.filter((name) => starts.has(name)).length > names.length / 2;
   });
 }
 
 /** Separators between two sites, as in `Oslo -> Lima`, most reliable first. */
-const BETWEEN = [" -> ", "->", "→", "<->", "↔", " to ", " - ", " – ", "/", "|", ":", "–", "-"];
+const PAIR_SEPARATORS = [" -> ", "->", "→", "<->", "↔", " to ", " - ", " – ", "/", "|", ":", "–", "-"];
 
 const PATH = /^(?:pair|route|path|link|connection|between|regions|places|sites)$/i;
 
 /** Splits `Oslo -> Lima` into its two sites. Returns undefined if the text is not a pair. */
 function endsIn(path: string): readonly string[] | undefined {
-  return BETWEEN.map((sign) => path.split(sign).map((end) => end.trim())).find(
+  return PAIR_SEPARATORS.map((sign) => path.split(sign).map((end) => end.trim())).find(
     (ends) => ends.length === 2 && ends.every((end) => /\p{L}/u.test(end)),
   );
 }
@@ -71,9 +71,9 @@ function endsIn(path: string): readonly string[] | undefined {
  * Splits a column of site pairs, such as `route`, into `from` and `to` columns. Returns other tables
  * unchanged.
  */
-export function withTwoEnds(sheet: Sheet): Sheet {
+export function splitPairColumn(sheet: Sheet): Sheet {
   const top = sheet.rows
-    .slice(0, HEADER_WITHIN)
+    .slice(0, HEADER_SEARCH_ROWS)
     .findIndex(({ cells }) => cells.some((name) => PATH.test(name)));
   const names = top < 0 ? ["", "rtt"] : sheet.rows[top].cells;
   const column = Math.max(
@@ -100,9 +100,9 @@ export function withTwoEnds(sheet: Sheet): Sheet {
 type Pair = readonly [from: number, to: number];
 
 /** Returns the pair of columns in which a site appears, or the first pair if it appears in none. */
-function pairWith(pairs: readonly Pair[], rows: readonly SheetRow[], place = ""): Pair {
+function pairWith(pairs: readonly Pair[], rows: readonly SheetRow[], site = ""): Pair {
   const has = (pair: Pair): boolean =>
-    rows.some(({ cells }) => pair.some((end) => placeKey(cells[end] ?? "") === placeKey(place)));
+    rows.some(({ cells }) => pair.some((end) => siteKey(cells[end] ?? "") === siteKey(site)));
   return pairs.find(has) ?? pairs[0];
 }
 
@@ -134,7 +134,7 @@ function longLayout(
     .filter(
       (row) =>
         inWindow(row) &&
-        (choice.region === undefined || placeKey(row.cells[region] ?? "") === placeKey(choice.region)),
+        (choice.region === undefined || siteKey(row.cells[region] ?? "") === siteKey(choice.region)),
     )
     // Skip single-cell rows, which are footnotes.
     .filter(({ cells }) => cells.length > 1)

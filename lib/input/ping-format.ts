@@ -26,13 +26,13 @@ function addressIn(line: string): string | undefined {
  * Parses a reply such as `icmp_seq=1 ttl=57 time=12.3 ms` or `Zeit<1ms TTL=57`. For IPv6, Windows prints only
  * `time=14ms`.
  */
-function answerIn(line: string): Host["times"][number] | undefined {
-  const answer = /(?:([=<])\s*|bytes, )(\d+(?:[.,]\d+)?)\s*ms\b(.*)$/i.exec(line);
+function parseReply(line: string): Host["times"][number] | undefined {
+  const reply = /(?:([=<])\s*|bytes, )(\d+(?:[.,]\d+)?)\s*ms\b(.*)$/i.exec(line);
   const known = /\bttl\b|seq\b|\bhlim\b|: \[\d+\], /i.test(line);
-  if (answer === null || !(known || (addressIn(line) !== undefined && answer[3].trim() === "")))
+  if (reply === null || !(known || (addressIn(line) !== undefined && reply[3].trim() === "")))
     return undefined;
-  const under = answer[1] === "<";
-  return { time: Number(answer[2].replace(",", ".")) / MS / (under ? 2 : 1), under };
+  const under = reply[1] === "<";
+  return { time: Number(reply[2].replace(",", ".")) / MS / (under ? 2 : 1), under };
 }
 
 /** Matches a line of `fping -C` output: `192.0.2.10 : 10.1 9.98 - 10.3`. */
@@ -53,11 +53,11 @@ export const pings: Format = (path, text) => {
     const title = /^\W*--- (\S+) .*---/.exec(line)?.[1] ?? address;
     if (title !== undefined) current = names.get(title) ?? title;
     const host: Host = hosts.get(current) ?? { times: [] };
-    const answer = answerIn(line);
+    const reply = parseReply(line);
     const [, , listed = ""] = IN_ONE_LINE.exec(line) ?? [];
     for (const time of listed.match(/[\d.]+/g) ?? [])
       host.times.push({ time: Number(time) / MS, under: false });
-    if (answer !== undefined) host.times.push(answer);
+    if (reply !== undefined) host.times.push(reply);
     else readStatistics(line, host);
     if (host.times.length > 0 || host.summary !== undefined || host.lost !== undefined)
       hosts.set(current, host);
@@ -93,21 +93,22 @@ function readStatistics(line: string, host: Host): void {
 function recordedOf({ times, summary, lost, answered }: Host): Recorded {
   const notes = lost === undefined || Number(lost) === 0 ? [] : [`${lost}% of the packets were lost`];
   if (times.length > 0) {
-    const under = times.filter((answer) => answer.under).length;
+    const under = times.filter((reply) => reply.under).length;
     const half = under === 0 ? [] : [`${under} replies under 1 ms read as 0.5 ms`];
     return { values: times.map(({ time }) => time), notes: [...notes, ...half] };
   }
   const [least, mean, most, deviation] = summary ?? [];
   if (deviation !== undefined) {
-    const law = "only a summary is available, so a lognormal was fitted to its mean and standard deviation";
-    return { summary: { quantiles: [], least, mean, most, deviation }, notes: [...notes, law] };
+    const fitNote =
+      "only a summary is available, so a lognormal was fitted to its mean and standard deviation";
+    return { summary: { quantiles: [], least, mean, most, deviation }, notes: [...notes, fitNote] };
   }
   // With no standard deviation, use the minimum and maximum once, and give the rest a value that fits the
   // mean.
   const others = Math.max(1, (answered ?? 0) - 2);
   const middle = Math.min(most, Math.max(least, ((others + 2) * mean - least - most) / others));
-  const law = "only the minimum, mean, and maximum are known, so all other times are assumed equal";
+  const fitNote = "only the minimum, mean, and maximum are known, so all other times are assumed equal";
   return answered === 1
     ? { values: [mean], notes }
-    : { values: [least, middle, most], weights: [1, others, 1], notes: [...notes, law] };
+    : { values: [least, middle, most], weights: [1, others, 1], notes: [...notes, fitNote] };
 }

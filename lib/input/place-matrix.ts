@@ -1,13 +1,13 @@
 /** Reads round-trip times from a site-by-site matrix, or from rows with no header. */
 import { DataError, show } from "../core/errors.ts";
 import { timeColumns, unitIn, unitStated, wordsOf } from "./column-names.ts";
-import { placeKey } from "./file-text.ts";
+import { siteKey } from "./file-text.ts";
 import { isGap } from "./numerals.ts";
 import {
   checkWidth,
-  HEADER_WITHIN,
+  HEADER_SEARCH_ROWS,
   type Layout,
-  NAMES_WITHIN,
+  NAME_SEARCH_COLUMNS,
   textsAbove,
   unitAbove,
   waysIn,
@@ -35,39 +35,39 @@ interface Header {
 
 /** Finds the column of row names, which is the one that shares the most values with the header. */
 function headerOf({ cells }: SheetRow, below: readonly SheetRow[]): Header {
-  const width = Math.max(...below.slice(0, HEADER_WITHIN).map((row) => row.cells.length));
-  const known = new Set(cells.map(placeKey));
+  const width = Math.max(...below.slice(0, HEADER_SEARCH_ROWS).map((row) => row.cells.length));
+  const known = new Set(cells.map(siteKey));
   const common = (column: number): number =>
-    below.filter((row) => (row.cells[column] ?? "") !== "" && known.has(placeKey(row.cells[column]))).length;
+    below.filter((row) => (row.cells[column] ?? "") !== "" && known.has(siteKey(row.cells[column]))).length;
   // If the header has no corner cell, the row names are in an unnamed first or last column.
   const isShort = cells.length === width - 1 && cells[0] !== "";
   const names = !isShort ? cells : common(0) > 0 ? ["", ...cells] : [...cells, ""];
   const likely = names.map((_, column) =>
-    column < NAMES_WITHIN || column === names.length - 1 ? common(column) : 0,
+    column < NAME_SEARCH_COLUMNS || column === names.length - 1 ? common(column) : 0,
   );
   return { names, start: likely.indexOf(Math.max(...likely)) };
 }
 
 /** Maps each row to its site, spelled as in the header. */
-function placesOf({ names, start }: Header, below: readonly SheetRow[]): ReadonlyMap<SheetRow, string> {
+function sitesOfRows({ names, start }: Header, below: readonly SheetRow[]): ReadonlyMap<SheetRow, string> {
   const columns = names.filter((name, at) => name !== "" && at !== start);
-  const byKey = new Map(columns.map((name) => [placeKey(name), name]));
-  const placeOf = (own: string): string => {
-    const exact = byKey.get(placeKey(own));
+  const byKey = new Map(columns.map((name) => [siteKey(name), name]));
+  const siteOf = (own: string): string => {
+    const exact = byKey.get(siteKey(own));
     if (exact !== undefined) return exact;
     const parts = columns.filter((name) => isPart(name, own));
     return parts.length === 1 ? parts[0] : own;
   };
-  return new Map(below.map((row) => [row, placeOf(row.cells[start] ?? "")]));
+  return new Map(below.map((row) => [row, siteOf(row.cells[start] ?? "")]));
 }
 
 /** Reads a matrix whose rows and columns have matching names. Returns undefined for any other table. */
-export function placeMatrix(sheet: Sheet): Layout | undefined {
-  for (const [i, header] of sheet.rows.slice(0, HEADER_WITHIN).entries()) {
+export function siteMatrix(sheet: Sheet): Layout | undefined {
+  for (const [i, header] of sheet.rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
     const below = sheet.rows.slice(i + 1);
     const { names, start } = headerOf(header, below);
-    const places = placesOf({ names, start }, below);
-    const rowNames = new Set(places.values());
+    const sites = sitesOfRows({ names, start }, below);
+    const rowNames = new Set(sites.values());
     // In a triangular matrix, the last site has a column but no row.
     const holdsNumbers = (at: number): boolean =>
       at > start && below.every(({ cells }) => isNumberOrGap(cells[at] ?? ""));
@@ -79,7 +79,7 @@ export function placeMatrix(sheet: Sheet): Layout | undefined {
     const rows = below.filter((row) => isMeasured(sheet.path, row, { names, start }, columns));
     const entries = rows.flatMap((row) => {
       checkWidth(sheet.path, row, names.length);
-      const from = places.get(row) ?? "";
+      const from = sites.get(row) ?? "";
       return columns.map(({ at, to }) => ({
         from,
         to,
@@ -88,29 +88,29 @@ export function placeMatrix(sheet: Sheet): Layout | undefined {
         column: to,
       }));
     });
-    const said = [names[start], ...textsAbove(sheet, i)];
-    refuseOtherUnit(sheet.path, header.line, said);
+    const labels = [names[start], ...textsAbove(sheet, i)];
+    rejectOtherUnit(sheet.path, header.line, labels);
     return {
       entries: entries.filter(({ from }) => from !== ""),
       unit: unitStated([names[start]]) ?? unitIn(wordsOf(names[start])) ?? unitAbove(sheet, i),
       notes: ["a matrix of sites"],
-      ...waysIn(said),
+      ...waysIn(labels),
     };
   }
   return undefined;
 }
 
-type PlaceColumn = { readonly at: number; readonly to: string };
+type SiteColumn = { readonly at: number; readonly to: string };
 
 /** Returns true if a row holds data. Throws a `DataError` on a second matrix or a non-numeric cell. */
 function isMeasured(
   path: string,
   { cells, line }: SheetRow,
   { names, start }: Header,
-  columns: readonly PlaceColumn[],
+  columns: readonly SiteColumn[],
 ): boolean {
   // A single cell is either a comment or the first row of a triangular matrix.
-  if (cells.length === 1) return columns.some(({ to }) => placeKey(to) === placeKey(cells[0]));
+  if (cells.length === 1) return columns.some(({ to }) => siteKey(to) === siteKey(cells[0]));
   if (columns.every(({ at, to }) => cells[at] === to)) {
     if (cells[start] === names[start]) return false;
     throw new DataError(
@@ -125,7 +125,7 @@ function isMeasured(
 }
 
 /** Rejects a matrix of other quantities, such as distances or bandwidths. */
-function refuseOtherUnit(path: string, line: number, texts: readonly string[]): void {
+function rejectOtherUnit(path: string, line: number, texts: readonly string[]): void {
   const other = /(?:^|[\s([])(km|miles?|[kmg]bit\/s|[kmg]bps|hops?|usd|eur|\$|€)(?=$|[\s)\]])/i;
   const wrong = texts.find(
     (text) => text.length <= 40 && other.test(text) && unitIn(wordsOf(text)) === undefined,
@@ -135,7 +135,7 @@ function refuseOtherUnit(path: string, line: number, texts: readonly string[]): 
 }
 
 /** Returns true if the first column is empty or just numbers the rows, like a pandas index. */
-const isCounted = (rows: readonly SheetRow[]): boolean =>
+const isIndexColumn = (rows: readonly SheetRow[]): boolean =>
   rows.every(({ cells }) => cells[0] === "") ||
   [0, 1].some((first) => rows.every(({ cells }, i) => cells[0] === String(first + i)));
 
@@ -143,9 +143,9 @@ const isCounted = (rows: readonly SheetRow[]): boolean =>
  * Reads a square matrix that has column names but no row names. Rows are in the same order as the columns.
  */
 export function squareMatrix(sheet: Sheet): Layout | undefined {
-  for (const [top, { cells: header }] of sheet.rows.slice(0, HEADER_WITHIN).entries()) {
+  for (const [top, { cells: header }] of sheet.rows.slice(0, HEADER_SEARCH_ROWS).entries()) {
     const below = sheet.rows.slice(top + 1);
-    const hasCorner = header.length === below.length + 1 && isCounted(below);
+    const hasCorner = header.length === below.length + 1 && isIndexColumn(below);
     const isCorner = hasCorner && (header[0] === "" || timeColumns(header.slice(0, 1)).length > 0);
     const entries =
       (isCorner ? undefined : squareFrom(sheet, top, 0)) ??
@@ -217,7 +217,7 @@ function hasDiagonal(entries: Layout["entries"]): boolean {
 }
 
 /** Reads rows such as `Oslo,Lima,183` that have no header. */
-export function pairsAlone({ rows }: Sheet): Layout | undefined {
+export function pairsWithoutHeader({ rows }: Sheet): Layout | undefined {
   const plain = rows.every(
     ({ cells }) =>
       cells.length === 3 && !isNumber(cells[0]) && !isNumber(cells[1]) && isNumberOrGap(cells[2]),

@@ -13,7 +13,7 @@ interface Sample {
   readonly value: number;
 }
 
-interface Answer {
+interface QueryResponse {
   readonly status: string;
   readonly data: {
     readonly resultType: string;
@@ -29,18 +29,18 @@ interface Answer {
 }
 
 /** Parses the JSON response to an instant query. */
-export const prometheusAnswer: Format = (path, text, unit) => {
+export const prometheusResponse: Format = (path, text, unit) => {
   const [, reason] = /^\s*\{\s*"status":\s*"error"[\s\S]*"error":\s*("(?:[^"\\]|\\.)*")/.exec(text) ?? [];
   if (reason !== undefined)
     throw new DataError(`${path}: Prometheus response must have a result, got the error ${reason}`);
   if (!/^\s*\{/.test(text) || !/"resultType"/.test(text)) return undefined;
-  let answer: Answer;
+  let response: QueryResponse;
   try {
-    answer = jsonValue(text) as Answer;
+    response = jsonValue(text) as QueryResponse;
   } catch {
     return undefined;
   }
-  const { resultType, result } = answer.data;
+  const { resultType, result } = response.data;
   if (resultType !== "vector")
     throw new DataError(
       `${path}: Prometheus response must be an instant vector, got a ${resultType}; use /api/v1/query instead of query_range, with rate(…_bucket[1h]) to cover an hour`,

@@ -12,7 +12,7 @@ const SAMPLE = 20;
 const OVERALL = /^(?:all|all requests|aggregated?|overall|totals?)$/i;
 
 /** The location of a cell that holds a named statistic. */
-interface Stated {
+interface StatisticCell {
   readonly name: string;
   readonly row: SheetRow;
   readonly column: number;
@@ -39,7 +39,7 @@ export function quantileTable(sheet: Sheet, unit: number | undefined): ToolOutpu
 interface Found {
   readonly name: string;
   readonly isOverall: boolean;
-  readonly stated: readonly Stated[];
+  readonly stated: readonly StatisticCell[];
 }
 
 /** Reads a table such as `op,mean,p50,p99`. Each row is one measurement, named by its text cells. */
@@ -103,7 +103,7 @@ function inRows(sheet: Sheet): Found[] | undefined {
   return undefined;
 }
 
-function read(sheet: Sheet, stated: readonly Stated[], given: number | undefined): Recorded {
+function read(sheet: Sheet, stated: readonly StatisticCell[], given: number | undefined): Recorded {
   const numerals = new Numerals(sheet);
   const measured = stated.filter(({ row, column }) => !isGap(row.cells[column] ?? ""));
   for (const { row, column, title } of measured)

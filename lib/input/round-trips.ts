@@ -1,11 +1,11 @@
 /** Reads round-trip times between sites from a table of pairs, a matrix, or nested JSON. */
 import { DataError, show } from "../core/errors.ts";
 import { unitIn } from "./column-names.ts";
-import { placeKey } from "./file-text.ts";
+import { siteKey } from "./file-text.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
-import { pairTable, withTwoEnds } from "./pair-table.ts";
-import { matrixWithoutHeader, pairsAlone, placeMatrix, squareMatrix } from "./place-matrix.ts";
-import { type Entry, HEADER_WITHIN, type RowChoice } from "./rtt-layout.ts";
+import { pairTable, splitPairColumn } from "./pair-table.ts";
+import { matrixWithoutHeader, pairsWithoutHeader, siteMatrix, squareMatrix } from "./place-matrix.ts";
+import { type Entry, HEADER_SEARCH_ROWS, type RowChoice } from "./rtt-layout.ts";
 import { cellsText, type Sheet } from "./sheet.ts";
 
 /** Round-trip times in seconds, from one measurement window of a file. */
@@ -30,12 +30,12 @@ export interface RoundTrips {
  * @throws DataError if the table has no round-trip times, or its numbers or dates are ambiguous
  */
 export function roundTripsIn(where: string, given: Sheet, choice: RowChoice = {}): RoundTrips {
-  const sheet = withTwoEnds(given);
+  const sheet = splitPairColumn(given);
   const long = pairTable(where, sheet, choice);
   const layout =
     long ??
     (choice.region === undefined
-      ? (placeMatrix(sheet) ?? pairsAlone(sheet) ?? squareMatrix(sheet) ?? matrixWithoutHeader(sheet))
+      ? (siteMatrix(sheet) ?? pairsWithoutHeader(sheet) ?? squareMatrix(sheet) ?? matrixWithoutHeader(sheet))
       : undefined);
   if (layout === undefined) throw noRoundTrips(sheet, choice);
   const { entries, ways } = layout;
@@ -44,7 +44,7 @@ export function roundTripsIn(where: string, given: Sheet, choice: RowChoice = {}
   const byPair = new Map<string, Map<string, Entry[]>>();
   const places = new Map<string, string>();
   let last: string | undefined;
-  let there = new Map<string, Entry[]>();
+  let destinations = new Map<string, Entry[]>();
   for (const entry of entries) {
     const to = entry.to.toLowerCase();
     // Most files group their rows by source, so reuse the previous lookup.
@@ -52,16 +52,16 @@ export function roundTripsIn(where: string, given: Sheet, choice: RowChoice = {}
       const from = entry.from.toLowerCase();
       if (!places.has(from)) places.set(from, entry.from);
       last = entry.from;
-      there = byPair.get(from) ?? new Map<string, Entry[]>();
-      byPair.set(from, there);
+      destinations = byPair.get(from) ?? new Map<string, Entry[]>();
+      byPair.set(from, destinations);
     }
     if (!places.has(to)) places.set(to, entry.to);
-    const same = there.get(to);
-    if (same === undefined) there.set(to, [entry]);
+    const same = destinations.get(to);
+    if (same === undefined) destinations.set(to, [entry]);
     else same.push(entry);
   }
   const find = (from: string, to: string): readonly Entry[] =>
-    byPair.get(placeKey(from))?.get(placeKey(to)) ?? [];
+    byPair.get(siteKey(from))?.get(siteKey(to)) ?? [];
   const measured = (entry: Entry): boolean => !isGap(entry.text);
   const unitNote =
     layout.unit === undefined && !entries.some(({ text }) => unitIn([numberAndUnit(text)[1]]) !== undefined)
@@ -69,7 +69,7 @@ export function roundTripsIn(where: string, given: Sheet, choice: RowChoice = {}
       : [];
   return {
     places: [...places.values()],
-    has: (place) => places.has(placeKey(place)),
+    has: (place) => places.has(siteKey(place)),
     from: (from, to) =>
       find(from, to)
         .filter(measured)
@@ -98,7 +98,9 @@ function seconds(path: string, { text, line, column }: Entry, numerals: Numerals
 }
 
 function noRoundTrips({ path, rows }: Sheet, { region }: RowChoice): DataError {
-  const widest = rows.slice(0, HEADER_WITHIN).reduce((a, b) => (b.cells.length > a.cells.length ? b : a));
+  const widest = rows
+    .slice(0, HEADER_SEARCH_ROWS)
+    .reduce((a, b) => (b.cells.length > a.cells.length ? b : a));
   const [columns, example] =
     region === undefined
       ? ["from, to, rtt_ms, or a matrix of sites", "Oslo,Lima,183"]

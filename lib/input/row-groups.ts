@@ -6,7 +6,7 @@ import { cellsText } from "./sheet.ts";
 import { requestMetric } from "./tool-texts.ts";
 
 /** Names of columns whose values identify separate series, which must not be pooled. */
-const APART =
+const SERIES_COLUMNS =
   /^(?:metric|metric name|measurement|host|hostname|target|server|destination|dest|dst|peer|remote|to|dataset|system)$/;
 
 interface Groups {
@@ -60,17 +60,17 @@ export function rowsNamed(table: NumberTable, wanted: string): ChosenRows | unde
 export const namesOfRows = (table: NumberTable): string[] => textColumns(table).flatMap(({ names }) => names);
 
 /** Returns the column that splits the table into separate series, if it has one and its values repeat. */
-export const groupsApart = (table: NumberTable): Groups | undefined =>
+export const seriesColumn = (table: NumberTable): Groups | undefined =>
   textColumns(table).find(
     ({ column, names }) =>
-      APART.test(wordsOf(nameOf(table, column)).join(" ")) &&
+      SERIES_COLUMNS.test(wordsOf(nameOf(table, column)).join(" ")) &&
       names.length > 1 &&
       names.length <= table.body.length / 2,
   );
 
 /** Selects the request-duration rows from a table of several metrics. Returns other tables unchanged. */
 export function requestRows(table: NumberTable): ChosenRows {
-  const groups = groupsApart(table);
+  const groups = seriesColumn(table);
   const usual = groups === undefined ? undefined : requestMetric(groups.names);
   if (groups === undefined || usual === undefined) return { table, notes: [] };
   const name = nameOf(table, groups.column);
@@ -78,9 +78,9 @@ export function requestRows(table: NumberTable): ChosenRows {
 }
 
 /** Like `requestRows`, but throws a `DataError` if the table still mixes several series. */
-export function rowsOfOne(table: NumberTable): ChosenRows {
+export function singleSeries(table: NumberTable): ChosenRows {
   const chosen = requestRows(table);
-  const groups = chosen.table === table ? groupsApart(table) : undefined;
+  const groups = chosen.table === table ? seriesColumn(table) : undefined;
   if (groups === undefined) return chosen;
   const name = nameOf(table, groups.column);
   throw new DataError(

@@ -32,10 +32,10 @@ export interface RowChoice {
 }
 
 /** Number of rows searched for a header, which may follow titles and comments. */
-export const HEADER_WITHIN = 20;
+export const HEADER_SEARCH_ROWS = 20;
 
 /** Number of leading columns searched for row names, which may follow an index or a country. */
-export const NAMES_WITHIN = 4;
+export const NAME_SEARCH_COLUMNS = 4;
 
 /** Returns the titles and comments above the header. */
 export const textsAbove = ({ comments, rows }: Sheet, top: number): readonly string[] => [

@@ -62,10 +62,10 @@ function fromRttMatrix(path: string, options: RttMatrixOptions): NetworkSpec {
   for (const site of sites) {
     if (!trips.has(site)) throw unknownName(WHERE, "place", site, trips.places);
   }
-  const { rtt, apart } = between(path, sites, trips, options.place);
-  for (const [i, site] of sites.entries()) rtt[i][i] = withinOf(site, options, trips);
+  const { rtt, apart } = interSiteRtts(path, sites, trips, options.place);
+  for (const [i, site] of sites.entries()) rtt[i][i] = intraSiteRtt(site, options, trips);
   const spec = networks.fromMatrix({ ...rest, sites, rtt });
-  const notes = [...trips.notes, ...contradictions(apart)];
+  const notes = [...trips.notes, ...inconsistencyNotes(apart)];
   return notes.length === 0 ? spec : { ...spec, notes };
 }
 
@@ -76,12 +76,12 @@ const average = (values: readonly number[]): number =>
  * Measurements of one pair are reported as inconsistent if they differ by more than this fraction of the
  * smallest.
  */
-const SAME_PATH = 0.2 + 1e-9;
+const MAX_RELATIVE_SPREAD = 0.2 + 1e-9;
 
 /**
  * Returns the matrix of round-trip times between sites, and the pairs whose measurements are inconsistent.
  */
-function between(
+function interSiteRtts(
   path: string,
   sites: readonly string[],
   trips: RoundTrips,
@@ -101,24 +101,24 @@ function between(
       const [low, high] = ends
         .flat()
         .reduce(([a, b], x) => [Math.min(a, x), Math.max(b, x)], [Number.POSITIVE_INFINITY, 0]);
-      if (high - low > SAME_PATH * low)
+      if (high - low > MAX_RELATIVE_SPREAD * low)
         apart.push(`${to} to ${from} ${formatQuantity(low, "time")} and ${formatQuantity(high, "time")}`);
     }
   }
   return { rtt, apart };
 }
 
-const SHOWN = 5;
+const MAX_PAIRS_LISTED = 5;
 
-function contradictions(apart: readonly string[]): string[] {
+function inconsistencyNotes(apart: readonly string[]): string[] {
   if (apart.length === 0) return [];
-  const more = apart.length > SHOWN ? `, and ${apart.length - SHOWN} more pairs` : "";
+  const more = apart.length > MAX_PAIRS_LISTED ? `, and ${apart.length - MAX_PAIRS_LISTED} more pairs` : "";
   return [
-    `averaged round-trip times that differ by more than 20%: ${apart.slice(0, SHOWN).join(", ")}${more}`,
+    `averaged round-trip times that differ by more than 20%: ${apart.slice(0, MAX_PAIRS_LISTED).join(", ")}${more}`,
   ];
 }
 
-function withinOf(site: string, options: RttMatrixOptions, trips: RoundTrips): number {
+function intraSiteRtt(site: string, options: RttMatrixOptions, trips: RoundTrips): number {
   const { within } = options;
   const nodes = options.place[site];
   if (within === undefined) {

@@ -13,7 +13,7 @@ import {
   numbersIn,
   numberTable,
 } from "./number-columns.ts";
-import { namesOfRows, rowsNamed, rowsOfOne } from "./row-groups.ts";
+import { namesOfRows, rowsNamed, singleSeries } from "./row-groups.ts";
 
 const SIZES =
   /^(?:n|p|nodes?|servers?|clients?|threads?|users?|cores?|cpus?|processes|processors?|load|concurrency|instances?|replicas?|workers?|vus|connections?|knoten)$/;
@@ -48,7 +48,7 @@ export function scalingPoints(path: string, options: ScalingOptions = {}): UslPo
 /** Like `scalingPoints`, but throws a `DataError` if the table mixes several systems and none is selected. */
 export function scalingOfOne(path: string): UslPoint[] {
   const { table, columns, isChosen } = scalingTable(path, {});
-  return pointsIn(isChosen ? table : rowsOfOne(table).table, columns);
+  return pointsIn(isChosen ? table : singleSeries(table).table, columns);
 }
 
 interface ChosenTable {
@@ -82,7 +82,7 @@ const named = (table: NumberTable, wanted: string | undefined, words: RegExp): n
     : table.names.flatMap((name, i) => (wordsOf(name).some((word) => words.test(word)) ? [i] : []));
 
 /** Rewrites cells such as `12k` and `1.2M ops/s` as 12e3 and 1.2e6. */
-function withPowers(table: NumberTable): NumberTable {
+function expandSuffixes(table: NumberTable): NumberTable {
   const power = (cell: string): string => {
     const [, number, prefix, what = ""] =
       /^([\d.,'’ ]*\d)\s*([kMG]?)((?:\s?\p{L}[\p{L}/ ]*)?)$/u.exec(cell) ?? [];
@@ -97,7 +97,7 @@ function withPowers(table: NumberTable): NumberTable {
  * Returns the factor that converts a column to events per second: 1000 for `k ops/s`, 1/60 for `requests per
  * minute`.
  */
-function countedBy(name: string): number {
+function rateFactor(name: string): number {
   const thousands = /\b(?:k|thousands?|kops|ktps|krps|kqps|kiops|kreqs?)\b/i.test(name);
   const millions = /\b(?:m|millions?|mops|mtps|mrps|mqps|miops|mreqs?)\b/i.test(name);
   const time = /(?:per[ _]|\/ ?)min/i.test(name)
@@ -109,18 +109,18 @@ function countedBy(name: string): number {
 }
 
 function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
-  const table = withPowers(given);
+  const table = expandSuffixes(given);
   const [size, rate] = scalingColumns(table, options);
   const [nodes, throughput] = [numbersIn(table, size), numbersIn(table, rate)];
-  refuseBelow(table, size, nodes, (value) => value >= 1, ">= 1");
-  refuseBelow(table, rate, throughput, (value) => value > 0, "> 0");
+  checkRange(table, size, nodes, (value) => value >= 1, ">= 1");
+  checkRange(table, rate, throughput, (value) => value > 0, "> 0");
   const name = nameOf(table, rate);
   const isRate = PER_TIME.test(name) || wordsOf(name).some((word) => RATES.test(word));
   if (!isRate && timeColumns([name]).length > 0)
     throw new DataError(
       `${table.sheet.path}:${table.line}: column ${show(name)} must hold throughputs, got times; divide the amount of work by each time`,
     );
-  const unit = countedBy(name);
+  const unit = rateFactor(name);
   const byRow = new Map(throughput.rows.map((row, i) => [row, throughput.values[i]]));
   return nodes.values.flatMap((value, i) => {
     const measured = byRow.get(nodes.rows[i]);
@@ -129,7 +129,7 @@ function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
 }
 
 /** Rejects out-of-range values here, where the error can include a line number. */
-function refuseBelow(
+function checkRange(
   table: NumberTable,
   column: number,
   { values, rows }: Column,

@@ -53,13 +53,14 @@ export function sheetOf(source: TextSource): Sheet {
     skipped++;
   }
   // Excel's `sep=` line declares the separator.
-  const told = /^"?sep=(.)"?(?:\r\n|\r|\n)/i.exec(body);
-  if (told !== null) {
-    body = body.slice(told[0].length);
+  const declared = /^"?sep=(.)"?(?:\r\n|\r|\n)/i.exec(body);
+  if (declared !== null) {
+    body = body.slice(declared[0].length);
     skipped++;
   }
-  const toTabs = told === null ? tabsForSpaces(body) : undefined;
-  const separator = told !== null && isSeparator(told[1]) ? told[1] : toTabs ? "\t" : separatorOf(body);
+  const toTabs = declared === null ? tabsForSpaces(body) : undefined;
+  const separator =
+    declared !== null && isSeparator(declared[1]) ? declared[1] : toTabs ? "\t" : separatorOf(body);
   const parsed = (text: string, line: number): SheetRow[] =>
     parseRows(path, toTabs?.(text) ?? text, separator, line);
   const all = parsed(body, skipped);
@@ -70,8 +71,8 @@ export function sheetOf(source: TextSource): Sheet {
   while (rows.length > 1 && /^#.{40}/.test(rows[0].cells[0]))
     comments.push(rows.shift()?.cells[0].slice(1).trim() ?? "");
   const totals = isWhole ? takeTotals(rows) : [];
-  const parted = toTabs !== undefined ? "spaces" : SEPARATORS[separator];
-  const plain = parted === "commas" || rows.every(({ cells }) => cells.length === 1);
+  const separatorName = toTabs !== undefined ? "spaces" : SEPARATORS[separator];
+  const plain = separatorName === "commas" || rows.every(({ cells }) => cells.length === 1);
   const last = rows[rows.length - 1].line;
   return {
     path,
@@ -80,7 +81,7 @@ export function sheetOf(source: TextSource): Sheet {
     totals,
     comments: [...comments, ...takeUnits(rows)],
     notes: [
-      ...(plain ? [] : [`columns separated by ${parted}`]),
+      ...(plain ? [] : [`columns separated by ${separatorName}`]),
       ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
     ],
     every: () =>
@@ -211,7 +212,7 @@ function parseRows(path: string, given: string, separator: Separator, skipped: n
   const text = separator === "|" ? given.replace(/^[ \t]*\|/gm, "") : given;
   for (const record of recordsOf(path, text, separator, skipped)) {
     line++;
-    const cells = separator === "|" ? record.map((cell) => unmarked(tidy(cell))) : record.map(tidy);
+    const cells = separator === "|" ? record.map((cell) => stripMarkdown(tidy(cell))) : record.map(tidy);
     while (cells.at(-1) === "") cells.pop();
     if (cells.length > 0 && !isRule(cells)) rows.push({ line, cells });
     // A quoted cell can span several lines.
@@ -242,11 +243,11 @@ const isRule = (cells: readonly string[]): boolean =>
     : /^(?=.*\+)[-+=]{3,}$/.test(cells[0]);
 
 /** Strips Markdown formatting from a cell such as `**Oslo**`, `` `eu-west-1` ``, or `[Oslo](https://…)`. */
-function unmarked(cell: string): string {
+function stripMarkdown(cell: string): string {
   const plain = cell
     .replace(/^\[([^\]]+)\]\([^)]*\)$/, "$1")
     .replace(/^(\*\*\*|\*\*|__|~~|[*_`])(?=\S)(.*\S)\1$/, "$2");
-  return plain === cell ? cell : unmarked(plain);
+  return plain === cell ? cell : stripMarkdown(plain);
 }
 
 function recordsOf(path: string, text: string, separator: Separator, skipped: number): readonly string[][] {
@@ -277,12 +278,12 @@ export function quoteError(path: string, error: unknown, skipped: number): strin
 }
 
 /** Maximum number of cells listed in a message. */
-const SHOWN = 8;
+const MAX_CELLS_LISTED = 8;
 
 /** Formats cells for an error message. */
 export function cellsText(cells: readonly string[]): string {
-  const more = cells.length > SHOWN ? `, and ${cells.length - SHOWN} more` : "";
-  return `${cells.slice(0, SHOWN).map(show).join(", ")}${more}`;
+  const more = cells.length > MAX_CELLS_LISTED ? `, and ${cells.length - MAX_CELLS_LISTED} more` : "";
+  return `${cells.slice(0, MAX_CELLS_LISTED).map(show).join(", ")}${more}`;
 }
 
 /** Returns the error for a row that has more cells than the header. */

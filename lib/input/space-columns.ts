@@ -2,7 +2,7 @@
 import { startOfText } from "./text-source.ts";
 
 /** Removes the spaces within timestamps, so that they are not split into columns. */
-const datesInOne = (text: string): string =>
+const joinTimestamps = (text: string): string =>
   text
     .replace(/(\d[-/.]\d\d?[-/.]\d+) (?=\d\d?[:.]\d\d)/g, "$1T")
     // Formats such as "Fri Dec 25 09:00:03 2026" and "20261225 090003".
@@ -13,9 +13,9 @@ const datesInOne = (text: string): string =>
 const trimmed = (text: string): string => text.replace(/^ +| +$/gm, "");
 
 /** Treats any run of spaces as a separator. */
-const single = (text: string): string => trimmed(datesInOne(text)).replace(/ +/g, "\t");
+const single = (text: string): string => trimmed(joinTimestamps(text)).replace(/ +/g, "\t");
 /** Treats only two or more spaces as a separator, for names with spaces: `New York     183`. */
-const wide = (text: string): string => trimmed(datesInOne(text)).replace(/ {2,}/g, "\t");
+const wide = (text: string): string => trimmed(joinTimestamps(text)).replace(/ {2,}/g, "\t");
 /** Treats spaces outside quotes as separators, for R's output: `"New York" 0 183`. */
 const quoted = (text: string): string =>
   trimmed(text).replace(/"([^"\n]*)"|(\S+)| +/g, (_, inQuotes?: string, bare?: string) =>
@@ -25,12 +25,12 @@ const quoted = (text: string): string =>
 const NUMERAL = /^[\d.+-]+(?:e[+-]?\d+)?$/i;
 
 /** Returns true if all rows after the first have the same number of cells and end with a number. */
-function isTable(lines: readonly string[], most: number): boolean {
+function isTable(lines: readonly string[], minDataRows: number): boolean {
   const rows = lines.map((line) => line.split("\t"));
   const width = rows.at(-1)?.length ?? 0;
   return (
     width > 1 &&
-    rows.length > most &&
+    rows.length > minDataRows &&
     rows.slice(1).every((row) => row.length === width && NUMERAL.test(row[width - 1]))
   );
 }

@@ -67,10 +67,10 @@ export function statisticOf(name: string, bare = false): Statistic | number | un
   // p999 means 99.9%.
   const exact =
     /^\d{3,}$/.test(digits) && digits !== "100" ? `${digits.slice(0, 2)}.${digits.slice(2)}` : digits;
-  return shareOf(Number(exact.replace("_", ".")) / 100);
+  return statisticAt(Number(exact.replace("_", ".")) / 100);
 }
 
-function shareOf(share: number): Statistic | number | undefined {
+function statisticAt(share: number): Statistic | number | undefined {
   return share > 1 ? undefined : (EXTREMES[share] ?? Number(share.toPrecision(12)));
 }
 
@@ -108,7 +108,7 @@ export function statisticsOf(names: readonly string[], bare?: boolean): (Statist
   const shares = found.flatMap((one) => (typeof one === "number" ? [one] : []));
   // If all quantiles are at most 1%, the names must have been probabilities and not percentages.
   return shares.length > 1 && shares.every((share) => share <= 0.01)
-    ? found.map((one) => (typeof one === "number" ? shareOf(Number((100 * one).toPrecision(12))) : one))
+    ? found.map((one) => (typeof one === "number" ? statisticAt(Number((100 * one).toPrecision(12))) : one))
     : found;
 }
 

@@ -1,12 +1,12 @@
 /** Reads small text files whole and streams large ones, so that memory use does not grow with file size. */
 import { closeSync, openSync, readSync, statSync } from "node:fs";
-import { isPlainText, readFileText, startOf, unreadable, withoutMarks } from "./file-text.ts";
+import { encodingError, isPlainText, readFileText, startOf, stripPasteArtifacts } from "./file-text.ts";
 import { projectFile } from "./project-file.ts";
 
 /** Files with fewer bytes than this are read whole. */
-const LARGE = 2e6;
+const STREAMING_THRESHOLD = 2e6;
 /** Chunk size in bytes. Small enough that a chunk's rows become garbage before they are promoted. */
-const PIECE = 2 ** 16;
+const CHUNK_BYTES = 2 ** 16;
 
 /** The text of a file, which may be only partly in memory. */
 export interface TextSource {
@@ -34,7 +34,7 @@ export const wholeText = (path: string, text: string): TextSource => ({
 export function openText(path: string): TextSource {
   const file = projectFile(path);
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  const first = size < LARGE ? "" : beginning(startOf(file, PIECE));
+  const first = size < STREAMING_THRESHOLD ? "" : decodePrefix(startOf(file, CHUNK_BYTES));
   // JSON arrays and JSON Lines can be streamed, but a single JSON object must be read whole.
   const end = first.lastIndexOf("\n") + 1;
   const isJsonList = /^\s*\[/.test(first);
@@ -42,14 +42,14 @@ export function openText(path: string): TextSource {
     return wholeText(path, readFileText(path));
   return {
     path,
-    start: withoutMarks(end === 0 ? first : first.slice(0, end)),
+    start: stripPasteArtifacts(end === 0 ? first : first.slice(0, end)),
     isWhole: false,
     pieces: () => piecesOf(path, file),
   };
 }
 
 /** Decodes a UTF-8 prefix that may end mid-character. Returns "" for other encodings and binary data. */
-const beginning = (bytes: Uint8Array): string =>
+const decodePrefix = (bytes: Uint8Array): string =>
   isPlainText(bytes) ? new TextDecoder().decode(bytes, { stream: true }) : "";
 
 /** Returns a sample for format detection: the whole lines within the first 50,000 characters. */
@@ -65,19 +65,19 @@ function* piecesOf(path: string, file: string): Generator<string> {
   const handle = openSync(file, "r");
   try {
     const decoder = new TextDecoder("utf-8", { fatal: true });
-    const bytes = new Uint8Array(PIECE);
+    const bytes = new Uint8Array(CHUNK_BYTES);
     let lines = 0;
     for (;;) {
-      const read = readSync(handle, bytes, 0, PIECE, null);
+      const read = readSync(handle, bytes, 0, CHUNK_BYTES, null);
       const part = bytes.subarray(0, read);
       let text: string;
       try {
         text = decoder.decode(part, { stream: read > 0 });
       } catch {
-        throw unreadable(path, part, lines);
+        throw encodingError(path, part, lines);
       }
       if (read === 0) return;
-      yield withoutMarks(text);
+      yield stripPasteArtifacts(text);
       lines += linesIn(text);
     }
   } finally {

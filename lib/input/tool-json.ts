@@ -119,11 +119,11 @@ function numbersOf(value: Fields, isList: boolean): Entry[] {
 }
 
 /** Returns every object within a value that holds quantiles, along with its path. */
-function found(value: unknown, path: readonly string[]): Found[] {
+function findQuantiles(value: unknown, path: readonly string[]): Found[] {
   if (Array.isArray(value))
     return value.flatMap((item, i) => {
       const name = isFields(item) ? (item.jobname ?? item.name) : undefined;
-      return found(item, [...path, typeof name === "string" ? name : String(i + 1)]);
+      return findQuantiles(item, [...path, typeof name === "string" ? name : String(i + 1)]);
     });
   if (!isFields(value)) return [];
   const inner = Object.entries(value).filter((entry): entry is [string, Fields] => isFields(entry[1]));
@@ -134,7 +134,7 @@ function found(value: unknown, path: readonly string[]): Found[] {
   ];
   if (entries.some(([name]) => name.endsWith("%"))) return [{ path, entries }];
   return Object.entries(value).flatMap(([key, item]) =>
-    /^time-?series?$/i.test(key) ? [] : found(item, [...path, key]),
+    /^time-?series?$/i.test(key) ? [] : findQuantiles(item, [...path, key]),
   );
 }
 
@@ -143,7 +143,7 @@ export const toolJson: Format = (path, text, given) => {
   const value = jsonIn(text);
   if (!isFields(value)) return undefined;
   const tool = TOOLS.find(({ fields }) => fields.every((field) => Object.hasOwn(value, field)));
-  const all = found(value, []).filter(({ entries }) => entries.some(([, number]) => number > 0));
+  const all = findQuantiles(value, []).filter(({ entries }) => entries.some(([, number]) => number > 0));
   if (all.length === 0) {
     if (tool === undefined || (tool.name === "k6" && value.root_group === undefined)) return undefined;
     throw new DataError(

@@ -24,8 +24,8 @@ class Empirical extends Base {
    * Lookup tables. Entry i + 1 holds P(X ≤ values[i]) in the first and P(X > values[i]) in the second. Entry
    * 0 holds 0 and 1, respectively.
    */
-  private readonly reached: Float64Array;
-  private readonly left: Float64Array;
+  private readonly cdfTable: Float64Array;
+  private readonly survivalTable: Float64Array;
   private readonly equal: boolean;
 
   constructor(atoms: readonly Atom[], equal: boolean) {
@@ -45,29 +45,29 @@ class Empirical extends Base {
     });
     this.values = values;
     this.equal = equal;
-    this.reached = new Float64Array(n + 1);
-    this.left = new Float64Array(n + 1);
+    this.cdfTable = new Float64Array(n + 1);
+    this.survivalTable = new Float64Array(n + 1);
     let sum = 0;
     for (let i = 0; i < n; i++) {
       sum += atoms[i].weight;
-      this.reached[i + 1] = equal ? (i + 1) / n : sum / total;
+      this.cdfTable[i + 1] = equal ? (i + 1) / n : sum / total;
     }
-    this.reached[n] = 1;
+    this.cdfTable[n] = 1;
     sum = 0;
     for (let i = n - 1; i >= 0; i--) {
       sum += atoms[i].weight;
-      this.left[i] = equal ? (n - i) / n : sum / total;
+      this.survivalTable[i] = equal ? (n - i) / n : sum / total;
     }
-    this.left[0] = 1;
+    this.survivalTable[0] = 1;
   }
 
   sample(stream: RandomStream): number {
     if (this.equal) return this.values[stream.integer(this.values.length)];
-    return this.values[this.first(this.reached, stream.uniform(), true)];
+    return this.values[this.searchTable(this.cdfTable, stream.uniform(), true)];
   }
 
   /** Returns the smallest i with `table[i + 1]` ≥ p, or > p if `strict`. */
-  private first(table: Float64Array, p: number, strict: boolean): number {
+  private searchTable(table: Float64Array, p: number, strict: boolean): number {
     let low = 0;
     let high = this.values.length - 1;
     while (low < high) {
@@ -80,7 +80,7 @@ class Empirical extends Base {
   }
 
   /** Counts the values that are ≤ x. */
-  private upTo(x: number): number {
+  private countAtMost(x: number): number {
     let low = 0;
     let high = this.values.length;
     while (low < high) {
@@ -92,16 +92,16 @@ class Empirical extends Base {
   }
 
   cdf(x: number): number {
-    return this.reached[this.upTo(x)];
+    return this.cdfTable[this.countAtMost(x)];
   }
 
   survival(x: number): number {
-    return this.left[this.upTo(x)];
+    return this.survivalTable[this.countAtMost(x)];
   }
 
   /** Returns the smallest observed value whose CDF is ≥ p. */
   protected inverse(p: number): number {
-    return this.values[this.first(this.reached, p, false)];
+    return this.values[this.searchTable(this.cdfTable, p, false)];
   }
 
   describe(dimension: Dimension = "time"): string {

@@ -87,10 +87,10 @@ class Hyperexponential extends Base {
  */
 function balanced(mean: number, scv: number): Distribution {
   const root = Math.sqrt((scv - 1) / (scv + 1));
-  const often = 0.5 * (1 + root);
+  const pFast = 0.5 * (1 + root);
   // Equals ½(1 − root), rearranged to avoid cancellation.
-  const seldom = 1 / ((scv + 1) * (1 + root));
-  return new Hyperexponential([often, seldom], [mean / (2 * often), mean / (2 * seldom)]);
+  const pSlow = 1 / ((scv + 1) * (1 + root));
+  return new Hyperexponential([pFast, pSlow], [mean / (2 * pFast), mean / (2 * pSlow)]);
 }
 
 function listOf(where: string, name: string, given: unknown): readonly unknown[] {

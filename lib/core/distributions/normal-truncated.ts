@@ -19,10 +19,10 @@ export interface NormalTruncatedSpec {
 }
 
 /** If the mean is more than this many standard deviations above 0, the truncated mass is negligible. */
-const UNCUT = 30;
+const NEGLIGIBLE_TRUNCATION_SDS = 30;
 
 class NormalTruncated extends Base {
-  private readonly centre: number;
+  private readonly center: number;
   private readonly sd: number;
   /** The truncation point as a z-score, and the probability mass above it. */
   private readonly cut: number;
@@ -32,7 +32,7 @@ class NormalTruncated extends Base {
     const cut = -mean / sd;
     // `hazard` is φ(cut)/(1 − Φ(cut)). Higher moments follow from E[Xⁿ⁺¹] = μ E[Xⁿ] + n σ² E[Xⁿ⁻¹] (Johnson,
     // Kotz & Balakrishnan 1994, 13.10.1).
-    const hazard = cut < -UNCUT ? 0 : 1 / millsRatio(cut);
+    const hazard = cut < -NEGLIGIBLE_TRUNCATION_SDS ? 0 : 1 / millsRatio(cut);
     const first = mean + sd * hazard;
     const second = mean * first + sd * sd;
     super(
@@ -45,16 +45,16 @@ class NormalTruncated extends Base {
         maximum: Number.POSITIVE_INFINITY,
       },
     );
-    this.centre = mean;
+    this.center = mean;
     this.sd = sd;
     this.cut = cut;
     this.mass = normalSurvival(cut);
   }
 
   sample(stream: RandomStream): number {
-    if (this.centre < 0) return this.tail(stream);
+    if (this.center < 0) return this.tail(stream);
     for (;;) {
-      const x = this.centre + this.sd * stream.normal();
+      const x = this.center + this.sd * stream.normal();
       if (x >= 0) return x;
     }
   }
@@ -75,7 +75,7 @@ class NormalTruncated extends Base {
   cdf(x: number): number {
     if (x <= 0) return 0;
     const step = x / this.sd;
-    if (step * Math.max(1, Math.abs(this.cut)) < 1) return this.nearCut(step);
+    if (step * Math.max(1, Math.abs(this.cut)) < 1) return this.cdfNearZero(step);
     // Subtract the probabilities of the smaller tail, to limit cancellation.
     const between =
       this.cut < 0
@@ -88,7 +88,7 @@ class NormalTruncated extends Base {
    * Returns the CDF at `step` standard deviations above the truncation point, for small `step`. Integrates
    * the density's Taylor series, because subtracting two CDF values would lose precision.
    */
-  private nearCut(step: number): number {
+  private cdfNearZero(step: number): number {
     let before = 0;
     let coefficient = 1;
     let power = step;
@@ -100,7 +100,7 @@ class NormalTruncated extends Base {
       power *= step;
       sum += (coefficient * power) / (n + 1);
     }
-    return this.cut < -UNCUT ? 0 : sum / millsRatio(this.cut);
+    return this.cut < -NEGLIGIBLE_TRUNCATION_SDS ? 0 : sum / millsRatio(this.cut);
   }
 
   survival(x: number): number {
@@ -108,12 +108,12 @@ class NormalTruncated extends Base {
   }
 
   protected inverse(p: number): number {
-    return solveQuantile(this, p, 0, Math.max(0, this.centre) + 40 * this.sd);
+    return solveQuantile(this, p, 0, Math.max(0, this.center) + 40 * this.sd);
   }
 
   describe(dimension: Dimension = "time"): string {
     const value = (x: number) => formatQuantity(x, dimension);
-    return `normalTruncated(mean ${value(this.centre)}, sd ${value(this.sd)})`;
+    return `normalTruncated(mean ${value(this.center)}, sd ${value(this.sd)})`;
   }
 }
 

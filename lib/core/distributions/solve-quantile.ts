@@ -16,8 +16,8 @@ function rank(x: number): bigint {
   return bits < 0n ? -(bits + SIGN) : bits;
 }
 
-function atRank(place: bigint): number {
-  view.setBigInt64(0, place < 0n ? -place - SIGN : place);
+function atRank(position: bigint): number {
+  view.setBigInt64(0, position < 0n ? -position - SIGN : position);
   return view.getFloat64(0);
 }
 

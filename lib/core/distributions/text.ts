@@ -39,17 +39,17 @@ export function looksLikeCall(text: string): boolean {
  * @throws UsageError if the text is not of the form `name(key=value, …)` or a key is repeated
  */
 export function parseCall(where: string, text: string, example: string): Call {
-  const refuse = (): never => {
+  const fail = (): never => {
     throw new UsageError(`${where} must be written as ${example}, got ${show(text)}`);
   };
   const match = CALL.exec(text);
-  if (match === null) return refuse();
+  if (match === null) return fail();
   const given: Record<string, string> = {};
   const inside = match[2];
-  const parts = splitTop(inside) ?? refuse();
+  const parts = splitTop(inside) ?? fail();
   for (const part of inside.trim() === "" ? [] : parts) {
     const named = NAMED.exec(part);
-    if (named === null) return refuse();
+    if (named === null) return fail();
     const key = named[1];
     if (Object.hasOwn(given, key)) throw new UsageError(`${where}: ${key} is given twice in ${show(text)}`);
     given[key] = named[2].trim();
