@@ -1,13 +1,13 @@
 /**
- * One small history for each anomaly, and its neighbours that are in order.
+ * A small history for each linearizability anomaly, and similar histories that are linearizable.
  *
- * Written as lines: client, what, from, to, then how it ended when not ok. `w5` writes 5, `r5` returned 5, `r-`
- * returned nothing. The id of a write is its value.
+ * Each line gives the client, the operation, its start and end times, and its outcome if that is not ok. `w5`
+ * writes 5, `r5` reads 5, and `r-` reads the initial value. A write's ID is its value.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 import type { Anomaly } from "./anomalies.ts";
 
-/** Reads lines such as `c1 w5 0 2 unknown`, on key 0 or the key after `@`: `w5@3`. */
+/** Parses lines such as `c1 w5 0 2 unknown`. The key is 0 unless it follows `@`, as in `w5@3`. */
 export function historyOf(text: string): CheckedOperation[] {
   return text
     .trim()
@@ -31,10 +31,10 @@ export function historyOf(text: string): CheckedOperation[] {
 
 export interface AnomalyFixture {
   readonly story: string;
-  /** Null for a history that is in order. */
+  /** Null if the history is linearizable. */
   readonly anomaly: Anomaly | null;
   readonly history: readonly CheckedOperation[];
-  /** Ids of the smallest witness. */
+  /** IDs of the operations in the minimal witness. */
   readonly witness?: readonly number[];
 }
 
@@ -50,7 +50,7 @@ function fixture(
 export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   fixture(
     "stale read",
-    "a deposed leader answers from its own state: one old answer, then new ones again",
+    "a deposed leader serves one stale read from its local state",
     `c1 w1 0 1
      c1 w2 2 3
      c2 r1 4 5
@@ -59,14 +59,14 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "stale read",
-    "a lease outlived by drift: nothing, after a write was acknowledged",
+    "clock drift extends a lease, so a read misses an acknowledged write",
     `c1 w1 0 1
      c2 r- 2 3`,
     [1, 1001],
   ),
   fixture(
     "stale read",
-    "two old answers, and the new one after all: a replica that lags",
+    "a lagging replica serves two stale reads before the new value appears",
     `c1 w1 0 1
      c1 w2 2 3
      c2 r1 4 5
@@ -76,7 +76,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "lost write",
-    "an acknowledged write is truncated with the log of its leader",
+    "an acknowledged write is truncated from its leader's log",
     `c1 w1 0 1
      c1 w2 2 3
      c2 r1 4 5
@@ -85,7 +85,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "lost write",
-    "a write was acknowledged and even read, and is gone after all nodes restarted without their disks",
+    "a write that was acknowledged and read is gone after all nodes restart without their disks",
     `c1 w1 0 1
      c2 r1 2 3
      c2 r- 4 5
@@ -94,7 +94,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "new-old inversion",
-    "a quorum read without write-back: the new value on one replica of three",
+    "a quorum read without write-back sees a value that is on only one of three replicas",
     `c1 w1 0 1
      c1 w2 2 9
      c2 r2 3 4
@@ -103,7 +103,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "new-old inversion",
-    "two readers see two open writes in different orders",
+    "two readers see two concurrent writes in different orders",
     `c1 w1 0 9
      c2 w2 0 9
      c3 r1 1 2
@@ -113,28 +113,28 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "read from the future",
-    "a value is returned before anyone asked to write it",
+    "a value is read before its write begins",
     `c1 r7 0 1
      c2 w7 2 3`,
     [1000, 7],
   ),
   fixture(
     "phantom value",
-    "a value that nobody wrote",
+    "a read returns a value that was never written",
     `c1 w1 0 1
      c2 r9 2 3`,
     [1001],
   ),
   fixture(
     "phantom value",
-    "a value written to another key",
+    "a read returns a value that was written to another key",
     `c1 w1@5 0 1
      c2 r1@6 2 3`,
     [1001],
   ),
   fixture(
     "read of a failed write",
-    "a write was refused and yet done",
+    "a rejected write takes effect anyway",
     `c1 w1 0 1
      c1 w2 2 3 failed
      c2 r2 4 5`,
@@ -142,7 +142,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "double apply",
-    "a write without an answer is retried until it has one, and applied twice, with another in between",
+    "a retried write is applied twice, with another write in between",
     `c1 w5 0 20
      c2 r5 2 3
      c2 w6 4 5
@@ -153,7 +153,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "double apply",
-    "two open writes, each value there twice; the one whose write is still open came back last",
+    "two concurrent writes each appear twice, and the one still in progress appears last",
     `c1 w5 0 3.5
      c2 w6 0 20
      c3 r5 1 2
@@ -163,7 +163,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     "double apply",
-    "the client gave up, the retry did not",
+    "a retry is applied again after the client timed out",
     `c1 w5 0 1 unknown
      c2 r5 2 3
      c2 w6 4 5
@@ -172,7 +172,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     null,
-    "the client gave up, and much later its write takes effect, once",
+    "a write takes effect once, long after the client timed out",
     `c1 w5 0 1 unknown
      c2 w6 4 5
      c3 r6 6 7
@@ -181,7 +181,7 @@ export const ANOMALY_FIXTURES: readonly AnomalyFixture[] = [
   ),
   fixture(
     null,
-    "while a write is open, one read may miss it and a later one see it; both may be open",
+    "reads that are concurrent with a write may miss it or see it",
     `c1 w1 0 1
      c1 w2 2 9
      c2 r1 3 4

@@ -7,7 +7,7 @@ import { linearizable } from "./linearizable.ts";
 import { describeWitness } from "./witness.ts";
 
 for (const { anomaly, story, history, witness } of ANOMALY_FIXTURES) {
-  test(`${anomaly ?? "in order"}: ${story}`, () => {
+  test(`${anomaly ?? "no anomaly"}: ${story}`, () => {
     assert.equal(bruteForceLinearizable(history), anomaly === null);
     const searched = linearizable(history, { method: "search" });
     for (const judged of [linearizable(history), searched]) {
@@ -22,14 +22,15 @@ for (const { anomaly, story, history, witness } of ANOMALY_FIXTURES) {
   });
 }
 
-test("every anomaly of a register has a fixture", () => {
-  const elsewhere: string[] = ["no order", "wrong answer"]; // below, and beside `linearizableCalls`
+test("every register anomaly has a fixture", () => {
+  // Covered below and in the tests of `linearizableCalls`.
+  const elsewhere: string[] = ["no order", "wrong answer"];
   const shown = new Set([...elsewhere, ...ANOMALY_FIXTURES.map(({ anomaly }) => anomaly)]);
   const missing = Object.keys(ANOMALIES).filter((name) => !shown.has(name));
   assert.deepEqual(missing, []);
 });
 
-test("values written twice: no order, with the fewest operations that have none", () => {
+test("with duplicate values, a violation is reported as no order, with a minimal witness", () => {
   const history = historyOf(`c1 w1 0 1
                              c1 w2 2 3
                              c2 r2 3.5 3.7
@@ -43,7 +44,7 @@ test("values written twice: no order, with the fewest operations that have none"
   );
 });
 
-test("a witness prints who did what and when", () => {
+test("describeWitness lists each operation with its client and times", () => {
   const { witness } = linearizable(
     historyOf(`c1 w1@3 0 0.001
                c4 w9@3 0.0011 0.002 unknown
@@ -52,7 +53,7 @@ test("a witness prints who did what and when", () => {
   );
   assert.ok(witness);
   assert.deepEqual(describeWitness(witness).split("\n"), [
-    "key 3: stale read: a read that began after a newer write had ended returned an older value",
+    "key 3: stale read: a read returned an older value although a newer write had ended before the read began",
     "  client 1: write 1, 0 s to 0.001 s",
     "  client 2: read → nothing, 0.0050123 s to 0.006 s",
   ]);

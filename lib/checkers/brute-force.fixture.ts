@@ -1,11 +1,12 @@
 /**
- * The definition of linearizability, tried out: every choice of unknown writes, every order, one store for all keys.
- *
- * Shares nothing with the checkers: no partition by key, no zones, no memory, no rules object.
+ * A brute-force linearizability oracle. It tries every subset of the unknown writes in every order, against
+ * one store for all keys, and shares no code with the checkers.
  */
 import type { CheckedOperation } from "../core/history-types.ts";
 
-/** Whether some order of some completion of the history explains all reads and keeps the order of time. */
+/**
+ * Returns true if some completion of the history has an order that respects real time and explains all reads.
+ */
 export function bruteForceLinearizable(history: readonly CheckedOperation[]): boolean {
   const done = history.filter(({ outcome }) => outcome === "ok");
   const perhaps = history.filter(({ outcome, kind }) => outcome === "unknown" && kind === "write");
@@ -29,7 +30,7 @@ function someOrder(left: readonly CheckedOperation[], order: readonly CheckedOpe
 function explains(order: readonly CheckedOperation[]): boolean {
   const store = new Map<number, number>();
   for (const [i, operation] of order.entries()) {
-    // Nothing that comes later in the order may have ended before this one was invoked.
+    // No later operation in the order may have ended before this one was invoked.
     if (order.slice(i + 1).some((late) => late.outcome === "ok" && late.completed < operation.invoked))
       return false;
     if (operation.kind === "write") store.set(operation.key, operation.value);
@@ -38,7 +39,7 @@ function explains(order: readonly CheckedOperation[]): boolean {
   return true;
 }
 
-/** The verdict to expect where some order explains a history or none does: where nothing took place there is none. */
+/** Returns the verdict to expect from a checker. It is `unknown` if no operation could have taken effect. */
 export function verdictOf(
   history: readonly Pick<CheckedOperation, "kind" | "outcome">[],
   isExplained: boolean,

@@ -6,7 +6,7 @@ import { CallStaleness } from "./call-staleness.ts";
 
 type Row = [call: string, given: number[], invoked: number, completed: number, answer: unknown];
 
-/** Operations by what they ask, when, and their answer. */
+/** Feeds rows to a `CallStaleness` and returns its four totals. */
 function judged(semantics: string, rows: readonly Row[]) {
   const monitor = new CallStaleness();
   for (const [id, [name, given, invoked, completed, answer]] of rows.entries()) {
@@ -20,7 +20,7 @@ function judged(semantics: string, rows: readonly Row[]) {
   return [reads, staleReads, versionsMissed, secondsStale];
 }
 
-test("a counter that is two behind missed the last two, and may have what was under way", () => {
+test("a counter read that is two behind missed two updates, and may include concurrent ones", () => {
   const adds = [1, 2, 3].map((end) => ["add", [1], end - 0.5, end, 0] as Row);
   const get = (answer: number) => ["get", [], 5, 6, answer] as Row;
   assert.deepEqual(judged("counter", [...adds, get(3)]), [1, 0, 0, 0]);
@@ -29,7 +29,7 @@ test("a counter that is two behind missed the last two, and may have what was un
   assert.deepEqual(judged("counter", [...adds, open, get(4), get(3), get(2)]), [3, 1, 1, 2]);
 });
 
-test("a member that is said to be in after it was removed is stale, unless nobody knows the order", () => {
+test("seeing a removed set member is stale, unless the add and the remove were concurrent", () => {
   const add = ["add", [2], 0, 1, true] as Row;
   const has = (member: number, answer: boolean) => ["contains", [member], 5, 6, answer] as Row;
   const remove = (from: number) => ["remove", [2], from, 3, true] as Row;

@@ -1,15 +1,16 @@
 /**
- * What levels of isolation mean, tried out: every order of transactions, every choice of starts and commits.
+ * Brute-force oracles for isolation levels, which share no code with the checker.
  *
- * Shares nothing with the checker: a store is run, no dependency is drawn. Only the two weakest levels, which Adya defines
- * by their dependencies alone, are judged by the letter of his definitions.
+ * They execute the transactions against a store in every order, with every choice of start and commit points.
+ * The two weakest levels are defined only by dependencies, so their oracle follows Adya's definitions
+ * literally.
  */
 import type { Access, CheckedTransaction } from "../core/history-types.ts";
 
 type Store = ReadonlyMap<number, number>;
 type History = readonly CheckedTransaction[];
 
-/** Whether some choice of who committed among the unknown passes. */
+/** Returns true if `holds` passes for some choice of which unknown transactions committed. */
 function someOutcome(history: History, holds: (committed: History) => boolean): boolean {
   const perhaps = history.filter(({ outcome }) => outcome === "unknown");
   for (let choice = 0; choice < 1 << perhaps.length; choice++) {
@@ -19,7 +20,7 @@ function someOutcome(history: History, holds: (committed: History) => boolean): 
   return false;
 }
 
-/** What a transaction leaves of a store that it has to itself, null if it would have read otherwise. */
+/** Runs a transaction alone against a store. Returns the new store, or null if a read does not match. */
 function run(accesses: readonly Access[], store: Store): Store | null {
   const own = new Map(store);
   for (const { kind, key, value } of accesses) {
@@ -29,12 +30,12 @@ function run(accesses: readonly Access[], store: Store): Store | null {
   return own;
 }
 
-/** The keys a transaction wrote, each with its last value. */
+/** Returns the last value that a transaction wrote to each key. */
 function writesOf({ accesses }: CheckedTransaction): Map<number, number> {
   return new Map(accesses.filter(({ kind }) => kind === "write").map(({ key, value }) => [key, value]));
 }
 
-/** Whether what a transaction says to have replaced is what it finds. */
+/** Returns true if each `replaced` field matches the store or one of the transaction's own writes. */
 function replaces({ accesses }: CheckedTransaction, store: Store): boolean {
   const own = new Set(accesses.map(({ kind, value }) => (kind === "write" ? value : null)));
   return accesses.every(({ key, replaced }) => {
@@ -42,7 +43,7 @@ function replaces({ accesses }: CheckedTransaction, store: Store): boolean {
   });
 }
 
-/** Whether one order of the transactions explains what they read; `strict`: one that keeps real time. */
+/** Returns true if some serial order explains all reads. If `strict`, it must also respect real time. */
 export function bruteForceSerializable(history: History, strict: boolean): boolean {
   const some = (left: History, store: Store): boolean =>
     left.length === 0 ||
@@ -56,8 +57,8 @@ export function bruteForceSerializable(history: History, strict: boolean): boole
 }
 
 /**
- * Whether some start and commit of each transaction explains what it read, and no two that overlap wrote one key; `strong`: and none
- * starts before all that had ended when it began have committed.
+ * Returns true if some start and commit points explain all reads, with no overlapping writers of a key. If
+ * `strong`, each transaction must also start after the commit of all that ended before it began.
  */
 export function bruteForceSnapshot(history: History, strong = false): boolean {
   const some = (idle: History, open: ReadonlyMap<CheckedTransaction, Store>, store: Store): boolean => {
@@ -83,22 +84,21 @@ export function bruteForceSnapshot(history: History, strong = false): boolean {
   return someOutcome(history, (committed) => some(committed, new Map(), new Map()));
 }
 
-/** Whether a relation between transactions, as pairs, leads from none back to itself. */
+/** Returns true if the graph with these edges has no cycle. */
 function isAcyclic(pairs: readonly (readonly [CheckedTransaction, CheckedTransaction])[]): boolean {
   const reaches = (from: CheckedTransaction, to: CheckedTransaction, seen: CheckedTransaction[]): boolean =>
     pairs.some(([a, b]) => a === from && (b === to || (!seen.includes(b) && reaches(b, to, [...seen, b]))));
   return !pairs.some(([a]) => reaches(a, a, []));
 }
 
-/** Whether an access is one that no level allows, `own` being what its transaction wrote before. */
+/** Returns true if a read is inconsistent with its own transaction, whose earlier writes are in `own`. */
 function isNonsense({ kind, key, value }: Access, own: Store, writer: unknown, self: unknown): boolean {
   if (kind === "write") return false;
   return own.has(key) ? own.get(key) !== value : writer === self;
 }
 
 /**
- * G0 and, for `reads`, G1a to G1c, by definition: every pair of transactions is looked at. For histories whose writes say
- * what they replaced.
+ * Checks G0 and, if `reads`, G1a to G1c, directly from their definitions. Writes must have `replaced` set.
  */
 export function bruteForceAdya(history: History, reads: boolean): boolean {
   return someOutcome(history, (committed) => {
@@ -115,7 +115,7 @@ export function bruteForceAdya(history: History, reads: boolean): boolean {
         if (isNonsense(access, own, writer, one)) return false;
         if (kind === "write") own.set(key, access.value);
         if (writer === undefined || writer === one) continue;
-        // Who met the writes of an unknown transaction knows that it took place, at any level.
+        // At every level, observing an unknown transaction's write implies that it committed.
         if (writer.outcome === "unknown" && !committed.includes(writer)) return false;
         if (kind === "read" && !reads) continue;
         if (!committed.includes(writer) || writesOf(writer).get(key) !== met) return false;
@@ -126,7 +126,7 @@ export function bruteForceAdya(history: History, reads: boolean): boolean {
   });
 }
 
-/** Whether two transactions say to have replaced the same version. */
+/** Returns true if two transactions report overwriting the same version. */
 function forks(committed: History): boolean {
   const seen = new Map<string, CheckedTransaction>();
   for (const one of committed) {

@@ -16,15 +16,15 @@ const LEVELS: readonly IsolationLevel[] = [
   "strict-serializable",
 ];
 
-/** What was counted, without zeros. */
+/** Returns the nonzero anomaly counts. */
 function counted(history: readonly CheckedTransaction[], level?: IsolationLevel): Record<string, number> {
   const { anomalies } = isolationAnomalies(history, level === undefined ? {} : { level });
   return Object.fromEntries(Object.entries(anomalies).filter(([, count]) => count > 0));
 }
 
-test("a long history made of known anomalies: each is counted, once", () => {
+test("each anomaly planted in a long history is counted exactly once", () => {
   const stream = randomStreams(1).stream("planted");
-  // Only trying all orders finds the last kind, which no count of a long history could afford.
+  // `no order` needs an exhaustive search, which counting does not perform.
   const known = ISOLATION_FIXTURES.filter(({ anomaly }) => anomaly !== "no order");
   const planted: Record<string, number> = {};
   const history = Array.from({ length: 2000 }, (_, place) => {
@@ -39,7 +39,7 @@ test("a long history made of known anomalies: each is counted, once", () => {
   assert.deepEqual(counted(history), planted);
 });
 
-test("clients who add to counters without locks: a lost update is a sum on another basis than it replaced", () => {
+test("with unlocked counters, every write that replaces a version other than the one read is a lost update", () => {
   const stream = randomStreams(2).stream("counters");
   const counters = [-1, -1, -1];
   let lost = 0;
@@ -65,7 +65,7 @@ test("clients who add to counters without locks: a lost update is a sum on anoth
   assert.deepEqual(counted(history), { "lost update": lost });
 });
 
-test("snapshots without a winner: what they read fits together, so only writes conflict", () => {
+test("snapshots without first-committer-wins give only lost updates and write conflicts", () => {
   const stream = randomStreams(4).stream("snapshots");
   let state = [-1, -1, -1, -1];
   let lost = 0;
@@ -90,7 +90,7 @@ test("snapshots without a winner: what they read fits together, so only writes c
   assert.deepEqual(found, { "lost update": lost, "write conflict": found["write conflict"] });
 });
 
-test("small histories: something is counted exactly where a level does not hold", () => {
+test("in small histories, anomalies are counted if and only if the level is violated", () => {
   const stream = randomStreams(3).stream("transactions");
   for (let i = 0; i < cases(10_000); i++) {
     const transactions = 2 + stream.integer(5);
@@ -101,7 +101,7 @@ test("small histories: something is counted exactly where a level does not hold"
   }
 });
 
-test("what cannot be counted is refused", () => {
+test("an empty history or an unknown level is rejected", () => {
   assert.throws(() => isolationAnomalies([]), {
     name: "DomainError",
     message: "isolationAnomalies: history must have at least 1 transaction, got 0",

@@ -1,8 +1,9 @@
 /**
- * One small history for each anomaly of isolation, and its neighbours that are in order.
+ * A small history for each isolation anomaly, and similar histories that are valid.
  *
- * Written as lines, a transaction each, its id the line's number: from when to when, what it did, then how it ended when
- * not ok. `x5` writes 5 to x, `x5<3` says that it replaced 3, `x5<-` the beginning; `x=5` read 5 from x, `x=-` nothing.
+ * Each line is a transaction whose ID is the line number. It gives the start and end times, the accesses, and
+ * the outcome if that is not ok. `x5` writes 5 to x, `x5<3` also reports that it replaced 3, and `x5<-` that
+ * it replaced the initial value. `x=5` reads 5 from x, and `x=-` reads the initial value.
  */
 import type { Access, CheckedTransaction, IsolationLevel } from "../core/history-types.ts";
 import type { IsolationAnomaly } from "./isolation-anomalies.ts";
@@ -16,7 +17,7 @@ function accessOf(text: string): Access {
   return { kind: "write", ...access, ...(replaced === undefined ? {} : { replaced: numberOf(replaced) }) };
 }
 
-/** Reads lines such as `0 2 x=- y5<- unknown`. */
+/** Parses lines such as `0 2 x=- y5<- unknown`. */
 export function transactionsOf(text: string): CheckedTransaction[] {
   const lines = text.trim().split("\n");
   return lines.map((line, row) => {
@@ -29,12 +30,12 @@ export function transactionsOf(text: string): CheckedTransaction[] {
 
 export interface IsolationFixture {
   readonly story: string;
-  /** Null for a history that is in order at every level. */
+  /** Null if the history is valid at every level. */
   readonly anomaly: IsolationAnomaly | null;
-  /** The weakest level that forbids it. */
+  /** The weakest level that forbids the anomaly. */
   readonly level: IsolationLevel;
   readonly history: readonly CheckedTransaction[];
-  /** The dependencies of the smallest witness. */
+  /** The dependencies in the minimal witness. */
   readonly witness: readonly string[];
 }
 
@@ -61,7 +62,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "dirty write",
     "read-uncommitted",
-    "one writes a key between two writes of another",
+    "one transaction writes a key between two writes by another",
     `0 3 x1<- x3<2
      0 3 x2<1`,
     "1 ww 2",
@@ -70,7 +71,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "dirty update",
     "read-uncommitted",
-    "a write on top of one that is rolled back",
+    "a write overwrites one that is rolled back",
     `0 3 x1<- failed
      0 3 x2<1`,
     "1 ww 2",
@@ -85,11 +86,17 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
     "1 ww 2",
     "1 ww 3",
   ),
-  fixture("garbage read", "read-uncommitted", "a value from nowhere", "0 1 x=7", "null wr 1"),
   fixture(
     "garbage read",
     "read-uncommitted",
-    "a version after one that nobody wrote",
+    "a read returns a value that was never written",
+    "0 1 x=7",
+    "null wr 1",
+  ),
+  fixture(
+    "garbage read",
+    "read-uncommitted",
+    "a write replaces a version that was never written",
     "0 1 x1<7",
     "null ww 1",
   ),
@@ -111,7 +118,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "intermediate read",
     "read-committed",
-    "a dirty read of a key that is written once more",
+    "a dirty read of a key that its writer then writes again",
     `0 3 x1<- x2<-
      1 2 x=1`,
     "1 wr 2",
@@ -128,7 +135,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "lost update",
     "snapshot",
-    "two clients add to one counter, order known",
+    "two clients increment one counter, with a known version order",
     `0 3 x=- x1<-
      0 3 x=- x2<1`,
     "1 ww 2",
@@ -137,7 +144,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "lost update",
     "snapshot",
-    "two clients add to one counter, order not known",
+    "two clients increment one counter, with an unknown version order",
     `0 3 x=- x1
      0 3 x=- x2`,
     "1 ww 2",
@@ -146,7 +153,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "write conflict",
     "snapshot",
-    "the second committer wins, though it read before the first",
+    "the second committer wins although its snapshot predates the first",
     `0 3 x1<- y2<-
      0 3 x=- y3<2`,
     "1 ww 2",
@@ -164,7 +171,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "non-repeatable read",
     "snapshot",
-    "two values, and nobody told which is the newer",
+    "two reads return different values whose order is unknown",
     `0 1 x1
      0 1 x2
      2 3 x=1 x=2`,
@@ -174,7 +181,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "fractured read",
     "snapshot",
-    "one of two writes is seen",
+    "only one of a transaction's two writes is seen",
     `0 1 x1<- y2<-
      0 1 x=1 y=-`,
     "1 wr 2",
@@ -183,7 +190,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "read skew",
     "snapshot",
-    "an answer is seen, the question is not",
+    "a reply is seen but the post that it depends on is not",
     `0 1 x1<-
      2 3 x=1 y2<-
      2 4 y=2 x=-`,
@@ -207,7 +214,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "write skew",
     "serializable",
-    "two doctors go off call, each since the other is on",
+    "two doctors each go off call because the other is on call",
     `0 1 x=- y=- x1<-
      0 1 x=- y=- y2<-`,
     "1 rw 2",
@@ -216,7 +223,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "write skew",
     "serializable",
-    "a report in between: the read-only transaction that snapshot isolation gets wrong",
+    "the read-only transaction anomaly of snapshot isolation",
     `0 5 x=- y=- x1<-
      1 2 y=- y2<-
      3 4 x=- y=2`,
@@ -227,7 +234,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "stale read",
     "strict-serializable",
-    "a replica that lags",
+    "a lagging replica misses a committed write",
     `0 1 x1<-
      2 3 x=-`,
     "1 rt 2",
@@ -236,7 +243,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "immortal write",
     "strict-serializable",
-    "a clock that is behind: the later write counts as the older",
+    "a slow clock orders the later write first",
     `0 1 x1<2
      2 3 x2<-`,
     "1 rt 2",
@@ -245,7 +252,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "read from the future",
     "strict-serializable",
-    "what was read had not begun",
+    "a transaction reads from one that has not begun",
     `0 1 x=1
      2 3 x1<-`,
     "1 rt 2",
@@ -265,7 +272,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     "no order",
     "strict-serializable",
-    "a write without a read that real time leaves no place for",
+    "a blind write fits nowhere in real-time order",
     `0 2 x=- x1
      1 2.5 x2
      4 5 x=1`,
@@ -276,21 +283,21 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     null,
     "strict-serializable",
-    "times that only touch overlap",
+    "transactions that only touch in time are concurrent",
     `0 1 x1<-
      1 2 x=-`,
   ),
   fixture(
     null,
     "strict-serializable",
-    "nobody saw what came of it, and nobody met it",
+    "an unobserved transaction with an unknown outcome is ignored",
     `0 1 x1<- x=7 unknown
      2 3 x=- x2<-`,
   ),
   fixture(
     null,
     "strict-serializable",
-    "nobody saw what came of it, and it took effect late",
+    "a transaction with an unknown outcome may take effect late",
     `0 1 x1<- unknown
      2 3 x=-
      4 5 x=1`,
@@ -298,7 +305,7 @@ export const ISOLATION_FIXTURES: readonly IsolationFixture[] = [
   fixture(
     null,
     "strict-serializable",
-    "what an aborted transaction read does not matter",
+    "the reads of an aborted transaction are ignored",
     `0 1 x1<-
      2 3 x=- y=9 failed`,
   ),

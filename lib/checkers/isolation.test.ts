@@ -18,7 +18,7 @@ import { longTransactions, weakHistory } from "./random-transactions.fixture.ts"
 
 type History = readonly CheckedTransaction[];
 
-/** Levels, weakest first, each with its definition tried out. */
+/** Levels, weakest first, each with its brute-force oracle. */
 const TRUTH: readonly (readonly [IsolationLevel, (history: History) => boolean])[] = [
   ["read-uncommitted", (history) => bruteForceAdya(history, false)],
   ["read-committed", (history) => bruteForceAdya(history, true)],
@@ -28,7 +28,7 @@ const TRUTH: readonly (readonly [IsolationLevel, (history: History) => boolean])
 ];
 const LEVELS = TRUTH.map(([level]) => level);
 
-/** The same without what writes replaced. */
+/** Removes the `replaced` fields from a history. */
 const untold = (history: History): CheckedTransaction[] =>
   history.map((one) => ({ ...one, accesses: one.accesses.map(({ replaced: _, ...access }) => access) }));
 
@@ -45,18 +45,18 @@ function smallHistories(count: number, seed: number, updates: boolean): CheckedT
   };
   return Array.from({ length: count }, () => {
     let history = draw();
-    // Where none is known to have committed there is nothing to judge.
+    // A history with no committed transaction has nothing to check.
     while (history.every(({ outcome }) => outcome !== "ok")) history = draw();
     return history;
   });
 }
 
-/** Small histories, each with the levels that it keeps. */
+/** Small random histories, each with the oracle's result at every level. */
 const JUDGED = smallHistories(cases(10_000), 1, false).map((history) => {
   return { history, keeps: TRUTH.map(([, holds]) => holds(history)) };
 });
 
-test("small histories: every level agrees with trying all orders, all starts and commits", () => {
+test("on small histories, every level matches its brute-force oracle", () => {
   for (const [at, level] of LEVELS.entries()) {
     const kept = JUDGED.filter(({ keeps }) => keeps[at]).length;
     const share = kept / JUDGED.length;
@@ -66,7 +66,7 @@ test("small histories: every level agrees with trying all orders, all starts and
   }
 });
 
-test("a strong snapshot has all that had been committed before its transaction began", () => {
+test("strong-snapshot requires seeing everything that committed before the transaction began", () => {
   let kept = 0;
   let old = 0;
   for (const { history, keeps } of JUDGED) {
@@ -79,7 +79,7 @@ test("a strong snapshot has all that had been committed before its transaction b
   assert.ok(kept > cases(1000) && old > cases(100), `${kept} kept it, ${old} had old snapshots`);
 });
 
-test("small histories in which nobody tells what writes replaced, but each read before it wrote", () => {
+test("without replaced fields, read-modify-write histories match the oracles", () => {
   const kept = { snapshot: 0, serializable: 0, "strict-serializable": 0 };
   for (const history of smallHistories(cases(2000), 2, true).map(untold)) {
     for (const [level, holds] of TRUTH.slice(2)) {
@@ -91,7 +91,7 @@ test("small histories in which nobody tells what writes replaced, but each read 
   assert.ok(kept.snapshot < cases(1800) && kept["strict-serializable"] > cases(400), JSON.stringify(kept));
 });
 
-test("where writes are blind, orders are tried: every level agrees with its definition", () => {
+test("with blind writes, the version-order search matches the oracles", () => {
   const strong = (history: History): boolean => bruteForceSnapshot(history, true);
   const judged = [...TRUTH.slice(2), ["strong-snapshot", strong] as const];
   let [found, hidden] = [0, 0];
@@ -103,13 +103,13 @@ test("where writes are blind, orders are tried: every level agrees with its defi
       found++;
       if (witness.anomaly !== "no order") continue;
       hidden++;
-      // What is shown is wrong by itself.
+      // The witness must be a violation on its own.
       assert.ok(!holds(witness.transactions), `${level}: ${JSON.stringify(witness)}`);
     }
   }
   assert.ok(
     found > cases(300) && hidden > cases(10),
-    `${found} violations, ${hidden} of them without a circle`,
+    `${found} violations, ${hidden} of them without a cycle`,
   );
 });
 
@@ -127,7 +127,7 @@ const blind = (
   accesses,
 });
 
-test("nothing judged is no pass: too many orders, and nobody who took part", () => {
+test("the verdict is unknown if the step limit is hit or no transaction committed", () => {
   const history = Array.from({ length: 40 }, (_, i) =>
     blind(i, 0, 1, { kind: "write", key: 0, value: i }, { kind: "read", key: 1, value: -1 }),
   );
@@ -139,7 +139,7 @@ test("nothing judged is no pass: too many orders, and nobody who took part", () 
 });
 
 for (const { name, patch } of ISOLATION_MUTANTS) {
-  test(`mutant "${name}" is found out`, () => {
+  test(`mutant "${name}" is detected`, () => {
     const rules = { ...ISOLATION_RULES, ...patch };
     const judge = (history: History, level: IsolationLevel) =>
       checkIsolationWithRules(rules, history, { level });
@@ -150,12 +150,12 @@ for (const { name, patch } of ISOLATION_MUTANTS) {
       ISOLATION_FIXTURES.some(
         ({ history, level, anomaly }) => (judge(history, level).witness?.anomaly ?? null) !== anomaly,
       );
-    assert.ok(caught, "it agrees with the truth on all histories");
+    assert.ok(caught, "the mutant matches the oracle on all histories");
   });
 }
 
 for (const { anomaly, level, story, history, witness } of ISOLATION_FIXTURES) {
-  test(`${anomaly ?? "in order"}: ${story}`, () => {
+  test(`${anomaly ?? "no anomaly"}: ${story}`, () => {
     const from = LEVELS.indexOf(level);
     for (const [at, judged] of LEVELS.entries()) {
       const result = isolation(history, { level: judged });
@@ -176,7 +176,7 @@ test("every anomaly has a fixture", () => {
   );
 });
 
-test("serial histories keep every level", () => {
+test("serial histories satisfy every level", () => {
   const stream = randomStreams(3).stream("serial");
   for (let i = 0; i < cases(10_000); i++) {
     const shape = { transactions: 1 + stream.integer(8), keys: 1 + stream.integer(3), clients: 1 };
@@ -185,7 +185,7 @@ test("serial histories keep every level", () => {
   }
 });
 
-test("many transactions on 4 keys are judged; one stale read among them is found, and shown by few", (context) => {
+test("a long history passes, and one stale read planted in it is found", (context) => {
   const stream = randomStreams(4).stream("long");
   const history = longTransactions(stream, { transactions: cases(100_000), keys: 4, clients: 50 });
   const begun = performance.now();
@@ -202,21 +202,21 @@ test("many transactions on 4 keys are judged; one stale read among them is found
   assert.deepEqual([missed.kind, missed.from, missed.to], ["rw", history[late].id, history[7].id]);
 });
 
-test("a witness prints who did what, and why each comes before the next", () => {
+test("describeIsolation lists the transactions and their dependencies", () => {
   const { witness } = isolation(transactionsOf(`0 0.001 x1<-\n0.002 0.003 x=- y=-`), {
     level: "strict-serializable",
   });
   assert.ok(witness);
   assert.deepEqual(describeIsolation(witness).split("\n"), [
-    "stale read: a transaction missed a write that had been committed before it began",
+    "stale read: a transaction missed a write that had committed before it began",
     "  T2, client 2: read key 0 → nothing, read key 1 → nothing; 0.002 s to 0.003 s",
     "  T1, client 1: write key 0 = 1; 0 s to 0.001 s",
-    "  T2 → T1 (rw): T2 read the first state of key 0, and T1 wrote a later one",
+    "  T2 → T1 (rw): T2 read the initial value of key 0, and T1 wrote a later one",
     "  T1 → T2 (rt): T1 had ended before T2 began",
   ]);
 });
 
-test("what cannot be judged is refused", () => {
+test("malformed histories and unknown levels are rejected", () => {
   const [one] = transactionsOf("2 3 x4");
   const refused = (history: unknown, message: string) =>
     assert.throws(() => isolation(history as History, { level: "snapshot" }), {

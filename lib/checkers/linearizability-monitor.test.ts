@@ -16,7 +16,7 @@ import {
   wildHistory,
 } from "./random-history.fixture.ts";
 
-/** Feeds a history in chunks as a run would, the rows in order of completion but for some disorder, in seconds. */
+/** Feeds a history to a monitor in chunks, in order of completion time plus `disorder` seconds. */
 function monitored(
   history: readonly CheckedOperation[],
   chunk: () => number,
@@ -26,7 +26,7 @@ function monitored(
     .map((row) => ({ row, at: row.completed + disorder() }))
     .sort((a, b) => a.at - b.at)
     .map(({ row }) => row);
-  /** The earliest invocation from each row on. */
+  /** Entry i is the earliest invocation time among rows i and later. */
   const open = new Array<number>(rows.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let i = rows.length - 1; i >= 0; i--) open[i] = Math.min(open[i + 1], rows[i].invoked);
   const last = Math.max(...rows.slice(-1000).map(({ completed }) => completed));
@@ -39,7 +39,7 @@ function monitored(
   return monitor.finish();
 }
 
-test("small histories, fed row by row or all at once: as trying every order says", () => {
+test("on small histories, the monitor matches the brute-force oracle for any chunk size", () => {
   const stream = randomStreams(11).stream("monitor");
   const count = cases(20_000);
   let right = 0;
@@ -58,14 +58,14 @@ test("small histories, fed row by row or all at once: as trying every order says
     const size = 1 + stream.integer(4);
     const { verdict, violation } = monitored(history, () => size);
     assert.equal(verdict, verdictOf(history, expected), JSON.stringify(history));
-    if (violation === undefined || / as read \d+ of key \d+ did$/.test(violation.message)) continue;
+    if (violation === undefined || / also returned for key \d+$/.test(violation.message)) continue;
     const accused = history.filter(({ key }) => key === violation.key);
     assert.ok(!bruteForceLinearizable(accused), `key ${violation.key} of ${JSON.stringify(history)}`);
   }
   assert.ok(right > 0.2 * count && right < 0.8 * count, `${right} of ${count} linearizable`);
 });
 
-test("histories of 150 operations in small chunks, out of order, on busy keys: as zones and search say", () => {
+test("on 150 contended operations in small, unordered chunks, the monitor matches linearizable", () => {
   const stream = randomStreams(12).stream("monitor");
   const verdicts = { linearizable: 0, violation: 0, unknown: 0 };
   for (let i = 0; i < cases(2000); i++) {
@@ -81,7 +81,7 @@ test("histories of 150 operations in small chunks, out of order, on busy keys: a
   assert.ok(Math.min(verdicts.linearizable, verdicts.violation) > cases(500), JSON.stringify(verdicts));
 });
 
-test("histories of writes and now and then a read: what writes overwrote without being taken up is old", () => {
+test("on write-heavy histories, which use the write-only fast path, the monitor matches linearizable", () => {
   const stream = randomStreams(13).stream("monitor");
   const verdicts = { linearizable: 0, violation: 0, unknown: 0 };
   for (let i = 0; i < cases(20_000); i++) {
@@ -105,7 +105,7 @@ test("histories of writes and now and then a read: what writes overwrote without
   assert.ok(Math.min(verdicts.linearizable, verdicts.violation) > cases(5000), JSON.stringify(verdicts));
 });
 
-test("a write reported late is taken up where what was reported before it may clash with it", () => {
+test("a write that is reported late is not skipped if it may conflict with earlier operations", () => {
   const row = (id: number, kind: "read" | "write", value: number, invoked: number): CheckedOperation => {
     return { id, client: id, kind, key: 0, value, invoked, completed: invoked + 1, outcome: "ok" };
   };
@@ -118,7 +118,7 @@ test("a write reported late is taken up where what was reported before it may cl
   }
 });
 
-test("every anomaly is seen, whatever the chunks", () => {
+test("every anomaly is detected at any chunk size", () => {
   for (const { anomaly, story, history } of ANOMALY_FIXTURES) {
     for (const size of [1, 2, 100]) {
       const { verdict } = monitored(history, () => size);
@@ -136,7 +136,7 @@ function oneWrongRead(stream: RandomStream, history: readonly CheckedOperation[]
   return history.map((row) => (row === wrong ? { ...row, value: (old as CheckedOperation).value } : row));
 }
 
-test("a long run holds what overlaps, not what was; an old value is still found out", () => {
+test("memory stays bounded in a long run, and a read of a dropped value is still detected", () => {
   const stream = randomStreams(13).stream("monitor");
   for (const keys of [1, 100]) {
     const clients = 20;
@@ -148,7 +148,7 @@ test("a long run holds what overlaps, not what was; an old value is still found 
   }
 });
 
-test("unread writes of unknown outcome stay, as they may take effect for ever; nothing else does", () => {
+test("only unread writes with an unknown outcome are retained indefinitely", () => {
   const stream = randomStreams(14).stream("monitor");
   const history = longHistory(stream, { operations: 30_000, keys: 10, clients: 20, unknown: 0.01 });
   const { verdict, held } = monitored(history, () => 256);
@@ -157,7 +157,7 @@ test("unread writes of unknown outcome stay, as they may take effect for ever; n
   assert.ok(unknown > 100 && held <= 256 + 60 + unknown, `${held} held, ${unknown} unknown`);
 });
 
-test("what never ended may have taken effect", () => {
+test("a write that is still in progress may have taken effect", () => {
   const [write, read] = historyOf(`c1 w5 0 9 unknown
                                    c2 r5 1 2`);
   const feed = () => {
@@ -168,11 +168,11 @@ test("what never ended may have taken effect", () => {
   assert.equal(feed().finish([write]).verdict, "linearizable");
   assert.equal(
     feed().finish([]).violation?.message,
-    "key 0: read 1001 returned 5, never written or long overwritten",
+    "key 0: read 1001 returned 5, which was either never written or overwritten long before",
   );
 });
 
-test("violations name the operations", () => {
+test("violation messages name the operations involved", () => {
   const told = (text: string) => monitored(historyOf(text), () => 100).violation;
   const stale = told(`c1 w1 0 1
                       c1 w2 2 3
@@ -181,26 +181,26 @@ test("violations name the operations", () => {
     key: 0,
     operations: [1, 2, 1002],
     message:
-      "key 0: operations on one value came before and after those on another: 1 ended before 2 began, and 2 ended before 1002 began",
+      "key 0: operations on one value came both before and after operations on another: 1 ended before 2 began, and 2 ended before 1002 began",
   });
   assert.equal(
     told(`c1 w1 0 1
           c2 r- 2 3`)?.message,
-    "key 0: operations on one value came before and after those on another: 1 ended before 1001 began",
+    "key 0: operations on one value came both before and after operations on another: 1 ended before 1001 began",
   );
   assert.equal(
     told(`c1 r1 0 1
           c2 w1 2 3`)?.message,
-    "key 0: read 1000 returned what write 1 wrote before it began",
+    "key 0: read 1000 returned 1 before write 1 began",
   );
   assert.equal(
     told(`c1 w2 0 1 failed
           c2 r2 0.5 0.7`)?.message,
-    "key 0: read 1001 returned 2, of a write that had failed",
+    "key 0: read 1001 returned 2, the value of a failed write",
   );
 });
 
-test("promises that are not kept are refused", () => {
+test("invalid rows and a decreasing openSince are rejected", () => {
   const [row] = historyOf("c1 w1 2 3");
   const refused = (rows: readonly CheckedOperation[], openSince: readonly number[], message: string) => {
     const monitor = new LinearizabilityMonitor();
@@ -222,7 +222,7 @@ test("promises that are not kept are refused", () => {
   });
 });
 
-test("the table of ids does what a Map does", () => {
+test("IdTable behaves like a Map", () => {
   const stream = randomStreams(15).stream("table");
   const [table, map] = [new IdTable(), new Map<number, number>()];
   for (let i = 0; i < cases(100_000); i++) {

@@ -13,7 +13,7 @@ import { describeWitness } from "./witness.ts";
 
 type Draft = { -readonly [Name in keyof CalledOperation]: CalledOperation[Name] };
 
-/** The definition, tried out: every choice of the calls without an answer, every order, one state a key. */
+/** Brute-force oracle that tries every subset of the pending calls in every order, with one state per key. */
 function bruteForce(history: readonly CalledOperation[]): boolean {
   const answered = history.filter(({ outcome }) => outcome === "ok");
   const perhaps = history.filter(({ outcome }) => outcome === "unknown");
@@ -31,7 +31,7 @@ function bruteForce(history: readonly CalledOperation[]): boolean {
   return orderFrom([...answered, ...perhaps], new Map());
 }
 
-/** Calls that some order explains, of which one answer or two may be another's. */
+/** Returns a linearizable history in which up to two results are then replaced with other calls' results. */
 function nearlyTrue(stream: RandomStream, semantics: Semantics, operations: number): Draft[] {
   const moments = new Map<Draft, number>();
   const history = Array.from({ length: operations }, (_, id): Draft => {
@@ -70,7 +70,7 @@ function nearlyTrue(stream: RandomStream, semantics: Semantics, operations: numb
 }
 
 for (const semantics of semanticsIndex.values())
-  test(`${semantics.name}: the search says what trying every order says`, () => {
+  test(`${semantics.name}: the search matches the brute-force oracle`, () => {
     const stream = randomStreams(7).stream(semantics.name);
     const counts = { linearizable: 0, violation: 0, unknown: 0 };
     for (let i = 0; i < cases(3000); i++) {
@@ -79,7 +79,7 @@ for (const semantics of semanticsIndex.values())
       counts[verdict]++;
       assert.equal(verdict, verdictOf(history, bruteForce(history)), JSON.stringify(history));
       if (witness === undefined) continue;
-      // What it shows is wrong whatever came of all others.
+      // The witness must remain a violation when all other outcomes are unknown.
       const shown = new Set(witness.operations);
       const weaker = history.map((row) =>
         row.outcome === "ok" && !shown.has(row) ? { ...row, outcome: "unknown" as const } : row,
@@ -89,7 +89,10 @@ for (const semantics of semanticsIndex.values())
     assert.ok(counts.linearizable > cases(400) && counts.violation > cases(200), JSON.stringify(counts));
   });
 
-/** Few calls on one key, so that no misreading makes them long to search; many of them have no answer, where there is most to misread. */
+/**
+ * Short single-key histories, so that mutants finish quickly. Many calls are pending, which exposes the most
+ * bugs.
+ */
 const SMALL = [...semanticsIndex.values()].flatMap((semantics) => {
   const stream = randomStreams(8).stream(semantics.name);
   return Array.from({ length: 1500 }, () => {
@@ -102,17 +105,18 @@ const SMALL = [...semanticsIndex.values()].flatMap((semantics) => {
   });
 });
 
-/** The first history that is judged wrongly under some rules. */
+/** Returns the first history that gets the wrong verdict under the given rules. */
 const misjudged = (rules: CallRules) =>
   SMALL.find(({ history, truth }) => searchCalls(history, 10_000, rules).verdict !== truth);
 
-test("small histories: the rules misread none", () => assert.equal(misjudged(CALL_RULES), undefined));
+test("the unmodified rules give the correct verdict on all small histories", () =>
+  assert.equal(misjudged(CALL_RULES), undefined));
 
 for (const { name, patch } of CALL_MUTANTS)
-  test(`mutant "${name}" is found out`, () =>
-    assert.ok(misjudged({ ...CALL_RULES, ...patch }), "it agrees with the truth on all histories"));
+  test(`mutant "${name}" is detected`, () =>
+    assert.ok(misjudged({ ...CALL_RULES, ...patch }), "the mutant matches the oracle on all histories"));
 
-/** `[call, given, answer]` one after the other, or all at once. */
+/** Builds a history from `[call, arguments, result]` rows, either sequential or all concurrent. */
 function historyOf(
   name: string,
   rows: readonly (readonly [call: string, given: readonly unknown[], answer: Plain])[],
@@ -141,7 +145,7 @@ const shown = (history: readonly CalledOperation[]): string[] => {
     .map((line) => /: (.*), \d+ s to/.exec(line)?.[1] ?? line);
 };
 
-test("a witness has the answers that cannot all be true, and no others", () => {
+test("a witness contains only the results that contradict each other", () => {
   const lostIncrement = historyOf(
     "counter",
     [
@@ -193,7 +197,7 @@ test("a witness has the answers that cannot all be true, and no others", () => {
   assert.deepEqual(shown(vanished), ["add(3) → true", "contains(3) → false"]);
 });
 
-test("a history without calls is refused by row", () => {
+test("an operation without a call is rejected, and the error gives its index", () => {
   const [row] = historyOf("counter", [["add", [1], 1]]);
   const { call: _, ...bare } = row;
   assert.throws(() => linearizableCalls([bare as CalledOperation]), {

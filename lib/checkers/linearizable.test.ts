@@ -20,7 +20,7 @@ import { REGISTER_RULES } from "./register-rules.ts";
 
 const METHODS = ["auto", "search"] as const;
 
-/** Small histories: half of them anything, half of them true but for a read or two. */
+/** Returns small histories. Half have random reads, and half are valid except for up to two reads. */
 function smallHistories(count: number, seed: number, values = 0): CheckedOperation[][] {
   const stream = randomStreams(seed).stream("histories");
   return Array.from({ length: count }, (_, i) => {
@@ -40,7 +40,7 @@ function smallHistories(count: number, seed: number, values = 0): CheckedOperati
 const HISTORIES = smallHistories(cases(10_000), 1);
 const TRUTH = HISTORIES.map(bruteForceLinearizable);
 
-test("small histories: zones and search agree with trying every order", () => {
+test("on small histories, the zone test and the search match the brute-force oracle", () => {
   const right = TRUTH.filter((verdict) => verdict).length / TRUTH.length;
   assert.ok(right >= 0.2 && right <= 0.8, `${right} of all linearizable: too lopsided to say much`);
   for (const [i, history] of HISTORIES.entries()) {
@@ -55,7 +55,7 @@ test("small histories: zones and search agree with trying every order", () => {
   }
 });
 
-test("small histories in which values repeat: the search agrees with trying every order", () => {
+test("on small histories with duplicate values, the search matches the brute-force oracle", () => {
   const histories = smallHistories(cases(4000), 2, 2);
   let right = 0;
   for (const history of histories) {
@@ -76,7 +76,7 @@ test("serial histories are accepted by either method", () => {
   }
 });
 
-test("zones and search agree on longer histories, right and wrong", () => {
+test("the zone test and the search agree on longer histories, both valid and invalid", () => {
   const stream = randomStreams(4).stream("longer");
   const verdicts = { linearizable: 0, violation: 0, unknown: 0 };
   for (let i = 0; i < cases(600); i++) {
@@ -99,18 +99,18 @@ test("zones and search agree on longer histories, right and wrong", () => {
 
 for (const { name, patch, methods } of RULE_MUTANTS) {
   for (const method of methods) {
-    test(`mutant "${name}" is found out (${method})`, () => {
+    test(`mutant "${name}" is detected (${method})`, () => {
       const rules = { ...REGISTER_RULES, ...patch };
       const caught = HISTORIES.findIndex((history, i) => {
         const isViolated = checkLinearizableWithRules(rules, history, { method }).verdict === "violation";
         return isViolated === TRUTH[i];
       });
-      assert.notEqual(caught, -1, "it agrees with the truth on all histories");
+      assert.notEqual(caught, -1, "the mutant matches the oracle on all histories");
     });
   }
 }
 
-test("a witness is wrong, and in order without any one of its operations", () => {
+test("a witness is a violation, and removing any one operation makes it linearizable", () => {
   for (const values of [0, 2]) {
     let witnesses = 0;
     for (const history of smallHistories(1500, 5, values)) {
@@ -135,7 +135,7 @@ test("a witness is wrong, and in order without any one of its operations", () =>
   }
 });
 
-test("many operations on 1,000 keys are judged; one wrong read among them is found", (context) => {
+test("a long history on 1,000 keys passes, and one stale read planted in it is found", (context) => {
   const stream = randomStreams(6).stream("long");
   const history = longHistory(stream, {
     operations: cases(100_000),
@@ -158,7 +158,7 @@ test("many operations on 1,000 keys are judged; one wrong read among them is fou
   assert.deepEqual([verdict, witness?.anomaly, witness?.operations.length], ["violation", "stale read", 3]);
 });
 
-test("the search gives up at its limit of steps, and says so", () => {
+test("the verdict is unknown when the search hits its step limit", () => {
   const open = Array.from({ length: 14 }, (_, id): CheckedOperation => {
     return { id, client: id, kind: "write", key: 0, value: id % 7, invoked: 0, completed: 10, outcome: "ok" };
   });
@@ -166,7 +166,7 @@ test("the search gives up at its limit of steps, and says so", () => {
   assert.equal(linearizable(open.slice(0, 8)).verdict, "linearizable");
 });
 
-test("what cannot be judged is refused", () => {
+test("malformed histories and invalid options are rejected", () => {
   const row: CheckedOperation = {
     id: 4,
     client: 0,
@@ -200,7 +200,7 @@ test("what cannot be judged is refused", () => {
   });
 });
 
-test("a history in which nothing took place is not linearizable but unknown", () => {
+test("the verdict is unknown if every operation failed", () => {
   const write = { id: 0, client: 1, kind: "write", key: 0, value: 0, invoked: 0, completed: 1 } as const;
   const failed = [{ ...write, outcome: "failed" as const }];
   assert.equal(linearizable(failed).verdict, "unknown");

@@ -1,27 +1,30 @@
-/** Random histories for tests: small ones that are often wrong, serial ones and long ones that never are. */
+/**
+ * Random histories for tests: small ones that are often invalid, and serial and long ones that are always
+ * valid.
+ */
 
 import type { CheckedOperation, OperationColumns } from "../core/history-types.ts";
 import type { RandomStream } from "../core/random.ts";
 
-/** How a history is drawn. */
+/** Parameters for generating a history. */
 export interface HistoryShape {
   readonly operations: number;
   readonly keys: number;
-  /** Times are whole numbers up to this, so that many operations touch; 0 for real numbers. */
+  /** Times are scaled by this and rounded, so that many operations share endpoints. 0 disables rounding. */
   readonly grid: number;
   readonly failed: number;
   readonly unknown: number;
-  /** Longest operation, as a share of the whole time. */
+  /** Maximum duration of an operation, as a fraction of the whole time span. */
   readonly length: number;
-  /** Values written: the id (0), or one of so many, so that values repeat. */
+  /** Number of distinct values to write, so that values repeat. If 0, each write uses its ID. */
   readonly values?: number;
-  /** Share of reads, 0.5 by default. */
+  /** Fraction of reads. Defaults to 0.5. */
   readonly reads?: number;
 }
 
 type Draft = { -readonly [Name in keyof CheckedOperation]: CheckedOperation[Name] };
 
-/** Operations with times and outcomes; nothing read yet. */
+/** Generates operations with times and outcomes, but no read results yet. */
 function drafts(stream: RandomStream, shape: HistoryShape): Draft[] {
   const { operations, grid, values = 0, reads = 0.5 } = shape;
   return Array.from({ length: operations }, (_, id) => {
@@ -36,7 +39,7 @@ function drafts(stream: RandomStream, shape: HistoryShape): Draft[] {
   });
 }
 
-/** A history of a real store: each operation takes effect at some moment, an unknown write perhaps much later. */
+/** Generates a linearizable history. A write with an unknown outcome may take effect late or never. */
 export function trueHistory(stream: RandomStream, shape: HistoryShape): Draft[] {
   const history = drafts(stream, shape);
   const late = Math.max(...history.map(({ completed }) => completed));
@@ -56,7 +59,7 @@ export function trueHistory(stream: RandomStream, shape: HistoryShape): Draft[] 
   return history;
 }
 
-/** A true history of which one or two reads return something else. */
+/** Generates a linearizable history and then randomizes the results of up to two reads. */
 export function nearlyTrueHistory(stream: RandomStream, shape: HistoryShape): Draft[] {
   const history = trueHistory(stream, shape);
   const reads = history.filter(({ kind, outcome }) => kind === "read" && outcome === "ok");
@@ -66,7 +69,7 @@ export function nearlyTrueHistory(stream: RandomStream, shape: HistoryShape): Dr
   return history;
 }
 
-/** A history in which every read returns anything. */
+/** Generates a history in which every read returns a random value. */
 export function wildHistory(stream: RandomStream, shape: HistoryShape): Draft[] {
   const history = drafts(stream, shape);
   for (const operation of history) {
@@ -75,14 +78,14 @@ export function wildHistory(stream: RandomStream, shape: HistoryShape): Draft[] 
   return history;
 }
 
-/** A value written, failed writes too; sometimes none, rarely one that nobody wrote. */
+/** Picks the value of any write, even a failed one, or the initial value, or rarely an unwritten value. */
 function anyValue(stream: RandomStream, history: readonly Draft[]): number {
   const written = history.filter(({ kind }) => kind === "write").map(({ value }) => value);
   const at = stream.integer(written.length + 2);
   return written[at] ?? (stream.uniform() < 0.1 ? 1000 : -1);
 }
 
-/** One operation after the other: true whatever the times. */
+/** Generates a valid history with no overlapping operations. */
 export function serialHistory(stream: RandomStream, operations: number, keys: number): Draft[] {
   const store = new Map<number, number>();
   let time = 0;
@@ -101,8 +104,8 @@ export function serialHistory(stream: RandomStream, operations: number, keys: nu
 }
 
 /**
- * A long true history: clients, one operation at a time each, on a store where each takes effect somewhere between
- * its invocation and its end. In order of completion.
+ * Generates a long linearizable history, in order of completion. Each client has one operation in flight at a
+ * time.
  */
 export function longHistory(
   stream: RandomStream,
@@ -137,7 +140,7 @@ export function longHistory(
 
 const OUTCOMES: readonly CheckedOperation["outcome"][] = ["ok", "failed", "unknown"];
 
-/** Operations as a run hands them to a monitor. */
+/** Converts operations to the columnar form that monitors take. */
 export function columnsOf(rows: readonly CheckedOperation[]): OperationColumns {
   return {
     rows: rows.length,

@@ -1,10 +1,10 @@
-/** Random histories of transactions, from stores of every strength. */
+/** Random transaction histories from stores with various isolation guarantees. */
 import type { Access, CheckedTransaction } from "../core/history-types.ts";
 import type { RandomStream } from "../core/random.ts";
 
 type Draft<T> = { -readonly [Name in keyof T]: T[Name] };
 
-/** A transaction that is running, and what it is still to do. */
+/** A running transaction and its remaining steps. */
 interface Running {
   readonly id: number;
   readonly plan: { kind: "read" | "write"; key: number }[];
@@ -19,22 +19,25 @@ interface Running {
 export interface TransactionShape {
   readonly transactions: number;
   readonly keys: number;
-  /** Most accesses of one. */
+  /** Maximum number of accesses per transaction. */
   readonly accesses: number;
-  /** Every write comes after a read of its key. */
+  /** Whether each write is preceded by a read of its key. */
   readonly updates: boolean;
 }
 
 /**
- * A store of some strength: whether reads see what is not committed, what is, or what was at the beginning or before;
- * whether writes are in place at once or at commit; whether the second to write a key is aborted.
+ * A store with randomly chosen isolation behavior:
+ *
+ * - Reads see uncommitted data, committed data, a fresh snapshot, or a stale snapshot.
+ * - Writes are applied immediately or at commit.
+ * - First-committer-wins is on or off.
  */
 class WeakStore {
   private readonly stream: RandomStream;
   private readonly reads: "dirty" | "committed" | "snapshot" | "old snapshot";
   private readonly inPlace: boolean;
   private readonly firstWins: boolean;
-  /** All versions of a key in order, and the committed state after each commit. */
+  /** All versions of each key in order, and the committed state after each commit. */
   private readonly versions = new Map<number, { value: number; by: Running }[]>();
   private readonly states: ReadonlyMap<number, number>[] = [new Map()];
   written = 0;
@@ -53,7 +56,7 @@ class WeakStore {
     return there.length === 0 ? -1 : there[there.length - 1].value;
   }
 
-  /** Lets a transaction do its next step. */
+  /** Executes a transaction's next step. */
   step(one: Running, now: number): void {
     const next = one.plan.shift();
     if (one.state === "idle") {
@@ -103,8 +106,8 @@ class WeakStore {
 }
 
 /**
- * A small history of a store that is drawn too, its transactions more or less at the same time. One read in some of the
- * histories is then changed to any value of its key.
+ * Generates a small history of interleaved transactions on a random `WeakStore`. In some histories, one read
+ * is then corrupted.
  */
 export function weakHistory(stream: RandomStream, shape: TransactionShape): CheckedTransaction[] {
   const store = new WeakStore(stream);
@@ -134,7 +137,7 @@ export function weakHistory(stream: RandomStream, shape: TransactionShape): Chec
   });
 }
 
-/** Lets one read return any value ever written to its key, or none, or what nobody wrote. */
+/** Changes one read to any value written to its key, the initial value, or an unwritten value. */
 function misread(stream: RandomStream, all: readonly Running[], unwritten: number): void {
   const accesses = all.flatMap((one) => one.accesses);
   const reads = accesses.filter(({ kind }) => kind === "read");
@@ -148,8 +151,8 @@ function misread(stream: RandomStream, all: readonly Running[], unwritten: numbe
 }
 
 /**
- * A long true history: clients, one transaction at a time each, on a store where each takes effect at one moment between
- * its beginning and its end. `clients: 1` is serial.
+ * Generates a long, strictly serializable history. Each client runs one transaction at a time, so `clients:
+ * 1` gives a serial history.
  */
 export function longTransactions(
   stream: RandomStream,

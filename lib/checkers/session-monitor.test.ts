@@ -1,4 +1,4 @@
-/** The session monitor: what each guarantee means, and agreement with the checker that knows the order of writes. */
+/** Tests `SessionMonitor` on examples, and against `sessionGuarantees` with a known version order. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../cases.fixture.ts";
@@ -8,7 +8,10 @@ import { columnsOf } from "./random-history.fixture.ts";
 import { SessionMonitor } from "./session-monitor.ts";
 import { sessionGuarantees } from "./sessions.ts";
 
-/** `w3 c1 0-2`, `r3 c2 4-5 unknown`: write or read of value 3 of key 0, or of key k with `k:`; `r-` reads nothing. */
+/**
+ * Parses lines such as `w3 c1 0-2` and `r3 c2 4-5 unknown`. A `k:` prefix sets the key, and `r-` reads the
+ * initial value.
+ */
 function operations(...lines: readonly string[]): CheckedOperation[] {
   return lines.map((line, i) => {
     const form = /^(?:(\d):)?([wr])(\d+|-) c(\d) ([\d.]+)-([\d.]+) ?(ok|failed|unknown)?$/.exec(line);
@@ -35,37 +38,37 @@ function judged(history: readonly CheckedOperation[], inProgress: readonly Check
 
 const STORIES: readonly (readonly [verdict: string, ...lines: string[]])[] = [
   ["holds", "w1 c1 0-1", "r1 c1 2-3", "r1 c1 4-5"],
-  ["holds", "w1 c1 0-1", "w2 c2 2-3", "r1 c3 4-5"], // old, but this session cannot tell
+  ["holds", "w1 c1 0-1", "w2 c2 2-3", "r1 c3 4-5"], // Stale, but this session has seen nothing newer.
   [
-    "key 0: no read your writes: read 101 of client 1 returned nothing, after its write 1",
+    "key 0: read your writes violated: read 101 of client 1 returned nothing, after its write 1",
     "w1 c1 0-1",
     "r- c1 2-3",
   ],
   [
-    "key 0: no read your writes: read 102 of client 1 returned 1, after its write 2",
+    "key 0: read your writes violated: read 102 of client 1 returned 1, after its write 2",
     "w1 c2 0-1",
     "w2 c1 2-3",
     "r1 c1 4-5",
   ],
   [
-    "key 0: no monotonic reads: read 103 of client 3 returned 1, after its read 102",
+    "key 0: monotonic reads violated: read 103 of client 3 returned 1, after its read 102",
     "w1 c1 0-1",
     "w2 c2 2-3",
     "r2 c3 4-5",
     "r1 c3 6-7",
   ],
   [
-    "key 0: no monotonic reads: read 102 of client 3 returned nothing, after its read 101",
+    "key 0: monotonic reads violated: read 102 of client 3 returned nothing, after its read 101",
     "w1 c1 0-1",
     "r1 c3 2-3",
     "r- c3 4-5",
   ],
-  ["holds", "w1 c1 0-1", "w2 c2 2-3", "r2 c3 4-5", "r1 c4 6-7"], // another session
-  ["holds", "w1 c1 0-1", "1:w2 c2 2-3", "1:r2 c3 4-5", "r1 c3 6-7"], // another key
-  ["holds", "w1 c1 0-3", "w2 c2 2-4", "r2 c3 5-6", "r1 c3 7-8"], // which of the two is older?
-  // Of several at a time: what was seen when it began counts, whatever its session has seen since.
+  ["holds", "w1 c1 0-1", "w2 c2 2-3", "r2 c3 4-5", "r1 c4 6-7"], // Different sessions.
+  ["holds", "w1 c1 0-1", "1:w2 c2 2-3", "1:r2 c3 4-5", "r1 c3 6-7"], // Different keys.
+  ["holds", "w1 c1 0-3", "w2 c2 2-4", "r2 c3 5-6", "r1 c3 7-8"], // The writes are concurrent.
+  // With concurrent operations, a read is checked against the floor at its invocation, not a later one.
   [
-    "key 0: no monotonic reads: read 107 of client 3 returned 0, after its read 104",
+    "key 0: monotonic reads violated: read 107 of client 3 returned 0, after its read 104",
     "w0 c1 0-1",
     "w1 c1 2-2.5",
     "w2 c1 3-3.5",
@@ -75,9 +78,9 @@ const STORIES: readonly (readonly [verdict: string, ...lines: string[]])[] = [
     "r3 c3 8-9",
     "r0 c3 5.5-20",
   ],
-  // A value that may be older, read in between, takes nothing back.
+  // Reading a possibly older value in between does not lower the floor.
   [
-    "key 0: no monotonic reads: read 105 of client 3 returned 0, after its read 103",
+    "key 0: monotonic reads violated: read 105 of client 3 returned 0, after its read 103",
     "w0 c1 0-1.8",
     "w1 c4 1.5-6",
     "w2 c2 2-5",
@@ -85,28 +88,28 @@ const STORIES: readonly (readonly [verdict: string, ...lines: string[]])[] = [
     "r1 c3 9-10",
     "r0 c3 11-12",
   ],
-  ["holds", "w1 c1 0-1", "w2 c2 2-3", "r2 c3 4-8", "r1 c3 5-9"], // two at a time: neither comes after the other
-  ["holds", "w1 c1 0-1 unknown", "w2 c2 2-3", "r2 c3 4-5", "r1 c3 6-7"], // may have taken effect late
-  ["holds", "w1 c1 0-1", "w2 c1 2-3 unknown", "r1 c1 4-5"], // nobody need see it
+  ["holds", "w1 c1 0-1", "w2 c2 2-3", "r2 c3 4-8", "r1 c3 5-9"], // The reads are concurrent.
+  ["holds", "w1 c1 0-1 unknown", "w2 c2 2-3", "r2 c3 4-5", "r1 c3 6-7"], // w1 may have taken effect late.
+  ["holds", "w1 c1 0-1", "w2 c1 2-3 unknown", "r1 c1 4-5"], // w2 need not be visible.
   ["key 0: read 101 of client 2 returned 1, whose write had failed", "w1 c1 0-1 failed", "r1 c2 2-3"],
   ["key 0: read 100 of client 2 returned 7, which was never written", "r7 c2 2-3"],
-  ["key 1: read 101 of client 2 returned 1, which was not written to it", "w1 c1 0-1", "1:r1 c2 2-3"],
-  ["key 0: read 101 of client 2 returned 1 before that was written", "w1 c1 5-6", "r1 c2 2-3"],
+  ["key 1: read 101 of client 2 returned 1, which was not written to this key", "w1 c1 0-1", "1:r1 c2 2-3"],
+  ["key 0: read 101 of client 2 returned 1 before it was written", "w1 c1 5-6", "r1 c2 2-3"],
 ];
 
 for (const [verdict, ...lines] of STORIES)
   test(`${lines.join(", ")}: ${verdict}`, () => assert.equal(judged(operations(...lines)), verdict));
 
-test("a write still under way at the end has been read, and may be", () => {
+test("a write that is still in progress at the end may be read, and raises the floor", () => {
   const [w1, w2] = operations("w1 c1 0-1", "w2 c2 2-99");
   assert.equal(judged([w1, ...operations("r2 c3 4-5", "r2 c3 6-7")], [w2]), "holds");
   const [read, old] = operations("r2 c3 4-5", "r1 c3 6-7").map((row, i) => ({ ...row, id: 200 + i }));
-  assert.match(judged([w1, read, old], [w2]), /no monotonic reads: read 201/);
+  assert.match(judged([w1, read, old], [w2]), /monotonic reads violated: read 201/);
 });
 
 /**
- * Sessions at replicas that lag, each one operation at a time unless `several`; `apart`: no two writes of a key are under
- * way together.
+ * Generates sessions that read from lagging replicas. With `apart`, writes never overlap. With `several`, a
+ * session's operations may overlap.
  */
 function lagging(random: RandomStream, apart: boolean, several = false) {
   const versions: number[] = [];
@@ -124,7 +127,8 @@ function lagging(random: RandomStream, apart: boolean, several = false) {
     const kind = isWrite ? "write" : "read";
     history.push({ id, client, kind, key: 0, value: id, invoked, completed, outcome: "ok" });
   }
-  // Writes take effect at a moment of theirs, in that order; a read returns some write that has begun by its end, or nothing.
+  // Each write takes effect within its interval. A read returns any write that took effect by its end, or
+  // nothing.
   const effect = history
     .filter(({ kind }) => kind === "write")
     .map((write) => ({ write, at: write.invoked + random.uniform() * (write.completed - write.invoked) }))
@@ -133,7 +137,7 @@ function lagging(random: RandomStream, apart: boolean, several = false) {
   const answered = history.map((row) => {
     if (row.kind === "write") return row;
     const begun = effect.filter(({ at }) => at <= row.completed).map(({ write }) => write.id);
-    // Mostly the newest, so that both verdicts are common.
+    // Usually return the newest value, so that both verdicts are common.
     const lag = random.integer(3) === 0 ? random.integer(begun.length + 1) : 0;
     return { ...row, value: begun[begun.length - 1 - lag] ?? -1 };
   });
@@ -145,7 +149,7 @@ const isBroken = (
   versions: ReadonlyMap<number, readonly number[]>,
 ): boolean => sessionGuarantees(history, { versions }).some(({ holds }) => !holds);
 
-test("it finds exactly what the order of writes shows where no writes overlap, and nothing else where they do", () => {
+test("the monitor is exact if writes do not overlap, and has no false positives if they do", () => {
   const random = randomStreams(1).stream("histories");
   const counts = { apart: [0, 0], together: [0, 0] };
   for (let i = 0; i < cases(10_000); i++)
@@ -157,12 +161,12 @@ test("it finds exactly what the order of writes shows where no writes overlap, a
       else if (found) assert.ok(truth, JSON.stringify(history));
       if (truth) counts[how][found ? 1 : 0]++;
     }
-  // Of overlapping writes the times do not tell the order: it finds some of what is broken, not all.
+  // The order of overlapping writes is unknown, so the monitor finds only some of the violations.
   assert.ok(counts.apart[1] > cases(1000) && counts.apart[0] === 0, `${counts.apart}`);
   assert.ok(counts.together[1] > cases(500) && counts.together[0] > cases(100), `${counts.together}`);
 });
 
-test("read as it ends, in chunks, it says the same", () => {
+test("feeding operations in chunks gives the same result", () => {
   const random = randomStreams(2).stream("histories");
   for (let i = 0; i < 2000; i++) {
     const { history } = lagging(random, i % 2 === 0, i % 4 < 2);
@@ -177,10 +181,10 @@ test("read as it ends, in chunks, it says the same", () => {
   }
 });
 
-test("values of writes long forgotten are counted, not judged", () => {
+test("reads of writes that are no longer retained are counted but not checked", () => {
   const monitor = new SessionMonitor();
   const row = { client: 0, key: 0, outcome: "ok" } as const;
-  // It remembers the newest 2^18 ids.
+  // The monitor retains the latest 2^18 IDs.
   const written = [10, 10 + 2 ** 18];
   for (const id of written)
     monitor.take({ ...row, id, kind: "write", value: id, invoked: id, completed: id + 0.5 });
@@ -191,7 +195,7 @@ test("values of writes long forgotten are counted, not judged", () => {
   assert.deepEqual(monitor.finish(), { verdict: "hold", operations: 4, unjudged: 1 });
 });
 
-test("what cannot be judged is refused", () => {
+test("invalid keys and times are rejected", () => {
   const [read] = operations("r- c1 2-3");
   const take = (wrong: Partial<CheckedOperation>) => () => new SessionMonitor().take({ ...read, ...wrong });
   assert.throws(take({ key: 2 ** 24 }), {

@@ -46,7 +46,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["read your writes"],
   },
   {
-    story: "a client reads what others know to be older than its own write",
+    story: "a client reads a value that others have seen to be older than its own write",
     history: historyOf(`c2 w1 0 1
                         c3 r1 1 2
                         c1 w2 2 3
@@ -55,7 +55,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["read your writes"],
   },
   {
-    story: "a client asks two replicas, the second lags",
+    story: "a client reads from two replicas, and the second one lags",
     history: historyOf(`c1 w1 0 1
                         c2 w2 2 3
                         c3 r1 3 4
@@ -64,14 +64,14 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["monotonic reads"],
   },
   {
-    story: "a value was there, then none",
+    story: "a client reads a value and then the initial value",
     history: historyOf(`c1 w1 0 1
                         c2 r1 2 3
                         c2 r- 4 5`),
     broken: ["monotonic reads"],
   },
   {
-    story: "the store orders by clocks that disagree: a client's second write is the older",
+    story: "skewed clocks order a client's second write before its first",
     history: historyOf(`c1 w1 0 1
                         c1 w2 2 3
                         c2 r2 3 4
@@ -79,14 +79,14 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["monotonic writes"],
   },
   {
-    story: "the same with the order of writes known",
+    story: "a known version order puts a client's second write first",
     history: historyOf(`c1 w1 0 1
                         c1 w2 2 3`),
     versions: [2, 1],
     broken: ["monotonic writes"],
   },
   {
-    story: "an answer is ordered before the question it was written to",
+    story: "a reply is ordered before the post that it responds to",
     history: historyOf(`c1 w1 0 1
                         c2 r1 2 3
                         c2 w2 4 5
@@ -95,7 +95,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["writes follow reads"],
   },
   {
-    story: "the same with the order of writes known",
+    story: "a known version order puts a write before the value that its client read",
     history: historyOf(`c1 w1 0 1
                         c2 r1 2 3
                         c2 w2 4 5`),
@@ -103,7 +103,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["writes follow reads"],
   },
   {
-    story: "known order: the reader lags, not the writer",
+    story: "with a known version order, the violation is the reader's and not the writer's",
     history: historyOf(`c1 w1 0 1
                         c1 w2 2 3
                         c2 r2 3 4
@@ -112,7 +112,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: ["monotonic reads"],
   },
   {
-    story: "stale for others, but no session can tell",
+    story: "a stale read is allowed if its session has seen nothing newer",
     history: historyOf(`c1 w1 0 1
                         c2 w2 2 3
                         c3 r1 4 5`),
@@ -120,7 +120,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: [],
   },
   {
-    story: "a write without an answer never took effect",
+    story: "a write with an unknown outcome never took effect",
     history: historyOf(`c1 w1 0 1
                         c1 w2 2 3 unknown
                         c1 r1 4 5`),
@@ -128,7 +128,7 @@ const FIXTURES: readonly Fixture[] = [
     broken: [],
   },
   {
-    story: "a write without an answer need not be seen",
+    story: "a write with an unknown outcome need not be visible",
     history: historyOf(`c1 w1 0 1
                         c1 w2 2 3 unknown
                         c1 r1 4 5
@@ -139,12 +139,14 @@ const FIXTURES: readonly Fixture[] = [
 ];
 
 for (const { story, history, versions, broken: expected } of FIXTURES) {
-  test(`${expected.length === 0 ? "in order" : `no ${expected[0]}`}: ${story}`, () => {
+  test(`${expected.length === 0 ? "all guarantees hold" : `${expected[0]} violated`}: ${story}`, () => {
     assert.deepEqual(broken(history, versions ? { versions: new Map([[0, versions]]) } : {}), expected);
   });
 }
 
-/** What the four words mean, of every two operations of a session, under a given order of writes. */
+/**
+ * Checks a guarantee from its definition, on every pair of a session's operations, for a given version order.
+ */
 function holdsUnder(
   guarantee: SessionGuarantee,
   history: readonly CheckedOperation[],
@@ -168,7 +170,7 @@ function holdsUnder(
   );
 }
 
-test("of the demands that exclude one another the fewest are shown", () => {
+test("contradiction returns the shortest cycle of constraints", () => {
   const circle = [1, 2, 3, 4, 5].map((older) => ({ older, newer: (older % 5) + 1 }));
   const [back, forth] = [
     { older: 7, newer: 6 },
@@ -186,7 +188,7 @@ function permutations(values: readonly number[]): number[][] {
   );
 }
 
-/** Two or three sessions on one key, reads of anything written. */
+/** Generates up to three sessions on one key, whose reads return any written value. */
 function smallSessions(stream: RandomStream): CheckedOperation[] {
   const time = [0, 0, 0];
   const rows = Array.from({ length: 2 + stream.integer(7) }, (_, id): CheckedOperation => {
@@ -205,7 +207,7 @@ function smallSessions(stream: RandomStream): CheckedOperation[] {
   });
 }
 
-test("random histories under known orders: each guarantee as its definition says", () => {
+test("with a known version order, each guarantee matches its definition on random histories", () => {
   const stream = randomStreams(21).stream("sessions");
   const seen = new Map(NAMES.map((name) => [name, 0]));
   for (let i = 0; i < cases(5000); i++) {
@@ -223,7 +225,7 @@ test("random histories under known orders: each guarantee as its definition says
   for (const [name, times] of seen) assert.ok(times >= cases(300), `${name} broken ${times} times only`);
 });
 
-test("random histories: a guarantee is broken when no order of writes keeps it and those believed", () => {
+test("without a version order, a guarantee is violated if no order satisfies it and the earlier ones", () => {
   const stream = randomStreams(22).stream("sessions");
   const seen = new Map(NAMES.map((name) => [name, 0]));
   for (let i = 0; i < cases(5000); i++) {
@@ -239,13 +241,13 @@ test("random histories: a guarantee is broken when no order of writes keeps it a
         continue;
       }
       seen.set(name, (seen.get(name) as number) + 1);
-      break; // those that follow may be missed, since only the last operation of each kind is looked at
+      break; // Later violations may be missed, because only the last read and write are compared.
     }
   }
   for (const [name, times] of seen) assert.ok(times >= cases(50), `${name} broken ${times} times only`);
 });
 
-test("serial histories keep all four; so does whatever is linearizable", () => {
+test("serial and linearizable histories satisfy all four guarantees", () => {
   const stream = randomStreams(23).stream("sessions");
   for (let i = 0; i < 2000; i++) assert.deepEqual(broken(serialHistory(stream, 12, 2)), []);
   const history = longHistory(stream, { operations: 20_000, keys: 20, clients: 10, unknown: 0.01 });
@@ -253,7 +255,7 @@ test("serial histories keep all four; so does whatever is linearizable", () => {
   assert.deepEqual(broken(history), []);
 });
 
-test("a broken guarantee prints who did what and when", () => {
+test("describeSession lists the violating operations with their clients and times", () => {
   const history = historyOf(`c1 w1 0 1
                              c2 r1 2 3
                              c2 w2 4 5
@@ -261,7 +263,7 @@ test("a broken guarantee prints who did what and when", () => {
                              c3 r1 8 9`);
   const judged = sessionGuarantees(history)[2];
   assert.deepEqual(describeSession(judged).split("\n"), [
-    "key 0: no writes follow reads: a client's write counts as older than what it had read before",
+    "key 0: writes follow reads violated: a client's write was ordered before a value that it had already read",
     "  client 2: read → 1, 2 s to 3 s",
     "  client 2: write 2, 4 s to 5 s",
     "  client 3: read → 2, 6 s to 7 s",
@@ -269,7 +271,7 @@ test("a broken guarantee prints who did what and when", () => {
   ]);
 });
 
-test("what cannot be judged is refused", () => {
+test("malformed histories and incomplete version orders are rejected", () => {
   const refused = (text: string, message: string, options: SessionOptions = {}) =>
     assert.throws(() => sessionGuarantees(historyOf(text), options), { name: "DomainError", message });
   assert.throws(() => sessionGuarantees([]), {
@@ -284,7 +286,7 @@ test("what cannot be judged is refused", () => {
   refused(
     `c1 w1 0 2
      c2 w3 1 3`,
-    "sessions: versions of key 0 must hold every value acknowledged or read, got none of 3",
+    "sessions: versions of key 0 must include every value acknowledged or read, but 3 is missing",
     known,
   );
   const [write] = historyOf("c1 w1 0 1");
@@ -293,12 +295,12 @@ test("what cannot be judged is refused", () => {
   });
 });
 
-test("a guarantee that a history cannot show is not said to hold", () => {
+test("a guarantee that the history does not exercise is not reported as holding", () => {
   const write = { id: 0, client: 1, kind: "write", key: 0, value: 5, invoked: 0, completed: 1 } as const;
   const judged = sessionGuarantees([{ ...write, outcome: "ok" }]);
   assert.deepEqual(
     judged.map((one) => describeSession(one)),
-    Object.keys(SESSION_GUARANTEES).map((name) => `${name}: nothing to judge`),
+    Object.keys(SESSION_GUARANTEES).map((name) => `${name}: nothing to check`),
   );
   const failed = new SessionMonitor();
   failed.take({ ...write, outcome: "failed" });

@@ -27,7 +27,7 @@ const columns = (rows: readonly Row[]): OperationColumns => ({
   outcome: Uint8Array.from(rows, (row) => (row.ok ? 0 : 2)),
 });
 
-/** By the definition: every read against every write. */
+/** Brute-force oracle that compares every read with every write. */
 function byDefinition(rows: readonly Row[], from: number): Staleness {
   const writes = rows.filter((row) => !row.isRead && row.ok);
   const counts = { reads: 0, staleReads: 0, versionsMissed: 0, secondsStale: 0 };
@@ -46,7 +46,7 @@ function byDefinition(rows: readonly Row[], from: number): Staleness {
   return counts;
 }
 
-test("stale reads are those of the definition, in any history", () => {
+test("the monitor matches the brute-force oracle on random histories", () => {
   const operation = fc.record({
     isRead: fc.boolean(),
     key: fc.nat(1),
@@ -64,7 +64,7 @@ test("stale reads are those of the definition, in any history", () => {
           return { id, isRead, key, value: isRead ? value : id, invoked, completed: invoked + lasts, ok };
         })
         .sort((a, b) => a.completed - b.completed || a.id - b.id);
-      // What is read before its write has ended is as new as anything.
+      // Drop reads of writes that have not completed yet, which the monitor never counts as stale.
       const seen = rows.filter(
         (row, i) => !row.isRead || row.value < 0 || rows.slice(0, i).some(({ id }) => id === row.value),
       );
@@ -76,7 +76,7 @@ test("stale reads are those of the definition, in any history", () => {
   );
 });
 
-test("writes that nobody could know are done are held against no read", () => {
+test("missing a write with an unknown outcome is not a stale read", () => {
   const write = { id: 0, isRead: false, key: 0, value: 0, invoked: 0, completed: 1, ok: false };
   const read = { id: 1, isRead: true, key: 0, value: -1, invoked: 2, completed: 3, ok: true };
   const monitor = new StalenessMonitor();

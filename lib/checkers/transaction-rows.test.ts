@@ -1,4 +1,4 @@
-/** Transactions asked for as calls, as the judge of isolation sees them. */
+/** Tests the conversion of transaction calls for the isolation checker. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { semanticsOf } from "../semantics/index.ts";
@@ -8,7 +8,7 @@ import { isolationViolation } from "./transaction-rows.ts";
 
 const calls = semanticsOf("transaction");
 
-/** A transaction that takes its second of the history. */
+/** Builds a transaction that runs for half a second, starting at time `id`. */
 const row = (id: number, steps: readonly Step[], answer?: TransactionAnswer): CalledOperation => ({
   id,
   client: id,
@@ -22,7 +22,7 @@ const row = (id: number, steps: readonly Step[], answer?: TransactionAnswer): Ca
   ...(answer === undefined ? {} : { answer: { ...answer } }),
 });
 
-test("what an attempt wrote that was not the one to commit is an aborted read, at the levels that forbid it", () => {
+test("reading a value from an abandoned attempt is an aborted read at levels that forbid it", () => {
   const history = [
     row(1, [["w", 0, 1]], { saw: [-1], wrote: 1.5 }),
     row(2, [["r", 0]], { saw: [1] }),
@@ -33,7 +33,7 @@ test("what an attempt wrote that was not the one to commit is an aborted read, a
   assert.equal(isolationViolation(history.slice(0, 1), "strict-serializable"), null);
 });
 
-test("a value found at a key that its transaction does not write is nobody's, whichever attempt it is of", () => {
+test("reading any attempt's value from a key that it did not write is a garbage read", () => {
   const wrote = row(1, [["w", 0, 1]], { saw: [-1], wrote: 1.5 });
   for (const value of [1, 1.5]) {
     const history = [wrote, row(2, [["r", 7]], { saw: [value] })];
@@ -41,14 +41,14 @@ test("a value found at a key that its transaction does not write is nobody's, wh
   }
 });
 
-test("a transaction without an answer has committed where somebody has read what it wrote, whichever attempt did", () => {
+test("a transaction with no reply counts as committed if any attempt's write was read", () => {
   const open = row(1, [["w", 0, 1]]);
   const seen = row(2, [["w", 0, 2]], { saw: [1.5], wrote: 2 });
   assert.equal(isolationViolation([open, seen], "strict-serializable"), null);
-  // Two that have both replaced it: one update is lost.
+  // Two transactions that both overwrite it give a lost update.
   const late = row(3, [["w", 0, 3]], { saw: [1.5], wrote: 3 });
   assert.match(String(isolationViolation([open, seen, late], "snapshot")), /^lost update/);
-  // Or it is forgotten again. Who only reads tells its attempt as well.
+  // A later read that misses it violates real-time order. Read-only transactions also report their attempt.
   const read = row(2, [["r", 0]], { saw: [1.5], wrote: 2 });
   const old = row(4, [["r", 0]], { saw: [-1], wrote: 4 });
   assert.match(String(isolationViolation([open, read, old], "strict-serializable")), /\(rt\)/);

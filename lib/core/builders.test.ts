@@ -1,4 +1,4 @@
-/** Builders of networks, machines and workloads: what they give, and what they refuse. */
+/** Tests the output and the input validation of the network, machine, and workload builders. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { distributionFrom, exponential, lognormal, shifted } from "./distributions.ts";
@@ -13,7 +13,7 @@ const RTT = [
   [0.1, 0.002],
 ];
 
-test("a LAN halves the round trip and keeps a distribution's shape", () => {
+test("network.lan halves the round-trip time and preserves the distribution's shape", () => {
   const flat = networks.lan({ nodes: 3, rtt: "1 ms", bandwidth: "1 Gbit/s" });
   assert.deepEqual([flat.placement, flat.egress, flat.ingress, flat.order], [[0, 0, 0], 1e9, 1e9, "stream"]);
   assert.equal(distributionFrom(flat.oneWay[0][0]).mean, 0.0005);
@@ -23,13 +23,13 @@ test("a LAN halves the round trip and keeps a distribution's shape", () => {
   assert.ok(Math.abs(jittered.mean - 0.001) < 1e-15 && Math.abs(jittered.scv - 0.25) < 1e-12);
 });
 
-test("a matrix places nodes in order and halves each round trip", () => {
+test("network.fromMatrix numbers nodes in order and halves each round-trip time", () => {
   const net = networks.fromMatrix({ sites: ["A", "B"], rtt: RTT, place: { B: 1, A: 2 }, egress: Gbps(1) });
   assert.deepEqual([net.placement, net.egress, net.ingress], [[1, 0, 0], 1e9, null]);
   assert.equal(distributionFrom(net.oneWay[0][1]).mean, 0.05);
 });
 
-test("networks refuse what cannot be", () => {
+test("network builders reject invalid options", () => {
   const refuse = (make: () => unknown, message: string): void => assert.throws(make, { message });
   refuse(
     () => networks.lan({ nodes: 0, rtt: 0 }),
@@ -82,7 +82,7 @@ test("networks refuse what cannot be", () => {
   );
 });
 
-test("machines: times, percentiles, refusals", () => {
+test("cpu and disk accept durations and percentiles, and reject invalid options", () => {
   assert.equal(distributionFrom(cpu({ receive: "25 us" }).receive).mean, us(25));
   const fsync = distributionFrom(disk.fsync({ p50: ms(1), p99: ms(6) }).fsync);
   assert.ok(Math.abs(fsync.quantile(0.5) - 0.001) < 1e-12 && Math.abs(fsync.quantile(0.99) - 0.006) < 1e-11);
@@ -92,7 +92,7 @@ test("machines: times, percentiles, refusals", () => {
   assert.throws(() => cpu({ recieve: 1 } as never), { message: /did you mean receive\?\)$/ });
 });
 
-test("workloads: defaults, shares, refusals", () => {
+test("workloads fill in defaults, split the load among clients, and reject invalid options", () => {
   const load = workload.poisson("1 kop/s", { payload: KiB(1), clients: ["leader", "Tokyo"] });
   assert.deepEqual(load.clients, [
     { at: "leader", share: 0.5 },
@@ -110,7 +110,10 @@ test("workloads: defaults, shares, refusals", () => {
   );
   refuse(() => workload.poisson(1, { reads: 2 }), "workload: reads must be >= 0 and <= 1, got 2");
   refuse(() => workload.poisson(1, { payload: -1 }), "workload: payload must be >= 0 B, got -1");
-  refuse(() => workload.poisson(1, { clients: [] }), "workload: clients must name at least 1 place, got []");
+  refuse(
+    () => workload.poisson(1, { clients: [] }),
+    "workload: clients must name at least 1 location, got []",
+  );
   refuse(
     () => workload.poisson(1, { clients: [{ at: "leader", share: 0.5 }] }),
     "workload: shares of the clients must add up to 1, got 0.5",
@@ -120,7 +123,7 @@ test("workloads: defaults, shares, refusals", () => {
   refuse(() => workload.onOff(1, { on: 0, off: 1 }), "workload: on must be > 0 s, got 0");
 });
 
-test("a distribution that does not fit is shown in one line, as a user would write it", () => {
+test("errors show an invalid distribution in a readable one-line form", () => {
   const negative = shifted(exponential(0.001), -0.005);
   const shown = "-5 ms + exponential(mean 1 ms)";
   const refuse = (make: () => unknown, message: string): void => assert.throws(make, { message });
@@ -148,7 +151,7 @@ test("a distribution that does not fit is shown in one line, as a user would wri
   );
 });
 
-test("canonical JSON does not depend on the order of keys", () => {
+test("canonical JSON does not depend on key order", () => {
   assert.equal(canonicalJson({ b: [1, { d: 1, c: null }], a: "x" }), '{"a":"x","b":[1,{"c":null,"d":1}]}');
   assert.deepEqual([1, 2, 3, 4, 5].map(majority), [1, 2, 2, 3, 3]);
 });

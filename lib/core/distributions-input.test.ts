@@ -21,7 +21,7 @@ import {
   weibull,
 } from "./distributions.ts";
 
-test("texts, numbers, specs and objects give the same distribution", () => {
+test("strings, numbers, specs, and objects give the same distribution", () => {
   const pairs: readonly (readonly [DistributionInput, DistributionSpec])[] = [
     [0.005, deterministic(0.005).spec],
     ["5 ms", deterministic(0.005).spec],
@@ -55,7 +55,7 @@ test("texts, numbers, specs and objects give the same distribution", () => {
   assert.equal(exponential(4096).describe("size"), "exponential(mean 4 KiB)");
 });
 
-test("texts with a unit are taken by every constructor", () => {
+test("constructors accept strings with a unit", () => {
   assert.deepEqual(hyperexponential({ p: [0.5, 0.5], means: ["1 ms", 0.003] }).spec, {
     distribution: "hyperexponential",
     p: [0.5, 0.5],
@@ -81,7 +81,7 @@ test("shifts and scales of constants and exponentials are folded", () => {
   assert.deepEqual(shifted(exponential(2), 0).spec, exponential(2).spec);
 });
 
-test("people read what a distribution is", () => {
+test("describe returns a readable summary", () => {
   assert.equal(lognormal({ p50: "1 ms", p99: "6 ms" }).describe(), "lognormal(mean 1.35 ms, p99 6 ms)");
   assert.equal(shifted(exponential("1 ms"), "5 ms").describe(), "5 ms + exponential(mean 1 ms)");
   assert.equal(uniform(1, 2).describe("one"), "uniform(1 to 2)");
@@ -97,7 +97,7 @@ test("people read what a distribution is", () => {
 const KNOWN =
   "known: deterministic, uniform, exponential, erlang, hyperexponential, normalTruncated, lognormal, pareto, weibull, mixture, empirical, shifted, scaled";
 
-/** What a caller without a type checker can do wrong, and the exact answer. */
+/** Invalid calls that untyped code can make, with the exact error for each. */
 const REFUSED: readonly (readonly [() => unknown, "DomainError" | "UsageError", string])[] = [
   [() => deterministic(Number.NaN), "DomainError", "deterministic: value must be finite, got NaN"],
   [() => uniform(3, 1), "DomainError", "uniform: min 3 must be < max 1"],
@@ -127,7 +127,7 @@ const REFUSED: readonly (readonly [() => unknown, "DomainError" | "UsageError", 
   [
     () => hyperexponential({ p: [0.5], means: [1, 2] }),
     "DomainError",
-    "hyperexponential: p of 1 values must be as long as means of 2",
+    "hyperexponential: p and means must have the same length, got 1 and 2",
   ],
   [
     () => hyperexponential({ p: [0.5, 0.4], means: [1, 2] }),
@@ -220,12 +220,12 @@ const REFUSED: readonly (readonly [() => unknown, "DomainError" | "UsageError", 
   [
     () => toDistribution("demo: rtt", undefined as never),
     "DomainError",
-    "demo: rtt must be a number, a text or a distribution, got undefined",
+    "demo: rtt must be a number, a string, or a distribution, got undefined",
   ],
   [
     () => toDistribution("demo: rtt", [1] as never),
     "DomainError",
-    "demo: rtt must be a number, a text or a distribution, got [1]",
+    "demo: rtt must be a number, a string, or a distribution, got [1]",
   ],
   [() => toDistribution("demo: rtt", Number.NaN), "DomainError", "demo: rtt must be finite, got NaN"],
   [
@@ -270,6 +270,6 @@ const REFUSED: readonly (readonly [() => unknown, "DomainError" | "UsageError", 
   ],
 ];
 
-test("bad input is refused in the grammar, word for word", () => {
+test("invalid input is rejected with the exact expected message", () => {
   for (const [call, name, message] of REFUSED) assert.throws(call, { name, message });
 });

@@ -24,10 +24,10 @@ import { kolmogorovDistance, kolmogorovPValue } from "./goodness-of-fit.ts";
 import { RandomStream, randomStreams } from "./random.ts";
 import { normalCdf, normalDensity } from "./special.ts";
 
-/** One row of the harness. To add a distribution, add a line to the list below. */
+/** A distribution under test. Every family must have a row in `ROWS`. */
 interface Row {
   readonly of: Distribution;
-  /** Has points of positive probability: the quantile then steps, and quadrature does not apply. */
+  /** True if it has point masses. The quantile function then has steps, and quadrature does not apply. */
   readonly atoms?: true;
 }
 
@@ -63,7 +63,7 @@ const ROWS: readonly Row[] = [
   { of: scaled(shifted(exponential(2), 3), 4) },
 ];
 
-/** All random checks here fail by chance for less than one seed in 10^6; the seeds are fixed. */
+/** Significance level. The checks fail by chance for fewer than one seed in 10^6, and the seeds are fixed. */
 const LEVEL = 1e-7;
 
 function near(actual: number, expected: number, relative: number, what: string): void {
@@ -76,7 +76,7 @@ function near(actual: number, expected: number, relative: number, what: string):
 }
 
 const bits = new DataView(new ArrayBuffer(8));
-/** The double `steps` places above x (below when negative). */
+/** Returns the double that is `steps` ulps above x, or below it if `steps` is negative. */
 function neighbour(x: number, steps: number): number {
   bits.setFloat64(0, x === 0 ? 0 : x);
   const place = bits.getBigInt64(0);
@@ -85,7 +85,7 @@ function neighbour(x: number, steps: number): number {
   return bits.getFloat64(0);
 }
 
-/** Draws for the moments, of which the first part is also sorted for the Kolmogorov–Smirnov test. */
+/** Sample size for the moments. The first `SORTED` samples also go into the Kolmogorov–Smirnov test. */
 const DRAWS = 300_000;
 const SORTED = 50_000;
 
@@ -116,7 +116,7 @@ function checkDraws({ of, atoms }: Row, seed: number): void {
   const meanError = Math.abs(sum / DRAWS);
   const slack = 1e-12 * Math.abs(of.mean);
   assert.ok(meanError <= 5 * Math.sqrt(of.variance / DRAWS) + slack, `${what}: mean off by ${meanError}`);
-  // The fourth moment that the error of the variance needs is estimated; for Pareto 7.5 it exists, with a wide tail.
+  // The standard error of the variance uses the estimated fourth moment, which is finite for Pareto 7.5.
   const spread = Math.sqrt(Math.max(0, fourth / DRAWS - of.variance * of.variance) / DRAWS);
   const varianceError = Math.abs(squares / DRAWS - of.variance);
   assert.ok(
@@ -125,11 +125,11 @@ function checkDraws({ of, atoms }: Row, seed: number): void {
   );
 }
 
-test("draws follow the cdf, have the stated moments and stay in the support", () => {
+test("samples follow the CDF, match the stated moments, and stay in the support", () => {
   for (const row of ROWS) for (const seed of few([1, 2, 3])) checkDraws(row, seed);
 });
 
-test("every family is in the list", () => {
+test("every family has a row in the test list", () => {
   const listed = new Set(ROWS.map((row) => row.of.spec.distribution));
   assert.deepEqual(
     DISTRIBUTIONS.map((family) => family.name).filter((name) => !listed.has(name as never)),
@@ -137,7 +137,7 @@ test("every family is in the list", () => {
   );
 });
 
-test("the quantile inverts the cdf in both tails, and steps exactly at atoms", () => {
+test("the quantile inverts the CDF in both tails and steps exactly at point masses", () => {
   const tails = [1e-9, 1e-6, 1e-3, 0.01];
   const levels = [...tails, 0.1, 0.25, 0.4999, 0.5, 0.5001, 0.75, 0.9, ...tails.map((p) => 1 - p)];
   for (const { of, atoms } of ROWS) {
@@ -149,7 +149,7 @@ test("the quantile inverts the cdf in both tails, and steps exactly at atoms", (
         assert.ok(of.cdf(x) >= p - 1e-15 && of.cdf(neighbour(x, -1)) < p + 1e-15, what);
         continue;
       }
-      // A shifted variable cannot be written down more finely than a few last digits: those bracket p.
+      // Shifting loses the last few bits, so check that p is bracketed within 8 ulps of x.
       const [low, high] = [neighbour(x, -8), neighbour(x, 8)];
       if (p < 0.5) {
         assert.ok(of.cdf(low) <= p * (1 + 1e-12) && of.cdf(high) >= p * (1 - 1e-12), `${what}: ${of.cdf(x)}`);
@@ -164,7 +164,7 @@ test("the quantile inverts the cdf in both tails, and steps exactly at atoms", (
   }
 });
 
-test("at a level that the cdf reaches exactly, the quantile is the value itself", () => {
+test("the quantile at a value's exact CDF is that value", () => {
   const values = [1, 2, 3, 8, 9];
   const even = empirical(values);
   const weighted = empirical({ values, weights: [1, 2, 3, 4, 5] });
@@ -184,7 +184,7 @@ test("at a level that the cdf reaches exactly, the quantile is the value itself"
   assert.equal(mixed.quantile(mixed.cdf(0.5) - 0.1), 0.5);
 });
 
-test("a truncated normal keeps its digits next to the cut", () => {
+test("a truncated normal's CDF is precise near the truncation point", () => {
   for (const [mean, sd] of [
     [5, 1],
     [0.4, 1],
@@ -192,13 +192,13 @@ test("a truncated normal keeps its digits next to the cut", () => {
   ]) {
     const of = normalTruncated({ mean, sd });
     const atCut = normalDensity(mean / sd) / sd / normalCdf(mean / sd);
-    // P(X ≤ x) = f(0) x (1 + μ/(2σ²) x + …), the next term below 1e-11 here.
+    // P(X ≤ x) = f(0) x (1 + μ/(2σ²) x + …). The next term is below 1e-11 here.
     for (const x of [1e-12, 1e-9, 1e-6])
       near(of.cdf(x), atCut * x * (1 + (0.5 * mean * x) / (sd * sd)), 2e-11, `${of.describe()} at ${x}`);
   }
 });
 
-test("cdf and survival add to 1, rise and fall, and are 0 and 1 outside the support", () => {
+test("the CDF is monotonic, sums to 1 with the survival function, and is 0 or 1 outside the support", () => {
   for (const { of } of ROWS) {
     let before = 0;
     for (let i = 1; i < 60; i++) {
@@ -215,7 +215,7 @@ test("cdf and survival add to 1, rise and fall, and are 0 and 1 outside the supp
   }
 });
 
-/** ∫₀^∞ of a survival-like function by the double-exponential rule x = e^(π/2 sinh t). */
+/** Integrates a decaying function over (0, ∞) with the double-exponential substitution x = e^(π/2 sinh t). */
 function integralToInfinity(f: (x: number) => number): number {
   const step = 1 / 200;
   let sum = 0;
@@ -228,11 +228,12 @@ function integralToInfinity(f: (x: number) => number): number {
   return sum * step;
 }
 
-test("mean, variance and third moment are integrals of the survival function", () => {
+test("the mean, variance, and third moment match integrals of the survival function", () => {
   for (const { of, atoms } of ROWS) {
     const bent = of.spec.distribution === "uniform" || of.spec.distribution === "mixture";
     if (atoms || bent) continue;
-    // E[(X − a)ⁿ] = ∫ n yⁿ⁻¹ P(X > a + y) dy with a the minimum: smooth on (0, ∞). The unit keeps the rule centred.
+    // With a as the minimum, E[(X − a)ⁿ] = ∫ n yⁿ⁻¹ P(X > a + y) dy, which is smooth on (0, ∞). Scaling by
+    // `unit` centers the integrand for the quadrature.
     const a = of.minimum;
     const unit = Math.min(of.mean, 1e300) - a;
     const moment = (n: number) =>
@@ -249,12 +250,13 @@ test("mean, variance and third moment are integrals of the survival function", (
   }
 });
 
-test("moments that the quadrature leaves out agree with sums by hand", () => {
+test("moments that quadrature cannot check match hand calculations", () => {
   const u = uniform(2, 5);
   near(u.variance, 0.75, 1e-15, "uniform variance");
   near(u.thirdMoment, (5 ** 4 - 2 ** 4) / 12, 1e-15, "uniform third moment");
   near(uniform(-1, 2).thirdMoment, (2 ** 4 - 1) / 12, 1e-15, "uniform third moment across 0");
-  // 3/4 exponential(0.5) and 1/4 (4 + Erlang-2 of mean 1): E[X²] of the parts 0.5 and 16 + 8 + 1.5, E[X³] 0.75 and 64 + 48 + 18 + 3.
+  // The parts are 3/4 exponential(0.5) and 1/4 (4 + Erlang-2 with mean 1). Their E[X²] are 0.5 and 16 + 8 +
+  // 1.5, and their E[X³] are 0.75 and 64 + 48 + 18 + 3.
   const m = mixture(MIXED);
   near(m.mean, 0.75 * 0.5 + 0.25 * 5, 1e-15, "mixture mean");
   near(m.variance, 0.75 * 0.5 + 0.25 * 25.5 - m.mean ** 2, 1e-14, "mixture variance");
@@ -269,7 +271,7 @@ test("moments that the quadrature leaves out agree with sums by hand", () => {
   assert.equal(uniform(-1, 1).scv, Number.POSITIVE_INFINITY);
 });
 
-test("moments that do not exist are Infinity, also through shifts, scales and mixtures", () => {
+test("divergent moments are Infinity, including after shifting, scaling, and mixing", () => {
   const infinite = Number.POSITIVE_INFINITY;
   const tail = (shape: number) => pareto({ minimum: 1, shape });
   const moments = (of: Distribution) => [of.mean, of.variance, of.scv, of.thirdMoment].map(Number.isFinite);
@@ -294,7 +296,7 @@ test("moments that do not exist are Infinity, also through shifts, scales and mi
   }
 });
 
-test("special cases agree with each other", () => {
+test("families agree in their special cases", () => {
   const points = [1e-6, 0.3, 1, 2.5, 40];
   const same = (a: Distribution, b: Distribution, relative: number) => {
     for (const x of points) {
@@ -309,7 +311,7 @@ test("special cases agree with each other", () => {
   same(weibull({ shape: 1, scale: 2 }), exponential(2), 1e-13);
   same(hyperexponentialFrom({ mean: 2, scv: 1 }), exponential(2), 1e-13);
   same(scaled(lognormal({ mean: 1, scv: 3 }), 2), lognormal({ mean: 2, scv: 3 }), 1e-13);
-  // The 99th percentile and the median are those asked for.
+  // The median and p99 match the parameters.
   const l = lognormal({ p50: "1 ms", p99: "6 ms" });
   near(l.cdf(0.001), 0.5, 1e-15, "p50");
   near(l.survival(0.006), 0.01, 1e-13, "p99");
@@ -318,13 +320,13 @@ test("special cases agree with each other", () => {
   near(half.mean, Math.sqrt(2 / Math.PI), 1e-15, "half-normal mean");
   near(half.variance, 1 - 2 / Math.PI, 1e-14, "half-normal variance");
   near(half.thirdMoment, 2 * Math.sqrt(2 / Math.PI), 1e-14, "half-normal third moment");
-  // Cut far below its centre it is the normal itself.
+  // Truncation far below the mean leaves the normal unchanged.
   const whole = normalTruncated({ mean: 50, sd: 1 });
   assert.deepEqual([whole.mean, whole.variance], [50, 1]);
   near(whole.thirdMoment, 125_150, 1e-15, "normal third moment");
 });
 
-/** Gives chosen values for the first draws, the good ones of a real stream after them. */
+/** A stream that returns fixed values for its first draws and then behaves normally. */
 class Poor extends RandomStream {
   private left: number;
   private readonly u: number;
@@ -351,7 +353,7 @@ class Poor extends RandomStream {
   }
 }
 
-test("the poorest draws a stream can give stay finite and in the support", () => {
+test("extreme random draws give finite samples within the support", () => {
   const last = 1 - 2 ** -53;
   for (const { of } of ROWS) {
     for (const times of [1, 2, 3]) {
@@ -368,7 +370,7 @@ test("the poorest draws a stream can give stay finite and in the support", () =>
   }
 });
 
-test("a spec survives JSON and structured clone, and gives identical draws", () => {
+test("a spec survives JSON and structured clone and gives identical samples", () => {
   for (const { of } of ROWS) {
     const copies = [JSON.parse(JSON.stringify(of.spec)), structuredClone(of.spec)];
     for (const copy of copies) {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nearest, refuseUnknown, show } from "./errors.ts";
 
-test("the nearest known name is found across case, one slip or two neighbours swapped, and not further", () => {
+test("nearest tolerates case, a typo, or a transposition, but not an unrelated name", () => {
   assert.equal(nearest("lamda", ["lambda", "mu"]), "lambda");
   assert.equal(nearest("Raft", ["raft", "paxos"]), "raft");
   assert.equal(nearest("papyload", ["payload", "rate"]), "payload");
@@ -11,7 +11,7 @@ test("the nearest known name is found across case, one slip or two neighbours sw
   assert.equal(nearest("x", []), undefined);
 });
 
-test("unknown names are refused with the known ones", () => {
+test("the error for an unknown name lists the known ones", () => {
   assert.throws(() => refuseUnknown("mm1", "parameter", ["lamda"], ["lambda", "mu"]), {
     name: "UsageError",
     message: 'mm1: unknown parameter "lamda" (known: lambda, mu; did you mean lambda?)',
@@ -22,7 +22,7 @@ test("unknown names are refused with the known ones", () => {
   refuseUnknown("mm1", "parameter", ["lambda"], ["lambda"]);
 });
 
-test("values show as a user would write them", () => {
+test("show formats values as a user would write them", () => {
   assert.equal(show("a"), '"a"');
   assert.equal(show(-0), "-0");
   assert.equal(show(5n), "5n");

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { DomainError, UsageError } from "./errors.ts";
 import { EventQueue } from "./event-queue.ts";
 
-/** A small seeded generator of the test's own (Park and Miller's minimal standard): uniform in (0, 1). */
+/** Returns a seeded generator of uniform numbers in (0, 1), using Park and Miller's minimal standard. */
 function uniforms(seed: number): () => number {
   let state = seed;
   return () => {
@@ -12,7 +12,7 @@ function uniforms(seed: number): () => number {
   };
 }
 
-/** The same queue as a plain array, searched from the front: slow and obvious. */
+/** A slow but obviously correct reference queue, backed by a sorted array. */
 class ReferenceQueue {
   private readonly events: { time: number; payload: number }[] = [];
   get size(): number {
@@ -30,7 +30,7 @@ class ReferenceQueue {
   }
 }
 
-/** Runs one mix of pushes and pops on both queues and compares every pop. Returns the largest size reached. */
+/** Applies the same random pushes and pops to both queues and compares each pop. Returns the peak size. */
 function compare(
   steps: number,
   seed: number,
@@ -50,7 +50,7 @@ function compare(
     } else {
       if (step % 7 === 0) queue.peekTime();
       const expected = reference.pop();
-      // A limit at the event's own time keeps it back, as does an end before it.
+      // `popBefore` leaves the event if `limit` equals its time or `last` is before it.
       if (step % 3 === 0) {
         assert.equal(queue.popBefore(expected.time, Number.POSITIVE_INFINITY), -1);
         assert.equal(queue.popBefore(Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY), -1);
@@ -75,7 +75,7 @@ function compare(
 }
 
 const exponential = (u: () => number) => -Math.log(u());
-/** Grows for the first half of the steps and shrinks for the second. */
+/** Returns a push probability that grows the queue for half of the steps and then shrinks it. */
 const wave = (steps: number) => (step: number) => (step < steps / 2 ? 0.8 : 0.2);
 
 const TIMES: Record<string, (now: number, u: () => number) => number> = {
@@ -95,7 +95,7 @@ const TIMES: Record<string, (now: number, u: () => number) => number> = {
 };
 
 for (const [name, timeOf] of Object.entries(TIMES)) {
-  test(`pops as a sorted array does: ${name}`, () => {
+  test(`pops in the same order as a sorted array: ${name}`, () => {
     for (const [steps, seed] of [
       [400, 1],
       [3000, 2],
@@ -104,14 +104,14 @@ for (const [name, timeOf] of Object.entries(TIMES)) {
       const largest = compare(steps, seed, timeOf, wave(steps));
       assert.ok(largest > 0.2 * steps);
     }
-    // Steady sizes around the borders between near array and rungs.
+    // Hold the size steady near the thresholds between the near array and the rungs.
     for (const target of [1, 5, 31, 33, 47, 49, 64, 100, 400]) {
       compare(4000, 17 + target, timeOf, (_, size) => (size < target ? 0.9 : 0.1));
     }
   });
 }
 
-test("pops as a sorted array does: a new wave into the span of one that is used up", () => {
+test("pops in the same order as a sorted array: new events in a span that was already drained", () => {
   const queue = new EventQueue();
   const u = uniforms(23);
   for (let round = 0; round < 300; round++) {
@@ -127,13 +127,14 @@ test("pops as a sorted array does: a new wave into the span of one that is used 
   }
 });
 
-test("the span behind the last bucket of a rung can be used, used up and used again", () => {
+test("a rung's overflow bucket can be filled, drained, and filled again", () => {
   const queue = new EventQueue();
-  // 96 near events, then 127 behind them: a rung of 254 buckets and a spare one fills its 256 places.
+  // 96 near events and 127 later ones give a rung with 254 buckets, which with the two extra ones fill its
+  // 256 slots.
   for (let i = 0; i < 96; i++) queue.push(0, i);
   for (let i = 1; i <= 127; i++) queue.push(i, 95 + i);
   for (let i = 0; i < 223; i++) assert.equal(queue.pop(), i);
-  // Each wave fills the near array before the present and puts one event behind it, into that rung.
+  // Each round fills the near array with past events and pushes one more event into that rung.
   for (const time of [90, 60, 30]) {
     for (let i = 0; i < 96; i++) queue.push(time, i);
     queue.push(time + 5, 96);
@@ -142,7 +143,7 @@ test("the span behind the last bucket of a rung can be used, used up and used ag
   assert.equal(queue.size, 0);
 });
 
-test("equal times come out in the order of their pushes, between earlier and later ones, at every size", () => {
+test("equal times pop in FIFO order among earlier and later events, at every queue size", () => {
   for (const count of [2, 40, 96, 97, 193, 5000]) {
     const queue = new EventQueue();
     for (let i = 0; i < count; i++) {
@@ -151,7 +152,7 @@ test("equal times come out in the order of their pushes, between earlier and lat
       if (i % 4 === 0) queue.push(1, -1 - i);
     }
     for (let i = 0; i < count; i += 4) assert.equal(queue.pop(), -1 - i);
-    // A handler at time 1 and one at time 2 may still schedule for time 2: behind all that wait.
+    // Events that handlers at times 1 and 2 schedule for time 2 go after those already pending.
     queue.push(2, 7777);
     for (let i = 0; i < count; i++) assert.equal(queue.pop(), i);
     queue.push(2, 8888);
@@ -162,7 +163,7 @@ test("equal times come out in the order of their pushes, between earlier and lat
   }
 });
 
-test("a burst of 200,000 equal times, with a second burst inside it", () => {
+test("a burst of 200,000 equal times stays in FIFO order while more are pushed", () => {
   const queue = new EventQueue();
   for (let i = 0; i < 200_000; i++) queue.push(1, i);
   for (let i = 0; i < 100_000; i++) {
@@ -172,7 +173,7 @@ test("a burst of 200,000 equal times, with a second burst inside it", () => {
   for (let i = 100_000; i < 300_000; i++) assert.equal(queue.pop(), i);
 });
 
-test("holds a million events and gives them back in order", () => {
+test("a million events pop in order", () => {
   const queue = new EventQueue();
   const u = uniforms(9);
   for (let i = 0; i < 1_000_000; i++) queue.push(u(), i & 0xffff);
@@ -186,14 +187,14 @@ test("holds a million events and gives them back in order", () => {
   assert.equal(queue.size, 0);
 });
 
-test("timers far beyond the rest wait behind it, and equal times keep their order there too", () => {
-  // A few steps ahead most of the time; some far ahead, on a grid coarse enough that many are equal.
+test("far-future timers leave the near array and stay in FIFO order", () => {
+  // Most events are near. The rest are far ahead, on a coarse grid so that many have equal times.
   const mixed = (now: number, u: () => number): number => {
     if (u() < 0.9) return now + exponential(u);
     return 500 * (1 + Math.floor((now + 500 * u()) / 500));
   };
   for (let seed = 1; seed <= 20; seed++) {
-    // Of many pending events, rungs are made, of which the near ones come in a bucket at a time.
+    // Periodic bursts create rungs, which then refill the near array one bucket at a time.
     const most = (step: number): number => (step % 3000 < 300 ? 400 : 24);
     compare(9000, seed, mixed, (step, pending) => (pending < most(step) ? 0.9 : 0.1));
   }
@@ -207,13 +208,13 @@ test("timers far beyond the rest wait behind it, and equal times keep their orde
   assert.equal(Number(Reflect.get(queue, "nearEnd")) - Number(Reflect.get(queue, "nearStart")), 20);
 });
 
-test("an event as late as all that is near stays in front of one pushed after it", () => {
+test("an event at the near array's upper bound pops before a later push with the same time", () => {
   const queue = new EventQueue();
   queue.push(1, 1);
   for (let i = 0; i < 100; i++) queue.push(i * 1e-4, 0);
   for (let i = 0; i < 100; i++) assert.equal(queue.pop(), 0);
   assert.equal(queue.peekTime(), 1);
-  queue.push(1, 2); // goes behind, and the near event must not follow it there
+  queue.push(1, 2); // This goes to a later tier, and the older near event must not be evicted past it.
   for (let i = 0; i < 4; i++) queue.push(0.01 + i * 1e-6, 0);
   for (let i = 4; i < 2000; i++) {
     queue.push(0.01 + i * 1e-6, 0);
@@ -223,7 +224,7 @@ test("an event as late as all that is near stays in front of one pushed after it
   assert.deepEqual([queue.pop(), queue.pop()], [1, 2]);
 });
 
-test("memory follows the largest number of pending events, not the number of pushes", () => {
+test("memory depends on the peak number of pending events, not on the number of pushes", () => {
   const queue = new EventQueue();
   for (let round = 0; round < 50; round++) {
     for (let i = 0; i < 3000; i++) queue.push(i, i);
@@ -233,7 +234,7 @@ test("memory follows the largest number of pending events, not the number of pus
   assert.ok((Reflect.get(queue, "nearTime") as Float64Array).length <= 4096);
 });
 
-test("payloads are all 32-bit integers, and nothing else", () => {
+test("payloads must be 32-bit integers", () => {
   const queue = new EventQueue();
   for (const payload of [0, -1, 2 ** 31 - 1, -(2 ** 31), 2 ** 20 + 1]) {
     queue.push(0, payload);
@@ -248,7 +249,7 @@ test("payloads are all 32-bit integers, and nothing else", () => {
   assert.equal(queue.size, 0);
 });
 
-test("a time that is no finite number is refused and leaves the queue as it was", () => {
+test("a non-finite time is rejected and leaves the queue unchanged", () => {
   for (const count of [0, 10, 500]) {
     const queue = new EventQueue();
     for (let i = 0; i < count; i++) queue.push(i, i);
@@ -264,7 +265,7 @@ test("a time that is no finite number is refused and leaves the queue as it was"
   }
 });
 
-test("pop of an empty queue is an error", () => {
+test("popping an empty queue throws", () => {
   const message = "event queue: pop must follow a push, got an empty queue";
   const queue = new EventQueue();
   assert.throws(() => queue.pop(), new UsageError(message));

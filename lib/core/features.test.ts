@@ -43,7 +43,7 @@ const EVERYTHING: SystemSpec = {
 };
 const all = { id: "all", ignores: FEATURES };
 
-test("some features need a busy processor: jitter on ordered links, quantiles, round trips shorter than the work", () => {
+test("jitter, quantile, and short round-trip features are reported only when the CPU is busy", () => {
   const at = (rtt: number, jitter: number, busiest: number) => {
     const network = networks.lan({ nodes: 3, rtt, jitter });
     const quick = { id: "quick", ignores: FEATURES.filter((feature) => feature.endsWith("busy processor")) };
@@ -52,14 +52,14 @@ test("some features need a busy processor: jitter on ordered links, quantiles, r
   assert.deepEqual(at(0.01, 1, 0.1), []);
   assert.deepEqual(at(0.01, 1, 0.5), ["jitter at a busy processor"]);
   assert.deepEqual(at(0.01, 0, 0.8), ["quantiles at a busy processor"]);
-  // 0.8 ms of work for an operation.
+  // Each operation takes 0.8 ms of CPU time.
   assert.deepEqual(at(0.0005, 0, 0.8), [
     "quantiles at a busy processor",
     "short round trips at a busy processor",
   ]);
 });
 
-test("a plain system uses no feature, a full one every one", () => {
+test("a minimal system uses no features, and a fully configured one uses all that apply", () => {
   assert.deepEqual(unrepresented(all, PLAIN, workload.poisson(1)), []);
   const load = workload.onOff(
     1,
@@ -73,7 +73,7 @@ test("a plain system uses no feature, a full one every one", () => {
     },
   );
   const either = ["in-order links", "overtaken appends"];
-  // Of other protocols, only without a batch delay, or only under load.
+  // These features need another protocol, no batch delay, a busy CPU, or a changing load.
   const elsewhere = [
     "jitter at a busy processor",
     "quantiles at a busy processor",
@@ -102,18 +102,18 @@ test("a plain system uses no feature, a full one every one", () => {
   assert.deepEqual(unrepresented(all, other, load).includes("overtaken appends"), false);
 });
 
-test("commands interfere where a key is often asked for while another of it is under way", () => {
+test("EPaxos commands interfere if they often overlap on the same key", () => {
   const leaderless = { ...PLAIN, protocol: "epaxos" };
   const often = (load: ReturnType<typeof workload.poisson>, system: SystemSpec = leaderless): boolean =>
     unrepresented(all, system, load).includes("interfering commands");
-  // 1 ms there and back: 1000 a second on one key are one at a time, on 10,000 keys one in ten thousand meets another.
+  // At 1000/s and a 1 ms round trip, one command is in flight on average. With 10,000 keys, 0.01% conflict.
   assert.ok(often(workload.poisson(1000)) && !often(workload.poisson(1000, { keys: 10_000 })));
   assert.ok(!often(workload.poisson(1000, { reads: 1 })), "reads never interfere");
-  assert.ok(often(workload.closed(1, { think: 1 })), "nobody knows the rate");
+  assert.ok(often(workload.closed(1, { think: 1 })), "the rate of a closed loop is unknown");
   assert.ok(!often(workload.poisson(1000), PLAIN), "a log orders everything anyway");
 });
 
-test("clients beside the node they turn to are at no distance: the leader, or any node where nobody leads", () => {
+test("clients colocated with the leader, or with any node if there is no leader, are not distant", () => {
   const far = (system: SystemSpec, at: string): boolean =>
     unrepresented(all, system, workload.poisson(1, { clients: at })).includes("client distance");
   const led = { ...PLAIN, settings: { initialLeader: 1 } };
@@ -124,13 +124,13 @@ test("clients beside the node they turn to are at no distance: the leader, or an
   assert.ok(!far({ ...PLAIN, protocol: "epaxos" }, "node 2"));
 });
 
-test("a model of means says that its quantiles leave out mixed sizes and uneven processor times", () => {
+test("a mean-based model reports that its quantiles ignore mixed sizes and variable CPU times", () => {
   const named = (system: SystemSpec, payload: Parameters<typeof workload.poisson>[1]): readonly string[] =>
     unrepresented(models.leaderCommitLatency, system, workload.poisson(350, payload)).filter((feature) =>
       feature.startsWith("quantiles"),
     );
   const network = networks.lan({ nodes: 3, rtt: 0.001, bandwidth: 1e9 });
-  // 95 % of 1 kB and 5 % of 1 MB: the formula's median is 40 % too low.
+  // With 95% at 1 kB and 5% at 1 MB, the model's median is 40% too low.
   const sizes = mixture([
     { weight: 95, of: deterministic(1e3) },
     { weight: 5, of: deterministic(1e6) },
@@ -141,7 +141,7 @@ test("a model of means says that its quantiles leave out mixed sizes and uneven 
   assert.deepEqual(named({ ...PLAIN, cpu: cpu({ receive: exponential(1e-5) }) }, {}), []);
 });
 
-test("named is what a model says it ignores, and what none represents; only known words may be said", () => {
+test("unrepresented reports ignored and never-represented features, and rejects unknown ones", () => {
   const model = { id: "m", ignores: ["disk", "batching"] } as const;
   assert.deepEqual(unrepresented(model, EVERYTHING, workload.poisson(1)), [
     "disk",
@@ -155,7 +155,7 @@ test("named is what a model says it ignores, and what none represents; only know
   for (const one of modelIndex.values()) unrepresented(one, PLAIN, workload.poisson(1));
 });
 
-test("dimensions: names, products, and what is neither", () => {
+test("readDimension accepts names and products of units, and rejects anything else", () => {
   assert.equal(unitText(readDimension("t", "bandwidth")), "bit/s");
   assert.equal(unitText(readDimension("t", "s^2/bit")), "s^2/bit");
   assert.equal(unitText(readDimension("t", "1/s*B")), "1/s*B");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chiSquarePValue, kolmogorovDistance, kolmogorovPValue } from "./goodness-of-fit.ts";
 
-test("Kolmogorov p-values agree with Smirnov's table (1948) and are 1 for no distance", () => {
+test("Kolmogorov p-values match Smirnov's table (1948) and are 1 at distance 0", () => {
   const n = 1e12;
   const table: readonly (readonly [number, number])[] = [
     [0.5, 0.963945],
@@ -19,7 +19,7 @@ test("Kolmogorov p-values agree with Smirnov's table (1948) and are 1 for no dis
   assert.equal(kolmogorovPValue(0, 10), 1);
 });
 
-test("the distance is the largest step on either side of the sample's points, with ties taken together", () => {
+test("the Kolmogorov distance checks both sides of each step and groups ties", () => {
   assert.equal(
     kolmogorovDistance([0.25, 0.75], (x) => x),
     0.25,
@@ -28,14 +28,14 @@ test("the distance is the largest step on either side of the sample's points, wi
     kolmogorovDistance([0.9], (x) => x),
     0.9,
   );
-  // A fair coin at 0 and 1: the sample 0, 0, 1 is 1/6 away.
+  // The sample 0, 0, 1 is at distance 1/6 from a fair coin.
   const cdf = (x: number) => (x < 0 ? 0 : x < 1 ? 0.5 : 1);
   const below = (x: number) => (x <= 0 ? 0 : x <= 1 ? 0.5 : 1);
   assert.ok(Math.abs(kolmogorovDistance([0, 0, 1], cdf, below) - 1 / 6) < 1e-15);
 });
 
 test("chi-square p-values agree with the table of Abramowitz & Stegun 26.8", () => {
-  // Upper 5 % and 0.1 % points of 1 and 9 degrees of freedom.
+  // The upper 5% and 0.1% points for 1 and 9 degrees of freedom.
   const near = (counts: number[], p: number) => {
     const even = counts.map(() => counts.reduce((a, b) => a + b, 0) / counts.length);
     assert.ok(
@@ -49,7 +49,7 @@ test("chi-square p-values agree with the table of Abramowitz & Stegun 26.8", () 
   near([...Array.from({ length: 8 }, () => 1000), 1000 + shift(27.877), 1000 - shift(27.877)], 0.001);
 });
 
-test("bad arguments are refused in the grammar", () => {
+test("invalid arguments are rejected with standard messages", () => {
   assert.throws(() => kolmogorovPValue(0.1, 4), {
     name: "DomainError",
     message: "kolmogorovPValue: n must be an integer >= 5, got 4",

@@ -3,12 +3,12 @@ import { test } from "node:test";
 import { disk, fault, network, study, workload } from "../index.ts";
 import { raft } from "../protocols/builders.ts";
 
-/** Calls what the compiler would refuse, as a script without types does. */
+/** Asserts that a call, which only untyped code could make, throws a matching `UsageError`. */
 const guess = (run: () => unknown, message: RegExp): void =>
   assert.throws(run, { name: "UsageError", message });
 const lan = network.lan({ nodes: 3, rtt: "1 ms" });
 
-test("an option that belongs to another call is told where", () => {
+test("the error for a misplaced option names the call that takes it", () => {
   const cases: readonly (readonly [() => unknown, string])[] = [
     [
       () => raft({ nodes: 5 } as never),
@@ -32,7 +32,7 @@ test("an option that belongs to another call is told where", () => {
   for (const [run, words] of cases) guess(run, new RegExp(`^${words.replace(/[()[\]{}]/g, "\\$&")}$`));
 });
 
-test("other words of the field lead to ours", () => {
+test("errors suggest Protolab's name for a common synonym", () => {
   guess(() => network.lan({ nodes: 3, latency: "1 ms" } as never), /did you mean rtt\?\)$/);
   guess(
     () => (network as never as Record<string, () => void>)["uniform"](),
@@ -49,7 +49,7 @@ test("other words of the field lead to ours", () => {
   );
 });
 
-test("families of builders are objects like any other to whoever looks at them", async () => {
+test("builder namespaces behave like plain objects when awaited, spread, or serialized", async () => {
   assert.equal((await network).lan, network.lan);
   assert.deepEqual(Object.keys({ ...disk }), ["fsync"]);
   assert.equal("uniform" in network, false);

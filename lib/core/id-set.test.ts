@@ -1,4 +1,4 @@
-/** The set of ids against a plain set, and what it does with ids older than it remembers. */
+/** Compares `IdSet` with a plain `Set`, and tests how it forgets old IDs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { IdSet } from "./id-set.ts";
@@ -6,7 +6,7 @@ import { randomStreams } from "./random.ts";
 
 const MOST = 1 << 20;
 
-test("ids in any order: the same answers as a plain set, and a copy of its own", () => {
+test("matches a plain set for IDs in any order, and copies are independent", () => {
   const random = randomStreams(1).stream("ids");
   const ids = new IdSet();
   const plain = new Set<number>();
@@ -22,7 +22,7 @@ test("ids in any order: the same answers as a plain set, and a copy of its own",
   assert.ok(copy.has(7000) && !ids.has(7000));
 });
 
-test("what is older than it remembers is forgotten, neither seen nor new", () => {
+test("IDs outside the window are forgotten and cannot be added", () => {
   const ids = new IdSet();
   ids.add(3);
   ids.add(40);
@@ -31,12 +31,12 @@ test("what is older than it remembers is forgotten, neither seen nor new", () =>
   assert.ok(!ids.forgets(4) && !ids.has(4));
   assert.ok(ids.has(40) && ids.has(MOST + 3));
   ids.add(3);
-  assert.ok(!ids.has(3) && ids.has(MOST + 3), "an old id must not take the place of a new one");
+  assert.ok(!ids.has(3) && ids.has(MOST + 3), "an old ID must not overwrite a newer one");
   ids.add(5 * MOST);
   assert.ok(!ids.has(40) && ids.forgets(4 * MOST) && !ids.has(4 * MOST + 40) && ids.has(5 * MOST));
 });
 
-test("a jump forgets those whose places it passes, and nobody else", () => {
+test("a jump forgets exactly the IDs that leave the window", () => {
   for (const first of [0, 5, 31])
     for (const jump of [1, 26, 27, 31, 32, 33, 100]) {
       const ids = new IdSet();
@@ -49,7 +49,7 @@ test("a jump forgets those whose places it passes, and nobody else", () => {
     }
 });
 
-test("it holds no more than its ring, however many ids it sees", () => {
+test("memory stays bounded regardless of the number of IDs", () => {
   const held = (ids: IdSet): number =>
     Object.values(ids).reduce((sum, field) => sum + (Array.isArray(field) ? field.length : 1), 0);
   const ids = new IdSet();
@@ -60,7 +60,7 @@ test("it holds no more than its ring, however many ids it sees", () => {
   assert.equal(held(ids), full);
 });
 
-test("merged sets know what either knew, below and beyond the ring", () => {
+test("merge gives the union, before and after the ring wraps", () => {
   for (const shift of [0, 2 * MOST]) {
     const [a, b] = [new IdSet(), new IdSet()];
     for (const id of [1, 64, 95]) a.add(id + shift);

@@ -31,7 +31,7 @@ function draws(sampler: KeySampler, count: number, seed: number, operation = 0, 
   return counts;
 }
 
-/** Chi-square over cells of neighbouring keys with at least 20 expected draws each. */
+/** Returns the chi-square p-value, pooling adjacent keys into cells of at least 20 expected samples. */
 function pValue(counts: Float64Array, total: number, probability: (key: number) => number): number {
   const [seen, expected] = [[0], [0]];
   for (let key = 0; key < counts.length; key++) {
@@ -50,7 +50,7 @@ function pValue(counts: Float64Array, total: number, probability: (key: number) 
   return chiSquarePValue(seen, expected);
 }
 
-test("harmonic numbers are their sums, at any exponent, also beside 1 and beyond the summed terms", () => {
+test("harmonic numbers match direct sums for any exponent, including near 1 and for large n", () => {
   for (const s of [0, 0.3, 0.8, 0.99, 1 - 1e-9, 1, 1 + 1e-12, 1.2, 2, 7, 20]) {
     for (const n of [0, 1, 5, 64, 65, 200, 30_000]) {
       let sum = 0;
@@ -59,12 +59,12 @@ test("harmonic numbers are their sums, at any exponent, also beside 1 and beyond
       else assert.equal(harmonicNumber(n, s), 0);
     }
   }
-  // ζ(2) less the tail 1/n − 1/2n² + …; ln n + γ + 1/2n.
+  // Asymptotic forms: ζ(2) − 1/n + …, and ln n + γ + ….
   near(harmonicNumber(1e15, 2), Math.PI ** 2 / 6 - 1e-15, 1e-15);
   near(harmonicNumber(1e15, 1), Math.log(1e15) + 0.5772156649015329, 1e-15);
 });
 
-test("Zipf: the published shares of the hottest keys", () => {
+test("Zipf matches the published access fractions of the hottest keys", () => {
   const { rows } = publishedTable("zipf_hot_keys");
   assert.equal(rows.length, 12);
   for (const { s, N, top1_share, top100_share, "top0.1pct_share": thousandth } of rows) {
@@ -76,7 +76,7 @@ test("Zipf: the published shares of the hottest keys", () => {
   }
 });
 
-test("the alias method draws its weights, and never a weight of 0", () => {
+test("the alias table samples in proportion to its weights and never picks a weight of 0", () => {
   const random = randomStreams(3).stream("weights");
   for (const n of [1, 2, 3, 17, 400]) {
     const weights = Array.from({ length: n }, (_, i) => (i % 3 === 1 ? 0 : random.exponential() ** 3));
@@ -96,7 +96,7 @@ test("the alias method draws its weights, and never a weight of 0", () => {
   assert.throws(() => new AliasTable([1, Number.NaN]), DomainError);
 });
 
-test("samplers draw their exact probabilities: chi-square at 1e-7, 3 seeds", () => {
+test("samplers match their stated probabilities (chi-square at 1e-7, 3 seeds)", () => {
   const total = 300_000;
   const laws: PopularitySpec[] = [
     popularity.uniform(1000),
@@ -117,7 +117,7 @@ test("samplers draw their exact probabilities: chi-square at 1e-7, 3 seeds", () 
   }
 });
 
-test("the test sees a wrong law: a Zipf exponent 2 % off, and a shift not made", () => {
+test("the chi-square test detects a Zipf exponent that is 2% off, and a missing shift", () => {
   const total = 300_000;
   const off = keySampler(popularity.zipf(1000, 1.01));
   const zipf = keySampler(popularity.zipf(1000, 0.99));
@@ -127,7 +127,7 @@ test("the test sees a wrong law: a Zipf exponent 2 % off, and a shift not made",
   assert.ok(pValue(counts, total, (key) => shifting.probability(key, 0)) < Q);
 });
 
-test("Zipf over a million keys: the exact law, by Kolmogorov's distance of the whole and the hottest keys", () => {
+test("Zipf over a million keys passes the Kolmogorov–Smirnov and chi-square tests", () => {
   const [keys, total] = [1_000_000, 500_000];
   for (const exponent of few([0.99, 1.2])) {
     const sampler = keySampler(popularity.zipf(keys, exponent));
@@ -146,7 +146,7 @@ test("Zipf over a million keys: the exact law, by Kolmogorov's distance of the w
   }
 });
 
-test("probabilities add up to 1 for single keys and to the mean length for scans; the cut at the end included", () => {
+test("probabilities sum to 1 for single keys, and match observed frequencies for scans", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 300 }),
@@ -192,12 +192,12 @@ test("probabilities add up to 1 for single keys and to the mean length for scans
   }
   touched.forEach((seen, key) => {
     const p = scan.probability(key);
-    // 5.33 standard deviations of a binomial: 1e-7 on both sides.
+    // 5.33 standard deviations of a binomial give a two-sided level of 1e-7.
     assert.ok(Math.abs(seen - total * p) < 5.33 * Math.sqrt(total * p * (1 - p)), `key ${key}`);
   });
 });
 
-test("a hot spot shifts with operations or with seconds, by the spec alone", () => {
+test("a hot spot shifts deterministically with the operation count or with time", () => {
   const hot = popularity.hot(10, { share: 1 });
   const byOperations = keySampler(popularity.shifting(hot, { every: 100, step: 3 }));
   const bySeconds = keySampler(popularity.shifting(hot, { every: 0.5, unit: "seconds", step: 4 }));
@@ -210,12 +210,12 @@ test("a hot spot shifts with operations or with seconds, by the spec alone", () 
     [0, 0.49, 0.5, 1, 1.5, 2.6].map((time) => bySeconds.key(stream, 1e9, time)),
     [0, 0, 4, 8, 2, 0],
   );
-  // A run of 10^15 operations still gives whole keys.
+  // Keys are still integers after 10^15 operations.
   const far = keySampler(popularity.shifting(popularity.uniform(9_999_991), { every: 1, step: 9_999_990 }));
   assert.ok(Number.isInteger(far.key(stream, 1e15, 0)));
 });
 
-test("a popularity is plain data that survives JSON, and refuses what it cannot mean", () => {
+test("a popularity spec survives JSON, and invalid specs are rejected", () => {
   const law = popularity.scan(
     popularity.shifting(popularity.zipf(100), { every: 2, unit: "seconds", step: 1 }),
     {
@@ -234,11 +234,11 @@ test("a popularity is plain data that survives JSON, and refuses what it cannot 
     ],
     [
       () => popularity.hot(3, { share: 0.5, hotKeys: 3 }),
-      "popularity: share must be 1 where all keys are hot, got 0.5",
+      "popularity: share must be 1 if all keys are hot, got 0.5",
     ],
     [
       () => popularity.shifting(law, { every: 1, step: 1 }),
-      "popularity: shifting must be of single keys, got a scan",
+      "popularity: shifting must wrap a distribution of single keys, got a scan",
     ],
     [
       () => popularity.shifting(popularity.uniform(3), { every: 0, step: 1 }),
@@ -248,7 +248,10 @@ test("a popularity is plain data that survives JSON, and refuses what it cannot 
       () => popularity.scan(popularity.uniform(3), { longest: 4 }),
       "popularity: longest must be an integer >= 1 and <= 3, got 4",
     ],
-    [() => hottestShare(law, 1), "hottestShare: popularity must be of single keys, got a scan"],
+    [
+      () => hottestShare(law, 1),
+      "hottestShare: popularity must be a distribution of single keys, got a scan",
+    ],
   ];
   for (const [attempt, message] of refused)
     assert.throws(attempt, (error) => error instanceof DomainError && error.message === message, message);

@@ -6,7 +6,7 @@ const MASK = 0xffffffffn;
 const rotl = (x: bigint, r: bigint): bigint => ((x << r) | (x >> (32n - r))) & MASK;
 const mul = (x: bigint, y: bigint): bigint => (x * y) & MASK;
 
-/** MurmurHash3_x86_128 over bytes in big integers, written from its description, tail included. */
+/** An independent BigInt implementation of MurmurHash3_x86_128 over bytes, including the tail. */
 function reference(bytes: Uint8Array, seed: bigint): bigint[] {
   const [c1, c2, c3, c4] = [0x239b961bn, 0xab0e9789n, 0x38b34ae5n, 0xa1e38b93n];
   let [h1, h2, h3, h4] = [seed, seed, seed, seed];
@@ -24,7 +24,7 @@ function reference(bytes: Uint8Array, seed: bigint): bigint[] {
     h3 = (mul((rotl(h3 ^ k3(at + 8), 15n) + h4) & MASK, 5n) + 0x96cd1c35n) & MASK;
     h4 = (mul((rotl(h4 ^ k4(at + 12), 13n) + h1) & MASK, 5n) + 0x32ac3b17n) & MASK;
   }
-  // Bytes past the end read as 0, and a zero word mixes to zero: the tail needs no cases.
+  // Bytes past the end read as 0, and a zero word mixes to zero, so the tail needs no special cases.
   h1 ^= k1(whole);
   h2 ^= k2(whole + 4);
   h3 ^= k3(whole + 8);
@@ -46,7 +46,7 @@ function toBytes(words: readonly bigint[]): Uint8Array {
   return Uint8Array.from(words.flatMap((w) => [0n, 8n, 16n, 24n].map((s) => Number((w >> s) & 0xffn))));
 }
 
-test("the test's own reference has the author's verification value 0xB3ECE62A", () => {
+test("the reference implementation gives SMHasher's verification value 0xB3ECE62A", () => {
   // SMHasher: hash the keys 0, 01, 012 … of length 0 to 255 with seed 256 − length, then hash the hashes.
   const all: number[] = [];
   for (let length = 0; length < 256; length++) {
@@ -56,7 +56,7 @@ test("the test's own reference has the author's verification value 0xB3ECE62A", 
   assert.equal(reference(Uint8Array.from(all), 0n)[0].toString(16), "b3ece62a");
 });
 
-test("whole blocks hash as the published function", () => {
+test("hash128 matches the reference implementation on whole blocks", () => {
   for (let blocks = 0; blocks < 8; blocks++) {
     for (let salt = 0; salt < 20; salt++) {
       const words = Array.from({ length: 4 * blocks }, (_, i) =>

@@ -11,7 +11,7 @@ const table = {
   mode: { kind: "choice", choices: ["open", "closed"], default: "open", meaning: "mode" },
 } as const satisfies ParameterTable;
 
-test("a table fills defaults and reads texts with units", () => {
+test("readParameters fills in defaults and parses strings with units", () => {
   assert.deepEqual(readParameters("demo", table, { rate: "2 kop/s", nodes: 5 }), {
     rate: 2000,
     delay: 0.001,
@@ -29,7 +29,7 @@ test("a table fills defaults and reads texts with units", () => {
   assert.deepEqual([text.rate, text.nodes, text.fast, text.mode, text.share], [5, 7, true, "closed", 0.2]);
 });
 
-test("bad values are refused in one grammar", () => {
+test("invalid values are rejected with standard messages", () => {
   const refuse = (given: Record<string, unknown>, message: string, text = false): void =>
     assert.throws(() => readParameters("demo", table, { rate: 1, ...given }, { text }), { message });
   refuse({ rate: 0 }, "demo: rate must be > 0 1/s, got 0");

@@ -12,11 +12,11 @@ import {
   normalTailStart,
 } from "./ziggurat.ts";
 
-/** All statistical tests of this file fail by chance once in 10^7 seeds; the seeds are fixed. */
+/** Significance level. Each test fails by chance for one seed in 10^7, and the seeds are fixed. */
 const LEVEL = 1e-7;
 const MASK = 0xffffffffn;
 
-/** xoshiro128++ in big integers, written from the paper's figure: independent of the 32-bit tricks of the code. */
+/** An independent BigInt implementation of xoshiro128++, written from the paper. */
 class Reference {
   words: bigint[];
   constructor(words: readonly bigint[]) {
@@ -46,7 +46,7 @@ function streamOf(words: readonly bigint[]): RandomStream {
   return new RandomStream(a, b, c, d);
 }
 
-test("the generator gives the published words from state 1, 2, 3, 4", () => {
+test("the generator gives the published outputs from state 1, 2, 3, 4", () => {
   const stream = new RandomStream(1, 2, 3, 4);
   const first = Array.from({ length: 10 }, () => stream.nextUint32());
   assert.deepEqual(
@@ -62,7 +62,7 @@ test("the generator gives the published words from state 1, 2, 3, 4", () => {
   assert.equal(bytes.getUint32(0).toString(16), "fa3c872c");
 });
 
-test("1,000 words of 5 states agree with big-integer arithmetic", () => {
+test("1,000 outputs from 5 states match the BigInt reference", () => {
   for (const seed of SEEDS) {
     const stream = streamOf(seed);
     const reference = new Reference(seed);
@@ -92,7 +92,7 @@ test("jump equals 2^64 steps, by squaring the step's matrix over GF(2) 64 times"
   }
 });
 
-/** A stream whose first words are given; the rest come from a good one. */
+/** A stream that returns the given words first and then behaves normally. */
 class Scripted extends RandomStream {
   drawn = 0;
   private readonly script: readonly number[];
@@ -113,7 +113,7 @@ test("uniform is a multiple of 2^-53 from 0 to 1 - 2^-53", () => {
   assert.equal(new Scripted([0x80000000, 0]).uniform(), 0.5);
 });
 
-test("extreme words give finite exponential and normal draws, in every layer", () => {
+test("extreme words give finite exponential and normal samples in every layer", () => {
   const extremes = [0, 1, -1, 0x7fffffff, 0x80000000];
   for (let layer = 0; layer < 256; layer++) {
     for (const low of extremes) {
@@ -127,8 +127,8 @@ test("extreme words give finite exponential and normal draws, in every layer", (
   }
 });
 
-test("the ziggurat's tables close at the published tails and its layers have equal areas", () => {
-  // Marsaglia & Tsang (2000), section 4; the areas to the digits of 30-digit arithmetic.
+test("the ziggurat tables match the published tail starts, and their layers have equal areas", () => {
+  // Tail starts are from Marsaglia & Tsang (2000), section 4. The areas were computed to 30 digits.
   assert.ok(Math.abs(exponentialTailStart - 7.69711747013105) < 2e-14);
   assert.ok(Math.abs(normalTailStart - 3.6541528853610088) < 1e-14);
   const cases = [
@@ -150,7 +150,9 @@ test("the ziggurat's tables close at the published tails and its layers have equ
 
 const N = 1_000_000;
 
-/** Chi-square over 1,000 equally likely cells, the Kolmogorov distance over the first 200,000, and two moments. */
+/**
+ * Checks a sampler with a 1,000-cell chi-square test, a Kolmogorov–Smirnov test, and its mean and variance.
+ */
 function judge(
   name: string,
   draw: () => number,
@@ -170,7 +172,7 @@ function judge(
   }
   const even = new Float64Array(1000).fill(N / 1000);
   const chi = chiSquarePValue(counts, even);
-  // A fit that is too good is as suspect as one that is bad.
+  // A fit that is too good is as suspicious as a bad one.
   assert.ok(chi > LEVEL && chi < 1 - LEVEL, `${name}: chi-square p = ${chi}`);
   sample.sort((a, b) => a - b);
   const p = kolmogorovPValue(kolmogorovDistance(sample, cdf), sample.length);
@@ -184,7 +186,7 @@ function judge(
   );
 }
 
-test("uniform, exponential and normal draws have their distributions", () => {
+test("uniform, exponential, and normal samples follow their distributions", () => {
   for (const seed of few([1, 2])) {
     const stream = randomStreams(seed).stream("judged");
     const clip = (x: number) => Math.min(Math.max(x, 0), 1);
@@ -195,7 +197,7 @@ test("uniform, exponential and normal draws have their distributions", () => {
   }
 });
 
-test("the exponential and normal tails beyond the last layer have their mass and shape", () => {
+test("the exponential and normal tails have the correct mass and shape", () => {
   const stream = randomStreams(5).stream("tails");
   const draws = 3_000_000;
   let exponentialExcess = 0;
@@ -226,7 +228,7 @@ test("the exponential and normal tails beyond the last layer have their mass and
   assert.ok(Math.abs(meanExcess - 1) < 5 / Math.sqrt(exponentialCount), `mean excess ${meanExcess}`);
 });
 
-test("normal draws from the tail have the tail's shape", () => {
+test("samples from the normal tail follow the tail distribution", () => {
   const stream = randomStreams(6).stream("tail");
   const sample = Float64Array.from({ length: 100_000 }, () => normalSlowPath(stream, 0, 0));
   sample.sort((a, b) => a - b);
@@ -238,12 +240,13 @@ test("normal draws from the tail have the tail's shape", () => {
   assert.ok(p > LEVEL, `p = ${p}`);
 });
 
-test("integers are equally likely: words that would tip the balance are drawn again", () => {
-  // 2^32 mod 6 = 4: of the words that map to 0, the one with rest 0 must go.
+test("integer is unbiased, because it redraws the words that would cause bias", () => {
+  // 2^32 mod 6 = 4, so a word with remainder 0 must be rejected.
   const six = new Scripted([0, 1]);
   assert.equal(six.integer(6), 0);
   assert.equal(six.drawn, 2);
-  // 2^32 mod 2097151 = 2048, so rest 2047 is drawn again and rest 2048 is not; word · n = rest modulo 2^32.
+  // 2^32 mod 2097151 = 2048, so remainder 2047 is rejected and 2048 is accepted. The remainder is word · n
+  // modulo 2^32.
   const n = 2_097_151n;
   let inverse = 1n;
   for (let i = 0; i < 6; i++) inverse = (inverse * (2n - n * inverse)) & MASK;
@@ -263,7 +266,7 @@ test("integers are equally likely: words that would tip the balance are drawn ag
       assert.ok(Number.isInteger(value) && value >= 0 && value < sides);
       counts[Math.floor((value / sides) * cells)]++;
     }
-    // The first and last cells of a large range may differ by one value in 3·10^6: below what a test can see.
+    // In a large range, cell sizes differ by at most one value in 3·10^6, which is too little to detect.
     const p = chiSquarePValue(counts, new Float64Array(cells).fill(200_000 / cells));
     assert.ok(p > LEVEL && (sides < 5 || p < 1 - LEVEL), `${sides} sides: p = ${p}`);
   }
@@ -280,7 +283,7 @@ function correlation(a: RandomStream, b: RandomStream, n: number): number {
   return (12 * sum) / n;
 }
 
-test("streams of different names, seeds and replications are uncorrelated", () => {
+test("streams with different names, seeds, or runs are uncorrelated", () => {
   const n = 200_000;
   const one = randomStreams(1);
   const pairs: readonly (readonly [RandomStream, RandomStream])[] = [
@@ -297,7 +300,7 @@ test("streams of different names, seeds and replications are uncorrelated", () =
   assert.ok(Math.abs(correlation(one.stream("a"), shifted, n)) < 5 / Math.sqrt(n));
 });
 
-test("no two paths share a stream, and neighbouring seeds differ in half of the bits", () => {
+test("distinct paths give distinct streams, and adjacent seeds differ in half of their state bits", () => {
   const seen = new Map<string, string>();
   const note = (what: string, streams: RandomStreams, name: string) => {
     const key = streams.stream(name).state().join();
@@ -312,7 +315,7 @@ test("no two paths share a stream, and neighbouring seeds differ in half of the 
   for (const name of ["a", "b", "", "1"])
     for (const leaf of ["", "a", "b"]) note(`${name}>${leaf}`, root.child(name), leaf);
   for (let i = 0; i < 100; i++) note(`child ${i}`, root.child(i), "a");
-  // The two halves of 97 are the units of "a\0": only the kind tells them apart.
+  // The number 97 and the string "a\0" encode to the same words, so only the tag distinguishes them.
   note("child a0", root.child("a\0"), "a");
   note("deep", root.child("a").child("b"), "c");
   note("deep other", root.child("ab"), "c");
@@ -329,19 +332,19 @@ test("no two paths share a stream, and neighbouring seeds differ in half of the 
   assert.ok(Math.abs(bits - 64_000) < 5 * 179, `${bits} bits differ`);
 });
 
-test("a named stream starts where it always did, and adding others changes nothing", () => {
+test("a named stream has a fixed initial state that other streams do not affect", () => {
   const streams = randomStreams(7);
   const before = streams.stream("arrivals").state();
   streams.stream("faults").uniform();
   streams.child("node 1").stream("protocol").uniform();
   assert.deepEqual(streams.stream("arrivals").state(), before);
-  // Pinned: results computed with earlier versions stay reproducible.
+  // Pinned so that published results stay reproducible.
   assert.deepEqual(before, PINNED);
 });
 
 const PINNED = [2770122536, 2503494963, 883176136, 2848155995];
 
-test("seeds, names and states outside the domain are refused in the grammar", () => {
+test("invalid seeds, names, and states are rejected with standard messages", () => {
   for (const seed of [-1, 0.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY]) {
     const message = `randomStreams: seed must be an integer >= 0 and <= 9007199254740991, got ${seed}`;
     assert.throws(() => randomStreams(seed), { name: "DomainError", message });
@@ -352,10 +355,10 @@ test("seeds, names and states outside the domain are refused in the grammar", ()
   assert.throws(() => randomStreams("7" as unknown as number), { message: /got "7"$/ });
   assert.throws(() => randomStreams(1).child(-1), {
     name: "DomainError",
-    message: "RandomStreams.child: name must be a text or an integer >= 0 and <= 9007199254740991, got -1",
+    message: "RandomStreams.child: name must be a string or an integer >= 0 and <= 9007199254740991, got -1",
   });
   assert.throws(() => randomStreams(1).stream(3 as unknown as string), {
-    message: "RandomStreams.stream: name must be a text, got 3",
+    message: "RandomStreams.stream: name must be a string, got 3",
   });
   assert.throws(() => new RandomStream(0, 0, 0, 0), { name: "DomainError" });
 });

@@ -1,11 +1,11 @@
-/** The sliding log against a plain array that keeps everything. */
+/** Compares `SlidingLog` with a plain map. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { SlidingLog } from "./sliding-log.ts";
 
-test("any sequence of operations leaves what a plain array would", () => {
+test("any sequence of operations gives the same entries as a plain map", () => {
   const step = fc.oneof(
     fc.record({ what: fc.constant("append" as const), n: fc.integer({ min: 1, max: 90 }) }),
     fc.record({ what: fc.constant("drop" as const), n: fc.integer({ min: 0, max: 60 }) }),
@@ -38,7 +38,7 @@ test("any sequence of operations leaves what a plain array would", () => {
         }
         assert.deepEqual([log.first, log.end], [first, end]);
         for (let i = first - 1; i <= end; i++) assert.equal(log.get(i), plain.get(i));
-        // Whoever reads `rewrites` and `end` alone knows that nothing it has read is another.
+        // `rewrites` must increase whenever an existing entry changes or is truncated.
         let same = end >= before.end;
         for (let i = first; i < Math.min(end, before.end); i++)
           same &&= plain.get(i) === before.entries.get(i);
@@ -50,7 +50,7 @@ test("any sequence of operations leaves what a plain array would", () => {
   );
 });
 
-test("an index that was dropped cannot be set again", () => {
+test("setting a dropped index throws", () => {
   const log = new SlidingLog<string>(1);
   log.append("a");
   log.dropBefore(2);

@@ -24,7 +24,7 @@ function near(actual: number, expected: number, relative: number, what: string):
   );
 }
 
-/** The integral over (a, b), a < b, by tanh-sinh quadrature: independent of every series in the code. */
+/** Integrates over (a, b) with tanh-sinh quadrature, which is independent of the series under test. */
 function integral(f: (x: number) => number, a: number, b: number): number {
   let sum = 0;
   const step = 1 / 64;
@@ -38,7 +38,7 @@ function integral(f: (x: number) => number, a: number, b: number): number {
   return (sum * step * (b - a)) / 2;
 }
 
-// Abramowitz & Stegun (1964), table 26.10 gives these to three decimals; the digits are from 40-digit arithmetic.
+// Abramowitz & Stegun (1964), table 26.10, gives three decimals. The other digits were computed to 40 places.
 const STUDENT: readonly (readonly [p: number, df: number, t: number])[] = [
   [0.975, 10, 2.228138851986275],
   [0.975, 1, 12.706204736174694],
@@ -68,7 +68,7 @@ test("Student t quantiles agree with tables and 40-digit arithmetic", () => {
   assert.equal(studentQuantile(1, 3), Number.POSITIVE_INFINITY);
 });
 
-test("Student t cdf and quantile are inverse in both tails, and the cdf is the integral of the density", () => {
+test("the Student t CDF inverts the quantile in both tails and equals the integral of the density", () => {
   for (const df of [0.7, 1, 2.5, 9, 40, 1e3, 1e6]) {
     for (const p of [1e-12, 1e-6, 0.01, 0.2, 0.24, 0.26, 0.499]) {
       near(studentCdf(studentQuantile(p, df), df), p, 5e-13, `cdf(quantile(${p})), df ${df}`);
@@ -91,7 +91,7 @@ test("Student t cdf and quantile are inverse in both tails, and the cdf is the i
   }
 });
 
-test("normal quantiles and cdf agree with tables and 40-digit arithmetic, and invert each other", () => {
+test("normal quantiles and CDF match tables and 40-digit arithmetic, and invert each other", () => {
   const known: readonly (readonly [number, number])[] = [
     [0.975, 1.959963984540054],
     [0.995, 2.5758293035489004],
@@ -118,7 +118,7 @@ test("normal quantiles and cdf agree with tables and 40-digit arithmetic, and in
   near(millsRatio(1e8), 1e-8, 1e-14, "Mills far out");
 });
 
-test("erf and erfc agree with 40-digit arithmetic on both sides of every switch", () => {
+test("erf and erfc match 40-digit arithmetic on both sides of each change of method", () => {
   const known: readonly (readonly [number, number, number])[] = [
     [0.1, 0.1124629160182849, 0.887537083981715],
     [1, 0.8427007929497149, 0.15729920705028513],
@@ -140,7 +140,7 @@ test("erf and erfc agree with 40-digit arithmetic on both sides of every switch"
   );
 });
 
-test("log gamma gives factorials, the half-integer values and the duplication formula", () => {
+test("logGamma reproduces factorials, half-integer values, and the duplication formula", () => {
   let factorial = 1;
   for (let n = 1; n <= 170; n++) {
     factorial *= n;
@@ -216,7 +216,7 @@ test("incomplete beta agrees with 40-digit arithmetic, binomial sums and its sym
   assert.equal(incompleteBeta(2, 3, 1), 1);
 });
 
-test("arguments outside the domain are refused in the grammar", () => {
+test("out-of-range arguments are rejected with standard messages", () => {
   const cases: readonly (readonly [() => number, string])[] = [
     [() => studentQuantile(1.5, 3), "studentQuantile: p must be >= 0 and <= 1, got 1.5"],
     [() => studentQuantile(0.5, 0), "studentQuantile: df must be > 0, got 0"],

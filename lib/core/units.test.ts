@@ -19,7 +19,7 @@ import {
 } from "./units.ts";
 import { workload } from "./workloads.ts";
 
-test("constructors give SI numbers", () => {
+test("unit constructors return SI numbers", () => {
   assert.equal(ms(5), 0.005);
   assert.equal(us(10), 10 * 1e-6);
   assert.equal(KiB(4), 4096);
@@ -35,7 +35,7 @@ test("constructors give SI numbers", () => {
   assert.throws(() => ms("5" as never), { message: 'ms: value must be a finite number, got "5"' });
 });
 
-test("texts with units parse to SI", () => {
+test("strings with units parse to SI numbers", () => {
   const cases: [string, Parameters<typeof parseQuantity>[2], number][] = [
     ["5 ms", "time", 0.005],
     ["0.5ms", "time", 0.0005],
@@ -58,7 +58,7 @@ test("texts with units parse to SI", () => {
   }
 });
 
-test("wrong texts say what is wrong", () => {
+test("errors for invalid strings state the cause", () => {
   const refuse = (
     text: unknown,
     dimension: Parameters<typeof parseQuantity>[2],
@@ -72,8 +72,8 @@ test("wrong texts say what is wrong", () => {
   refuse(Number.NaN, "time", "demo: rtt must be finite, got NaN");
   refuse(Number.POSITIVE_INFINITY, "time", "demo: rtt must be finite, got Infinity");
   refuse("1e999 s", "time", 'demo: rtt must be finite, got "1e999 s"');
-  refuse(null, "time", "demo: rtt must be a number or a text with a unit, got null");
-  refuse(5n, "time", "demo: rtt must be a number or a text with a unit, got 5n");
+  refuse(null, "time", "demo: rtt must be a number or a string with a unit, got null");
+  refuse(5n, "time", "demo: rtt must be a number or a string with a unit, got 5n");
   refuse("1 __proto__", "time", /unknown unit "__proto__"/);
 });
 
@@ -86,7 +86,7 @@ test("grids include both ends", () => {
   assert.throws(() => linspace(1, 2, 0), { message: "linspace: count must be an integer >= 1, got 0" });
 });
 
-test("quantities print with the unit a reader would choose", () => {
+test("formatQuantity picks a readable unit", () => {
   assert.equal(formatQuantity(0.0123, "time"), "12.3 ms");
   assert.equal(formatQuantity(1e9, "bandwidth"), "1 Gbit/s");
   assert.equal(formatQuantity(1_048_576, "size"), "1 MiB");
@@ -94,18 +94,18 @@ test("quantities print with the unit a reader would choose", () => {
   assert.equal(formatQuantity(0.25, "one"), "0.25");
 });
 
-test("a quantity of another kind does not compile; plain SI numbers and texts do", () => {
-  // Never called: the compiler is the test, which fails where an error that is expected does not come.
+test("a quantity of the wrong kind does not compile, but plain numbers and strings do", () => {
+  // These are never called. The type check fails if an expected error does not occur.
   const refused = [
-    // @ts-expect-error a size is no delay
+    // @ts-expect-error a size is not a delay
     () => networks.lan({ nodes: 3, rtt: KiB(4) }),
-    // @ts-expect-error a time is no bandwidth
+    // @ts-expect-error a time is not a bandwidth
     () => networks.lan({ nodes: 3, rtt: ms(1), bandwidth: ms(5) }),
-    // @ts-expect-error a bandwidth is no time
+    // @ts-expect-error a bandwidth is not a time
     () => disk.fsync(Gbps(1)),
-    // @ts-expect-error a time is no rate
+    // @ts-expect-error a time is not a rate
     () => workload.poisson(ms(5)),
-    // @ts-expect-error a time is no size
+    // @ts-expect-error a time is not a size
     () => workload.poisson(10, { payload: ms(3) }),
   ];
   assert.equal(refused.length, 5);

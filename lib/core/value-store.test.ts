@@ -1,10 +1,10 @@
-/** A store of values, held against a table that has no column. */
+/** Compares `ValueStore` with a plain `Map`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "./random.ts";
 import { ValueStore } from "./value-store.ts";
 
-test("keys small and large, in any order: as a table says, and a copy goes its own way", () => {
+test("matches a Map for small and large keys, and copies are independent", () => {
   const stream = randomStreams(1).stream("keys");
   const anyKey = () => stream.integer(stream.integer(2) === 0 ? 2000 : 1_000_000);
   const [store, table] = [new ValueStore(), new Map<number, number>()];

@@ -1,4 +1,4 @@
-/** Requests per second and latencies, as each benchmark tool prints them. */
+/** Tests reading throughput and latency from the output of benchmark tools. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ function read<T>(text: string, by: (path: string) => T): T {
   return by(path);
 }
 
-test("the throughput of a run is found in what each tool prints", () => {
+test("throughput is read from each tool's output", () => {
   const printed = {
     "redis-benchmark": "  throughput summary: 81234.5 requests per second\n  latency summary (msec):\n",
     pgbench: "latency average = 1.4 ms\ntps = 81234.5 (without initial connection time)\n",
@@ -29,9 +29,9 @@ test("the throughput of a run is found in what each tool prints", () => {
     assert.equal(read(text, measuredThroughput), 81234.5, tool);
 });
 
-test("a file without a run, or with two, is refused by name", () => {
+test("a file with no run or with two runs is rejected", () => {
   const message = (got: string) =>
-    `${path}: must have the requests per second of one run, as a benchmark tool prints them, got ${got}`;
+    `${path}: file must contain the requests per second of exactly one benchmark run, got ${got}`;
   const refuses = (text: string, expected: string): void =>
     assert.throws(() => read(text, measuredThroughput), { name: "DataError", message: expected });
   refuses("nothing\n", message("none"));
@@ -39,7 +39,7 @@ test("a file without a run, or with two, is refused by name", () => {
   refuses("tps = 0 (a)\n", `${path}: requests per second must be > 0, got 0`);
 });
 
-test("pgbench gives a mean; of fio's two times that of the sync counts", () => {
+test("pgbench gives its mean latency, and fio its sync latency", () => {
   assert.equal(read("latency average = 0.937 ms\ntps = 1067 (a)\n", typicalLatency), 0.000937);
   const quantiles = (times: string) => `     |  1.00th=[   11], 50.00th=[${times}], 99.00th=[ 9000]\n`;
   const fio = `log: (groupid=0, jobs=1): err= 0: pid=1: now

@@ -15,7 +15,7 @@ const REGIONS = "data/rtt/ibm-cloud-regions-2026.csv";
 const ZONES = "data/rtt/ibm-cloud-zones-2026.csv";
 const HEAD = "# comment\nfrom,to,rtt_ms\n";
 
-test("a file that is not there is named", () => {
+test("the error for an unreadable file names it", () => {
   assert.throws(() => network.fromRttMatrix("nowhere.csv", { place: { A: 1 } }), {
     name: "DataError",
     message: "nowhere.csv: cannot be read (ENOENT: no such file or directory)",
@@ -36,7 +36,7 @@ test("a pair's two measurements are averaged and halved into one-way delays", ()
   assert.equal(mean(0, 0), 0);
 });
 
-test("the latest window is read unless another is named", () => {
+test("the latest window is read unless another is requested", () => {
   const path = join(folder, "windows.csv");
   writeFileSync(path, "window_end,from,to,rtt_ms\n2026-02-01,A,B,20\n2026-01-01,A,B,10\n");
   const rtt = (options: { window?: string }): number => {
@@ -52,7 +52,7 @@ test("the latest window is read unless another is named", () => {
   });
 });
 
-test("measured regions and zones make a network", () => {
+test("region and zone files combine into one network", () => {
   const spec = network.fromRttMatrix(REGIONS, {
     place: { Frankfurt: 2, "Washington DC": 1, Mumbai: 0 },
     within: ZONES,
@@ -60,16 +60,16 @@ test("measured regions and zones make a network", () => {
   });
   assert.deepEqual(spec.placement, [0, 0, 1]);
   assert.equal(spec.egress, 1e9);
-  // Zones of Frankfurt on 2026-08-16: 0.75, 0.68 and 0.46 ms, each way the same.
+  // Frankfurt's cross-zone times on 2026-08-16 are 0.75, 0.68, and 0.46 ms in both directions.
   const within = 2 * distributionFrom(spec.oneWay[0][0]).mean;
   assert.ok(Math.abs(within - ((0.75 + 0.68 + 0.46) / 3) * 1e-3) < 1e-15, `${within}`);
 });
 
-test("nodes that share a place need to be told how far apart they are", () => {
+test("a site with several nodes requires the within option", () => {
   assert.throws(() => network.fromRttMatrix(REGIONS, { place: { Frankfurt: 2, Tokyo: 1 } }), {
     name: "DomainError",
     message:
-      'network.fromRttMatrix: within must be given where nodes share a place (Frankfurt: 2): a time such as "0.8 ms", or the path of a file of zones',
+      'network.fromRttMatrix: within must be given if a site has several nodes (Frankfurt: 2): a time such as "0.8 ms", or the path of a file of availability zones',
   });
   const spec = network.fromRttMatrix(REGIONS, { place: { Frankfurt: 2 }, within: ms(1) });
   assert.equal(distributionFrom(spec.oneWay[0][0]).mean, 0.0005);
@@ -78,7 +78,7 @@ test("nodes that share a place need to be told how far apart they are", () => {
   });
 });
 
-test("places and options that do not exist are named", () => {
+test("unknown sites and options are rejected", () => {
   assert.throws(() => network.fromRttMatrix(REGIONS, { place: { Frankfurd: 1 } }), {
     name: "UsageError",
     message: /^network\.fromRttMatrix: unknown place "Frankfurd" \(known: .*; did you mean Frankfurt\?\)$/,

@@ -1,4 +1,4 @@
-/** Columns whose first values are missing keep their header, and arrivals in every form of date. */
+/** Tests header detection when the first values are missing, and arrival times in various date formats. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ const write = (content: string): string => {
   return path;
 };
 
-test("a missing first value loses neither the header nor its unit", () => {
+test("the header and its unit are kept when the first value is missing", () => {
   const words = ["NaN", "-", "timeout", "Timed out", "n/a", "ERROR", "<failed>", "null", "ECONNREFUSED"];
   for (const missing of words) {
     for (const content of [
@@ -45,7 +45,7 @@ test("a missing first value loses neither the header nor its unit", () => {
   ]);
 });
 
-test("a first value that is no number is refused, and does not become the header", () => {
+test("a non-numeric first value is rejected instead of being taken as the header", () => {
   for (const wrong of ["about 2500", "> 5000", "slow"]) {
     const message = `column "latency_us" must be a number >= 0, got "${wrong}"`;
     for (const [content, line] of [
@@ -55,18 +55,18 @@ test("a first value that is no number is refused, and does not become the header
     ] as const)
       assert.throws(() => measuredLatency(write(content)), { message: `${path}:${line}: ${message}` });
   }
-  // A header of two rows, as pandas writes it: the upper one has the unit.
+  // A two-row header from pandas, with the unit in the upper row.
   const { maximum } = measuredLatency(write(",latency_us\n,mean\nhost,\na,2500\nb,3750\n")).distribution;
   assert.equal(maximum, 0.00375);
   assert.equal(measuredLatency(write("Latency (us)\nrun 1\n2500\n3750\n")).distribution.maximum, 0.00375);
 });
 
-test("a column named after a region of the United States is not in microseconds", () => {
+test("a column named after a US region is not read as microseconds", () => {
   const table = write("us-east-1,eu-west-1\n12,85\n14,87\n");
   assert.equal(measuredLatency(`${table}#us-east-1`).distribution.maximum, 0.014);
 });
 
-test("arrivals in dates of spreadsheets, web servers and clocks", () => {
+test("arrival times are read from spreadsheet dates, web server logs, and times of day", () => {
   const right = [0, 1, 3];
   for (const content of [
     "time,size\n46296.375,12\n46296.3750115741,14\n46296.3750347222,11\n",
@@ -91,7 +91,7 @@ test("arrivals in dates of spreadsheets, web servers and clocks", () => {
   assert.deepEqual([...arrivalInstants(`${write("time\n46296.5\n46297.25\n")}#s`)], [0, 0.75]);
 });
 
-test("a date that can be read in two ways is refused with both readings", () => {
+test("an ambiguous date is rejected, and the error gives both readings", () => {
   const refused = (content: string, message: string): void => {
     assert.throws(() => arrivalInstants(write(content)), { message: `${path}${message}` });
   };
@@ -101,7 +101,7 @@ test("a date that can be read in two ways is refused with both readings", () => 
   );
   refused(
     "time\n46296.5\n46297.25\n",
-    ':2: column "time" may hold seconds or a spreadsheet\'s days (2026-10-01 12:00), got 46296.5; name the unit (FILE#s), or save the column as dates',
+    ':2: column "time" could be seconds or spreadsheet serial dates (2026-10-01 12:00), got 46296.5; specify the unit (FILE#s) or save the column as dates',
   );
   refused(
     "time\n09:00\n09:05\n",

@@ -1,4 +1,4 @@
-/** JSON that comes in pieces gives the same values wherever it is cut. */
+/** Tests streaming JSON parsing. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jsonRecords } from "./json-records.ts";
@@ -11,7 +11,7 @@ function* cut(text: string, size: number): Generator<string> {
   for (let at = 0; at < text.length; at += size) yield text.slice(at, at + size);
 }
 
-test("values are the same wherever a text is cut, and have their lines", () => {
+test("values and line numbers do not depend on chunk boundaries", () => {
   const last = LIST.split("\n").findIndex((line) => line.includes('"c"'));
   for (const size of [1, 2, 3, 7, 1000]) {
     const list = [...jsonRecords("x.json", cut(LIST, size), true)];
@@ -32,7 +32,7 @@ test("values are the same wherever a text is cut, and have their lines", () => {
   }
 });
 
-test("what is no JSON is refused with its line; Python's NaN is no value", () => {
+test("invalid JSON is rejected with its line number, and Python's NaN is read as null", () => {
   const read = (text: string, isList: boolean): unknown[] =>
     [...jsonRecords("x.json", [text], isList)].map(({ value }) => value);
   assert.deepEqual(read('[{"a": NaN}, -Infinity, 3,]', true), [{ a: null }, null, 3]);

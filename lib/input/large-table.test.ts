@@ -1,4 +1,4 @@
-/** Files that are read in pieces give what the same rows give in a small file. */
+/** Tests that streamed files are read the same way as small ones. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,13 +12,13 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 const path = join(folder, "large.csv");
 
 const ROWS = 30_000;
-/** Makes a row long. */
+/** Padding that makes the file large enough to be streamed. */
 const LONG = "x".repeat(70);
-/** 1 to 100 ms in turn, in a file of more than 2 MB. */
+/** Builds more than 2 MB of rows whose times cycle from 1 to 100 ms. */
 const table = (row: (time: number, i: number) => string): string =>
   Array.from({ length: ROWS }, (_, i) => row((i % 100) + 1, i)).join("");
 
-test("a large table has its header, its decimal mark, its gaps and its total", () => {
+test("a streamed table handles headers, decimal marks, missing values, and totals", () => {
   const files = [
     `latency_ms,op\n${table((time, i) => `${time}.50000,read ${LONG} ${i}\n`)}`,
     `Latenz [ms];op\r\n${table((time, i) => `${time},50000;"read ${LONG}\n${i}"\r\n`)}`,
@@ -36,7 +36,7 @@ test("a large table has its header, its decimal mark, its gaps and its total", (
   }
 });
 
-test("a cell far down is refused with its line", () => {
+test("an invalid cell deep in a file is reported with its line number", () => {
   writeFileSync(
     path,
     `latency_ms,op\n${table((time, i) => `${i === 25_000 ? "fast" : time},"read ${LONG} ${i}, one"\n`)}`,
@@ -54,7 +54,7 @@ test("a cell far down is refused with its line", () => {
   assert.throws(() => measuredLatency(path), { message: /:28001: file must be UTF-8/ });
 });
 
-test("many arrivals", () => {
+test("arrival times are read from a streamed file", () => {
   writeFileSync(path, `sent_ms,op\n${table((_, i) => `${i * 10}.00000,"read ${LONG} ${i}"\n`)}`);
   const instants = arrivalInstants(path);
   assert.deepEqual([instants.length, instants[ROWS - 1]], [ROWS, (ROWS - 1) / 100]);

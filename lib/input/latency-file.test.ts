@@ -1,4 +1,4 @@
-/** Measured latencies in the forms that tools and people leave them in. */
+/** Tests reading latencies, scaling tables, and arrival times in common formats. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +24,7 @@ function near(actual: number, expected: number, tolerance = 1e-9): void {
   assert.ok(Math.abs(actual - expected) <= tolerance * expected, `${actual} is not ${expected}`);
 }
 
-test("samples: one number a line, or a named column", () => {
+test("samples are read as one number per line or from a named column", () => {
   const samples: readonly (readonly [content: string, options?: LatencyOptions])[] = [
     ["1.5\n2.5\n5\n"],
     ["1,5\n2,5\n5"],
@@ -68,7 +68,7 @@ const LOG = `#[Histogram log format version 1.3]
 2.000,1.000,12.001,HISTFAAAACh42pNpmSzMwMDAzgABzFCaEch0M9ixgMH+A0Tg/TFGpr/yTAB7zwco
 `;
 
-test("an HdrHistogram log: 1, 2, 2, 3 and 12 ms in two intervals", () => {
+test("an HdrHistogram log is merged across intervals and split by tag", () => {
   const { distribution, count } = latencyOf(LOG);
   assert.equal(count, 5);
   near(distribution.mean, 0.004, 0.001);
@@ -80,11 +80,11 @@ test("an HdrHistogram log: 1, 2, 2, 3 and 12 ms in two intervals", () => {
   });
   near(latencyOf(tagged, { column: "get" }).distribution.mean, 0.0075, 0.001);
   assert.throws(() => latencyOf(LOG.replace("AB7zwco", "")), {
-    message: /^.*:4: histogram must be whole, got "HIST/,
+    message: /^.*:4: histogram is truncated or corrupt, got "HIST/,
   });
 });
 
-/** What HdrHistogram prints of an exponential law with mean 2 ms. */
+/** HdrHistogram's percentile table for an exponential distribution with mean 2 ms. */
 const PERCENTILES = `       Value     Percentile TotalCount 1/(1-Percentile)
 
 ${[0.0001, 0.1, 0.3, 0.5, 0.7, 0.8, 0.9, 0.95, 0.975, 0.99, 0.995, 0.999, 0.9999]
@@ -97,22 +97,25 @@ ${[0.0001, 0.1, 0.3, 0.5, 0.7, 0.8, 0.9, 0.95, 0.975, 0.99, 0.995, 0.999, 0.9999
 #[Mean    =        2.000, StdDeviation   =        2.000]
 `;
 
-test("HdrHistogram percentiles", () => {
+test("an HdrHistogram percentile table reproduces its quantiles and mean", () => {
   const { distribution, count, notes } = latencyOf(PERCENTILES);
   assert.equal(count, 10_000);
   near(distribution.mean, 0.002, 0.01);
   near(distribution.quantile(0.99), 0.002 * Math.log(100), 1e-4);
   near(distribution.quantile(0.999), 0.002 * Math.log(1000), 1e-4);
   near(distribution.maximum, 0.01842068);
-  assert.match(notes[1], /^through the stated quantiles; mean (?:1\.99|2|2\.01) ms, stated 2 ms$/);
+  assert.match(
+    notes[1],
+    /^interpolated between the reported quantiles; mean (?:1\.99|2|2\.01) ms, reported 2 ms$/,
+  );
 });
 
-test("HdrHistogram percentiles with decimal commas", () => {
+test("an HdrHistogram percentile table may use decimal commas", () => {
   const german = latencyOf(PERCENTILES.replaceAll(".", ","));
   assert.deepEqual(german, latencyOf(PERCENTILES));
 });
 
-test("ping on three systems", () => {
+test("ping output is read from Linux, from Windows, and from a summary alone", () => {
   const linux = `PING host (192.0.2.1) 56(84) bytes of data.
 64 bytes from 192.0.2.1: icmp_seq=1 ttl=57 time=12.5 ms
 64 bytes from 192.0.2.1: icmp_seq=2 ttl=57 time=11.5 ms
@@ -122,7 +125,7 @@ test("ping on three systems", () => {
 rtt min/avg/max/mdev = 11.500/12.000/12.500/0.500 ms
 `;
   const { distribution, count, notes } = latencyOf(linux);
-  assert.deepEqual([count, notes], [2, ["ping", "33.3333 % of the packets were lost"]]);
+  assert.deepEqual([count, notes], [2, ["ping", "33.3333% of the packets were lost"]]);
   near(distribution.mean, 0.012);
   const windows =
     "Antwort von 192.0.2.1: Bytes=32 Zeit=14ms TTL=117\r\nAntwort von 192.0.2.1: Bytes=32 Zeit<1ms TTL=117\r\n";
@@ -145,18 +148,18 @@ const WRK = `Running 30s test @ http://127.0.0.1:8080/index.html
   20000 requests in 30.00s, 17.76GB read
 `;
 
-test("wrk's summary, with its quantiles or without", () => {
+test("wrk's summary is read with or without quantiles", () => {
   const { distribution, notes } = latencyOf(WRK);
   const quantiles = [0.5, 0.75, 0.9, 0.99].map((p) => distribution.quantile(p));
   assert.deepEqual(quantiles, [0.00045, 0.00079, 0.0013, 0.0032]);
   near(distribution.maximum, 0.01292);
-  assert.match(notes[1], /^through the stated quantiles; mean \d+ us, stated 700 us$/);
+  assert.match(notes[1], /^interpolated between the reported quantiles; mean \d+ us, reported 700 us$/);
   const short = latencyOf(WRK.replace(/ {2}Latency Distribution[\s\S]*99%.*\n/, ""));
   near(short.distribution.mean, 0.0007);
-  assert.match(short.notes[1], /^lognormal law/);
+  assert.match(short.notes[1], /^lognormal fitted to the mean/);
 });
 
-test("the summary of etcd's benchmark, old and new", () => {
+test("etcd's benchmark summary is read in its old and new formats", () => {
   const summary = (quantiles: string): string => `
 Summary:
   Total:\t5.1000 secs.
@@ -189,25 +192,22 @@ ${quantiles}`;
   }
 });
 
-test("files without latencies say what they have", () => {
+test("errors for unusable files show the offending content", () => {
   const refused = (content: string, message: string): void => {
     assert.throws(() => latencyOf(content), { message: `${path}${message}` });
   };
-  refused(
-    "a,b\n1,2\n3,4\n",
-    ':1: one column must be chosen as that of the latency (FILE#COLUMN), got "a", "b"',
-  );
+  refused("a,b\n1,2\n3,4\n", ':1: one column must be chosen for the latency (FILE#COLUMN), got "a", "b"');
   refused("a,latency_ms\n1,2,5\n", ":2: row must have 2 fields, got 3 (a decimal comma?)");
   refused(
     "1,5\n2,5\n",
-    `:1: row may hold two columns or one number with a decimal comma, got "1,5"; write a name such as latency_ms above the numbers, or choose ${path}#1 or #2`,
+    `:1: row could be two columns or one number with a decimal comma, got "1,5"; add a header such as latency_ms, or choose ${path}#1 or #2`,
   );
   refused("latency_ms\n1.5\nfast\n", ':3: column "latency_ms" must be a number >= 0, got "fast"');
   refused("latency_ms\n1.5\n-2\n", ':3: column "latency_ms" must be a number >= 0, got "-2"');
   refused("nothing here\nat all\n", ':1: table must have a column of numbers, got "nothing here"');
 });
 
-test("the law behind a sample is the nearest, and its distance is shown", () => {
+test("fittedLaws ranks the true distribution first and reports its distance", () => {
   const laws = {
     exponential: exponential(0.002),
     lognormal: lognormal({ mean: 0.002, scv: 3 }),
@@ -222,7 +222,7 @@ test("the law behind a sample is the nearest, and its distance is shown", () => 
   }
 });
 
-test("tables of scaling give the points of a fit", () => {
+test("scaling tables in various layouts give the same points", () => {
   const law = (n: number): number => (100 * n) / (1 + 0.05 * (n - 1) + 0.001 * n * (n - 1));
   const sizes = [1, 2, 4, 8, 16, 32];
   const table = (separator: string, header: string, decimal = "."): string =>
@@ -269,7 +269,7 @@ test("tables of scaling give the points of a fit", () => {
   assert.deepEqual(scalingPoints(`${path}#servers#read`), right);
   writeFileSync(path, "workers,time_s\n1,100\n2,52\n");
   assert.throws(() => scalingPoints(path), {
-    message: `${path}:1: column "time_s" must hold throughputs, got times; divide the work by them`,
+    message: `${path}:1: column "time_s" must hold throughputs, got times; divide the amount of work by each time`,
   });
   writeFileSync(path, "system,nodes,throughput\na,1,100\nb,1,50\na,2,190\nb,2,99\n");
   assert.deepEqual(scalingPoints(`${path}#a`), right);
@@ -279,7 +279,7 @@ test("tables of scaling give the points of a fit", () => {
   });
 });
 
-test("arrivals are instants since the first", () => {
+test("arrival times are sorted and relative to the first", () => {
   const instants = (content: string): number[] => {
     writeFileSync(path, content);
     return [...arrivalInstants(path)].map((time) => Math.round(time * 1e6) / 1e6);

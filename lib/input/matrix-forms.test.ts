@@ -1,4 +1,4 @@
-/** Matrices of round trips without names of rows, without a header, and with spaces between the columns. */
+/** Tests RTT matrices that lack row names, lack a header, or are separated by spaces. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ const ROWS = [
   [310, 260, 0],
 ] as const;
 
-/** Round trips in milliseconds between the first, second and third place. */
+/** Returns the round-trip times between the three sites, in milliseconds. */
 function trips(content: string, places: readonly string[]): number[] {
   const path = join(folder, "matrix.txt");
   writeFileSync(path, content);
@@ -28,7 +28,7 @@ function trips(content: string, places: readonly string[]): number[] {
   return [between(a, b), between(a, c), between(b, c)];
 }
 
-test("a matrix needs names on one side only", () => {
+test("a matrix needs either row names or column names, but not both", () => {
   const places = ["Bergen", "Quito", "Hobart"];
   const header = places.join(",");
   const table = (first: (i: number) => string): string =>
@@ -43,7 +43,7 @@ test("a matrix needs names on one side only", () => {
     assert.deepEqual(trips(content, places), [190, 310, 260], content);
 });
 
-test("spaces part the columns of R and of terminals, and belong to names", () => {
+test("space-separated output from R and terminals is read, even if names contain spaces", () => {
   const places = ["New Bergen", "Quito", "Port Hobart"];
   const rows = ROWS.map((row, i) => [places[i], ...row]);
   const inR = `"New Bergen" "Quito" "Port Hobart"\n${rows.map(([name, ...row]) => `"${name}" ${row.join(" ")}\n`).join("")}`;

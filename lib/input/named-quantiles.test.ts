@@ -1,4 +1,4 @@
-/** Tools that print quantiles by name: the right quantile in the right unit, of the thing that was asked for. */
+/** Tests that labeled quantiles are read in the correct unit and from the requested measurement. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-quantiles-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 const path = join(folder, "output");
 
-/** The 50 % and 99 % quantiles and the greatest latency in ms, with both kinds of line ends. */
+/** Returns the count, p50, p99, and maximum (in ms), and checks that LF and CRLF give the same result. */
 function times(content: string, choice = ""): (number | null)[] {
   const [unix, windows] = [content, content.replaceAll("\n", "\r\n")].map((text) => {
     writeFileSync(path, text);
@@ -43,7 +43,7 @@ const fioJob = (
   lat (usec)   : 20=96.89%, 50=3.09%, 100=0.02%
 `;
 
-test("fio, as text and as JSON", () => {
+test("fio output is read as text and as JSON", () => {
   const head = "disk: (groupid=0, jobs=1): err= 0: pid=379504: Mon Jul  3 22:30:33 2026\n";
   assert.deepEqual(times(head + fioJob("write", "usec", 1000)), [null, 4, 20, 50]);
   assert.deepEqual(times(head + fioJob("write", "nsec", 1000)), [null, 0.004, 0.02, 0.05]);
@@ -75,7 +75,7 @@ test("fio, as text and as JSON", () => {
     ],
   });
   assert.deepEqual(times(JSON.stringify(json("clat_ns", 1), null, 2)), [500, 4, 20, 50]);
-  // fio 2 has microseconds and does not say so; warnings come first.
+  // fio 2 uses microseconds without stating the unit. Warnings precede the JSON.
   assert.deepEqual(
     times(`fio: a warning\n${JSON.stringify(json("clat", 1e-3), null, 2)}\n`),
     [500, 4, 20, 50],
@@ -86,7 +86,7 @@ test("fio, as text and as JSON", () => {
   );
 });
 
-test("YCSB, as text and as JSON, and go-ycsb", () => {
+test("YCSB output is read as text, as JSON, and from go-ycsb", () => {
   const rows = (operation: string): [string, string, number][] => [
     [operation, "Operations", 5000],
     [operation, "AverageLatency(us)", 4321.5],
@@ -117,7 +117,7 @@ test("YCSB, as text and as JSON, and go-ycsb", () => {
   assert.deepEqual(times(`${go(2500, 41_000)}Run finished\n${go(5000, 50_000)}`), [5000, 4, 20, 50]);
 });
 
-test("vegeta, as text, as JSON and as a percentile table", () => {
+test("vegeta output is read as text, as JSON, and as a percentile table", () => {
   const text = `Requests      [total, rate, throughput]         1200, 120.00, 65.87
 Duration      [total, attack, wait]             10.094965987s, 9.949883921s, 145.082066ms
 Latencies     [min, mean, 50, 90, 95, 99, max]  998µs, 4.4ms, 4ms, 6ms, 10ms, 20ms, 1m0.05s
@@ -133,7 +133,7 @@ Success       [ratio]                           55.42%
   assert.deepEqual(times(table), [1200, 4, 20, 50]);
 });
 
-test("k6, as text and as JSON", () => {
+test("k6 output is read as text and as JSON", () => {
   const text = `
      http_req_blocked...............: avg=2.75µs  min=972ns  med=2.14µs   max=15.49ms p(90)=3.37µs  p(99)=31.98µs
    ✓ http_req_duration..............: avg=4.4ms   min=998µs  med=4ms      max=1m0.05s p(90)=6ms     p(99)=20ms
@@ -162,7 +162,7 @@ test("k6, as text and as JSON", () => {
   assert.deepEqual(times(JSON.stringify(handled, null, 2)), [null, 4, 20, 50]);
 });
 
-test("memtier, as text and as JSON", () => {
+test("memtier output is read as text and as JSON", () => {
   const text = `ALL STATS
 =====================================================================================================
 Type         Ops/sec     Hits/sec   Misses/sec    Avg. Latency     p50 Latency     p99 Latency   p99.9 Latency       KB/sec
@@ -188,7 +188,7 @@ Totals      78391.78         0.00     71264.40         4.11259         4.00000  
   assert.deepEqual(times(JSON.stringify(json), "#Sets"), [1200, 5, 25, 50]);
 });
 
-test("redis-benchmark and ApacheBench", () => {
+test("redis-benchmark and ApacheBench output is read", () => {
   const redis = `====== SET ======
   100000 requests completed in 1.20 seconds
 
@@ -208,7 +208,7 @@ Percentage of the requests served within a certain time (ms)
   assert.deepEqual(times(ab), [1200, 4, 20, 50]);
 });
 
-test("tables of quantiles are no samples", () => {
+test("tables of quantiles are not mistaken for samples", () => {
   for (const table of [
     "percentile,latency_ms\n50,4\n90,6\n99,20\n100,50\n",
     "quantile;latency_us\n0,5;4000\n0,99;20000\n1;50000\n",
@@ -223,14 +223,17 @@ test("tables of quantiles are no samples", () => {
   assert.deepEqual(times(redis, "#set"), [null, 4, 20, 50]);
 });
 
-test("sysbench is read, and fio's terse output refused by its name", () => {
+test("sysbench output is read, and fio's terse output is rejected with advice", () => {
   const sysbench =
     "Latency (ms):\n         min:      1.00\n         avg:      4.40\n         max:     50.00\n         99th percentile:     20.00\n         sum:    1000.00\n";
   assert.equal(times(sysbench)[2], 20);
-  refused("3;fio-3.28;disk;0;0;1;2\n", /fio's terse output is not read; run it with --output-format=json/);
+  refused(
+    "3;fio-3.28;disk;0;0;1;2\n",
+    /fio's terse output is not supported; run it with --output-format=json/,
+  );
 });
 
-test("answers of Prometheus: buckets, quantiles, and what helps where there are none", () => {
+test("Prometheus buckets and quantiles are read, and other responses are rejected with advice", () => {
   const answer = (result: readonly object[], resultType = "vector"): string =>
     JSON.stringify({ status: "success", data: { resultType, result } });
   const bucket = (le: string, count: number, name?: string) => ({
@@ -254,7 +257,7 @@ test("answers of Prometheus: buckets, quantiles, and what helps where there are 
   );
   refused(
     answer(buckets(1)),
-    "PATH: unit must be given, for the answer has no metric's name: PATH#s where the buckets are in seconds, #ms in milliseconds",
+    "PATH: unit must be given, because the response has no metric name: use PATH#s if the buckets are in seconds, or #ms for milliseconds",
   );
   assert.deepEqual(times(answer(buckets(1)), "#s"), [1000, 4, 20, 50]);
   const quantiles = [
@@ -266,7 +269,7 @@ test("answers of Prometheus: buckets, quantiles, and what helps where there are 
     value: [1790000000.1, String(time)],
   }));
   assert.deepEqual(times(answer(quantiles)), [null, 4, 20, 50]);
-  refused(answer([], "matrix"), /answer of Prometheus must be of one instant, got a matrix; ask/);
+  refused(answer([], "matrix"), /Prometheus response must be an instant vector, got a matrix; use/);
   refused(answer([{ metric: { job: "api" }, value: [1, "0.02"] }]), /must have the label le or quantile/);
   const metrics = `# TYPE wal_fsync_duration_seconds histogram
 wal_fsync_duration_seconds_bucket{le="0.001"} 0
@@ -280,7 +283,7 @@ wal_fsync_duration_seconds_count 1000
   assert.deepEqual(times(metrics), [1000, 4, 20, 50]);
 });
 
-test("quantiles under every name, as a table in rows and columns, as JSON and as text", () => {
+test("common quantile names are recognized in rows, columns, JSON, and text", () => {
   const values = [4, 8, 20, 50];
   const lists: readonly (readonly string[])[] = [
     ["p50", "p90", "p99", "max"],
@@ -306,11 +309,11 @@ test("quantiles under every name, as a table in rows and columns, as JSON and as
     ])
       assert.deepEqual(times(text), [null, 4, 20, 50], text);
   }
-  // A load is no percentile.
+  // A column of load levels must not be read as percentiles.
   assert.equal(times("load,latency_ms\n10,4\n50,8\n95,20\n")[0], 3);
 });
 
-test("a remark that sums up a sample does not replace it", () => {
+test("a summary in a comment does not replace the samples", () => {
   const sample = Array.from({ length: 99 }, (_, i) => `${i + 1}\n`).join("");
   for (const text of [
     `# mean = 9 ms, stddev = 1 ms\n${sample}`,
@@ -323,7 +326,7 @@ test("a remark that sums up a sample does not replace it", () => {
   );
 });
 
-test("texts that name times, whatever wrote them", () => {
+test("labeled statistics are read from the output of arbitrary tools", () => {
   const files: readonly (readonly [text: string, right: readonly (number | null)[]])[] = [
     [
       "Latency mean              :    4.4 ms [WRITE: 4.4 ms]\nLatency median            :    4.0 ms [WRITE: 4.0 ms]\nLatency 99th percentile   :   20.0 ms [WRITE: 20.0 ms]\nLatency max               :   50.0 ms\nTotal partitions          :  1,000,000\n",
@@ -364,6 +367,6 @@ test("texts that name times, whatever wrote them", () => {
   assert.deepEqual(times(JSON.stringify(gatling)), [1200, 4, 20, 50]);
   refused(
     "HOST: laptop   Loss%   Snt   Last   Avg  Best  Wrst StDev\n  1.|-- gateway 0.0% 10 0.5 0.6 0.4 1.1 0.2\n",
-    /mtr's report is not read; ping the host/,
+    /mtr's report is not supported; use ping instead/,
   );
 });

@@ -1,4 +1,4 @@
-/** Loads that were recorded, and loads that change: who comes when, and what a study makes of them. */
+/** Tests replayed and scheduled workloads: their arrival times, and how studies handle them. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 
 const server = station({ network: networks.lan({ nodes: 1, rtt: 0 }), cpu: cpu({ receive: 0.001 }) });
 
-/** When operations came, after the first. */
+/** Simulates a workload and returns its arrival times relative to the first. */
 function arrivals(load: WorkloadSpec, operations: number): number[] {
   const { history } = simulateRun(protocolNamed("station"), server, load, {
     seed: 1,
@@ -37,10 +37,11 @@ function file(text: string): string {
   return path;
 }
 
-test("a file of instants is replayed to the microsecond, and again from its end", () => {
+test("a file of arrival times is replayed to the microsecond and then repeats", () => {
   const seconds = "1764583200.25\n1764583200.5\n1764583201.25\n";
   assert.deepEqual(arrivals(workload.replay(file(seconds)), 3), [0, 0.25, 1]);
-  assert.deepEqual(arrivals(workload.replay(file(seconds)), 5), [0, 0.25, 1, 1.5, 1.75]); // a mean gap later
+  // Repeats after one mean gap.
+  assert.deepEqual(arrivals(workload.replay(file(seconds)), 5), [0, 0.25, 1, 1.5, 1.75]);
   assert.deepEqual(arrivals(workload.replay(file(seconds), { speed: 2 }), 3), [0, 0.125, 0.5]);
   const dates =
     "\uFEFFsent\r\n2026-12-01 10:00:00.250\r\n\r\n2026-12-01 10:00:01.250\r\n2026-12-01 10:00:00.500";
@@ -48,16 +49,19 @@ test("a file of instants is replayed to the microsecond, and again from its end"
   assert.deepEqual(arrivals(workload.replay(file("# sent\n100 ms\n350 ms\n1.1 s\n")), 3), [0, 0.25, 1]);
 });
 
-test("what is no instant is refused with its line", () => {
+test("invalid, too few, or unordered arrival times are rejected", () => {
   const path = file("1\n2\nthree\n");
   assert.throws(() => workload.replay(path), {
     message: `${path}:3: column "1" must be a number, got "three"`,
   });
-  assert.throws(() => workload.replay(file("1\n")), /at least 2 instants, got 1/);
-  assert.throws(() => workload.replay([2, 1]), /instants must be in order, got 1 s after 2 s at 1/);
+  assert.throws(() => workload.replay(file("1\n")), /at least 2 arrival times, got 1/);
+  assert.throws(
+    () => workload.replay([2, 1]),
+    /instants must be in ascending order, got 1 s after 2 s at index 1/,
+  );
 });
 
-test("a schedule brings as many as its rate says, hour by hour", () => {
+test("a schedule produces the expected number of arrivals in each interval", () => {
   const day = workload.schedule(
     [
       { at: 0, rate: 100 },
@@ -66,7 +70,7 @@ test("a schedule brings as many as its rate says, hour by hour", () => {
     ],
     { every: 40 },
   );
-  // 1,000, then 3,000 on the way up, 6,000 on the way back down; then it begins again.
+  // Expect 1,000 on the flat part, 3,000 on the way up, and 6,000 on the way down. Then the cycle repeats.
   const times = arrivals(day, 12_000);
   const between = (from: number, to: number): number => times.filter((at) => at >= from && at < to).length;
   for (const [from, to, expected] of [
@@ -81,7 +85,7 @@ test("a schedule brings as many as its rate says, hour by hour", () => {
     );
 });
 
-test("a study replays the whole record once a replication, and judges overload by what is not worked off", async () => {
+test("a study replays the recording once per run, and reports overload only if the backlog does not drain", async () => {
   const run = (load: WorkloadSpec) =>
     study({ system: server, workload: load }).run({
       seed: 1,
@@ -95,7 +99,8 @@ test("a study replays the whole record once a replication, and judges overload b
   assert.ok(Math.abs((row.measures.clientLatency?.mean ?? 0) - 0.001) < 1e-9);
   const tooMuch = await run(workload.replay(steady, { speed: 2 }));
   assert.equal(tooMuch.rows[0].state, "unstable");
-  // Two busy hours that 1,000 a second cannot carry, and then rest: what is asked is how long people wait then.
+  // The peak exceeds the capacity of 1000/s, but the backlog drains, so the result is latency and not
+  // overload.
   const peak = [
     { at: 0, rate: 200 },
     { at: 2, rate: 1500 },
@@ -106,7 +111,7 @@ test("a study replays the whole record once a replication, and judges overload b
   assert.ok((day.measures.clientLatency?.quantiles.p99.mean ?? 0) > 0.1);
 });
 
-test("what a batch costs can be asked", async () => {
+test("the latency of a single burst can be measured", async () => {
   const costs = async (instants: readonly number[], options: { operations?: number } = {}) => {
     const system = station({
       network: networks.lan({ nodes: 1, rtt: 0 }),
@@ -122,17 +127,17 @@ test("what a batch costs can be asked", async () => {
     });
     return rows[0];
   };
-  // Nine at once and a tenth 0.2 s later: answered after 1 s, 2 s, ..., 10 s.
+  // Nine requests arrive at once and a tenth 0.2 s later. They complete at 1 s, 2 s, …, 10 s.
   const burst = await costs([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.2]);
   assert.equal(burst.state, "steady");
   assert.ok(Math.abs((burst.measures.clientLatency?.mean ?? 0) - 5.48) < 1e-9);
   const atOnce = await costs([3, 3, 3, 3]);
   assert.deepEqual([atOnce.state, atOnce.measures.clientLatency?.mean], ["steady", 2.5]);
-  // For more operations than were recorded the record is repeated, and that load is not carried.
+  // Requesting more operations repeats the recording, which overloads the server.
   assert.equal((await costs([0, 0, 0, 0, 0, 0, 0, 0, 0, 0.2], { operations: 200 })).state, "unstable");
 });
 
-test("what was guessed about files of latencies and arrivals stands in the provenance and below the table", async () => {
+test("notes on latency and arrival files appear in the provenance and below the table", async () => {
   const [ping, sent] = ["lan.csv", "sent.csv"].map((name) => join(folder, name));
   writeFileSync(ping, "host;latency\na;1,5\nb;2,5\n");
   writeFileSync(sent, "sent;bytes\n1764583200,25;10\n1764583200,5;10\n1764583201,25;20\n");
@@ -145,11 +150,11 @@ test("what was guessed about files of latencies and arrivals stands in the prove
     .run({ seed: 1, progress: false });
   const notes = [
     `${ping}: column "latency"`,
-    `${ping}: columns parted by semicolons`,
+    `${ping}: columns separated by semicolons`,
     `${ping}: decimal commas`,
     `${ping}: times in ms`,
     `${sent}: column "sent"`,
-    `${sent}: columns parted by semicolons`,
+    `${sent}: columns separated by semicolons`,
     `${sent}: decimal commas`,
     `${sent}: times in s`,
   ];

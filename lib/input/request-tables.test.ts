@@ -1,4 +1,4 @@
-/** Tables with a row per request, as load generators and scripts write them. */
+/** Tests tables with one row per request, as written by load generators and scripts. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ const write = (content: string): string => {
   return path;
 };
 
-/** Least, mean and greatest latency in milliseconds. */
+/** Returns the minimum, mean, and maximum latency in milliseconds. */
 function times(content: string, choice = ""): number[] {
   const { minimum, mean, maximum } = measuredLatency(`${write(content)}${choice}`).distribution;
   return [minimum, mean, maximum].map((time) => Number((time * 1000).toPrecision(6)));
@@ -26,7 +26,7 @@ const instants = (content: string, choice = ""): number[] =>
 const ROWS = [0, 1, 2, 3];
 const lines = (row: (i: number) => string): string => ROWS.map((i) => `${row(i)}\n`).join("");
 
-test("each tool's column of the response time, in its unit, and that of the arrival", () => {
+test("each tool's response time and arrival columns are found and read in the correct unit", () => {
   const files = [
     `timeStamp,elapsed,label,success,Latency,Connect\n${lines((i) => `${1_790_000_000_000 + i * 250},${20 + i},home,true,${i},0`)}`,
     `response-time,DNS+dialup,Response-read,status-code,offset\n${lines((i) => `0.02${i},0.001,0.0001,200,${i / 4}`)}`,
@@ -64,13 +64,13 @@ test("each tool's column of the response time, in its unit, and that of the arri
     [20, 21.5, 23],
   );
   assert.deepEqual(times(`time_connect,time_total\n${lines((i) => `0.001,0.02${i}`)}`), [20, 21.5, 23]);
-  // Without names a column has its number.
+  // Without a header, columns are selected by number.
   const bare = lines((i) => `${i} 0 2${i}000 0`);
   assert.deepEqual(times(bare, "#3#us"), [20, 21.5, 23]);
   assert.throws(() => times(bare), /got 4 without names \(.*#1 is the first\)$/);
 });
 
-test("things that were measured apart are asked for, and rows can be chosen by any text", () => {
+test("separate series require a choice, and rows can be selected by any text value", () => {
   const hosts = `host,rtt_ms\n${lines((i) => `near,${10 + i}\nfar,${210 + i}`)}`;
   assert.throws(() => times(hosts), {
     message: `${path}: one host must be chosen (FILE#near), got "near", "far"`,
@@ -83,15 +83,15 @@ test("things that were measured apart are asked for, and rows can be chosen by a
   assert.throws(() => times('{"near": [1, 2, 3], "far": [100, 200]}'), /got "near", "far"$/);
 });
 
-test("a histogram counts its values, and a unit that cannot be is asked for", () => {
+test("histograms are weighted by their counts, and an implausible unit must be stated", () => {
   assert.deepEqual(times("latency_ms,count\n1,70\n2,20\n10,10\n"), [1, 2.1, 10]);
   assert.deepEqual(times("latency_ms;cumulative count\n1,5;70\n2,5;90\n10,5;100\n"), [1.5, 2.6, 10.5]);
   assert.throws(() => times("latency\n20000000\n21000000\n"), {
-    message: `${path}: unit of column "latency" must be given, for 20000000 ms would be too long: ${path}#us or #ns`,
+    message: `${path}: unit of column "latency" must be given, because a median of 20000000 ms is implausible; use ${path}#us or #ns`,
   });
 });
 
-test("the unit in a column's name, however it is written", () => {
+test("units are recognized in column names in any spelling", () => {
   const units: readonly (readonly [number, readonly string[]])[] = [
     [1, ["latency (ms)", "RTT[ms]", "responseTimeMs", "latency, milliseconds", "took_millis", "Latenz"]],
     [1e-3, ["Latency in µs", "lat_us", "Duration (microsec)", "latencyMicros"]],
@@ -110,7 +110,7 @@ test("the unit in a column's name, however it is written", () => {
   });
 });
 
-test("files as they are copied and put together", () => {
+test("pasted and concatenated files are read", () => {
   const right = [20, 21.5, 23];
   const rows = lines((i) => `get,2${i}`);
   for (const content of [
@@ -128,7 +128,7 @@ test("files as they are copied and put together", () => {
   ])
     assert.deepEqual(times(content), right, content);
   assert.throws(() => times("op;latency_ms\nget;1,7\nget;01. Mai\nget;2,8\n"), {
-    message: `${path}:3: column "latency_ms" must be a number >= 0, got "01. Mai" (a date that a spreadsheet made of a number?)`,
+    message: `${path}:3: column "latency_ms" must be a number >= 0, got "01. Mai" (did a spreadsheet convert a number to a date?)`,
   });
   assert.deepEqual(times("latency_ms\n<1\n1.5\n"), [0.5, 1, 1.5]);
   for (const list of ["20, 21, 22, 23\n", "20 21 22 23\n", "[20, 21, 22, 23]", "latency_ms,20,21,22,23\n"])
@@ -141,7 +141,7 @@ test("files as they are copied and put together", () => {
   assert.deepEqual(times(JSON.stringify({ took: 3, hits: { total: { value: 4 }, hits } })), right);
 });
 
-test("arrivals in logs, in two columns, and as times between them", () => {
+test("arrival times are read from logs, from separate date and time columns, and from inter-arrival times", () => {
   const right = [0, 1, 2, 3];
   for (const content of [
     lines((i) => `2026-10-01 09:00:0${i},123 - app - INFO - GET /a, 12 ms`),
@@ -180,6 +180,6 @@ test("arrivals in logs, in two columns, and as times between them", () => {
     message: `${path}:2: column "time" must be a number, or a date such as 2026-10-13 09:00:00, got "10/13 09:00:00"`,
   });
   assert.throws(() => instants(`minute,requests\n${lines((i) => `2026-10-01 09:0${i}:00,${i}00`)}`), {
-    message: `${path}: table must have a row per arrival, got counts in column "requests"; workload.schedule takes rates that change`,
+    message: `${path}: table must have one row per arrival, got counts in column "requests"; for a rate that varies over time, use workload.schedule`,
   });
 });

@@ -1,4 +1,4 @@
-/** What tools print, as they really print it: units, several measurements in a file, and what must be asked. */
+/** Tests realistic tool output: units, files with several measurements, and errors for ambiguous input. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-tools-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 const path = join(folder, "output.txt");
 
-/** Every file is read with the line ends of Unix and of Windows. */
+/** Reads the content with both LF and CRLF line endings, and checks that the results agree. */
 function latencyOf(content: string, options?: LatencyOptions): MeasuredLatency {
   writeFileSync(path, content.replaceAll("\n", "\r\n"));
   const windows = measuredLatency(path, options);
@@ -32,7 +32,7 @@ function refused(content: string, message: string | RegExp, options?: LatencyOpt
   assert.throws(() => measuredLatency(path, options), { message: expected });
 }
 
-/** A log as Java's writer makes it: of the greatest value alone it prints a millionth. */
+/** Builds a log as the Java writer does, which divides only the printed maximum by a million. */
 function histogramLog(recorded: readonly number[], greatest = (value: number) => value / 1e6): string {
   const library = createRequire(import.meta.url)("hdr-histogram-js") as typeof hdr;
   const histogram = library.build({ bitBucketSize: 64, useWebAssembly: false });
@@ -46,7 +46,7 @@ function histogramLog(recorded: readonly number[], greatest = (value: number) =>
 `;
 }
 
-test("an HdrHistogram log has the unit that was recorded, whatever its writer divides", () => {
+test("an HdrHistogram log is read in its recorded unit, regardless of the printed maximum", () => {
   const inUs = [2000, 4000, 6000, 8000, 10_000];
   for (const greatest of [(value: number) => value / 1e6, (value: number) => value]) {
     near(latencyOf(histogramLog(inUs, greatest), { unit: "us" }).distribution.maximum, 0.01, 1e-3);
@@ -56,15 +56,15 @@ test("an HdrHistogram log has the unit that was recorded, whatever its writer di
   }
   refused(
     histogramLog(inUs),
-    "PATH: unit must be given, for the log names none: PATH#us where microseconds were recorded (YCSB; the longest is 10 ms), #ns for nanoseconds (jHiccup; 10 us)",
+    "PATH: unit must be given because the log does not state one: use PATH#us for microseconds (YCSB; highest latency 10 ms) or #ns for nanoseconds (jHiccup; 10 us)",
   );
-  // 80 ms in nanoseconds would be 80 s in microseconds, in a log of a minute.
+  // Read as microseconds, 8e7 would be 80 s in a one-minute log, so the unit must be nanoseconds.
   const proven = latencyOf(histogramLog([2e6, 8e7]));
   near(proven.distribution.maximum, 0.08, 1e-3);
   assert.match(proven.notes[1], /^times in ns/);
 });
 
-test("a tag and a unit are chosen in one text", () => {
+test("a path can select both a tag and a unit", () => {
   const log = histogramLog([1000, 2000]);
   const tagged = log.replace(/^0\.000/m, "Tag=get,0.000") + log.replace(/^0\.000/m, "Tag=put,0.000");
   writeFileSync(path, tagged);
@@ -73,7 +73,7 @@ test("a tag and a unit are chosen in one text", () => {
   refused(tagged, 'PATH: one tag must be chosen (FILE#get), got "get", "put"');
 });
 
-/** What wrk2 prints with `-L -U`. */
+/** Builds one distribution as wrk2 prints it with `-L -U`. */
 const spectrum = (title: string, scale: number): string => `
   Latency Distribution (HdrHistogram - ${title})
  50.000%  ${(2 * scale).toFixed(2)}ms
@@ -102,14 +102,14 @@ const WRK2 = `Running 30s test @ http://127.0.0.1:8080/index.html
     Req/Sec     1.05k     1.12k    2.50k    64.84%${spectrum("Recorded Latency", 3.3)}${spectrum("Uncorrected Latency (measured without taking delayed starts into account)", 1.5)}  1000 requests in 30.00s, 19.81MB read
 `;
 
-test("wrk2's recorded latencies are read, and its uncorrected ones left out", () => {
+test("wrk2's corrected latencies are read by default", () => {
   const { distribution, notes, count } = latencyOf(WRK2);
   near(distribution.quantile(0.5), 0.0066);
   near(distribution.quantile(0.9), 0.0132);
   assert.equal(count, 1000);
   assert.ok(notes.includes('table "Recorded Latency"; left out: "Uncorrected Latency"'), String(notes));
   near(latencyOf(WRK2, { column: "uncorrected" }).distribution.quantile(0.5), 0.003);
-  // Copied without the detailed tables.
+  // The same output without its detailed tables.
   const short = latencyOf(WRK2.replaceAll(/ {2}Detailed[^#]*#.*\n/g, ""));
   near(short.distribution.quantile(0.5), 0.0066);
   assert.ok(short.notes.includes("uncorrected latencies left out"));
@@ -133,7 +133,7 @@ Latency distribution:
   99${unit} in 0.0185 secs
 `;
 
-test("hey prints one or two percent signs", () => {
+test("hey output is read with one or two percent signs", () => {
   for (const unit of ["%", "%%", " %"]) {
     const { distribution, count } = latencyOf(hey(unit));
     assert.deepEqual([distribution.quantile(0.5), distribution.quantile(0.99)], [0.0039, 0.0185]);
@@ -159,7 +159,7 @@ PING far.example.org (2001:db8::7) 56 data bytes
 rtt min/avg/max/mdev = 210.000/211.000/212.000/1.000 ms
 `;
 
-test("pings of two hosts are two measurements", () => {
+test("pings to two hosts are separate measurements", () => {
   const message =
     'PATH: one host must be chosen (FILE#near.example.org), got "near.example.org", "far.example.org"';
   refused(LINUX, message);
@@ -169,12 +169,12 @@ test("pings of two hosts are two measurements", () => {
   assert.deepEqual(far.notes, [
     "ping",
     'host "far.example.org"; left out: "near.example.org"',
-    "50 % of the packets were lost",
+    "50% of the packets were lost",
   ]);
   assert.deepEqual(latencyOf(LINUX, { column: "near" }).count, 2);
 });
 
-test("ping of Windows over IPv6 has no TTL, and BusyBox no deviation", () => {
+test("ping is read from Windows over IPv6 (no TTL) and from BusyBox (no deviation)", () => {
   const windows = (reply: string): string => `
 Pinging host.example.org [2001:db8::1] with 32 bytes of data:
 ${reply}=14ms
@@ -202,7 +202,7 @@ round-trip min/avg/max = 11.500/12.500/14.500 ms
   assert.deepEqual([distribution.minimum, distribution.maximum], [0.0115, 0.0145]);
 });
 
-test("two runs in one file are two measurements, whatever tool printed them", () => {
+test("two runs in one file are separate measurements, for any tool", () => {
   const ycsb = (p99: number): string =>
     `[OVERALL], RunTime(ms), 1000\n[READ], Operations, 100\n[READ], 50thPercentileLatency(us), 400\n[READ], 99thPercentileLatency(us), ${p99}\n`;
   const ab = (p99: number): string =>
@@ -228,7 +228,7 @@ function reasonFor(file: string): string {
   }
 }
 
-test("fio's log of latencies has directions, and a name that tells it from one of bandwidth", () => {
+test("a fio latency log is split by direction and recognized by its file name", () => {
   const log = "0, 18464, 1, 4096, 0\n1, 3536, 1, 4096, 0\n1, 2000, 0, 4096, 0\n";
   const named = join(folder, "disk_clat.1.log");
   writeFileSync(named, log);
@@ -236,32 +236,35 @@ test("fio's log of latencies has directions, and a name that tells it from one o
   assert.throws(() => measuredLatency(named), {
     message: `${named}: one direction must be chosen (FILE#read), got "read", "write"`,
   });
-  refused(log, "PATH: name of a log of fio must end with _lat.log, for its bandwidth logs look the same");
+  refused(
+    log,
+    "PATH: the name of a fio latency log must end with _lat.log, because bandwidth logs have the same format",
+  );
 });
 
-test("fping prints the times of a host on one line", () => {
+test("fping output is read with one line per host", () => {
   const log = "192.0.2.10 : 10.1 9.90 - 10.3\n192.0.2.11 : 210 212 211 209\n";
   const { count, distribution } = latencyOf(log, { column: "192.0.2.10" });
   assert.deepEqual([count, distribution.maximum], [3, 0.0103]);
   refused(log, 'PATH: one host must be chosen (FILE#192.0.2.10), got "192.0.2.10", "192.0.2.11"');
 });
 
-test("summaries without a tail are refused by the name of their tool", () => {
+test("summaries without tail latencies are rejected, and the error names the tool", () => {
   const redis =
-    "PATH: redis-cli's least, greatest and mean latency is not read; redis-benchmark prints quantiles";
+    "PATH: redis-cli's min, max, and mean latency is not supported; use redis-benchmark, which prints quantiles";
   refused("0 12 1.17 88\n", redis);
   refused("min: 0, max: 1, avg: 0.19 (96 samples) -- 15.01 seconds range\n", redis);
   refused(
     "Bucket           #    %       Histogram\n[0s,     5ms]    400  80.00%  ####\n",
-    "PATH: vegeta's histogram is not read; use vegeta report -type=json",
+    "PATH: vegeta's histogram is not supported; use vegeta report -type=json",
   );
   refused(
     "[OVERALL], RunTime(ms), 10110\n[READ], AverageLatency(us), 1200.5\n[READ], 0, 3\n[READ], 1, 2\n",
-    "PATH: YCSB's output without percentiles is not read; run it with -p measurementtype=hdrhistogram",
+    "PATH: YCSB's output without percentiles is not supported; run it with -p measurementtype=hdrhistogram",
   );
   refused(
     '{\t"transactions":\t200,\n\t"response_time":\t0.01,\n\t"longest_transaction":\t0.04\n}\n',
-    "PATH: siege's summary, rounded to 10 ms, is not read; measure with wrk, hey or ab",
+    "PATH: siege's summary, rounded to 10 ms, is not supported; measure with wrk, hey or ab",
   );
 });
 
@@ -271,17 +274,17 @@ test("a tool's JSON may have Python's NaN next to its latencies", () => {
   near(latencyOf(json).distribution.quantile(0.95), 0.008);
 });
 
-test("a measurement without any answer says so", () => {
+test("output with no replies or no results is rejected", () => {
   refused(
     "PING example.org (192.0.2.1): 56 data bytes\n\n--- example.org ping statistics ---\n3 packets transmitted, 0 packets received, 100.0% packet loss\n",
-    'PATH: ping must have answers, got none from "example.org"',
+    'PATH: ping output must contain replies, got none from "example.org"',
   );
   refused(
     '{"status":"success","data":{"resultType":"vector","result":[]}}',
-    "PATH: answer of Prometheus must have a result, got none: no series fits the query",
+    "PATH: Prometheus response must have a result, got none: no series matches the query",
   );
   refused(
     '{"status":"error","errorType":"bad_data","error":"1:5: parse error"}',
-    'PATH: answer of Prometheus must have a result, got the error "1:5: parse error"',
+    'PATH: Prometheus response must have a result, got the error "1:5: parse error"',
   );
 });
