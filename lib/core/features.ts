@@ -182,6 +182,8 @@ export function allFeaturesBut(...represented: readonly Feature[]): Feature[] {
  * @param busiest the model's estimate of the highest CPU utilization, if it has one
  * @returns members of `FEATURES`, or an empty list if the model represents every feature in use
  * @throws UsageError if the model's `ignores` lists an unknown feature
+ * @example
+ * unrepresented({ id: "demo", ignores: ["reads", "disk"] }, raft({ network: network.lan({ nodes: 3, rtt: ms(1) }), disk: null }), workload.poisson(100, { reads: 0.5 })); // => ["reads"]
  */
 export function unrepresented(
   model: { readonly id: string; readonly ignores?: readonly Feature[] },

@@ -160,7 +160,7 @@ export interface RoleSpec {
   readonly load: WorkloadSpec;
 }
 
-/** A workload: how operations arrive, what they do, and where the clients are. */
+/** A workload: its arrival process, operation mix, and client locations. */
 export interface WorkloadSpec {
   readonly arrivals: ArrivalSpec;
   /** Size of each operation's value, in bytes. */
