@@ -20,7 +20,7 @@ export interface CallRules {
    * Returns true if the specification's result matches the observed one. May resolve placeholders in
    * `unseen`.
    */
-  isAnswer(given: unknown, answer: Plain | undefined, unseen: UnseenValues): boolean;
+  matchesResult(given: unknown, answer: Plain | undefined, unseen: UnseenValues): boolean;
   /**
    * Returns true if a call with this result cannot have changed the state, so no alternative needs to be
    * tried.
@@ -43,7 +43,7 @@ export const CALL_RULES: CallRules = {
   mayBeDone: ({ outcome, call }) => outcome === "unknown" && !call.reads,
   begins: ({ invoked }) => invoked,
   ends: ({ completed }) => completed,
-  isAnswer: matchesResult,
+  matchesResult,
   changesNothing: (call, answer) => call.changesNothing(answer),
   equivalenceKey: (call) => (call.carries ? call.name : String(call)),
   latestInvocation: (end) => end,

@@ -5,7 +5,7 @@
  */
 import { CALL_RULES, type CallRules } from "./call-rules.ts";
 
-const { isAnswer, isDone, mayBeDone } = CALL_RULES;
+const { matchesResult, isDone, mayBeDone } = CALL_RULES;
 
 export const CALL_MUTANTS: readonly { readonly name: string; readonly patch: Partial<CallRules> }[] = [
   { name: "ignores the order of time", patch: { begins: () => 0 } },
@@ -24,14 +24,14 @@ export const CALL_MUTANTS: readonly { readonly name: string; readonly patch: Par
     name: "failed may be done",
     patch: { mayBeDone: ({ outcome, call }) => outcome !== "ok" && !call.reads },
   },
-  { name: "answers are not looked at", patch: { isAnswer: () => true } },
+  { name: "answers are not looked at", patch: { matchesResult: () => true } },
   {
     name: "of an answer in parts only the number of parts counts",
     patch: {
-      isAnswer: (given, answer, unseen) =>
+      matchesResult: (given, answer, unseen) =>
         Array.isArray(given) && Array.isArray(answer)
           ? given.length === answer.length
-          : isAnswer(given, answer, unseen),
+          : matchesResult(given, answer, unseen),
     },
   },
   { name: "answers do not say that nothing has changed", patch: { changesNothing: () => true } },

@@ -83,32 +83,28 @@ class Search {
   /** Memoized dead ends, indexed by the length of the linearization. */
   private readonly deadEnds: (Map<string, (readonly number[])[]> | undefined)[] = [];
 
-  constructor(
-    completedCount: readonly CalledOperation[],
-    open: readonly CalledOperation[],
-    rules: CallRules,
-  ) {
-    this.all = [...completedCount, ...open];
+  constructor(completed: readonly CalledOperation[], pending: readonly CalledOperation[], rules: CallRules) {
+    this.all = [...completed, ...pending];
     this.rules = rules;
     this.begins = Float64Array.from(this.all, rules.begins);
-    this.ends = Float64Array.from(completedCount, rules.ends);
-    this.completedCount = completedCount.length;
+    this.ends = Float64Array.from(completed, rules.ends);
+    this.completedCount = completed.length;
     this.done = new Uint8Array(this.all.length);
-    this.beginsFrom = new Float64Array(completedCount.length + 1).fill(Number.POSITIVE_INFINITY);
-    for (let i = completedCount.length - 1; i >= 0; i--)
+    this.beginsFrom = new Float64Array(completed.length + 1).fill(Number.POSITIVE_INFINITY);
+    for (let i = completed.length - 1; i >= 0; i--)
       this.beginsFrom[i] = Math.min(this.begins[i], this.beginsFrom[i + 1]);
     this.previousIdentical = new Int32Array(this.all.length).fill(-1);
     this.carrying = Object.fromEntries(
-      [...new Set(open.filter(({ call }) => call.carries).map(({ call }) => call.name))].map((name) => [
+      [...new Set(pending.filter(({ call }) => call.carries).map(({ call }) => call.name))].map((name) => [
         name,
-        open.filter(({ call }) => call.name === name),
+        pending.filter(({ call }) => call.name === name),
       ]),
     );
     const last = new Map<string, number>();
-    for (const [i, { call }] of open.entries()) {
+    for (const [i, { call }] of pending.entries()) {
       const text = rules.equivalenceKey(call);
-      this.previousIdentical[completedCount.length + i] = last.get(text) ?? -1;
-      last.set(text, completedCount.length + i);
+      this.previousIdentical[completed.length + i] = last.get(text) ?? -1;
+      last.set(text, completed.length + i);
     }
   }
 
@@ -136,18 +132,19 @@ class Search {
    * none.
    */
   private tryFrom(from: number): number {
-    const { all, completedCount: answered, begins, beginsFrom, done, previousIdentical: twin } = this;
+    const { all, completedCount, begins, beginsFrom, done, previousIdentical } = this;
     const end = this.ends[this.low]; // Any call invoked after this time must follow call `low`.
     let i = Math.max(from, this.low);
     // Prefer calls that leave the state unchanged. The extra pass pays off only once the search has
     // backtracked.
     if (this.hasBacktracked && from === 0)
-      for (let j = i; j < answered && beginsFrom[j] <= end; j++)
+      for (let j = i; j < completedCount && beginsFrom[j] <= end; j++)
         if (done[j] === 0 && begins[j] <= end && this.take(j, true)) return j;
-    for (; i < answered && beginsFrom[i] <= end; i++)
+    for (; i < completedCount && beginsFrom[i] <= end; i++)
       if (done[i] === 0 && begins[i] <= end && this.take(i)) return i;
-    for (i = Math.max(i, answered); i < all.length && begins[i] <= end; i++)
-      if (done[i] === 0 && (twin[i] < 0 || done[twin[i]] === 1) && this.take(i)) return i;
+    for (i = Math.max(i, completedCount); i < all.length && begins[i] <= end; i++)
+      if (done[i] === 0 && (previousIdentical[i] < 0 || done[previousIdentical[i]] === 1) && this.take(i))
+        return i;
     return -1;
   }
 
@@ -159,7 +156,9 @@ class Search {
     const isDone = i < this.completedCount;
     const applied = !isDone && call.carries ? this.withPlaceholder(call) : call;
     const [after, given] = applied.apply(state);
-    const fits = isDone ? answer === undefined || rules.isAnswer(given, answer, unseen) : after !== state;
+    const fits = isDone
+      ? answer === undefined || rules.matchesResult(given, answer, unseen)
+      : after !== state;
     const isNoOp = isDone && unseen.mark[1] === mark[1] && rules.changesNothing(call, answer);
     if (!fits || (onlyNoOp && !isNoOp)) {
       unseen.backTo(mark);
@@ -180,7 +179,7 @@ class Search {
   private withPlaceholder({ semantics, name }: Call): Call {
     return semantics.call(
       name,
-      this.unseen.place(this.carrying[name], this.rules.latestInvocation(this.ends[this.low])),
+      this.unseen.create(this.carrying[name], this.rules.latestInvocation(this.ends[this.low])),
     );
   }
 
@@ -214,11 +213,11 @@ class Search {
 
   /** Returns the memoization key: the set of linearized calls and the resulting state. */
   private key(): ReturnType<UnseenValues["key"]> {
-    const { all, completedCount: answered, beginsFrom, done, ends, low } = this;
+    const { all, completedCount, beginsFrom, done, ends, low } = this;
     const beyond: number[] = [low];
-    const end = low < answered ? ends[low] : 0;
-    for (let i = low; i < answered && beginsFrom[i] <= end; i++) if (done[i] === 1) beyond.push(i);
-    for (let i = answered; i < all.length; i++) if (done[i] === 1) beyond.push(i);
+    const end = low < completedCount ? ends[low] : 0;
+    for (let i = low; i < completedCount && beginsFrom[i] <= end; i++) if (done[i] === 1) beyond.push(i);
+    for (let i = completedCount; i < all.length; i++) if (done[i] === 1) beyond.push(i);
     const { text, bounds } = this.unseen.key(this.state);
     return { text: this.rules.memo(beyond.join(" "), text), bounds };
   }

@@ -189,13 +189,13 @@ export class Dependencies {
    * other.
    */
   private replace(by: number, at: KeyState, version: number, isReported: boolean): void {
-    const { first, last, reported: told } = this;
+    const { first, last, reported } = this;
     if (last[version] === NO_TRANSACTION) first[version] = by;
     else this.link(KIND.overwrite, last[version], by, version);
     last[version] = by;
     if (!isReported) return;
-    const other = told[version];
-    told[version] = by;
+    const other = reported[version];
+    reported[version] = by;
     if (other === NO_TRANSACTION || other === by) return;
     const link = { kind: KIND.write, from: this.versions.writer[version], key: at.key };
     const value = this.versions.value[version];

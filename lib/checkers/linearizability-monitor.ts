@@ -158,14 +158,14 @@ export class LinearizabilityMonitor {
       throw new DomainError("monitor: history must have at least 1 operation, got 0");
     for (const { kind, key, id, invoked } of inProgress) {
       if (kind === "write" && this.violation === null)
-        this.write(id, this.keys.indexOf(key), invoked, Number.POSITIVE_INFINITY);
+        this.recordWrite(id, this.keys.indexOf(key), invoked, Number.POSITIVE_INFINITY);
     }
     this.settled = Number.POSITIVE_INFINITY;
     if (this.violation === null) this.checkTouchedKeys();
-    const { violation, rows, peakHeld: most } = this;
-    if (violation !== null) return { verdict: "violation", operations: rows, held: most, violation };
+    const { violation, rows, peakHeld } = this;
+    if (violation !== null) return { verdict: "violation", operations: rows, held: peakHeld, violation };
     const isConclusive = this.hasEvidence || inProgress.some(({ kind }) => kind === "write");
-    return { verdict: isConclusive ? "linearizable" : "unknown", operations: rows, held: most };
+    return { verdict: isConclusive ? "linearizable" : "unknown", operations: rows, held: peakHeld };
   }
 
   private processRow(chunk: OperationColumns, row: number): void {
@@ -190,7 +190,7 @@ export class LinearizabilityMonitor {
     } else {
       if (outcome === 0 && chunk.value[row] !== id)
         throw new DomainError(`monitor: write ${id} must write its id, got ${chunk.value[row]}`);
-      this.write(id, key, invoked, outcome === UNKNOWN ? Number.POSITIVE_INFINITY : completed);
+      this.recordWrite(id, key, invoked, outcome === UNKNOWN ? Number.POSITIVE_INFINITY : completed);
     }
   }
 
@@ -239,7 +239,7 @@ export class LinearizabilityMonitor {
   }
 
   /** Records a write. `done` is the time by which it took effect, or Infinity if it may never have. */
-  private write(id: number, key: number, invoked: number, done: number): void {
+  private recordWrite(id: number, key: number, invoked: number, done: number): void {
     const { zones } = this;
     this.touch(key);
     let slot = this.slots.get(id);
@@ -338,9 +338,9 @@ export class LinearizabilityMonitor {
       );
       return;
     }
-    const clash = sweep.findConflict(key);
-    if (clash === null) return;
-    const { a, b, c, d } = clash;
+    const conflict = sweep.findConflict(key);
+    if (conflict === null) return;
+    const { a, b, c, d } = conflict;
     const forth = a === NO_SLOT ? "its value had been there" : `${a} ended`;
     const back = `${c} ended before ${d} began`;
     const message = `operations on one value came both before and after operations on another: ${b === NO_SLOT ? "" : `${forth} before ${b} began, and `}${back}`;

@@ -165,14 +165,14 @@ export class SessionMonitor {
     if (!inOrder) due.sort((a, b) => a.completed - b.completed || a.id - b.id);
     for (const row of due) {
       if (this.violation !== null) return;
-      if (row.kind === "read") this.read(row);
+      if (row.kind === "read") this.checkRead(row);
       else this.raise(row, row.invoked);
     }
     for (const name of this.raised) this.forgetBefore(name, earliest);
     this.raised.clear();
   }
 
-  private read(row: Row): void {
+  private checkRead(row: Row): void {
     const { id, client, key, value, invoked, completed } = row;
     const floor = this.floorOf(row, invoked);
     const description = `read ${id} of client ${client} returned`;

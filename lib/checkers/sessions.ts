@@ -142,7 +142,7 @@ function constraintsByKey(
   position: Position | null,
   judged: Map<SessionGuarantee, number>,
 ): Map<number, Constraint[]> {
-  const constraint = (
+  const addConstraint = (
     found: Constraint[],
     guarantee: SessionGuarantee,
     before: CheckedOperation | null,
@@ -169,8 +169,8 @@ function constraintsByKey(
       past.set(operation.key, here);
       const found = constraints.get(operation.key) ?? [];
       constraints.set(operation.key, found);
-      constraint(found, isRead ? "monotonic reads" : "writes follow reads", here.read, operation);
-      constraint(found, isRead ? "read your writes" : "monotonic writes", here.write, operation);
+      addConstraint(found, isRead ? "monotonic reads" : "writes follow reads", here.read, operation);
+      addConstraint(found, isRead ? "read your writes" : "monotonic writes", here.write, operation);
       if (operation.outcome !== "ok") continue;
       if (isRead) here.read = newest(here.read, operation, position);
       else here.write = newest(here.write, operation, position);

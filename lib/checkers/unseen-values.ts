@@ -11,9 +11,9 @@ import type { CalledOperation } from "./call-search.ts";
 /** A placeholder for a value that no result has revealed yet. */
 export class Placeholder {
   /** The call that supplied the value, once known. */
-  whose: CalledOperation | null = null;
+  source: CalledOperation | null = null;
   /** The pending calls that could have supplied the value. */
-  readonly among: readonly CalledOperation[];
+  readonly candidates: readonly CalledOperation[];
   /** The call must have been invoked by this time, in seconds. */
   readonly by: number;
 
@@ -21,7 +21,7 @@ export class Placeholder {
 
   constructor(all: { readonly met: Placeholder[] }, candidates: readonly CalledOperation[], by: number) {
     this.all = all;
-    this.among = candidates;
+    this.candidates = candidates;
     this.by = by;
   }
 
@@ -29,7 +29,7 @@ export class Placeholder {
    * Serializes as the value if resolved, and as "?" otherwise. `UnseenValues.key` reports `by` separately.
    */
   toJSON(): unknown {
-    if (this.whose !== null) return this.whose.call.given[0];
+    if (this.source !== null) return this.source.call.given[0];
     this.all.met.push(this);
     return "?";
   }
@@ -39,45 +39,45 @@ export class Placeholder {
  * The placeholders of a partial linearization, kept in order of creation and of resolution for backtracking.
  */
 export class UnseenValues {
-  private readonly places: Placeholder[] = [];
+  private readonly placeholders: Placeholder[] = [];
   private readonly resolved: Placeholder[] = [];
   /** The unresolved placeholders encountered while serializing a state. */
   readonly met: Placeholder[] = [];
 
   /** A checkpoint that `backTo` can restore. */
-  get mark(): readonly [places: number, told: number] {
-    return [this.places.length, this.resolved.length];
+  get mark(): readonly [placeholders: number, resolved: number] {
+    return [this.placeholders.length, this.resolved.length];
   }
 
-  backTo([places, resolved]: readonly [places: number, told: number]): void {
-    while (this.resolved.length > resolved) (this.resolved.pop() as Placeholder).whose = null;
-    this.places.length = places;
+  backTo([placeholders, resolved]: readonly [placeholders: number, resolved: number]): void {
+    while (this.resolved.length > resolved) (this.resolved.pop() as Placeholder).source = null;
+    this.placeholders.length = placeholders;
   }
 
-  place(among: readonly CalledOperation[], by: number): Placeholder {
-    const place = new Placeholder(this, among, by);
-    this.places.push(place);
-    return place;
+  create(candidates: readonly CalledOperation[], by: number): Placeholder {
+    const placeholder = new Placeholder(this, candidates, by);
+    this.placeholders.push(placeholder);
+    return placeholder;
   }
 
   /**
    * Resolves a placeholder to an observed value. Returns false if that is inconsistent with the pending
    * calls.
    */
-  resolve(place: Placeholder, value: unknown): boolean {
-    if (place.whose !== null) return place.whose.call.given[0] === value;
-    const { among, by } = place;
-    const alike = this.places.filter((other) => other.among === among);
-    const taken = new Set(alike.map(({ whose }) => whose));
-    const free = among.filter((operation) => !taken.has(operation));
+  resolve(placeholder: Placeholder, value: unknown): boolean {
+    if (placeholder.source !== null) return placeholder.source.call.given[0] === value;
+    const { candidates, by } = placeholder;
+    const alike = this.placeholders.filter((other) => other.candidates === candidates);
+    const taken = new Set(alike.map(({ source }) => source));
+    const free = candidates.filter((operation) => !taken.has(operation));
     // Among equal values, pick the latest call, which leaves earlier calls for placeholders with earlier
     // bounds.
     let at = free.length - 1;
     while (at >= 0 && !(free[at].invoked <= by && free[at].call.given[0] === value)) at--;
     if (at < 0) return false;
-    [place.whose] = free.splice(at, 1);
-    this.resolved.push(place);
-    const open = alike.filter(({ whose }) => whose === null).sort((a, b) => a.by - b.by);
+    [placeholder.source] = free.splice(at, 1);
+    this.resolved.push(placeholder);
+    const open = alike.filter(({ source }) => source === null).sort((a, b) => a.by - b.by);
     return open.every((other, i) => free[i].invoked <= other.by);
   }
 
@@ -89,9 +89,11 @@ export class UnseenValues {
     this.met.length = 0;
     const text = JSON.stringify(state);
     const met = new Set(this.met);
-    const gone = this.places.filter((place) => place.whose === null && !met.has(place));
+    const gone = this.placeholders.filter(
+      (placeholder) => placeholder.source === null && !met.has(placeholder),
+    );
     const bounds = [...[...met].map(({ by }) => by), ...gone.map(({ by }) => by).sort((a, b) => a - b)];
-    const whose = this.resolved.map((place) => place.whose?.id ?? 0).sort((a, b) => a - b);
-    return { text: `${text} ${whose.join(" ")}`, bounds };
+    const source = this.resolved.map((placeholder) => placeholder.source?.id ?? 0).sort((a, b) => a - b);
+    return { text: `${text} ${source.join(" ")}`, bounds };
   }
 }

@@ -40,28 +40,28 @@ export class AliasTable {
 
   /** Pairs each underfull cell (scaled weight below 1) with an overfull cell, which becomes its alias. */
   private assignAliases(): void {
-    const { thresholds: parts, aliases: others, length } = this;
+    const { thresholds, aliases, length } = this;
     // One array holds both work lists: underfull cells at the front, overfull cells at the back.
     const cells = new Int32Array(length);
     let small = 0;
     let large = length;
     for (let i = 0; i < length; i++) {
-      if (parts[i] < 1) cells[small++] = i;
+      if (thresholds[i] < 1) cells[small++] = i;
       else cells[--large] = i;
     }
     while (small > 0 && large < length) {
       const less = cells[--small];
       const more = cells[large];
-      others[less] = more;
-      parts[more] -= 1 - parts[less];
-      if (parts[more] < 1) {
+      aliases[less] = more;
+      thresholds[more] -= 1 - thresholds[less];
+      if (thresholds[more] < 1) {
         large++;
         cells[small++] = more;
       }
     }
     // Any remaining cell differs from 1 only by rounding error, so treat it as full.
-    while (small > 0) parts[cells[--small]] = 1;
-    while (large < length) parts[cells[large++]] = 1;
+    while (small > 0) thresholds[cells[--small]] = 1;
+    while (large < length) thresholds[cells[large++]] = 1;
   }
 
   /** Returns a random index. */
