@@ -4,9 +4,9 @@ import { unitIn } from "./column-names.ts";
 import { siteKey } from "./file-text.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
 import { pairTable, splitPairColumn } from "./pair-table.ts";
-import { matrixWithoutHeader, pairsWithoutHeader, siteMatrix, squareMatrix } from "./place-matrix.ts";
 import { type Entry, HEADER_SEARCH_ROWS, type RowChoice } from "./rtt-layout.ts";
 import { cellsText, type Sheet } from "./sheet.ts";
+import { matrixWithoutHeader, pairsWithoutHeader, siteMatrix, squareMatrix } from "./site-matrix.ts";
 
 /** Round-trip times in seconds, from one measurement window of a file. */
 export interface RoundTrips {
